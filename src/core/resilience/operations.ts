@@ -70,8 +70,10 @@ function judge(
     (request) => waitedMs(request, endMs) > Math.max(STALLED_MS, STALLED_FACTOR * beforeMs),
   );
   const waiting = late.filter((request) => isOpenAt(request, endMs));
+  // Under a long time-out the earlier ones have failed and the later ones still wait: each alone may be less than half.
+  const unanswered = late.filter((request) => isOpenAt(request, endMs) || hasFailed(request));
   // The others do not pass the connection.
-  if (waiting.length > 0 && waiting.length * 2 >= disturbed.length * share)
+  if (waiting.length > 0 && unanswered.length * 2 >= disturbed.length * share)
     return { ...figures, state: endOf(late.filter((request) => !waiting.includes(request))) };
   if (failed > failedShare(usual) + FAILED_NOISE) return { ...figures, state: 'fails-partly' };
   const isSlower = duringMs > beforeMs * SLOWER_FACTOR && duringMs - beforeMs > SLOWER_MS;

@@ -182,6 +182,16 @@ describe('a callee that refuses', () => {
     expect(kinds(refused.judge(stalled))).toEqual(['cache-needed']);
   });
 
+  test('a site whose requests all fail is not said to fail partly, whatever its time-out is', () => {
+    const stateAt = (timeoutMs: number) => {
+      const failing = every(250, DURING, (atMs) => request(SITE, atMs, timeoutMs, 'error'));
+      return refused.judge(evidence([...calm(), ...failing, ...calm(AFTER)])).operations[0]?.state;
+    };
+    const timeoutsMs = Array.from({ length: 40 }, (_, index) => 250 * index);
+    expect(timeoutsMs.filter((timeoutMs) => stateAt(timeoutMs) !== 'fails')).toEqual([]);
+    expect(stateAt(30_000)).toBe('stalls');
+  });
+
   test('a health check that passes while nothing works lies', () => {
     const seen = evidence([...calm(), ...refusing(), ...calm(AFTER)], { healthChecks: new Map([['web', true]]) });
     expect(kinds(refused.judge(seen))).toEqual(['health-check-lies']);
