@@ -22,6 +22,6 @@ export default defineConfig(
     input: `containers/${program}/main.ts`,
     platform: 'node' as const,
     plugins: [httpAlone],
-    output: { file: `out/containers/${program}.mjs`, format: 'esm' as const, inlineDynamicImports: true },
+    output: { file: `out/containers/${program}.mjs`, format: 'esm' as const, codeSplitting: false },
   })),
 );

@@ -1,4 +1,5 @@
 /** State of a primary beyond the shard's data: followers, waiting clients, reads to confirm. */
+import { ChurnMap } from '../algorithms/churn-map.ts';
 import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { ClientAnswer, ListRequest, ReplicationHop } from '../protocol/store-messages.ts';
 import type { Span } from '../protocol/traces.ts';
@@ -78,11 +79,11 @@ export class Lead {
   promotionLast = 0;
   /** Own adoption of the view is durable. */
   isAdopted = false;
-  pending = new Map<number, Pending>();
+  pending = new ChurnMap<number, Pending>();
   pendingBytes = 0;
   /** Newest uncommitted write of a key; uncommitted operations by id. */
-  newestByKey = new Map<string, WriteEntry>();
-  pendingById = new Map<string, Pending>();
+  newestByKey = new ChurnMap<string, WriteEntry>();
+  pendingById = new ChurnMap<string, Pending>();
   /** Followers are asked whether the view still holds; `sentMs`: when those awaited were last asked. */
   round: { id: number; startedMs: number; sentMs: number; awaiting: Set<string>; reads: Read[] } | null = null;
   nextReads: Read[] = [];

@@ -1,4 +1,5 @@
 /** The datanode's effects: runs the core on its log, talks to clients, other datanodes and the headnode. */
+import { ChurnMap } from '../algorithms/churn-map.ts';
 import { DatanodeLinks } from '../gateway/datanode-links.ts';
 import { fromWire, toWire } from '../gateway/store-frames.ts';
 import { Driver } from '../kit/core-driver.ts';
@@ -46,7 +47,7 @@ export class DatanodeService {
   readonly #links: DatanodeLinks;
   readonly #compaction: Compaction;
   readonly #primaries = new PrimaryLines<Connection>();
-  readonly #clients = new Map<number, Client>();
+  readonly #clients = new ChurnMap<number, Client>();
   readonly #stops: (() => void)[];
   #addresses: Record<string, string> = {};
   #lastToken = 0;

@@ -6,6 +6,7 @@
  *     ↑ └───────── the first view with it ───────────────↑   ↑        └── newer epoch ──→ deposed
  *     └──────────────────────────────────────────────────│── restarted (waits for a newer epoch)
  */
+import { ChurnMap } from '../algorithms/churn-map.ts';
 import type { StoredOperation } from '../protocol/store-messages.ts';
 import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { ShardView } from '../protocol/stream.ts';
@@ -36,7 +37,7 @@ export class Shard {
   durable = 0;
   last = 0;
   /** Entries logFloor + 1 … last: all that are not committed, and what a learner still needs. */
-  log = new Map<number, WriteEntry>();
+  log = new ChurnMap<number, WriteEntry>();
   logFloor = 0;
   /** Live keys in list order; null when they must be sorted again. */
   sortedKeys: string[] | null = null;

@@ -1,5 +1,5 @@
 /** The record API: docs/protocols.md, "Records". Served by the headnode and, as it is, by the master. */
-import { withRoom } from '../kit/http/body-budget.ts';
+import { NOT_COUNTED, takeRoom } from '../kit/http/body-budget.ts';
 import type { HttpAnswer, HttpRequest, Route } from '../kit/http/http-types.ts';
 import { OrreryError, toOrreryError } from '../protocol/errors.ts';
 import { BULK_BYTES_MAX, VALUE_BYTES_MAX } from '../protocol/record-limits.ts';
@@ -121,14 +121,18 @@ async function watched<Result>(
 ): Promise<Result> {
   const trace = newTrace();
   const end = watch.begin(series, asked, trace);
+  let release = NOT_COUNTED;
   try {
-    const result = await withRoom({ restBytes: REQUEST_BYTES }, () => run(trace));
+    release = takeRoom({ restBytes: REQUEST_BYTES });
+    const result = await run(trace);
     end('ok');
     return result;
   } catch (thrown) {
     const error = toOrreryError(thrown);
     end(error.definite ? 'error' : 'unknown');
     throw error;
+  } finally {
+    release();
   }
 }
 
@@ -144,15 +148,18 @@ function put(options: RecordRoutesOptions, request: HttpRequest): Promise<HttpAn
     const contentType = contentTypeOf(request.headers['content-type']);
     const given = conditions(request);
     const value = await request.readBody(VALUE_BYTES_MAX);
-    const { version, isCreation, replicas } = await withRoom({ bodyBytes: value.length }, async () => {
-      const condition = await withTime(options, request, { key, ...given }, trace);
-      return options.client.put({ value, contentType, ...condition }, trace);
-    });
-    return {
-      status: isCreation ? 201 : 200,
-      headers: { ETag: `"${version}"`, 'X-Record-Replicas': replicas.join(',') },
-      json: { key, version, replicas },
-    };
+    const release = takeRoom({ bodyBytes: value.length });
+    try {
+      const write = await withTime(options, request, { key, value, contentType, ...given }, trace);
+      const { version, isCreation, replicas } = await options.client.put(write, trace);
+      return {
+        status: isCreation ? 201 : 200,
+        headers: { ETag: `"${version}"`, 'X-Record-Replicas': replicas.join(',') },
+        json: { key, version, replicas },
+      };
+    } finally {
+      release();
+    }
   });
 }
 

@@ -3,6 +3,7 @@
  * that were certainly not applied, reads, and writes with the same opId, which the store applies once. A write that
  * is still open at the deadline is reported as unknown.
  */
+import { ChurnMap } from '../algorithms/churn-map.ts';
 import { formatTraceparent, spanIdOf } from '../algorithms/trace-context.ts';
 import type { Clock, Connection, Frame } from '../kit/ports.ts';
 import { OrreryError, toOrreryError } from '../protocol/errors.ts';
@@ -39,8 +40,8 @@ type Attempt = { answer: ClientAnswer } | { lost: OrreryError; isWrite: boolean 
 
 export class RoutingClient {
   readonly #options: RoutingOptions;
-  /** Callbacks of requests that wait for an answer or a new view, by shard. A new view ends the wait. */
-  readonly #waiting = new Map<number, Set<() => void>>();
+  /** Callbacks of requests that wait for an answer or a new view, each with its shard. A new view ends the wait. */
+  readonly #waiting = new ChurnMap<() => void, number>();
   readonly #readGates = new WeakMap<Connection, ReadGate>();
 
   constructor(options: RoutingOptions) {
@@ -153,13 +154,12 @@ export class RoutingClient {
         isLost = true;
         lose(new OrreryError('outcome-unknown', { reason: 'the view changed' }));
       });
-      const send = async (): Promise<Frame> => {
+      const send = (): Promise<Frame> => {
         // The read gate may have held the request back until after its deadline.
         const remainingMs = this.#remaining(deadlineMs);
-        if (isLost || remainingMs <= 0) throw new OrreryError('no-primary', { shard });
+        if (isLost || remainingMs <= 0) return Promise.reject(new OrreryError('no-primary', { shard }));
         const { head, body } = toWire(request);
-        const options = { timeoutMs: Math.min(ATTEMPT_TIMEOUT_MS, Math.max(1, remainingMs)) };
-        return connection.request(head, body === undefined ? options : { ...options, body });
+        return connection.request(head, { timeoutMs: Math.min(ATTEMPT_TIMEOUT_MS, Math.max(1, remainingMs)), body });
       };
       this.#readGateOf(connection)
         .run(request, send)
@@ -221,17 +221,16 @@ export class RoutingClient {
   }
 
   #waitFor(shard: number, callback: () => void): () => void {
-    let waiting = this.#waiting.get(shard);
-    if (waiting === undefined) this.#waiting.set(shard, (waiting = new Set()));
-    waiting.add(callback);
-    return () => waiting.delete(callback);
+    this.#waiting.set(callback, shard);
+    return () => this.#waiting.delete(callback);
   }
 
   #onViews(changed: readonly ShardView[]): void {
-    for (const { shard } of changed) {
-      const waiting = this.#waiting.get(shard);
-      this.#waiting.delete(shard);
-      for (const callback of waiting ?? []) callback();
+    const shards = new Set(changed.map(({ shard }) => shard));
+    for (const [callback, shard] of this.#waiting) {
+      if (!shards.has(shard)) continue;
+      this.#waiting.delete(callback);
+      callback();
     }
   }
 

@@ -57,7 +57,7 @@ export interface Connection {
    * Sends and waits for the reply. Rejects with `outcome-unknown` on timeout or loss after sending, and with
    * `unreachable` or `too-large` when certainly nothing was sent.
    */
-  request(head: FrameHead, options: { timeoutMs: number; body?: Uint8Array }): Promise<Frame>;
+  request(head: FrameHead, options: { timeoutMs: number; body?: Uint8Array | undefined }): Promise<Frame>;
   /** Answers `to`. */
   reply(to: Frame, head: FrameHead, body?: Uint8Array): void;
   /** Frames that are not replies. One listener; set it before the first await. */

@@ -84,7 +84,7 @@ export class SocketConnection implements Connection {
     else this.#outgoing.enter(this.peer, () => this.#queue(bytes));
   }
 
-  request(head: FrameHead, options: { timeoutMs: number; body?: Uint8Array }): Promise<Frame> {
+  request(head: FrameHead, options: { timeoutMs: number; body?: Uint8Array | undefined }): Promise<Frame> {
     if (this.#closedReason !== null) {
       return Promise.reject(new OrreryError('unreachable', { peer: this.peer ?? 'the peer' }));
     }

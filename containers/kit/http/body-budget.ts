@@ -19,20 +19,13 @@ export function reserveBody(bytes: number): (() => void) | null {
 }
 
 /**
- * Runs what may have to wait for long with room for `restBytes` and for `bodyBytes` of a body, if that was not counted
- * when it was read. Rejects with `too-many` when there is none.
+ * Takes room for a request that may have to wait for long: `restBytes`, and `bodyBytes` of a body if that was not counted
+ * when it was read. Gives back how to return it. Throws `too-many` when there is none.
  */
-export async function withRoom<Result>(
-  { restBytes = 0, bodyBytes = 0 }: { restBytes?: number; bodyBytes?: number },
-  run: () => Promise<Result>,
-): Promise<Result> {
+export function takeRoom({ restBytes = 0, bodyBytes = 0 }: { restBytes?: number; bodyBytes?: number }): () => void {
   const release = reserve(restBytes + (bodyBytes < COUNTED_BYTES_MIN ? bodyBytes : 0));
   if (release === null) throw noRoom();
-  try {
-    return await run();
-  } finally {
-    release();
-  }
+  return release;
 }
 
 /** Reserves memory for a body; a single one is always admitted. */
