@@ -1,7 +1,8 @@
 /** Damaged disks and lost views, on real processes. */
-import { appendFileSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { scanEntries } from '../kit/log/log-format.ts';
 import type { RecoveryAnswer, VerifyAnswer } from '../protocol/control.ts';
 import type { MonitorEvent } from '../protocol/stream.ts';
 import { ProcessCluster } from './store-processes.testing.ts';
@@ -112,13 +113,13 @@ describe('a damaged disk', () => {
   test('a torn tail is cut off: the node comes back with its identity and all it acknowledged', async () => {
     await cluster.kill('datanode-1');
     const path = segmentOf('datanode-1');
-    const bytes = statSync(path).size;
+    const entries = readFileSync(path).subarray(0, scanEntries(readFileSync(path)).soundBytes);
     // A write that the crash cut short: a length that promises more than there is.
-    appendFileSync(path, Buffer.from([0, 0, 1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9]));
+    writeFileSync(path, Buffer.concat([entries, Buffer.from([0, 0, 1, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9])]), { flag: 'r+' });
     const store = /store=(\S+)/.exec(cluster.output('datanode-1'))?.[1];
     await cluster.start('datanode-1');
     expect(cluster.output('datanode-1')).toContain(`store=${store}`);
-    expect(statSync(path).size).toBeGreaterThanOrEqual(bytes);
+    expect(readFileSync(path).subarray(0, entries.length).equals(entries)).toBe(true);
     await cluster.replicated(3);
     await expectAll();
   });

@@ -21,7 +21,7 @@ export interface Disk {
   read(path: string): Promise<Uint8Array>;
   /** At most `length` bytes from `offset`; fewer only at the end of the file. */
   readRange(path: string, offset: number, length: number): Promise<Uint8Array>;
-  /** Opens for appending, creating it if absent. */
+  /** Opens for appending, creating it if absent. Until it is closed, zeros may follow what was written. */
   openForAppend(path: string): Promise<DiskFile>;
   /** Writes a new file and syncs it and its folder, all or nothing (write to a temporary name, rename). */
   writeWhole(path: string, parts: Iterable<Uint8Array>): Promise<void>;

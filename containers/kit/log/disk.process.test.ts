@@ -1,5 +1,5 @@
 /** The durable log on a real file system. */
-import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -35,6 +35,31 @@ describe('the real disk', () => {
     expect(Buffer.concat(parts).toString()).toBe('the state');
     expect(log.lastIndex).toBe(Math.max(...expected.keys()));
     await log.close();
+  });
+
+  test('holds exactly what was appended once it is closed, whatever the sizes of the writes', async () => {
+    const path = join(folder, 'file');
+    const pieces = [10, 5, 20, 70_000, 1, 3_000, 400_000, 7].map((length, at) => Buffer.alloc(length, at + 1));
+    for (let opening = 0; opening < 2; opening += 1) {
+      const file = await nodeDisk.openForAppend(path);
+      for (const piece of pieces) await file.write(piece);
+      await file.close();
+    }
+    expect(readFileSync(path).equals(Buffer.concat([...pieces, ...pieces]))).toBe(true);
+  });
+
+  test('a log that was never closed ends in zeros, and goes on behind its last entry', async () => {
+    const log = await openLog({ disk: nodeDisk, folder: join(folder, 'running') });
+    for (const text of ['one', 'two', 'three']) await log.append([Buffer.from(text)]);
+    cpSync(join(folder, 'running'), join(folder, 'killed'), { recursive: true });
+    await log.close();
+    expect(readFileSync(join(folder, 'killed', '1.log')).at(-1)).toBe(0);
+    const again = await openLog({ disk: nodeDisk, folder: join(folder, 'killed') });
+    await again.append([Buffer.from('four')]);
+    const found: string[] = [];
+    await again.replay((entry) => found.push(Buffer.from(entry).toString()));
+    await again.close();
+    expect(found).toEqual(['one', 'two', 'three', 'four']);
   });
 
   test('says so when it is full', async () => {

@@ -1,19 +1,12 @@
 /** The real file system behind the Disk port. */
-import * as fs from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { promisify } from 'node:util';
-import type { Disk, DiskFile } from '../ports.ts';
+import type { Disk } from '../ports.ts';
+import { openForAppend } from './appended-file.ts';
 
-/** Writes this small are copied to the page cache faster than the thread pool is called; only the sync waits for the disk. */
-const WRITTEN_AT_ONCE_BYTES = 64 * 1024;
 const PIECE_BYTES = 256 * 1024;
-
-const openFile = promisify(fs.open);
-const writeFile = promisify(fs.write);
-const syncFile = promisify(fs.fdatasync);
-const closeFile = promisify(fs.close);
 
 export const nodeDisk: Disk = {
   list: (folder) => readdir(folder),
@@ -22,8 +15,8 @@ export const nodeDisk: Disk = {
   },
   read: (path) => readFile(path),
   readRange: (path, offset, length) =>
-    buffer(fs.createReadStream(path, { start: offset, end: offset + length - 1, highWaterMark: length })),
-  openForAppend: async (path) => fileOf(await openFile(path, 'a')),
+    buffer(createReadStream(path, { start: offset, end: offset + length - 1, highWaterMark: length })),
+  openForAppend,
   async writeWhole(path, parts) {
     const temporary = `${path}.tmp`;
     try {
@@ -77,19 +70,4 @@ async function syncFolder(folder: string): Promise<void> {
   } finally {
     await handle.close();
   }
-}
-
-/** Descriptors instead of FileHandle: this is the path of every acknowledged write. */
-function fileOf(descriptor: number): DiskFile {
-  return {
-    async write(bytes) {
-      const isSmall = bytes.length <= WRITTEN_AT_ONCE_BYTES;
-      for (let at = 0; at < bytes.length;) {
-        const rest = [bytes, at, bytes.length - at, null] as const;
-        at += isSmall ? fs.writeSync(descriptor, ...rest) : (await writeFile(descriptor, ...rest)).bytesWritten;
-      }
-    },
-    sync: () => syncFile(descriptor),
-    close: () => closeFile(descriptor),
-  };
 }

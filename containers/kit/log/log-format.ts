@@ -1,6 +1,6 @@
 /**
  * How entries lie in a segment: length (4 bytes), CRC-32 of the payload (4 bytes), payload; numbers
- * big endian. An empty entry does not exist: a tail of zeros, which a crash may leave, is none.
+ * big endian. An empty entry does not exist: a tail of zeros, as an open segment has it, is none.
  * The highest bit of the length marks the first of the entries that were written and synced together.
  */
 import { crc32 } from 'node:zlib';
