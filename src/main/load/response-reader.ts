@@ -112,23 +112,17 @@ export class ResponseReader {
   }
 }
 
-type HeaderName = { written: string; lower: string };
-const headerName = (name: string): HeaderName => ({ written: `\r\n${name}:`, lower: `\r\n${name.toLowerCase()}:` });
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-const LOCATION = headerName('Location');
-const CONNECTION = headerName('Connection');
-const KEEP_ALIVE = headerName('Keep-Alive');
-const CONTENT_LENGTH = headerName('Content-Length');
-const TRANSFER_ENCODING = headerName('Transfer-Encoding');
+/** Matches a header in a head, with its value as the first group. */
+const headerNamed = (name: string): RegExp => new RegExp(`\\n${name}:([^\\r]*)`, 'i');
+const LOCATION = headerNamed('Location');
+const CONNECTION = headerNamed('Connection');
+const KEEP_ALIVE = headerNamed('Keep-Alive');
+const CONTENT_LENGTH = headerNamed('Content-Length');
+const TRANSFER_ENCODING = headerNamed('Transfer-Encoding');
 
-/** A header's value; null when the head has none. Servers of Node write names as given here, others may not. */
-function header(head: string, name: HeaderName): string | null {
-  let at = head.indexOf(name.written);
-  if (at === -1) at = head.toLowerCase().indexOf(name.lower);
-  if (at === -1) return null;
-  const from = at + name.written.length;
-  return head.slice(from, head.indexOf('\r\n', from)).trim();
-}
+/** A header's value; null when the head has none. */
+const header = (head: string, name: RegExp): string | null => name.exec(head)?.[1]?.trim() ?? null;
 
 const CR = 13;
 const LF = 10;
