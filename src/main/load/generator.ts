@@ -1,4 +1,4 @@
-/** Runs a plan against real sockets: wakes when a request is due, to the millisecond, and reports four times a second. */
+/** Runs a plan against real sockets: wakes when a request is due, and reports four times a second. */
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { createRandom } from '../../../containers/algorithms/seeded-random.ts';
@@ -29,6 +29,9 @@ const SWEEP_MS = 50;
 /** Timeouts and orders wait no longer than this. */
 const SLEEP_MAX_MS = 20;
 const STOP_WAIT_MS = 2_000;
+/** Timers count whole milliseconds. */
+const TIMER_STEP_MS = 1;
+const NEVER_NOTIFIED = new Int32Array(new SharedArrayBuffer(4));
 
 /** Begins the run. Rejects when the target's name cannot be resolved. */
 export async function startGenerator(options: GeneratorOptions): Promise<Generator> {
@@ -50,6 +53,7 @@ export class Generator {
   #wakeAtMs = performance.now();
   #reportAtMs = performance.now() + REPORT_MS;
   #sweepAtMs = 0;
+  #isApproaching = false;
 
   constructor(options: GeneratorOptions, addresses: LookupAddress[]) {
     const { plan, target } = options;
@@ -70,6 +74,7 @@ export class Generator {
           this.#answered(slot, answer);
           // Timers fire at most once a millisecond: also send what became due meanwhile.
           this.#sender.tick();
+          this.#approach();
         },
         failed: (slot, kind) => this.#sender.ended(slot, kind, null),
       },
@@ -133,13 +138,35 @@ export class Generator {
     const over = sender.exhausted() && (sender.flights.count === 0 || now >= this.#endsAtMs);
     if (over || now >= this.#reportAtMs) this.#report(now);
     if (over) return this.#end();
-    // Timers count whole milliseconds and are never early: the next request must not find this thread asleep.
+    // Rounded down: the next request must not find this thread asleep.
     // In a closed loop an answer makes the next one due, so there it looks every millisecond.
-    const sleepMaxMs = this.#options.plan.loop.kind === 'open' ? SLEEP_MAX_MS : 1;
-    const sleepMs = Math.min(sleepMaxMs, Math.max(1, Math.floor(sender.nextDueMs() - nowMs())));
+    const sleepMaxMs = this.#options.plan.loop.kind === 'open' ? SLEEP_MAX_MS : TIMER_STEP_MS;
+    const sleepMs = Math.min(sleepMaxMs, Math.max(TIMER_STEP_MS, Math.floor(sender.nextDueMs() - nowMs())));
     this.#wakeAtMs = nowMs() + sleepMs;
     this.#timer = setTimeout(this.#wake, sleepMs);
+    this.#approach();
   };
+
+  /**
+   * Blocks the thread for the last fraction of a millisecond before a request, which a timer would add to its latency.
+   * Only while no answer is awaited: one that came meanwhile would be read late.
+   */
+  #approach(): void {
+    const sender = this.#sender;
+    if (this.#isApproaching || sender.flights.count > 0 || sender.exhausted()) return;
+    const waitMs = sender.nextDueMs() - nowMs();
+    if (waitMs > TIMER_STEP_MS) return;
+    this.#isApproaching = true;
+    setImmediate(() => {
+      Atomics.wait(NEVER_NOTIFIED, 0, 0, Math.min(waitMs, sender.nextDueMs() - nowMs()));
+      // After one more look at the sockets: the server may have closed one meanwhile.
+      setImmediate(() => {
+        this.#isApproaching = false;
+        sender.tick();
+        this.#approach();
+      });
+    });
+  }
 
   #report(now: number): void {
     this.#reportAtMs = now + REPORT_MS;
