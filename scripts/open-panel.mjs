@@ -18,7 +18,7 @@ export async function openPanel(args) {
   const reason = failure ?? (await runElectron(args));
   process.stderr.write(`${reason}: the panel opens in the browser.\n`);
   process.argv.splice(2, Infinity, 'serve', '--open', ...args);
-  await import('../out/main/headless.js');
+  await import('./headless.mjs');
 }
 
 /** Resolves to null when Electron is here, else to why it is not. */

@@ -11,5 +11,5 @@ if (command === 'desktop') {
   await openPanel(args);
 } else {
   await build();
-  await import('../out/main/headless.js');
+  await import('./headless.mjs');
 }
