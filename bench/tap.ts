@@ -26,6 +26,8 @@ type Bench = Options & {
   client: string;
 };
 
+/** Runs of wrk between a tap's first, in which its code is compiled, and the one that stands for the rest of its life. */
+const WARM_UP_RUNS = 2;
 const PROGRAMS = LENT_PROGRAMS.flatMap((volume) => ['--volume', volume]);
 const NGINX = `
 user root;
@@ -85,10 +87,18 @@ async function measureCost(bench: Bench): Promise<Figures> {
       return measured;
     });
   await wrk(bench, 32);
+  const shares = { first: [] as number[], later: [] as number[] };
   const rates = await interleaved(
     quick ? 3 : 8,
-    () => tapped((container) => requestsPerCpuS(bench, [container])),
-    () => requestsPerCpuS(bench, []),
+    () =>
+      tapped(async (container) => {
+        shares.first.push((await loadWith(bench, [container])).othersShare);
+        for (let run = 0; run < WARM_UP_RUNS; run++) await wrk(bench, 32);
+        const { perCpuS, othersShare } = await loadWith(bench, [container]);
+        shares.later.push(othersShare);
+        return perCpuS;
+      }),
+    async () => (await loadWith(bench, [])).perCpuS,
   );
   const sampledOneIn = Math.max(...samples);
   const ofRates = megabytes.slice();
@@ -105,6 +115,8 @@ async function measureCost(bench: Bench): Promise<Figures> {
   return {
     // Compares neighbouring rounds, because the machine's speed changes over time.
     tap_throughput_share: median(rates.a.map((rate, round) => rate / (rates.b[round] ?? Number.NaN))),
+    tap_cpu_share: median(shares.later),
+    tap_first_cpu_share: median(shares.first),
     tap_added_p50_ms: median(latencies.a) - median(latencies.b),
     tap_mb: median(ofRates),
     tap_sampled_one_in: sampledOneIn,
@@ -113,17 +125,21 @@ async function measureCost(bench: Bench): Promise<Figures> {
 
 /**
  * Throughput by the processor time of nginx, wrk and `others`: all of them share the same processors, so that what
- * one takes the others lack. Unlike requests a second, it does not depend on what else the machine does.
+ * one takes the others lack. Unlike requests a second, it does not depend on what else the machine does. `othersShare`,
+ * their part of that time, does not depend on the machine's speed either, but lacks what the kernel spends on copies.
  */
-async function requestsPerCpuS(bench: Bench, others: readonly string[]): Promise<number> {
-  const containers = [bench.service, bench.client, ...others];
-  const cpuNs = async () => {
+async function loadWith(bench: Bench, others: readonly string[]): Promise<{ perCpuS: number; othersShare: number }> {
+  const cpuNs = async (containers: readonly string[]) => {
     const stats = await Promise.all(containers.map((container) => statsOf(bench, container)));
     return stats.reduce((sum, { cpu_stats: { cpu_usage: usage } }) => sum + usage.total_usage, 0);
   };
-  const before = await cpuNs();
+  const look = () => Promise.all([cpuNs([bench.service, bench.client]), cpuNs(others)]);
+  const before = await look();
   const { requests } = await wrk(bench, 32);
-  return (requests * 1e9) / ((await cpuNs()) - before);
+  const after = await look();
+  const othersNs = after[1] - before[1];
+  const allNs = after[0] - before[0] + othersNs;
+  return { perCpuS: (requests * 1e9) / allNs, othersShare: othersNs / allNs };
 }
 
 const statsOf = ({ engine }: Bench, container: string) =>
