@@ -3,6 +3,7 @@
  * must never be killed. A mark made of the process's start time tells them apart.
  */
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { z } from 'zod';
@@ -32,15 +33,18 @@ export async function livenessOf(identity: Identity): Promise<Liveness> {
 
 type Found = { mark: string; state: string };
 
-/** The fields of a process from its state on: its name before them may hold spaces and parentheses itself. */
-export async function linuxStat(pid: number): Promise<string[]> {
-  const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
+/**
+ * The fields of a process from its state on: its name before them may hold spaces and parentheses itself. Read
+ * synchronously: /proc waits for no disk, and `readFile` allocates 64 KiB for each file of unknown size.
+ */
+export function linuxStat(pid: number): string[] {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 async function linuxProcess(pid: number): Promise<Found | null> {
   try {
-    const fields = await linuxStat(pid);
+    const fields = linuxStat(pid);
     const [state, startTicks] = [fields[0], fields[19]];
     if (state === undefined || startTicks === undefined) return null;
     return { mark: `${await bootId()}:${startTicks}`, state };

@@ -1,6 +1,6 @@
 /** CPU and memory of one process, as the system reports them. */
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { linuxStat } from './process-identity.ts';
 
@@ -13,14 +13,15 @@ export type ProcessUsage = { cpuMs: number; memoryBytes: number };
 /** Processor time used so far and memory of its own; null when it ended or the system does not say. */
 export async function usageOf(pid: number): Promise<ProcessUsage | null> {
   try {
-    return process.platform === 'linux' ? await linuxUsage(pid) : await posixUsage(pid);
+    return process.platform === 'linux' ? linuxUsage(pid) : await posixUsage(pid);
   } catch {
     return null;
   }
 }
 
-async function linuxUsage(pid: number): Promise<ProcessUsage> {
-  const [fields, status] = await Promise.all([linuxStat(pid), readFile(`/proc/${pid}/status`, 'utf8')]);
+function linuxUsage(pid: number): ProcessUsage {
+  const fields = linuxStat(pid);
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const anonymousKb = Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0);
   return {
     cpuMs: (Number(fields[11]) + Number(fields[12])) * MS_PER_TICK,
