@@ -16,7 +16,7 @@ export const staticStages = [
   { name: 'tidy', run: tool('node', ['scripts/tidy.ts']) },
   { name: 'docs', run: tool('node', ['scripts/docs.ts', '--check']) },
 ];
-export const unitStage = { name: 'unit', vitest: ['unit'], workers: 2 };
+export const unitStage = { name: 'unit', vitest: ['unit'], workers: 3 };
 
 if (import.meta.filename === process.argv[1]) process.exitCode = await check();
 

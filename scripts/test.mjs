@@ -41,6 +41,10 @@ process.exitCode = await runStages(
     [
       { name: 'journeys', playwright: ['web'], ...journeysOn('process') },
       { name: 'stand-in', playwright: ['electron-stub'], ...journeysOn('process') },
+    ],
+    // These wait for time-outs or for their engine most of the time.
+    [
+      { name: 'resilience', vitest: ['resilience'], workers: 2, missing, ...needsDocker },
       {
         name: 'on-docker',
         playwright: ['web', 'electron-stub'],
@@ -50,7 +54,5 @@ process.exitCode = await runStages(
       },
       { name: 'podman', vitest: ['podman'], ...podman },
     ],
-    // It waits for time-outs most of the time.
-    [{ name: 'resilience', vitest: ['resilience'], workers: 2, missing, ...needsDocker }],
   ],
 );
