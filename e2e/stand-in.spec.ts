@@ -39,11 +39,10 @@ test('a preload that loads a module of Node is not run, and the page has no brid
   const said = async () => (await page.consoleMessages()).map((message) => message.text()).join();
   await expect.poll(said).toContain('Unable to load preload script');
   expect(await said()).toContain('module not found: node:fs');
-  // The preload fails before the page has loaded, and a page that loses a file loads again: `evaluate` throws then.
-  await expect(async () => {
-    const known = await page.evaluate(() => [document.title, document.readyState, 'orrery' in globalThis]);
-    expect(known).toEqual(['Orrery', 'complete', false]);
-  }).toPass({ timeout: 15_000 });
+  // It takes itself for a page in a browser, and asks once how to get in.
+  await page.waitForURL(/\?token=$/);
+  await expect(page.getByRole('alert').first()).toBeVisible();
+  expect(await page.evaluate(() => 'orrery' in globalThis)).toBe(false);
 });
 
 test('a page has the bridge and nothing of Node or Electron, goes nowhere else and opens no window', async ({

@@ -38,6 +38,7 @@ export const hasDesktop = (): boolean => preloadBridge() !== null;
 export const pathOf = (file: File): string => preloadBridge()?.pathOf(file) ?? '';
 
 const KEY = 'orrery.key';
+const NO_TOKEN = '?token=';
 
 /**
  * The key of this browser. The link that lets it in brings a code, which is exchanged for the key once; other tabs and
@@ -52,8 +53,9 @@ async function browserKey(): Promise<string> {
     window.history.replaceState(null, '', window.location.pathname);
   }
   const key = window.localStorage.getItem(KEY);
-  // Admitted before, but the browser has lost the key: the panel's answer says what to do.
-  if (key === null) window.location.replace('/?token=');
+  // Admitted before, but the browser has lost the key: the panel's answer says what to do. A desktop whose preload failed
+  // answers with this page again.
+  if (key === null && window.location.search !== NO_TOKEN) window.location.replace(`/${NO_TOKEN}`);
   return key ?? '';
 }
 
