@@ -114,7 +114,7 @@ export class ResponseReader {
 
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** Matches a header in a head, with its value as the first group. */
-const headerNamed = (name: string): RegExp => new RegExp(`\\n${name}:([^\\r]*)`, 'i');
+const headerNamed = (name: string): RegExp => new RegExp(`\\r\\n${name}:([^\\r]*)`, 'i');
 const LOCATION = headerNamed('Location');
 const CONNECTION = headerNamed('Connection');
 const KEEP_ALIVE = headerNamed('Keep-Alive');
