@@ -23,6 +23,9 @@ export const extrasFolder = isClone
     ? path.join(root, 'extras')
     : path.join(homedir(), '.cache', 'orrery');
 
+/** Node's compile cache, for the command line and for the programs that tests start. */
+export const compiledFolder = path.join(root, 'node_modules', '.cache', 'orrery', 'compiled');
+
 const bin = path.join(extrasFolder, 'node_modules', '.bin');
 /** The environment in which the tools of node_modules, its Node among them, come first. */
 export const toolEnvironment = { ...process.env, PATH: `${bin}${path.delimiter}${process.env.PATH || ''}` };

@@ -3,18 +3,17 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { root, toolEnvironment } from './bootstrap.mjs';
+import { compiledFolder, root, toolEnvironment } from './bootstrap.mjs';
 import { runCommand } from './run-command.mjs';
 import { takeTemporaryFolder } from './temporary-folder.mjs';
 
 const reports = path.join(root, 'test-results');
-/** Tests start hundreds of our programs from their sources: the second start of each costs half. */
-const compiled = path.join(root, 'node_modules', '.cache', 'orrery', 'compiled');
 process.on('exit', takeTemporaryFolder());
 const env = {
   ...toolEnvironment,
   NO_COLOR: '1',
-  NODE_COMPILE_CACHE: compiled,
+  // Tests start hundreds of our programs from their sources: the second start of each costs half.
+  NODE_COMPILE_CACHE: compiledFolder,
   TMPDIR: tmpdir(),
   TEMP: tmpdir(),
 };
