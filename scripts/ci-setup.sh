@@ -59,6 +59,11 @@ if ! docker info >/dev/null 2>&1; then
   done
   docker info >/dev/null 2>&1 || tail -n 20 /tmp/orrery-dockerd.log
 fi
+# Without systemd, all containers together get the processor share of one session, and tests start dozens of sessions.
+if [ -d /sys/fs/cgroup/cpu ] && [ ! -d /run/systemd/system ]; then
+  mkdir -p /sys/fs/cgroup/cpu/docker
+  echo 8192 >/sys/fs/cgroup/cpu/docker/cpu.shares
+fi
 docker info --format 'Docker {{.ServerVersion}}, {{.Driver}}, {{.NCPU}} CPUs'
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.
