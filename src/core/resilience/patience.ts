@@ -140,12 +140,16 @@ function attemptsOf({ edge, before, during, requests }: Evidence, sent: number):
   return sent / ((askedDuring * usual) / askedBefore);
 }
 
+/** In one pass for each command: a storm has thousands of attempts, and is judged several times a second. */
 function pausesMs(requests: readonly ProjectRequest[]): number[] {
-  const inOrder = requests.toSorted((a, b) => a.askedUs - b.askedUs);
-  return inOrder.filter(hasFailed).flatMap((failed) => {
-    const failedMs = endedMs(failed);
-    if (failedMs === null) return [];
-    const next = inOrder.find((other) => other.command === failed.command && askedMs(other) >= failedMs);
-    return next === undefined ? [] : [askedMs(next) - failedMs];
+  const inOrder = (timesMs: number[]): number[] => timesMs.toSorted((a, b) => a - b);
+  return [...Map.groupBy(requests, ({ command }) => command).values()].flatMap((alike) => {
+    const attemptsMs = inOrder(alike.map(askedMs));
+    let next = 0;
+    return inOrder(alike.filter(hasFailed).flatMap((failed) => endedMs(failed) ?? [])).flatMap((failedMs) => {
+      while ((attemptsMs[next] ?? Infinity) < failedMs) next += 1;
+      const nextMs = attemptsMs[next];
+      return nextMs === undefined ? [] : nextMs - failedMs;
+    });
   });
 }
