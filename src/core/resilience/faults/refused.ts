@@ -5,7 +5,7 @@ import { healthWeaknesses } from '../health-checks.ts';
 import { describeOperations, operationsOf } from '../operations.ts';
 import { patienceOf } from '../patience.ts';
 import { recoveredMs, recoveryWeaknesses } from '../recovery.ts';
-import { ATTEMPTS_MAX, stormOf } from '../retries.ts';
+import { stormOf } from '../retries.ts';
 import { say, writeMs } from '../sentences.ts';
 
 const ENOUGH = 8;
@@ -20,9 +20,9 @@ export const refused: ResilienceFault = {
   spec: ({ from, to }, forMs) => ({ kind: 'link', from: [from], to: [to], bothWays: false, refusalShare: 1, forMs }),
   isSeen(evidence) {
     const { edge, during, requests } = evidence;
-    const attempts = patienceOf(evidence)?.attempts ?? 1;
-    // Some time shows whether retries end.
-    const isRetrying = attempts > 2 && attempts <= ATTEMPTS_MAX;
+    const patience = patienceOf(evidence);
+    // Some time shows whether retries end, or become a storm.
+    const isRetrying = patience !== null && (patience.attempts ?? 1) > 2 && stormOf(evidence, patience).length === 0;
     return !isRetrying && askedIn(requests, during).filter((request) => isOn(edge, request)).length >= ENOUGH;
   },
   judge(evidence) {

@@ -1,0 +1,44 @@
+/** A site that retries a refused call, for several of its own requests at once. */
+import { expect, test } from 'vitest';
+import { AFTER, BEFORE, every, evidence, kinds, READ, request, SITE } from './evidence.testing.ts';
+import { RESILIENCE_FAULTS } from './faults.ts';
+
+const { refused } = RESILIENCE_FAULTS;
+const ATTEMPT_MS = 1;
+
+/** @param pausesMs one for each retry */
+function retrying(perS: number, pausesMs: number[], forMs = 8_000) {
+  const during = { startMs: BEFORE.endMs, endMs: BEFORE.endMs + forMs };
+  const paceMs = 1_000 / perS;
+  const calm = [BEFORE, AFTER].flatMap((span) => [
+    ...every(paceMs, span, (atMs) => request(SITE, atMs, 20)),
+    ...every(paceMs, span, (atMs) => request(READ, atMs + 5, 10)),
+  ]);
+  const offsetsMs = pausesMs.reduce((all, pauseMs) => [...all, (all.at(-1) ?? 0) + ATTEMPT_MS + pauseMs], [1]);
+  const asked = every(paceMs, during, (atMs) => request(SITE, atMs, (offsetsMs.at(-1) ?? 0) + ATTEMPT_MS, 'error'));
+  const attempts = asked.flatMap(({ askedUs }) =>
+    offsetsMs.map((offsetMs) => request({ ...READ, command: null }, askedUs / 1_000 + offsetMs, ATTEMPT_MS, 'refused')),
+  );
+  const longPolls = [1, 2, 3].map((atMs) => request({ ...SITE, command: 'GET /events' }, -atMs, null, 'waiting'));
+  return evidence([...calm, ...asked, ...attempts, ...longPolls], { during });
+}
+
+const times = (count: number, pauseMs: number) => Array.from({ length: count }, () => pauseMs);
+const RATES = [2, 5, 23, 60];
+
+test.each(RATES)('at %i requests a second, attempts of other requests do not hide the pauses of each', (perS) => {
+  const growing = [100, 200, 400, 800, 800, 800, 800, 800, 800, 800];
+  for (const pausesMs of [times(9, 130), times(19, 470), growing])
+    expect(kinds(refused.judge(retrying(perS, pausesMs))), pausesMs.join()).toEqual([]);
+});
+
+test.each(RATES)('at %i requests a second, many retries without a pause are a storm, and few are none', (perS) => {
+  for (const pausesMs of [times(6, 0), times(19, 3), times(19, 40), times(200, 10)])
+    expect(kinds(refused.judge(retrying(perS, pausesMs))), pausesMs.join()).toEqual(['retry-storm']);
+  expect(kinds(refused.judge(retrying(perS, times(3, 0))))).toEqual([]);
+});
+
+test('a caller that retries is watched for the whole time, unless its storm is certain', () => {
+  const isSeen = (pausesMs: number[]) => refused.isSeen(retrying(2, pausesMs, refused.leastMs));
+  expect([[], times(3, 0), times(19, 130), times(19, 3)].map(isSeen)).toEqual([true, false, false, true]);
+});
