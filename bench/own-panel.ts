@@ -6,18 +6,18 @@ import type { Client } from '../src/contract/contract.ts';
 import type { ClusterPicture } from '../src/core/cluster-picture.ts';
 import { localClient } from '../src/main/command-line/panel-client.ts';
 import { waitFor } from '../src/main/command-line/wait-for.ts';
-import { createPanel } from '../src/main/panel.ts';
+import { createPanel, type Panel } from '../src/main/panel.ts';
 
 /** An image may have to be built first. */
 const LIMIT_MS = 300_000;
 
 /** Opens the panel for `use`; nothing of it or its cluster is there afterwards. */
-export async function withPanel<T>(use: (client: Client) => Promise<T>): Promise<T> {
+export async function withPanel<T>(use: (client: Client, panel: Panel) => Promise<T>): Promise<T> {
   const home = await mkdtemp(path.join(tmpdir(), 'orrery-bench-'));
   const panel = await createPanel({ home, host: 'web' });
   const client = localClient(panel.handlers);
   try {
-    return await use(client);
+    return await use(client, panel);
   } finally {
     client.close();
     await panel.close('remove');

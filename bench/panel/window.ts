@@ -1,18 +1,25 @@
-/** The window as it is shipped, on a panel whose cluster is fake, in Chromium without a GPU. */
+/** The window as it is shipped, in Chromium without a GPU. */
 import path from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { startWebHost } from '../../src/main/bridge/websocket-host.ts';
+import type { Panel } from '../../src/main/panel.ts';
 import { PanelBench, ready, start } from '../../src/main/panel.testing.ts';
 
 export type Stage = { page: Page; close(): Promise<void> };
 
-/** The Topology page of a cluster with `nodes` nodes, master and headnode among them. */
+/** The Topology page of a fake cluster with `nodes` nodes, master and headnode among them. */
 export async function openStage(nodes: number, requestsPerSecond: number): Promise<Stage> {
   const bench = new PanelBench({ beats: true, requestsPerSecond });
   const panel = await bench.open();
   const datanodes = Math.min(100, Math.floor(nodes * 0.4));
   await start(panel, { workers: nodes - 2 - datanodes, datanodes });
   await ready(panel);
+  const { page, close } = await openWindow(panel);
+  return { page, close: () => close().then(() => bench.close()) };
+}
+
+/** The Topology page of a panel whose cluster runs. */
+export async function openWindow(panel: Panel): Promise<Stage> {
   const folder = path.resolve(import.meta.dirname, '../../out/renderer');
   const host = await startWebHost({ handlers: panel.handlers, folder, port: 0 });
   const executablePath = process.env['ORRERY_CHROMIUM'] ?? '/usr/bin/chromium-headless-shell';
@@ -28,7 +35,6 @@ export async function openStage(nodes: number, requestsPerSecond: number): Promi
     async close() {
       await browser.close();
       await host.close();
-      await bench.close();
     },
   };
 }
