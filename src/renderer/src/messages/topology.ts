@@ -19,6 +19,11 @@ export const topology = {
     'Les enregistrements sont répartis en shards, et chaque shard a des copies sur plusieurs datanodes.',
     'Los registros se reparten en shards, y cada shard tiene copias en varios datanodes.',
   ],
+  'topology.few-datanodes': [
+    'Too few for {replicas} copies',
+    'Trop peu pour {replicas} copies',
+    'Insuficientes para {replicas} copias',
+  ],
   'topology.missing-copies': [
     '{short, plural, one {# shard lacks} other {# shards lack}} a copy',
     'Il manque une copie à {short, plural, one {# shard} other {# shards}}',

@@ -90,16 +90,20 @@ function LaneTitle({ role }: { role: Lane['role'] }) {
 /** Nothing while every shard has its copies. Leads to where they are restored. */
 function MissingCopies() {
   const short = usePicture((picture) => shortageOf(picture)?.short ?? 0);
+  const lacksNodes = usePicture(
+    (picture) => picture.phase === 'running' && (shortageOf(picture)?.copiesWithoutNode ?? 0) > 0,
+  );
+  const replicas = usePicture(({ store }) => store.settings?.replicas ?? 0);
   // A cluster that has just started is still making its first copies.
   const isYoung = useNowMs(1_000) - (useBegunMs() ?? 0) < FIRST_COPIES_MS;
-  if (short === 0 || isYoung) return null;
+  if (short === 0 || (isYoung && !lacksNodes)) return null;
   const show = (): void => {
     showRecordsTab('shards');
     openPage('records');
   };
   return (
     <button type="button" className={styles['missingCopies']} title={t('hint.shard')} onClick={show}>
-      {t('topology.missing-copies', { short })}
+      {lacksNodes ? t('topology.few-datanodes', { replicas }) : t('topology.missing-copies', { short })}
     </button>
   );
 }
