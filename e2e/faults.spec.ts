@@ -3,10 +3,12 @@ import { expect, test } from './fixtures.ts';
 import { expectAccessible, PART } from './support/accessible.ts';
 
 test('the first minute, then a delay from the menu, all healed and proved clean', async ({ own, openWindow }) => {
-  const { panel } = await own.start({ args: ['--workers', '2', '--datanodes', '3'] });
+  // The cluster that a machine with two cores begins with.
+  const { panel } = await own.start({ args: ['--workers', '1', '--datanodes', '2'] });
   const window = await openWindow(panel);
   const { page, topology, timeline } = window;
-  await window.expectRunning(7);
+  await window.expectRunning(5);
+  await expect(page.getByRole('button', { name: 'Too few for 3 copies' })).toBeVisible();
 
   await test.step('the first minute is played, by what happens and not by the clock', async () => {
     await page.keyboard.press('Control+k');
@@ -17,6 +19,10 @@ test('the first minute, then a delay from the menu, all healed and proved clean'
       await expect(tour).toHaveAttribute('data-step', step, { timeout: 30_000 });
       await expect(page.locator('[data-pointed]')).toBeVisible();
       if (step === 'heal') await expectAccessible(page, 'the first minute', PART.side);
+      if (step === 'repair') {
+        await expect(tour).toContainText('spawn 2 more datanodes');
+        await expect(page.locator('[data-pointed]')).toHaveAccessibleName('Spawn datanode');
+      }
       await tour.getByRole('button', { name: 'Do it' }).dblclick();
     }
     await expect(tour).toHaveAttribute('data-step', 'over', { timeout: 30_000 });

@@ -257,4 +257,9 @@ export const faults = {
     'Chaque shard a trois copies. Celles qui meurent avec lui sont refaites sur les autres datanodes.',
     'Cada shard tiene tres copias. Las que mueren con él se rehacen en los otros datanodes.',
   ],
+  'tour.repair-room': [
+    'To make room for them, spawn {count, plural, one {# more datanode} other {# more datanodes}}.',
+    'Pour leur faire de la place, lancez {count, plural, one {# datanode} other {# datanodes}} de plus.',
+    'Para hacerles sitio, lance {count, plural, one {# datanode} other {# datanodes}} más.',
+  ],
 } satisfies Messages;

@@ -14,7 +14,7 @@ import { pictureStore, readyNodes, useEvents, usePicture } from '../../stores/pi
 import { edgeOf, rateOf, useSampled } from '../../stores/samples-store.ts';
 import { selectNodes } from '../../stores/selection-store.ts';
 import { showStep, useTour, wasSeen } from '../../stores/tour-store.ts';
-import { effectOf, stepAfter, TOUR_STEPS, type TourStep } from './tour-steps.ts';
+import { datanodesLacking, effectOf, stepAfter, TOUR_STEPS, type TourStep } from './tour-steps.ts';
 
 /** Longer than any effect takes: a node's start on a busy machine, or the copies of all shards. */
 const EFFECT_MS = 60_000;
@@ -47,13 +47,11 @@ async function cutOff(node: string | undefined): Promise<void> {
 /** Enough that there are some in every shard. */
 const RECORDS = 500;
 
-/** A copy needs a node that has none yet, so one more datanode than there are copies; and it needs records. */
 async function watchRepair(node: string | undefined): Promise<void> {
-  const { picture } = pictureStore.getState();
   showRecordsTab('shards');
   openPage('records');
-  const datanodes = readyNodes('datanode');
-  if (datanodes.length <= (picture.store.settings?.replicas ?? 3)) await spawnNodes('datanode', 1);
+  const lacking = datanodesLacking(pictureStore.getState().picture, node);
+  if (lacking > 0) await spawnNodes('datanode', lacking);
   const records = Array.from({ length: RECORDS }, (_, at) => ({
     key: `first-minute/${at + 1}`,
     value: `Record ${at + 1}`,
@@ -98,6 +96,7 @@ export function Tour() {
 function Step({ now, node }: { now: TourStep | undefined; node: string | undefined }) {
   const [isDone, setDone] = useDone();
   usePointer(isDone ? undefined : now, node);
+  const lacking = usePicture((picture) => (now === 'repair' && !isDone ? datanodesLacking(picture, node) : 0));
   const doIt = (step: TourStep): void => {
     setDone(true);
     perform(ACTS[step](node));
@@ -116,6 +115,7 @@ function Step({ now, node }: { now: TourStep | undefined; node: string | undefin
       <div style={{ flex: 1 }} aria-live="polite">
         <Result />
         <strong>{t(now ? `tour.${now}` : 'tour.over')}</strong> {t(now ? `tour.${now}-why` : 'tour.over-why')}
+        {lacking > 0 && ` ${t('tour.repair-room', { count: lacking })}`}
       </div>
       {now && (
         <Button onClick={() => doIt(now)} disabled={isDone}>
@@ -174,7 +174,10 @@ const STATIONS: Record<TourStep, (node: string | undefined) => string[]> = {
   kill: (node) => ['[data-tour="kill worker"]', ...signOf(node)],
   partition: (node) => ['[data-tour="cut-off datanode"]', '[data-tour="break datanode"]', ...signOf(node)],
   heal: () => ['[data-tour="heal-all"]'],
-  repair: (node) => ['[data-tour="kill datanode"]', ...signOf(node)],
+  repair: (node) =>
+    datanodesLacking(pictureStore.getState().picture, node) > 0
+      ? ['[data-tour="spawn-datanode"]', '[href="#/topology"]']
+      : ['[data-tour="kill datanode"]', ...signOf(node)],
 };
 
 const signOf = (node: string | undefined): string[] => [

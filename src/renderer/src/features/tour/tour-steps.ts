@@ -1,5 +1,6 @@
 /** The guided first minute: each step is over when its effect can be seen, not when it was asked for. Pure. */
 import type { MonitorEvent } from '../../../../../containers/protocol/stream.ts';
+import type { ClusterPicture } from '../../../../core/cluster-picture.ts';
 import type { JournalBody, JournalEvent } from '../../../../core/journal.ts';
 
 export const TOUR_STEPS = ['spawn', 'load', 'kill', 'partition', 'heal', 'repair'] as const;
@@ -46,6 +47,12 @@ const killedIn = (events: readonly JournalEvent[]): string[] =>
   events.flatMap(({ body }) => (body.type === 'node-exited' && body.cause === 'killed' ? body.node : []));
 
 export const effectOf = (step: TourStep, seen: Seen): JournalEvent | null => EFFECTS[step](seen) ?? null;
+
+/** Datanodes to spawn so that every copy has a node without `victim`: a datanode holds one copy of a shard at most. */
+export function datanodesLacking({ nodes, store }: ClusterPicture, victim: string | undefined): number {
+  const staying = nodes.filter(({ node, role, state }) => role === 'datanode' && state !== 'dead' && node !== victim);
+  return Math.max(0, (store.settings?.replicas ?? 0) - staying.length);
+}
 
 /** The step after one, null after the last. */
 export function stepAfter(step: TourStep): TourStep | null {
