@@ -147,14 +147,10 @@ export function linesOf(layout: Layout, sent: readonly Pair[], troubled: readonl
   }
   add(CLIENT, 'master', 'traffic');
   add(CLIENT, 'headnode', 'traffic');
-  for (const { from, to } of sent) {
-    const [start, end] = [layout.shownBy.get(from) ?? '', layout.shownBy.get(to) ?? ''];
+  for (const { from, to } of [...sent, ...troubled]) {
+    const [start, end] = [layout.shownBy.get(from) ?? from, layout.shownBy.get(to) ?? to];
     // Answers use the line that is there already.
     if (!lines.has(lineId(end, start))) add(start, end, 'exchange');
-  }
-  for (const { from, to } of troubled) {
-    const [start, end] = [layout.shownBy.get(from) ?? '', layout.shownBy.get(to) ?? ''];
-    if (!lines.has(lineId(start, end)) && !lines.has(lineId(end, start))) add(start, end, 'exchange');
   }
   return [...lines.values()];
 }

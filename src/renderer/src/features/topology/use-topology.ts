@@ -39,14 +39,6 @@ export function useTopology(area: Area): Topology {
       })
       .join(' '),
   );
-  // Counts change all the time; which pairs there are changes rarely, and only that moves lines.
-  const pairs = useSampled(() =>
-    allEdges()
-      .filter((edge) => edge.sent > 0)
-      .map((edge) => lineId(edge.from, edge.to))
-      .sort()
-      .join(' '),
-  );
   const troubled = usePicture(({ faults, nodes }) => [...troubledEdges(faults, nodes).keys()].sort().join(' '));
   const needed = usePicture(({ nodes }) =>
     nodes
@@ -62,14 +54,20 @@ export function useTopology(area: Area): Topology {
     return { nodes, slots, box: layOut(nodes, slots).box };
   }, [run, parts]);
   const spread = spreadIn(box, area);
+  const layout = useMemo(() => layOut(nodes, slots, spread), [nodes, slots, spread]);
+  // Only a new pair moves lines. Members count as their group: among hundreds, some pair is new in every sample.
+  const pairs = useSampled(() => {
+    const shown = (node: string): string => (isProject ? node : (layout.shownBy.get(node) ?? node));
+    const talking = allEdges().filter(({ sent }) => sent > 0);
+    return [...new Set(talking.map(({ from, to }) => lineId(shown(from), shown(to))))].sort().join(' ');
+  });
   return useMemo(() => {
     if (isProject) return projectTopology(parts, pairsIn(pairs), pairsIn(troubled), pairsIn(needed));
-    const layout = layOut(nodes, slots, spread);
     const lines = placeRates(linesOf(layout, pairsIn(pairs), pairsIn(troubled)), layout.placed);
     const hosts = new Map(nodes.flatMap(({ node, host }) => (host === '' ? [] : [[node, host]])));
     const frames = hostFrames(layout.placed, hosts);
     return { layout, slots, lines, isCrowded: false, stage: stageOf(layout, lines), frames };
-  }, [parts, nodes, slots, spread, isProject, pairs, troubled, needed]);
+  }, [parts, nodes, slots, layout, isProject, pairs, troubled, needed]);
 }
 
 function laneNodeOf(text: string): LaneNode & { host: string } {
