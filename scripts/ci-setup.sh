@@ -60,7 +60,7 @@ if ! docker info >/dev/null 2>&1; then
   docker info >/dev/null 2>&1 || tail -n 20 /tmp/orrery-dockerd.log
 fi
 # Without systemd, all containers together get the processor share of one session, and tests start dozens of sessions.
-if [ -d /sys/fs/cgroup/cpu ] && [ ! -d /run/systemd/system ]; then
+if [ -w /sys/fs/cgroup/cpu ] && [ ! -d /run/systemd/system ]; then
   mkdir -p /sys/fs/cgroup/cpu/docker
   echo 8192 >/sys/fs/cgroup/cpu/docker/cpu.shares
 fi
