@@ -10,7 +10,7 @@ import { isRunning, until, withPanel } from './own-panel.ts';
 import { openWindow } from './panel/window.ts';
 
 const NODE = 'worker-1';
-/** No wait for an event: the respawn's work in Docker and its animation would otherwise be measured too. */
+/** No event tells when a respawned node and Docker are idle again, and their work would count towards the next kill. */
 const SETTLE_MS = 1_500;
 
 export function run({ quick, say }: Options): Promise<Figures> {

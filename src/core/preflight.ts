@@ -19,7 +19,7 @@ const CPUS_MIN = 3;
 /** Nine nodes at rest take about 150 MB; the rest is for the image's build, load and the engine. */
 const MEMORY_BYTES_MIN = 2 * 1_073_741_824;
 
-/** The default where the engine has room for it, else the smallest cluster that shows everything. */
+/** The default where the engine has room for it, else a small cluster that starts quickly. */
 export function offerNodes({ cpus, memoryBytes }: Machine): Offer {
   const small = cpus < CPUS_MIN || memoryBytes < MEMORY_BYTES_MIN;
   return { ...(small ? SMALL : DEFAULT_NODES), small };
