@@ -13,21 +13,19 @@ import {
   rmSync,
   statSync,
   symlinkSync,
-  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { isClone, root, underNode24 } from './bootstrap.mjs';
+import { withLock } from './folder-lock.mjs';
 import { addPackages, packagesOf } from './install.mjs';
 
 const stampFile = path.join(root, 'out', '.built-from');
 const lockFolder = path.join(root, 'out', '.building');
 const inputs = ['containers', 'src', 'docs', 'electron.vite.config.ts', 'tsconfig.base.json'];
 const NOT_BUILT = /\.(test|testing|cases)\.tsx?$|^containers\/sim\//;
-/** A running build touches its lock more often than this; an older lock is left from a killed build. */
-const LOCK_STALE_MS = 60_000;
 
 function* filesOf(name, isFolder = statSync(path.join(root, name)).isDirectory()) {
   if (!isFolder) yield name;
@@ -106,8 +104,8 @@ export function isBuilt() {
 /** Brings out/ up to date; of several commands that start at once, one builds. Throws when a build step fails. */
 export async function build() {
   if (isBuilt()) return;
-  const unlock = lock();
-  try {
+  makeOut();
+  await withLock(lockFolder, async () => {
     if (isBuilt()) return;
     process.stderr.write('building (once)\n');
     rmSync(stampFile, { force: true });
@@ -119,29 +117,7 @@ export async function build() {
       ]),
     );
     writeFileSync(stampFile, hashes.join('\n'));
-  } finally {
-    unlock();
-  }
-}
-
-/** Making a folder is atomic everywhere: whoever makes it has the lock. Returns what gives it back. */
-function lock() {
-  makeOut();
-  for (;;) {
-    try {
-      mkdirSync(lockFolder);
-      const alive = setInterval(() => utimesSync(lockFolder, new Date(), new Date()), LOCK_STALE_MS / 4);
-      return () => {
-        clearInterval(alive);
-        rmSync(lockFolder, { recursive: true, force: true });
-      };
-    } catch (error) {
-      if (error.code === 'ENOSPC' || error.code === 'EDQUOT') throw error;
-      const ageMs = Date.now() - (statSync(lockFolder, { throwIfNoEntry: false })?.mtimeMs ?? Date.now());
-      if (ageMs > LOCK_STALE_MS) rmSync(lockFolder, { recursive: true, force: true });
-      else Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
-    }
-  }
+  });
 }
 
 function makeOut() {

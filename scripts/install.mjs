@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { become } from './become.mjs';
+import { withLock } from './folder-lock.mjs';
 
 // The lockfile says what each package must hash to, so what npm has kept need not be asked for again.
 const FLAGS = ['--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
@@ -25,17 +26,41 @@ export const nodePackages = (root) => readJson(path.join(root, 'scripts', 'node'
  * Brings node_modules of a clone in line with its lockfile: what the program is built from, with `tools` also what tests
  * and packages it, with `node` also a Node. Ends the process with npm's code when it fails.
  */
-export async function installDependencies(root, { tools, node }) {
-  const modules = path.join(root, 'node_modules');
+export async function installDependencies(root, wanted) {
+  if (planOf(root, wanted) === undefined) return;
+  mkdirSync(path.join(root, '.cache'), { recursive: true });
+  const code = await withLock(path.join(root, '.cache', 'installing'), () => {
+    // The command that held the lock may have installed all of it.
+    const plan = planOf(root, wanted);
+    return plan === undefined ? 0 : install(root, plan);
+  });
+  if (code !== 0) process.exit(code);
+}
+
+/**
+ * What is to be installed, if anything. New packages replace the whole folder, so tools and a Node that were there are
+ * installed again: an editor uses those tools, and npm runs this very script on that Node.
+ */
+function planOf(root, { tools, node }) {
+  const has = (name) => existsSync(path.join(root, 'node_modules', name));
   const manifest = readJson(path.join(root, 'package.json'));
   const isUpToDate = isInstalled(root, packagesOf(manifest, { tools: false }));
   const hasTools = Object.keys(manifest.devDependencies)
     .filter((name) => TOOLS.test(name))
-    .every((name) => existsSync(path.join(modules, name)));
-  const needsNode = node && !existsSync(path.join(modules, '.bin', 'node'));
-  const needsPackages = !isUpToDate || (tools && !hasTools);
-  if (!needsPackages && !needsNode) return;
-  process.stderr.write(`installing ${isUpToDate ? 'the tools that test and package' : 'dependencies'} (once)\n`);
+    .every(has);
+  if (isUpToDate && (hasTools || !tools))
+    return node && !has('.bin/node') ? { subject: 'Node', needsNode: true } : undefined;
+  return {
+    subject: isUpToDate ? 'the tools that test and package' : 'dependencies',
+    project: { allowScripts: manifest.allowScripts, dependencies: packagesOf(manifest, { tools: tools || hasTools }) },
+    needsNode: node || has('.bin/node'),
+  };
+}
+
+/** Resolves to npm's exit code. */
+async function install(root, { subject, project, needsNode }) {
+  process.stderr.write(`installing ${subject} (once)\n`);
+  const modules = path.join(root, 'node_modules');
   // Beside the old ones until all are there: a panel may be running from those, and an interruption harms nothing.
   const stage = path.join(root, '.cache', 'install');
   rmSync(stage, { recursive: true, force: true });
@@ -45,26 +70,24 @@ export async function installDependencies(root, { tools, node }) {
   // npm unpacks with one processor, so a second npm installs the Node: half of all bytes.
   const nodeStage = path.join(stage, 'node');
   const installations = [];
-  if (needsPackages) {
-    // Tools that were there stay: a start after an update takes nothing from an editor.
-    const dependencies = packagesOf(manifest, { tools: tools || hasTools });
-    const { allowScripts } = manifest;
+  if (project) {
     const packages = locked.filter((entry) => !isNode(entry) && entry[0] !== `node_modules/${NODE}`);
-    writeProject(stage, { allowScripts, dependencies }, packages);
+    writeProject(stage, project, packages);
     installations.push(npm(stage, ['ci']));
   }
-  if (node) {
+  if (needsNode) {
     writeProject(nodeStage, { optionalDependencies: nodes }, locked.filter(isNode));
     installations.push(npm(nodeStage, ['ci']));
   }
   const failed = (await Promise.all(installations)).find((code) => code !== 0);
-  if (failed !== undefined) process.exit(failed);
-  if (needsPackages) {
+  if (failed !== undefined) return failed;
+  if (project) {
     if (existsSync(modules)) renameSync(modules, path.join(stage, 'old'));
     renameSync(path.join(stage, 'node_modules'), modules);
   }
-  if (node) addNode(path.join(nodeStage, 'node_modules'), modules, Object.keys(nodes));
+  if (needsNode) addNode(path.join(nodeStage, 'node_modules'), modules, Object.keys(nodes));
   rmSync(stage, { recursive: true, force: true });
+  return 0;
 }
 
 function addNode(from, modules, names) {
