@@ -1,5 +1,5 @@
 /**
- * The window under load: 20, 200 and 600 nodes (the most a cluster may have) with 2,000 requests/s in Chromium
+ * The window under load: 20, 200 and 1,000 nodes with 2,000 requests/s in Chromium
  * without a GPU, frames a second, memory over the run; what an idle
  * window costs; and what the panel's own process costs while 100 nodes do nothing. The cluster is fake, the panel
  * and the window are those that are shipped.
@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import type { Figures, Options } from './measure.ts';
 import { browserShare, framesPerSecond, heapBytes, openStage } from './panel/window.ts';
 
-const SIZES = [20, 200, 600] as const;
+const SIZES = [20, 200, 1_000] as const;
 const REQUESTS_PER_SECOND = 2_000;
 /** Waits of this bench are no waits for something: frames and bytes are counted over a time, after as long as this. */
 const SETTLE_MS = 2_000;

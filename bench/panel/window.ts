@@ -1,9 +1,11 @@
 /** The window as it is shipped, in Chromium without a GPU. */
 import path from 'node:path';
 import { chromium, type Page } from '@playwright/test';
+import { WORKERS_MAX } from '../../src/contract/names.ts';
+import { NODES_MAX } from '../../src/core/preflight.ts';
 import { startWebHost } from '../../src/main/bridge/websocket-host.ts';
 import type { Panel } from '../../src/main/panel.ts';
-import { PanelBench, ready, start } from '../../src/main/panel.testing.ts';
+import { PanelBench, ready, start, until } from '../../src/main/panel.testing.ts';
 
 export type Stage = { page: Page; close(): Promise<void> };
 
@@ -12,8 +14,15 @@ export async function openStage(nodes: number, requestsPerSecond: number): Promi
   const bench = new PanelBench({ beats: true, requestsPerSecond });
   const panel = await bench.open();
   const datanodes = Math.min(100, Math.floor(nodes * 0.4));
-  await start(panel, { workers: nodes - 2 - datanodes, datanodes });
+  const workers = nodes - 2 - datanodes;
+  await start(panel, { workers: Math.min(workers, WORKERS_MAX), datanodes });
   await ready(panel);
+  if (workers > WORKERS_MAX) {
+    // The limit protects the engine, which is fake here.
+    NODES_MAX.worker = workers;
+    await panel.handlers['nodes.spawn']({ role: 'worker', count: workers - WORKERS_MAX });
+  }
+  await until(panel, (picture) => picture.nodes.filter(({ state }) => state === 'ready').length === nodes);
   const { page, close } = await openWindow(panel);
   return { page, close: () => close().then(() => bench.close()) };
 }

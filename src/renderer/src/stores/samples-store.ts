@@ -14,7 +14,6 @@ import type {
   Suspicion,
 } from '../../../../containers/protocol/stream.ts';
 import type { Connection } from '../../../core/compose/traffic.ts';
-import { edgeName } from '../../../core/faults/fault-rules.ts';
 import type { NodePicture } from '../../../core/cluster-picture.ts';
 import type { NodeState } from '../../../core/journal.ts';
 import type { NodeUsage, SamplePush } from '../../../contract/contract.ts';
@@ -39,6 +38,11 @@ export type SuspicionAt = Suspicion & { heardAtMs: number };
 
 type Monitor = SamplePush['monitor'];
 
+/** `rate`: requests a second, averaged over RATE_WINDOW_MS. */
+type Edge = { count: EdgeCount; rate: number };
+/** By caller, then callee: joining the two names for every look-up costs frames with a thousand edges. */
+type Edges = Map<string, Map<string, Edge>>;
+
 const nothing = () => ({
   latency: createOverallLatency(),
   /** Newest of each monitor. */
@@ -48,8 +52,7 @@ const nothing = () => ({
   beats: new Map<string, NumberRing<'atMs' | 'gapMs'>>(),
   suspicions: new Map<string, { last: SuspicionAt; marks: NumberRing<keyof SuspicionMark> }>(),
   usages: new Map<string, { last: NodeUsage; marks: NumberRing<'cpuShare' | 'memoryBytes'> }>(),
-  /** By name. `by`: which monitor counts it; `rate`: requests a second, averaged over RATE_WINDOW_MS. */
-  edges: new Map<string, { count: EdgeCount; by: Monitor; rate: number }>(),
+  edges: new Map<Monitor, Edges>(),
   connections: [] as readonly Connection[],
 });
 let known = nothing();
@@ -107,15 +110,25 @@ export function nextRate(rate: number, added: number, intervalMs: number): numbe
 
 /** A sample holds all edges that its monitor counts; one it no longer counts is of an earlier start. */
 function takeEdges({ monitor, sample }: SamplePush): void {
-  const before = new Map(known.edges);
-  for (const [name, { by }] of before) if (by === monitor) known.edges.delete(name);
+  const before = known.edges.get(monitor);
+  const edges: Edges = new Map();
   for (const count of sample.edges) {
-    const name = edgeName(count);
-    const last = before.get(name);
+    const last = before?.get(count.from)?.get(count.to);
     // The first sample holds all since its monitor started.
-    const added = known.samples.has(monitor) ? count.sent - (last?.by === monitor ? last.count.sent : 0) : 0;
-    known.edges.set(name, { count, by: monitor, rate: nextRate(last?.rate ?? 0, added, sample.intervalMs) });
+    const added = before === undefined ? 0 : count.sent - (last?.count.sent ?? 0);
+    const callees = edges.get(count.from) ?? new Map<string, Edge>();
+    callees.set(count.to, { count, rate: nextRate(last?.rate ?? 0, added, sample.intervalMs) });
+    edges.set(count.from, callees);
   }
+  known.edges.set(monitor, edges);
+}
+
+function findEdge(from: string, to: string): Edge | undefined {
+  for (const edges of known.edges.values()) {
+    const edge = edges.get(from)?.get(to);
+    if (edge !== undefined) return edge;
+  }
+  return undefined;
 }
 
 const CHANGING: ReadonlySet<NodeState> = new Set(['wanted', 'starting', 'suspect', 'draining']);
@@ -202,8 +215,7 @@ export const recoveryNow = (): Recovery | undefined => known.samples.get('headno
 export const usageOf = ({ node, state }: OneNode): NodeUsage | undefined =>
   state === 'dead' ? undefined : known.usages.get(node)?.last;
 export const usagesOf = (node: string) => [...(known.usages.get(node)?.marks ?? [])];
-export const edgeOf = (from: string, to: string): EdgeCount | undefined =>
-  known.edges.get(edgeName({ from, to }))?.count;
+export const edgeOf = (from: string, to: string): EdgeCount | undefined => findEdge(from, to)?.count;
 /** Measured connections between two containers of a project; one a port. */
 export const connectionsBetween = (from: string, to: string): Connection[] =>
   known.connections.filter((connection) => connection.from === from && connection.to === to);
@@ -211,8 +223,12 @@ export const connectionsBetween = (from: string, to: string): Connection[] =>
 export const protocolsAnsweredBy = (node: string): Connection['protocol'][] =>
   known.connections.filter(({ to }) => to === node).map(({ protocol }) => protocol);
 /** Requests a second along an edge. */
-export const rateOf = (from: string, to: string): number => known.edges.get(edgeName({ from, to }))?.rate ?? 0;
-export const allEdges = (): EdgeCount[] => [...known.edges.values()].map(({ count }) => count);
+export const rateOf = (from: string, to: string): number => findEdge(from, to)?.rate ?? 0;
+export const allEdges = (): EdgeCount[] =>
+  [...known.edges.values()]
+    .flatMap((edges) => [...edges.values()])
+    .flatMap((callees) => [...callees.values()])
+    .map(({ count }) => count);
 
 /** Re-renders the caller when new samples are in, at most four times a second. */
 export function useSamplesTick(): number {

@@ -33,6 +33,7 @@ export class Motion {
   private colours = themeColours();
   private movers: Mover[] = [];
   private pulses: Pulse[] = [];
+  private readonly lineFreeAtMs = new Map<string, number>();
   private allowed = true;
   private frame = 0;
   private readonly canvas: HTMLCanvasElement;
@@ -49,7 +50,7 @@ export class Motion {
     const later = (atMs: number): number => Math.max(nowMs, Math.min(nowMs + sample.intervalMs * 2, from + atMs));
     for (const { node, atMs } of sample.beats) {
       const monitor = monitorOfNode(node);
-      if (monitor) this.pulses.push({ node, monitor, startMs: later(atMs) });
+      if (monitor) this.addPulse({ node, monitor, startMs: later(atMs) });
     }
     for (const trace of sample.traces) {
       if (this.movers.length > MOVERS_MAX) break;
@@ -75,6 +76,16 @@ export class Motion {
   stop(): void {
     cancelAnimationFrame(this.frame);
     this.frame = 0;
+  }
+
+  /** The members of a group share its line, which carries one pulse at a time: more would be a blur. */
+  private addPulse(pulse: Pulse): void {
+    const shown = this.stage.shownBy.get(pulse.node) ?? pulse.node;
+    if (shown !== pulse.node) {
+      if (pulse.startMs < (this.lineFreeAtMs.get(shown) ?? 0)) return;
+      this.lineFreeAtMs.set(shown, pulse.startMs + PULSE_MS);
+    }
+    this.pulses.push(pulse);
   }
 
   private wake(): void {
