@@ -19,8 +19,6 @@ export type EdgeData = {
   line: Line;
   fromMembers: string[] | null;
   toMembers: string[] | null;
-  /** Only near the selection it carries a number, or a latency. */
-  quiet: boolean;
   isCrowded: boolean;
   mark: LineMark | null;
 };
@@ -55,13 +53,16 @@ function tapped({ from, to }: Ends): { rate: number; failing: number; unclear: n
 /** How much wider a line is drawn for its rate, in pixels: 1 for 1/s, 3.5 for 10/s, 6 for 100/s and more. */
 const flowWidth = (rate: number): number => (rate === 0 ? 0 : Math.min(6, Math.max(0.5, 1 + 2.5 * Math.log10(rate))));
 
+/** From this many requests a second a rate has no decimal, which would change with every sample. */
+const WHOLE_RATE_MIN = 10;
+
 /** State and click handler that both parts of an edge share. */
 function useEdge(edge: EdgeData) {
   const { line } = edge;
   // Rounded as it is shown, so that nothing is drawn again for less.
   const rate = useSampled(() => {
     const exact = sumAlong(edge, (ends) => tapped(ends)?.rate ?? rateOf(ends.from, ends.to));
-    return exact < 10 ? Math.round(exact * 10) / 10 : Math.round(exact);
+    return exact < WHOLE_RATE_MIN ? Math.round(exact * 10) / 10 : Math.round(exact);
   });
   const failing = useSampled(() => tapped(line)?.failing ?? 0);
   const selection = useSelection();
@@ -115,7 +116,7 @@ export const EdgeWire = memo(function EdgeWire({ edge }: { edge: EdgeData }) {
 
 /** The number and the fault of a line. They stand over all lines, so that none runs through them. */
 export const EdgeLabel = memo(function EdgeLabel({ edge }: { edge: EdgeData }) {
-  const { line, quiet, isCrowded, mark } = edge;
+  const { line, isCrowded, mark } = edge;
   const { rate, failing, selected, near, props } = useEdge(edge);
   const p50Ms = useSampled(() => tapped(line)?.p50Ms);
   const unclear = useSampled(() => tapped(line)?.unclear ?? 0);
@@ -127,13 +128,13 @@ export const EdgeLabel = memo(function EdgeLabel({ edge }: { edge: EdgeData }) {
   const { from, to } = line.curve;
   // A number that is longer than its line would hide it.
   const isShort = Math.hypot(to.x - from.x, to.y - from.y) - 2 * LINE_GAP < LABEL_SIZES.rate.width;
-  const isShown = selected || (!isShort && (near || !quiet));
+  const isShown = selected || (!isShort && (near || line.isQuiet !== true));
   const showNumber = !isCovered && isShown && (rate > 0 || change !== null);
   if (!showNumber && mark === null) return null;
   const { x, y } = pointAt(line.curve, line.labelAt);
   const isBrief = isCrowded && !selected;
   const parts = [
-    ...(isBrief && failing > 0 ? [] : [formatRate(rate)]),
+    ...(isBrief && failing > 0 ? [] : [rate < WHOLE_RATE_MIN ? formatRate(rate) : `${formatCount(rate)}/s`]),
     ...(failing > 0 ? [`${unclear > 0 ? '≥ ' : ''}${t('projects.failing', { percent: failing })}`] : []),
     ...(!isBrief && failing === 0 && unclear > 0 ? [t('projects.unclear', { percent: unclear })] : []),
     ...(!isBrief && failing === 0 && unclear === 0 && typeof p50Ms === 'number' ? [formatMs(p50Ms)] : []),

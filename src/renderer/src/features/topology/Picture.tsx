@@ -24,7 +24,6 @@ import { openActionMenu } from '../../parts/ActionMenu.tsx';
 import { EdgeLabel, EdgeWire, type EdgeData } from './EdgeView.tsx';
 import { GroupView, type GroupData } from './GroupView.tsx';
 import { HostFrames } from './HostFrames.tsx';
-import { NUMBERED_LINES_MAX } from './label-places.ts';
 import { LaneHeaders } from './LaneHeaders.tsx';
 import { fitBox, type Layout, type Placed } from './layout.ts';
 import { MotionLayer } from './MotionLayer.tsx';
@@ -82,12 +81,11 @@ function flowNode(thing: Placed, slots: Topology['slots'], selected: readonly st
 
 function edgesOf({ layout, lines, isCrowded }: Topology, troubles: ReadonlyMap<string, EdgeTrouble>): EdgeData[] {
   const members = new Map(layout.placed.map((thing) => [thing.id, thing.kind === 'group' ? thing.members : null]));
-  const quiet = lines.length > NUMBERED_LINES_MAX;
   return lines.map((line) => {
     const fromMembers = members.get(line.from) ?? null;
     const toMembers = members.get(line.to) ?? null;
     const mark = lineMark(fromMembers ?? [line.from], toMembers ?? [line.to], troubles);
-    return { line, fromMembers, toMembers, quiet, isCrowded, mark };
+    return { line, fromMembers, toMembers, isCrowded, mark };
   });
 }
 

@@ -20,6 +20,8 @@ export type Line = {
   /** Places of its number and of the mark of a fault, as parameters of the curve. */
   labelAt: number;
   faultAt: number;
+  /** Its number has no room, and is shown only near the selection. */
+  isQuiet?: true;
 };
 
 export const lineId = (from: string, to: string): string => edgeName({ from, to });

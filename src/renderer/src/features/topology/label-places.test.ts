@@ -56,3 +56,12 @@ test('all datanodes of a cluster exchange records', () => {
   const lines = linesOf(layout, pairs);
   expect(covering(placeRates(lines, layout.placed), layout, LABEL_SIZES.rate)).toEqual([]);
 });
+
+test('with 500 workers no rate covers another, and most groups keep theirs', () => {
+  const workers = Array.from({ length: 500 }, (_, at) => ({ node: `worker-${at + 1}`, role: 'worker' as const }));
+  const nodes = [{ node: 'master', role: 'master' as const }, ...workers];
+  const layout = layOut(nodes, assignSlots(new Map(), nodes));
+  const shown = placeRates(linesOf(layout, []), layout.placed).filter(({ isQuiet }) => !isQuiet);
+  expect(covering(shown, { ...layout, placed: [] }, LABEL_SIZES.rate)).toEqual([]);
+  expect(shown.length).toBeGreaterThan(15);
+});

@@ -3,7 +3,7 @@ import { pointAt, type Line } from './edge-geometry.ts';
 import type { Placed, Point } from './layout.ts';
 
 /** Beyond this many lines only those near the selection carry their number. */
-export const NUMBERED_LINES_MAX = 60;
+const NUMBERED_LINES_MAX = 60;
 
 type Size = { width: number; height: number };
 /** Size of a number: requests a second alone, or with their latency and enough room to see the lines between them. */
@@ -44,8 +44,18 @@ export function placeLabels(lines: Line[], things: readonly Placed[]): { lines: 
 }
 
 /** Requests a second alone. */
-export const placeRates = (lines: Line[], things: readonly Placed[]): Line[] =>
-  spread(lines, things, LABEL_SIZES.rate).lines;
+export function placeRates(lines: Line[], things: readonly Placed[]): Line[] {
+  if (lines.length > NUMBERED_LINES_MAX) return lines.map((line) => ({ ...line, isQuiet: true }));
+  // Dozens of lines to groups meet at one monitor, and their rates are alike: those that find no room are left out.
+  const groups = new Set(things.flatMap(({ kind, id }) => (kind === 'group' ? [id] : [])));
+  const taken: Box[] = [];
+  return spread(lines, things, LABEL_SIZES.rate).lines.map((line) => {
+    const box = boxAt(pointAt(line.curve, line.labelAt), LABEL_SIZES.rate);
+    if (groups.has(line.to) && taken.some((other) => overlap(box, other) > 0)) return { ...line, isQuiet: true };
+    taken.push(box);
+    return line;
+  });
+}
 
 /** Moves each number that covers something to the nearest place on its line where it covers the least. */
 function spread(lines: Line[], things: readonly Placed[], size: Size): { lines: Line[]; covered: number } {

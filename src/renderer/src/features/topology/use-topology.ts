@@ -8,7 +8,7 @@ import { usePicture } from '../../stores/picture-store.ts';
 import { allEdges, useSampled } from '../../stores/samples-store.ts';
 import { lineId, linesOf, pairOf, pointAt, type Line, type Pair } from './edge-geometry.ts';
 import { byHost, hostFrames, type HostFrame } from './host-frames.ts';
-import { boxAt, boxesOf, LABEL_SIZES, NUMBERED_LINES_MAX, placeLabels, placeRates } from './label-places.ts';
+import { boxAt, boxesOf, LABEL_SIZES, placeLabels, placeRates } from './label-places.ts';
 import { assignSlots, layOut, spreadIn, type Area, type LaneNode, type Layout, type Slots } from './layout.ts';
 import { layOutProject, projectLines } from './project-layout.ts';
 import type { Stage } from './motion-draw.ts';
@@ -96,10 +96,9 @@ function withTroubled(pairs: readonly Pair[], troubled: readonly Pair[]): Pair[]
 
 const stageOf = ({ placed, shownBy }: Layout, lines: readonly Line[]): Stage => ({
   curves: new Map(lines.map((line) => [line.id, line.curve])),
-  labels:
-    lines.length > NUMBERED_LINES_MAX
-      ? []
-      : lines.map(({ curve, labelAt }) => boxAt(pointAt(curve, labelAt), LABEL_SIZES.rate)),
+  labels: lines.flatMap(({ curve, labelAt, isQuiet }) =>
+    isQuiet ? [] : [boxAt(pointAt(curve, labelAt), LABEL_SIZES.rate)],
+  ),
   groups: placed.flatMap((thing) => (thing.kind === 'group' ? boxesOf(thing) : [])),
   shownBy,
 });
