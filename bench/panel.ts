@@ -1,8 +1,7 @@
 /**
- * The window under load: 20, 200 and 1,000 nodes with 2,000 requests/s in Chromium
- * without a GPU, frames a second, memory over the run; what an idle
- * window costs; and what the panel's own process costs while 100 nodes do nothing. The cluster is fake, the panel
- * and the window are those that are shipped.
+ * The window under load: frames a second with 20, 200 and 1,000 nodes and 2,000 requests/s in Chromium without a GPU,
+ * and memory over the run. Also the cost of an idle window, and of the panel's own process with 100 idle nodes. The
+ * cluster is fake; the panel and the window are those that are shipped.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';

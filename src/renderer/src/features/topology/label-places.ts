@@ -36,6 +36,8 @@ const overlap = (a: Box, b: Box): number =>
   Math.max(0, Math.min(a.right, b.right) - Math.max(a.left, b.left)) *
   Math.max(0, Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top));
 
+const quiet = (line: Line): Line => ({ ...line, isQuiet: true });
+
 /** With latencies as long as there is room for them, else requests a second alone. */
 export function placeLabels(lines: Line[], things: readonly Placed[]): { lines: Line[]; isCrowded: boolean } {
   const long = spread(lines, things, LABEL_SIZES.latency);
@@ -45,13 +47,12 @@ export function placeLabels(lines: Line[], things: readonly Placed[]): { lines: 
 
 /** Requests a second alone. */
 export function placeRates(lines: Line[], things: readonly Placed[]): Line[] {
-  if (lines.length > NUMBERED_LINES_MAX) return lines.map((line) => ({ ...line, isQuiet: true }));
   // Dozens of lines to groups meet at one monitor, and their rates are alike: those that find no room are left out.
   const groups = new Set(things.flatMap(({ kind, id }) => (kind === 'group' ? [id] : [])));
   const taken: Box[] = [];
   return spread(lines, things, LABEL_SIZES.rate).lines.map((line) => {
     const box = boxAt(pointAt(line.curve, line.labelAt), LABEL_SIZES.rate);
-    if (groups.has(line.to) && taken.some((other) => overlap(box, other) > 0)) return { ...line, isQuiet: true };
+    if (groups.has(line.to) && taken.some((other) => overlap(box, other) > 0)) return quiet(line);
     taken.push(box);
     return line;
   });
@@ -59,7 +60,7 @@ export function placeRates(lines: Line[], things: readonly Placed[]): Line[] {
 
 /** Moves each number that covers something to the nearest place on its line where it covers the least. */
 function spread(lines: Line[], things: readonly Placed[], size: Size): { lines: Line[]; covered: number } {
-  if (lines.length > NUMBERED_LINES_MAX) return { lines, covered: Infinity };
+  if (lines.length > NUMBERED_LINES_MAX) return { lines: lines.map(quiet), covered: Infinity };
   const nodes = things.flatMap(boxesOf);
   const boxOf = (line: Line, at: number): Box => boxAt(pointAt(line.curve, at), size);
   const places = lines.map(({ labelAt }) => labelAt);
