@@ -23,6 +23,7 @@ describe('response reader', () => {
   test.each([
     ['a body of known length', FIXED, 201],
     ['a chunked body', CHUNKED, 200],
+    ['a chunked body that also declares a length', CHUNKED.replace('\r\n', '\r\nContent-Length: 21\r\n'), 200],
     ['no body', 'HTTP/1.1 204 No Content\r\nConnection: keep-alive\r\n\r\n', 204],
     ['an interim answer first', `HTTP/1.1 100 Continue\r\n\r\n${FIXED}`, 201],
   ])('reads %s, however it is cut', (_, text, status) => {

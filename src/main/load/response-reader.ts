@@ -93,13 +93,14 @@ export class ResponseReader {
     // These responses have no body. Bytes after the end of a response are invalid, because requests are not pipelined.
     if (this.#isHead || this.status === 204 || this.status === 304) return from === until ? 'done' : 'bad';
     const length = header(head, CONTENT_LENGTH);
-    if (length !== null) {
+    // If a response has both headers, Transfer-Encoding overrides Content-Length (RFC 9112, section 6.3).
+    if (/chunked/i.test(header(head, TRANSFER_ENCODING) ?? '')) {
+      this.#chunks.reset();
+      this.#part = 'chunked';
+    } else if (length !== null) {
       this.#remaining = Number(length);
       if (!Number.isSafeInteger(this.#remaining) || this.#remaining < 0) return 'bad';
       this.#part = 'length';
-    } else if (/chunked/i.test(header(head, TRANSFER_ENCODING) ?? '')) {
-      this.#chunks.reset();
-      this.#part = 'chunked';
     } else {
       // With neither a length nor chunks, the body ends when the connection closes.
       this.keepAlive = false;
