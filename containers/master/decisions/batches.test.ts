@@ -92,6 +92,17 @@ describe('a batch', () => {
     expect(rig.state.queue.events).toMatchObject([{ round: 1 }, { round: 2, state: 'complete', done: 2 }]);
   });
 
+  test('is not redriven while the disk is full', () => {
+    const rig = ready();
+    rig.join('worker-1');
+    submit(rig, 1, 2);
+    work(rig, false);
+    rig.feed({ kind: 'tick', log: { needsSnapshot: false, isDiskLow: true } });
+    rig.feed({ kind: 'redrive', request: 2, preview: false, ids: null, filter: { batch: 'salad' } });
+    expect(rig.responses.get(2)).toMatchObject({ code: 'disk-full' });
+    expect(batchOf(rig).dead).toBe(2);
+  });
+
   test('that is open takes tasks and does not end before it is sealed, over a restart too', () => {
     const rig = ready();
     rig.join('worker-1');

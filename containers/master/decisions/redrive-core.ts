@@ -3,6 +3,7 @@ import { REDRIVE_MAX, REDRIVE_SAMPLE } from '../../protocol/tasks.ts';
 import type { MasterResponse, MasterEventOf } from './core-types.ts';
 import type { MasterLogEntry } from '../queue/log-entry.ts';
 import type { MasterOutbox } from './outbox.ts';
+import { rejectOnFullDisk } from './tasks-core.ts';
 import { depth, redrive } from '../queue/task-queue.ts';
 import type { TaskRow } from '../queue/task-row.ts';
 import { matcherOf } from '../queue/task-search.ts';
@@ -20,6 +21,7 @@ export function onRedrive(out: MasterOutbox, event: MasterEventOf<'redrive'>): v
     out.respond(request, response);
     return;
   }
+  if (rejectOnFullDisk(out, request)) return;
   const { waiting, inFlight } = depth(state.queue);
   if (waiting + inFlight + selected.length > state.settings.depthMax) {
     out.reject(request, 'too-many', { what: 'The task queue', limit: state.settings.depthMax, retryAfterS: 1 });
