@@ -1,8 +1,8 @@
 /**
  * Decodes AMQP 1.0 (RabbitMQ 4, ActiveMQ, Azure), a different protocol from 0-9-1. Each length-prefixed frame holds a
  * performative: a command code and a list of fields. `attach` opens a link to an address, `transfer` sends a message
- * over a link, and `disposition` reports the outcome. A client's transfer counts as a request, with its delivery id as
- * `stream`. Pure.
+ * over a link, and `disposition` reports the outcome. A client's transfer counts as a request. A connection
+ * carries several sessions, each on its own channel, and each session numbers its links and deliveries separately. Pure.
  */
 import {
   decodedRequests,
@@ -12,17 +12,20 @@ import {
   type Protocol,
   type DecodedRequests,
 } from './decoder.ts';
-import { FrameReader, u32, type Framed } from './frames.ts';
+import { FrameReader, u16, u32, type Framed } from './frames.ts';
 import { subject } from './names.ts';
 
 const HEADER_BYTES = 8;
 const FRAME_BYTES_MAX = 2 ** 24;
 /** Codes of performatives, the commands of AMQP 1.0. */
+const BEGIN = 0x11;
 const ATTACH = 0x12;
 const TRANSFER = 0x14;
 const DISPOSITION = 0x15;
 /** Index of the error field in the detach (0x16), end (0x17) and close (0x18) performatives. */
 const ERROR_FIELD: Readonly<Record<number, number>> = { 0x16: 2, 0x17: 0, 0x18: 0 };
+/** Index of the field in the server's `begin` that names the client's channel for the session. */
+const REMOTE_CHANNEL_FIELD = 0;
 /** Field indices in an attach. A link's handle is the number by which later frames refer to it. */
 const ATTACH_HANDLE_FIELD = 1;
 const SOURCE_FIELD = 5;
@@ -38,7 +41,7 @@ const TRACKED_MAX = 1_000;
 /** Number of leading bytes of a frame to buffer: enough for the performative's fields, which precede the message. */
 const FIELDS_BYTES = 1_024;
 
-type Header = { headerBytes: number; length: number };
+type Header = { headerBytes: number; length: number; channel: number };
 /**
  * A decoded AMQP value. `next` is the offset after it. `code` is its descriptor, a number that says what the value
  * means (0 if it has none). `scalar` is the value itself, or `'described'` for a non-empty list with a descriptor. For
@@ -51,7 +54,10 @@ type Value = {
   elementsAt: number;
   fields: number;
 };
-type Performative = { code: number; fields: readonly Value[]; bytes: Uint8Array; end: number };
+type Performative = { code: number; channel: number; fields: readonly Value[]; bytes: Uint8Array; end: number };
+
+/** Combines a session's channel with a 32-bit link handle or delivery id into a key that is unique in the connection. */
+const keyOf = (channel: number, id: number): number => channel * 2 ** 32 + id;
 
 export const amqp1: Protocol = { isRequest: isAmqp1, decoder, isStore: true, needsFullCapture: true };
 
@@ -67,15 +73,17 @@ function decoder(): Decoder {
   /** The latest delivery ids, so that a message that spans several transfer frames is counted once. */
   let lastSentId = -1;
   let lastReceivedId = -1;
+  /** The client's channel for each of the server's channels. The two ends may number the same session differently. */
+  const clientChannels = new Map<number, number>();
 
-  function attach(links: Map<number, string>, { fields, bytes, end }: Performative): void {
+  function attach(links: Map<number, string>, { channel, fields, bytes, end }: Performative): void {
     const addresses = [fields[TARGET_FIELD], fields[SOURCE_FIELD]].map((terminus) => addressIn(terminus, bytes, end));
     if (links.size >= TRACKED_MAX) links.clear();
-    links.set(Number(fields[ATTACH_HANDLE_FIELD]?.scalar ?? 0), addresses.find(Boolean) ?? '?');
+    links.set(keyOf(channel, Number(fields[ATTACH_HANDLE_FIELD]?.scalar ?? 0)), addresses.find(Boolean) ?? '?');
   }
   /** Names a transfer after the address of its link. */
-  const linkName = (links: Map<number, string>, { fields }: Performative) =>
-    subject(links.get(Number(fields[TRANSFER_HANDLE_FIELD]?.scalar ?? 0)) ?? '?', '/');
+  const linkName = (links: Map<number, string>, { channel, fields }: Performative) =>
+    subject(links.get(keyOf(channel, Number(fields[TRANSFER_HANDLE_FIELD]?.scalar ?? 0))) ?? '?', '/');
 
   function response(bytes: Uint8Array, start: number, end: number, length = end - start): DecodedResponses | null {
     const frames = serverReader.read(bytes, start, end, length);
@@ -84,15 +92,17 @@ function decoder(): Decoder {
     const messages: string[] = [];
     let errors = 0;
     for (const performative of frames.flatMap((frame) => performativeIn(frame) ?? [])) {
-      const { code, fields } = performative;
+      const { code, channel, fields } = performative;
+      const remoteChannel = fields[REMOTE_CHANNEL_FIELD]?.scalar;
+      if (code === BEGIN && typeof remoteChannel === 'number') clientChannels.set(channel, remoteChannel);
       if (code === ATTACH) attach(serverLinks, performative);
-      if (code === DISPOSITION) streams.push(...outcomesOf(fields));
+      if (code === DISPOSITION) streams.push(...outcomesOf(clientChannels.get(channel) ?? channel, fields));
       // AMQP encodes an error as a list with a descriptor. The decoder sets `scalar` to the string `'described'` for
       // such a list, so a string here means that an error is present.
       const hasError = typeof fields[ERROR_FIELD[code] ?? -1]?.scalar === 'string';
       if (hasError) errors += 1;
-      const deliveryId = fields[DELIVERY_ID_FIELD]?.scalar;
-      if (code !== TRANSFER || typeof deliveryId !== 'number' || deliveryId === lastReceivedId) continue;
+      const deliveryId = deliveryIdOf(performative);
+      if (deliveryId === null || deliveryId === lastReceivedId) continue;
       lastReceivedId = deliveryId;
       messages.push(`receive ${linkName(serverLinks, performative)}`);
     }
@@ -106,8 +116,8 @@ function decoder(): Decoder {
       for (const performative of frames.flatMap((frame) => performativeIn(frame) ?? [])) {
         const { code, fields } = performative;
         if (code === ATTACH) attach(clientLinks, performative);
-        const deliveryId = fields[DELIVERY_ID_FIELD]?.scalar;
-        if (code !== TRANSFER || typeof deliveryId !== 'number' || deliveryId === lastSentId) continue;
+        const deliveryId = deliveryIdOf(performative);
+        if (deliveryId === null || deliveryId === lastSentId) continue;
         lastSentId = deliveryId;
         requests.push({
           command: `send ${linkName(clientLinks, performative)}`,
@@ -122,11 +132,20 @@ function decoder(): Decoder {
   };
 }
 
+/** The delivery id of a transfer, combined with its channel; null for any other frame. */
+function deliveryIdOf({ code, channel, fields }: Performative): number | null {
+  const id = fields[DELIVERY_ID_FIELD]?.scalar;
+  return code === TRANSFER && typeof id === 'number' ? keyOf(channel, id) : null;
+}
+
 /** Returns the outcome of each delivery that a disposition covers. Any state but `accepted` is a failure. */
-function outcomesOf([, first, last, , state]: readonly Value[]): { stream: number; isError: boolean }[] {
+function outcomesOf(
+  channel: number,
+  [, first, last, , state]: readonly Value[],
+): { stream: number; isError: boolean }[] {
   if (typeof first?.scalar !== 'number' || state === undefined || state.code === 0) return [];
   const count = typeof last?.scalar === 'number' ? Math.min(TRACKED_MAX, last.scalar - first.scalar + 1) : 1;
-  const from = first.scalar;
+  const from = keyOf(channel, first.scalar);
   const isError = state.code !== ACCEPTED;
   return Array.from({ length: Math.max(0, count) }, (_, index) => ({ stream: from + index, isError }));
 }
@@ -138,7 +157,7 @@ function addressIn(terminus: Value | undefined, bytes: Uint8Array, end: number):
   return typeof address === 'string' ? address : '';
 }
 
-function performativeIn({ bytes, start, end, headerBytes }: Framed<Header>): Performative | null {
+function performativeIn({ bytes, start, end, headerBytes, channel }: Framed<Header>): Performative | null {
   const value = headerBytes === HEADER_BYTES ? valueAt(bytes, start, end) : null;
   if (value === null || value.code === 0) return null;
   const fields: Value[] = [];
@@ -148,7 +167,7 @@ function performativeIn({ bytes, start, end, headerBytes }: Framed<Header>): Per
     fields.push(field);
     at = field.next;
   }
-  return { code: value.code, fields, bytes, end };
+  return { code: value.code, channel, fields, bytes, end };
 }
 
 const DESCRIBED = 0;
@@ -197,6 +216,7 @@ function plainValue(bytes: Uint8Array, at: number, type: number): number | boole
   if (type === 0x43 || type === 0x44) return 0;
   if (type === 0x56) return bytes[at + 1] === 1;
   if (type === 0x52 || type === 0x53) return bytes[at + 1] ?? 0;
+  if (type === 0x60) return u16(bytes, at + 1);
   return type === 0x70 ? u32(bytes, at + 1) : null;
 }
 
@@ -214,9 +234,9 @@ function isAmqp1(bytes: Uint8Array, start: number, end: number): boolean {
 
 function headerAt(bytes: Uint8Array, at: number, end: number): Header | null | 'incomplete' {
   if (at + HEADER_BYTES > end) return 'incomplete';
-  if (isProtocolHeader(bytes, at)) return { headerBytes: HEADER_BYTES, length: 0 };
+  if (isProtocolHeader(bytes, at)) return { headerBytes: HEADER_BYTES, length: 0, channel: 0 };
   const length = u32(bytes, at) - HEADER_BYTES;
   // Byte 4 is the data offset in 4-byte words, and byte 5 the frame type: 0 for AMQP, 1 for SASL.
   const isFrame = length >= 0 && length <= FRAME_BYTES_MAX && bytes[at + 4] === 2 && (bytes[at + 5] ?? 2) <= 1;
-  return isFrame ? { headerBytes: HEADER_BYTES, length } : null;
+  return isFrame ? { headerBytes: HEADER_BYTES, length, channel: u16(bytes, at + 6) } : null;
 }

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { amqp } from './amqp.ts';
+import { amqp1 } from './amqp1.ts';
 import { dns, lookupIn } from './dns.ts';
 import { frame2 } from '../packets.testing.ts';
 import { http } from './http.ts';
@@ -125,6 +126,26 @@ test('RabbitMQ: calls and confirmed messages have their answers, and what the br
   const delivery = method(60, 60, `\x02me${'\0'.repeat(9)}\x06orders\x04paid`) + message;
   expect(hear(delivery + delivery)).toMatchObject({ messages: Array(2).fill('deliver orders paid'), streams: [] });
   expect([method(60, 50), method(20, 40), method(10, 50)].map((text) => hear(text)?.errors)).toEqual([1, 1, 1]);
+});
+
+test('AMQP 1.0: two sessions may use the same delivery id, and the server may renumber their channels', () => {
+  const char = String.fromCharCode;
+  const frame = (channel: number, code: number, ...fields: string[]) => {
+    const content = fields.join('');
+    const body = `\0\x53${char(code)}\xc0${char(content.length + 1, fields.length)}${content}`;
+    return `\0\0\0${char(body.length + 8)}\x02\0\0${char(channel)}${body}`;
+  };
+  const [zero, none, yes, accepted, rejected] = ['\x43', '\x40', '\x41', '\0\x53\x24\x45', '\0\x53\x25\x45'];
+  const { request, response } = amqp1.decoder();
+  whole(response, frame(7, 0x11, '\x60\0\x01') + frame(8, 0x11, '\x60\0\x02'));
+  const sent = whole(request, frame(1, 0x14, zero, zero) + frame(2, 0x14, zero, zero));
+  expect(sent).toMatchObject({ count: 2 });
+  const [first, second] = (sent as { streams: readonly number[] }).streams;
+  const outcomes = frame(8, 0x15, yes, zero, none, yes, rejected) + frame(7, 0x15, yes, zero, none, yes, accepted);
+  expect(whole(response, outcomes)?.streams).toEqual([
+    { stream: second, isError: true },
+    { stream: first, isError: false },
+  ]);
 });
 
 test('DNS: the name that is asked for, and whether there is one', () => {
