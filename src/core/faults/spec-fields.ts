@@ -11,7 +11,8 @@ export const nodes = z
   .array(z.string().min(1).max(100))
   .max(1_000)
   .transform((names) => [...new Set(names)]);
-export const forMs = between(1_000, FAULT_MS_MAX, 'must be from 1 s to 1 h');
+export const FAULT_MS_MIN = 1_000;
+export const forMs = between(FAULT_MS_MIN, FAULT_MS_MAX, 'must be from 1 s to 1 h');
 export const delayMs = between(0, DELAY_MS_MAX, 'must be from 0 to 60 s');
 export const addedMs = between(1, DELAY_MS_MAX, 'must be from 1 ms to 60 s');
 export const ratio = between(0, 1, 'must be from 0 to 100 %');

@@ -77,6 +77,24 @@ test('what was done after the load test comes while it goes on, without the paus
   expect(text).toContain('# Scenarios have no expectation for p75<500ms.');
 });
 
+test('healing one of two faults shortens that fault, and leaves the other active', () => {
+  const pause = (atMs: number, fault: string, name: string) =>
+    at(atMs, { type: 'fault-asked', fault, spec: { kind: 'pause', nodes: [name], forMs: 30_000 }, by: 'user' });
+  const healed = (atMs: number, fault: string) => at(atMs, { type: 'fault-ended', fault, reason: 'healed' });
+  const actions = [
+    pause(1_900, 'a', 'worker-1'),
+    pause(2_900, 'b', 'worker-2'),
+    healed(4_400, 'a'),
+    healed(9_900, 'b'),
+  ];
+  const text = recordScenario({ picture, events: [...events.slice(0, 4), ...actions], load: null });
+  expect(readScenario(text, 'r').steps).toMatchObject([
+    { atMs: 1_000, action: { spec: { nodes: ['worker-1'], forMs: 2_500 } } },
+    { atMs: 2_000, action: { spec: { nodes: ['worker-2'], forMs: 30_000 } } },
+    { atMs: 9_000, action: { kind: 'heal' } },
+  ]);
+});
+
 test('a node that was added and removed again does not change the initial count', () => {
   const autoscaled = [
     at(9_000, { type: 'node-wanted', node: 'worker-5', role: 'worker', by: 'autoscaler' }),

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { isLoopbackHost } from '#protocol/browser-origin.ts';
 import type { ClusterSnapshot } from '../state/cluster-snapshot.ts';
 import { kindOf, type FaultSpec } from '../faults/fault-kinds.ts';
-import { writeNames } from '../faults/spec-fields.ts';
+import { FAULT_MS_MIN, writeNames } from '../faults/spec-fields.ts';
 import type { JournalEvent } from '../state/journal.ts';
 import { REDACTED } from '../load/redact-plan.ts';
 import type { HttpHeaders, LoadPlan } from '../load/load-plan.ts';
@@ -105,6 +105,8 @@ function stepsOf(events: readonly JournalEvent[], before: Counts, zeroMs: number
    * fault is already recorded as a step.
    */
   const activeKills = new Map<string, readonly string[]>();
+  /** The recorded faults that have a duration and have not ended yet, by fault id. */
+  const activeFaults = new Map<string, { step: TimedAction; spec: Extract<FaultSpec, { forMs: number }> }>();
   for (const { atMs, body } of events) {
     if (body.type === 'fault-asked' && body.spec.kind === 'kill') activeKills.set(body.fault, body.spec.nodes);
     if (body.type === 'fault-ended') activeKills.delete(body.fault);
@@ -122,11 +124,31 @@ function stepsOf(events: readonly JournalEvent[], before: Counts, zeroMs: number
       steps.push({ atMs, action: { scale }, scale });
       continue;
     }
+
+    if (body.type === 'fault-ended') {
+      const ended = activeFaults.get(body.fault);
+      activeFaults.delete(body.fault);
+      // A `heal` step ends all faults. To end only one of several faults early, shorten its duration instead.
+      if (activeFaults.size > 0) {
+        if (ended !== undefined && body.reason === 'healed')
+          ended.step.action = faultStep({
+            ...ended.spec,
+            forMs: Math.max(FAULT_MS_MIN, rounded(atMs - ended.step.atMs)),
+          });
+        continue;
+      }
+    }
+
     const action = actionOf(body);
-    if (action !== null) steps.push({ atMs, action });
+    if (action === null) continue;
+    const step = { atMs, action };
+    steps.push(step);
+    if (body.type === 'fault-asked' && 'forMs' in body.spec) activeFaults.set(body.fault, { step, spec: body.spec });
   }
-  return steps.map(({ atMs, action }) => ({ atMs: Math.round((atMs - zeroMs) / 100) * 100, action }));
+  return steps.map(({ atMs, action }) => ({ atMs: rounded(atMs - zeroMs), action }));
 }
+
+const rounded = (ms: number): number => Math.round(ms / 100) * 100;
 
 const isByUser = (by: string): boolean => by === 'user' || by === 'command-line';
 
