@@ -52,3 +52,14 @@ test('a request without a response has no return arrow, and an unrecorded target
   expect(lanes.map(({ title }) => title)).toEqual(['c1', 'c2', 'service']);
   expect(steps).toMatchObject([{ from: 'c1', style: 'unknown' }, { from: 'c2' }, { to: 'c2' }]);
 });
+
+test('a kill fault is drawn once, and a later kill of the same node is drawn too', () => {
+  const timeline = [
+    event(2_000, { type: 'fault-asked', fault: 'f', spec: { kind: 'kill', nodes: ['a'] }, by: 'user', endsAtMs: null }),
+    event(2_010, { type: 'node-kill-asked', node: 'a', by: 'user' }),
+    event(2_200, { type: 'fault-ended', fault: 'f', reason: 'done' }),
+    event(4_000, { type: 'node-kill-asked', node: 'a', by: 'scenario' }),
+  ];
+  const { steps } = violationSequence('g', violationOf([write, read]), { timeline, startedAtMs: 0 }, sequenceInEnglish);
+  expect(steps.filter(({ kind }) => kind === 'note').map(({ atMs }) => atMs)).toEqual([2_000, 4_000]);
+});

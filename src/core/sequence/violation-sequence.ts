@@ -103,9 +103,15 @@ function faultLanesOf(spec: FaultSpec): string[] {
   return smallerSide.slice(0, FAULT_LANES_MAX);
 }
 
-function isKilledByFault(node: string, events: readonly TimedEvent[]): boolean {
+/** Whether a `kill` fault on the node is still in progress at the end of `events`. */
+function isBeingKilledByFault(node: string, events: readonly TimedEvent[]): boolean {
+  const ended = new Set(events.flatMap(({ body }) => (body.type === 'fault-ended' ? body.fault : [])));
   return events.some(
-    ({ body }) => body.type === 'fault-asked' && body.spec.kind === 'kill' && body.spec.nodes.includes(node),
+    ({ body }) =>
+      body.type === 'fault-asked' &&
+      body.spec.kind === 'kill' &&
+      body.spec.nodes.includes(node) &&
+      !ended.has(body.fault),
   );
 }
 
@@ -114,10 +120,10 @@ function faultsOf(
   events: readonly TimedEvent[],
   t: TranslateSequence,
 ): { steps: Step[]; spans: Span[]; lanes: Set<string> } {
-  const faults = events.flatMap(({ atMs, body }) => {
+  const faults = events.flatMap(({ atMs, body }, index) => {
     if (body.type === 'fault-asked') return { atMs, spec: body.spec, id: body.endsAtMs === null ? null : body.fault };
     // Show a node kill as a fault too. Skip it if a `kill` fault requested it, because that fault is already shown.
-    if (body.type !== 'node-kill-asked' || isKilledByFault(body.node, events)) return [];
+    if (body.type !== 'node-kill-asked' || isBeingKilledByFault(body.node, events.slice(0, index))) return [];
     return { atMs, spec: { kind: 'kill', nodes: [body.node] } satisfies FaultSpec, id: null };
   });
   const [steps, spans, allLanes]: [Step[], Span[], Set<string>] = [[], [], new Set()];
