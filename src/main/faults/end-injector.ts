@@ -3,7 +3,7 @@
  * measure how long each node takes to exit. For a restart, also measures how long it takes to be ready again. In a
  * `Measure`, `asked` is the expected value and `found` the measured one.
  */
-import { OrreryError } from '#protocol/errors.ts';
+import { ReportedError } from '#protocol/errors.ts';
 import type { FaultInjector } from '#core/faults/fault-kind.ts';
 import type { Measure } from '#core/faults/fault.ts';
 import type { JournalEvent } from '#core/state/journal.ts';
@@ -28,11 +28,7 @@ export function endInjector(
 
   async function endAll(): Promise<void> {
     const failed = (await end()).find(({ ok }) => !ok);
-    if (failed === undefined) return;
-    // `engine-failed` adds a prefix and a final period to the reason. `failed.error` may already have both, so strip
-    // them.
-    const reason = (failed.error ?? failed.node).replace(/^The runtime reported an error: |\.$/g, '');
-    throw new OrreryError('engine-failed', { reason });
+    if (failed !== undefined) throw new ReportedError('engine-failed', failed.error ?? failed.node);
   }
 
   return {
