@@ -63,6 +63,15 @@ describe('verdicts', () => {
   const node = 'worker-1';
   const incarnation = 1;
 
+  test('an exit before a restart is not the cause of a later suspicion', () => {
+    const events = [
+      at(1, { type: 'node-exited', node, cause: 'killed', exitCode: 137, atMs: 1_000 }),
+      at(2, { type: 'node-ready', node, tookMs: 500 }),
+      at(9, told({ type: 'member-suspect', node, incarnation: 2, phi: 8.2, silentMs: 2_100 })),
+    ];
+    expect(verdictsIn(events, 10)).toMatchObject([{ verdict: 'suspect', afterExitMs: null }]);
+  });
+
   test('newest first, with how long each took', () => {
     const found = verdictsIn(
       [

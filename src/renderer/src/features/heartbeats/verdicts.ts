@@ -27,6 +27,8 @@ export function verdictsIn(events: readonly JournalEvent[], limit: number): Moni
   const verdicts: MonitorVerdict[] = [];
   for (const { seq, atMs, body } of events) {
     if (body.type === 'node-exited') exitedAt.set(body.node, body.atMs);
+    // Once the node is ready again, its previous exit cannot be the cause of a verdict.
+    if (body.type === 'node-ready') exitedAt.delete(body.node);
     if (body.type !== 'monitor-event') continue;
     const { event } = body;
     if (event.type === 'member-trusted') {
