@@ -88,10 +88,12 @@ export async function refresh(): Promise<void> {
 async function readCities(): Promise<void> {
   try {
     const seen = await getClient().call('weather.seen', undefined);
+    const { compared, seen: previous } = weatherStore.getState();
     set({ seen });
-    const { compared } = weatherStore.getState();
+    // Select a city only when the list first has entries, so that the user can deselect all cities afterwards.
+    const isFirstList = previous === null || previous.length === 0;
     const [newest] = seen;
-    if (compared.length === 0 && newest !== undefined) compare(newest.slug, true);
+    if (isFirstList && compared.length === 0 && newest !== undefined) compare(newest.slug, true);
   } catch {
     // Keep the previous list; the history view reports the error.
     set({ seen: weatherStore.getState().seen ?? [] });
