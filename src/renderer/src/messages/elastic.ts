@@ -107,9 +107,9 @@ export const elastic = {
   'elastic.errors': ['Consecutive errors', 'Erreurs consécutives', 'Errores consecutivos'],
   'elastic.ejected': ['ejected, {left} left', 'éjecté, encore {left}', 'expulsado, quedan {left}'],
   'elastic.hint.share': [
-    'Percentage of requests dispatched in the last 250 ms.',
-    'Pourcentage des requêtes attribuées dans les 250 dernières ms.',
-    'Porcentaje de las peticiones asignadas en los últimos 250 ms.',
+    'Percentage of requests dispatched in the last 5 s.',
+    'Pourcentage des requêtes attribuées dans les 5 dernières secondes.',
+    'Porcentaje de las peticiones asignadas en los últimos 5 s.',
   ],
   'elastic.hint.ewma': [
     'Moving average of the response time, with a 10 s decay.',

@@ -25,7 +25,7 @@ import {
 } from '../../parts/describe-scaling.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
-import { elasticNow, type ExplainedTrace } from '../../stores/elastic-store.ts';
+import { elasticNow, trafficFractions, type ExplainedTrace } from '../../stores/elastic-store.ts';
 import { useEvents, useNode } from '../../stores/cluster-store.ts';
 import { useSamplesTick } from '../../stores/samples-store.ts';
 import { ReadoutLine, ReadoutValue } from '../../ui/Readout.tsx';
@@ -178,6 +178,7 @@ function ScalingForm({ settings }: { settings: AutoscalerSettings }) {
 /** Table of the load balancer's statistics for each worker. */
 function WorkerTable() {
   useSamplesTick();
+  const traffic = trafficFractions();
   return (
     <div className={styles['workers']}>
       <Table
@@ -188,7 +189,11 @@ function WorkerTable() {
         columns={[
           { title: t('field.node'), cell: ({ node }) => <NodeChip node={node} /> },
           { title: t('field.state'), cell: (worker) => <WorkerState worker={worker} /> },
-          { title: t('elastic.share'), hint: t('elastic.hint.share'), cell: shareOf },
+          {
+            title: t('elastic.share'),
+            hint: t('elastic.hint.share'),
+            cell: ({ node }) => <TrafficBar fraction={traffic.get(node) ?? null} />,
+          },
           { title: t('elastic.in-flight'), num: true, cell: ({ inFlight, capacity }) => `${inFlight} / ${capacity}` },
           { title: t('elastic.waiting'), num: true, cell: ({ waiting }) => waiting },
           { title: t('elastic.ewma'), hint: t('elastic.hint.ewma'), num: true, cell: ({ ewmaMs }) => formatMs(ewmaMs) },
@@ -214,10 +219,10 @@ function WorkerState({ worker: { node, ejectedUntilMs } }: { worker: WorkerLoad 
   return state && <StateText state={state} />;
 }
 
-const shareOf = ({ share }: WorkerLoad) => (
+const TrafficBar = ({ fraction }: { fraction: number | null }) => (
   <span className="row">
-    <Progress w={120} value={100 * share} aria-hidden="true" />
-    <span className="num">{formatPercent(share)}</span>
+    <Progress w={120} value={100 * (fraction ?? 0)} aria-hidden="true" />
+    <span className="num">{formatPercent(fraction)}</span>
   </span>
 );
 
