@@ -6,6 +6,8 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { MachineCheck } from '#core/doctor/findings.ts';
 import { localClient } from './command-line/panel-client.ts';
 import { openSystem } from './scenario/open-system.ts';
+import { createClusterFiles } from './cluster/cluster-files.ts';
+import { homeIn } from './cluster/home.ts';
 import { PanelBench, bodies, snapshotOf, past, ready, start, stateIs, until } from './panel.testing.ts';
 import { WAIT_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 
@@ -83,6 +85,22 @@ test('a kept cluster whose volumes were removed says so when it starts', async (
   await start(panel, { name: 'lab' });
   await ready(panel);
   expect(await bodies(panel, 'volumes-lost')).toMatchObject([{ name: 'lab', lost: 4, of: 4 }]);
+});
+
+test('a kept cluster remembers that its record store exists, until all its volumes are removed', async () => {
+  const panel = await bench.open();
+  const files = createClusterFiles(homeIn(bench.home).clusters);
+  const restart = async () => {
+    await start(panel, { name: 'lab' });
+    await ready(panel);
+    await panel.handlers['cluster.stop']({ keepAs: 'lab' });
+    return files.all()[0] ?? expect.fail('no cluster file');
+  };
+  const kept = await restart();
+  files.save({ ...kept, storeExists: true });
+  expect((await restart()).storeExists).toBe(true);
+  await bench.fake.engine.removeCluster(kept.cluster, { keepVolumes: false });
+  expect((await restart()).storeExists).toBeUndefined();
 });
 
 test('nodes that end as soon as they start are reported, with their last lines', async () => {

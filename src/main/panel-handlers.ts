@@ -8,7 +8,7 @@ import type { MachineCheck } from '#core/doctor/findings.ts';
 import type { Clusters } from './cluster/clusters.ts';
 import type { DemoTraffic } from './cluster/demo-traffic.ts';
 import { holdDown, spawnNodes, type NodeRequestContext } from './cluster/node-requests.ts';
-import { holdTourRecords } from './cluster/tour-records.ts';
+import type { TourRecords } from './cluster/tour-records.ts';
 import { describePrograms } from './compose/container-programs.ts';
 import { exampleFolder, exampleNames } from './compose/examples.ts';
 import type { Projects } from './compose/projects.ts';
@@ -74,6 +74,7 @@ export type PanelServices = {
   weather: PanelWeather;
   loads: LoadRunner;
   demo: DemoTraffic;
+  tourRecords: TourRecords;
   latency: LatencyService;
   faults: FaultService;
   leases: LeaseHolder;
@@ -131,7 +132,8 @@ export function panelHandlers(services: PanelServices): Handlers {
     'samples.follow': (subscription, signal) => samples.follow(signal, subscription),
     'demo.follow': (_, signal) => services.demo.follow(signal),
     'demo.set': ({ isOn }) => services.demo.set(isOn),
-    'demo.records': ({ count }, signal) => holdTourRecords(clusters.session.control('master').base, count, signal),
+    'demo.records': ({ count }, signal) =>
+      services.tourRecords.hold(clusters.session.control('master').base, count, signal),
     ...loadHandlers(services.loads, store),
     ...faultHandlers(services.faults),
     ...storeHandlers(services.projects),

@@ -23,6 +23,7 @@ import { nodeSettings } from './cluster/node-settings.ts';
 import { systemClock } from './cluster/panel-clock.ts';
 import { createPortPool, portRange } from './cluster/port-pool.ts';
 import { SampleHub } from './cluster/samples.ts';
+import { TourRecords } from './cluster/tour-records.ts';
 import type { ContainerEngine, Leftovers } from './engine/engine.ts';
 import { findEngine, searchDocker, type FindEngineOptions } from './engine/find-engine.ts';
 import { projectSystem } from './compose/project-system.ts';
@@ -148,7 +149,9 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   let isOpen = false;
   const engineFor: EngineFinder = (choice) =>
     isOpen ? waitFor((onWaiting) => engines.get(choice, onWaiting)) : engines.get(choice);
-  const clusters = new Clusters({ engineFor, journal, files, clock, ports, samples, settings, timings });
+  const tourRecords = new TourRecords();
+  const beforeLeaving = () => tourRecords.removeAll();
+  const clusters = new Clusters({ engineFor, journal, files, clock, ports, samples, settings, timings, beforeLeaving });
   const waitFor = createEngineWait(clusters.progress);
   // Read the last event that the previous panel recorded. Do it before `adopt`, which records new events.
   const [last] = await journal.page(null, 1);
@@ -195,6 +198,7 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
     host: { host: options.host, version: manifest.version, platform: process.platform, dataFolder: home.folder },
     desktop: options,
     demo,
+    tourRecords,
     doctor: doctor.examine,
     preflight: () => runPreflight(() => engineFor('auto')),
   });

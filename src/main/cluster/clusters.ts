@@ -10,7 +10,7 @@ import type { ClusterOptions, ProgressState } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { mayClusterStillRun, missingEvents } from '#core/reconcile/adoption.ts';
 import type { MasterPreset } from '#core/course/courses.ts';
-import type { Actor, JournalBody } from '#core/state/journal.ts';
+import type { Actor } from '#core/state/journal.ts';
 import type { PlanTimings } from '#core/reconcile/plan.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { settleAll } from '../engine/concurrency.ts';
@@ -19,9 +19,16 @@ import type { Journal } from '../store/journal.ts';
 import { storeSetting, type ClusterFile, type ClusterFiles } from './cluster-files.ts';
 import { ClusterState } from './cluster-state.ts';
 import { Latest } from '../latest.ts';
-import { probeForData, retain, type StopReason } from './data-retention.ts';
+import { probeForData, retain, withdrawConsent, type StopReason } from './data-retention.ts';
 import { KeptClusters } from './kept-clusters.ts';
-import { isOnOtherEngine, matchesOptions, createNetwork, newFile, reportLostVolumes } from './new-cluster.ts';
+import {
+  isOnOtherEngine,
+  matchesOptions,
+  createNetwork,
+  newFile,
+  reportLostVolumes,
+  startingEvent,
+} from './new-cluster.ts';
 import type { NodeSettings } from './node-spec.ts';
 import type { PanelClock } from './panel-clock.ts';
 import type { PortPool } from './port-pool.ts';
@@ -43,6 +50,8 @@ export type ClustersOptions = {
   samples: SampleHub;
   settings(): Promise<NodeSettings>;
   timings: PlanTimings;
+  /** Called while the nodes still respond, before a cluster is stopped or detached. */
+  beforeLeaving(): Promise<void>;
 };
 
 /**
@@ -107,7 +116,7 @@ export class Clusters {
     const adopted = this.#adopted;
     this.#adopted = null;
     const isAdoptedRunning = adopted !== null && adopted === this.#session;
-    if (isAdoptedRunning && options.disposable === undefined) withdrawConsent(adopted);
+    if (isAdoptedRunning && options.disposable === undefined) withdrawConsent(adopted.state);
     if (isAdoptedRunning && matchesOptions(adopted.state.file, options)) {
       this.#pendingPreset = options.master ?? {};
       this.#applyMasterPreset();
@@ -156,7 +165,8 @@ export class Clusters {
   /** Stops the cluster because Orrery is exiting. Returns counts of the resources it failed to remove, or null. */
   async end(keepAs: string | null | undefined): Promise<Left | null> {
     if (this.#session === null && this.#starting === null) return null;
-    if (this.#adopted === this.#session && this.file?.disposable === 'on-exit') withdrawConsent(this.#adopted);
+    if (this.#adopted !== null && this.#adopted === this.#session && this.file?.disposable === 'on-exit')
+      withdrawConsent(this.#adopted.state);
     const { left, isComplete } = await this.#stopOnce(keepAs, 'exit');
     return isComplete ? null : left;
   }
@@ -167,6 +177,7 @@ export class Clusters {
    */
   async setAside(): Promise<DetachedCluster | null> {
     if (this.#starting !== null || this.#stopping !== null) await this.stop(undefined).catch(ignoreNoCluster);
+    await this.#options.beforeLeaving();
     const session = this.#session;
     if (session === null) return null;
     const { engine, state } = session;
@@ -268,6 +279,7 @@ export class Clusters {
     }
     const { state, engine } = session;
     if (keepAs !== undefined) this.#checkName(keepAs, state.file.cluster);
+    await this.#options.beforeLeaving();
     const { name, interrupted } =
       keepAs === undefined
         ? await this.#retain(state.file, stopReason, () => probeForData(state.file, this.#hadMaster))
@@ -380,18 +392,4 @@ export class Clusters {
 /** A `catch` handler that ignores `no-cluster`: a start that is cancelled early leaves no cluster to stop. */
 function ignoreNoCluster(error: unknown): void {
   if (!(error instanceof OrreryError && error.code === 'no-cluster')) throw error;
-}
-
-function startingEvent(file: ClusterFile, engineTitle: string, adopted: boolean): JournalBody {
-  const { cluster, run, name, engine } = file;
-  return { type: 'cluster-starting', cluster, run, name, engine, engineTitle, adopted };
-}
-
-/**
- * Clears `disposable` on a cluster that was taken over after a crash, so that its data is kept. The user's consent to
- * delete the data applied only to the command that crashed.
- */
-function withdrawConsent(adopted: ClusterSession | null): void {
-  adopted?.state.change({ disposable: undefined });
-  adopted?.state.save();
 }

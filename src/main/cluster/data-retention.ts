@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { callNode, jsonOf } from '../nodes/node-http.ts';
 import type { ClusterFile, ClusterFiles } from './cluster-files.ts';
+import type { ClusterState } from './cluster-state.ts';
 
 /** Timeout for asking a node whether it holds data. Short, because the OS allows little time to exit at logout. */
 const PROBE_TIMEOUT_MS = 3_000;
@@ -29,6 +30,15 @@ export async function retain(
   const taken = files.all().flatMap(({ name }) => name ?? []);
   // `interrupted` lets the desktop app resume the cluster at its next launch.
   return { ...file, name: generateName(Date.now(), taken), ...(stopReason !== 'stop' && { interrupted: true }) };
+}
+
+/**
+ * Clears `disposable` on a cluster that was taken over after a crash, so that its data is kept. The user's consent to
+ * delete the data applied only to the command that crashed.
+ */
+export function withdrawConsent(state: ClusterState): void {
+  state.change({ disposable: undefined });
+  state.save();
 }
 
 /** Generates a cluster name from the date, such as `orrery-20261126`. Appends a number if that name is taken. */

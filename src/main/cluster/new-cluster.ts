@@ -5,6 +5,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions } from '#contract/contract.ts';
 import { courseHttpPort } from '#core/course/course-ports.ts';
 import { initialDesired, resumed } from '#core/reconcile/desired.ts';
+import type { JournalBody } from '#core/state/journal.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import type { Journal } from '../store/journal.ts';
 import type { ClusterFile } from './cluster-files.ts';
@@ -27,6 +28,8 @@ export async function newFile(
   const { id: engineId, title } = await engine.info();
   if (keptFile !== undefined && isOnOtherEngine(keptFile, engineId))
     throw new OrreryError('conflict', { reason: `Cluster ${keptFile.name} is not stored on ${title}` });
+  // Without any volume, the record store is new again. Otherwise the headnode must not mistake it for a new one.
+  const storeExists = keptFile?.storeExists === true && (await engine.leftovers(keptFile.cluster)).volumes > 0;
   const counts = { worker: options.workers, datanode: options.datanodes };
   const { coursePorts } = options;
   await checkCoursePorts(ports, coursePorts, []);
@@ -46,6 +49,7 @@ export async function newFile(
     ports: { master: coursePort ?? pooledPort, headnode },
     ...(options.store !== undefined && { store: options.store }),
     ...(options.disposable !== undefined && { disposable: options.disposable }),
+    ...(storeExists && { storeExists }),
     coursePorts,
     desired: keptFile === undefined ? initialDesired(counts) : resumed(keptFile.desired, counts),
   };
@@ -68,6 +72,11 @@ export async function reportLostVolumes(engine: ContainerEngine, kept: ClusterFi
   const { volumes: remainingVolumes } = await engine.leftovers(kept.cluster);
   const lost = (kept.volumes ?? 0) - remainingVolumes;
   if (lost > 0) journal.record({ type: 'volumes-lost', name: kept.name ?? kept.cluster, lost, of: kept.volumes ?? 0 });
+}
+
+export function startingEvent(file: ClusterFile, engineTitle: string, adopted: boolean): JournalBody {
+  const { cluster, run, name, engine } = file;
+  return { type: 'cluster-starting', cluster, run, name, engine, engineTitle, adopted };
 }
 
 async function twoPorts(ports: PortPool): Promise<[number, number]> {

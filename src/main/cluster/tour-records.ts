@@ -6,16 +6,32 @@ import { removeRecords, writeRecords } from '../load/run-records.ts';
 const RUN = 'tour';
 const VALUE_BYTES = 1_000;
 
-/**
- * Writes `count` records, yields once, and deletes the records when `signal` aborts. This is a stream, so that the
- * records are also deleted if the window closes during the tour step.
- */
-export async function* holdTourRecords(master: string, count: number, signal: AbortSignal): AsyncGenerator<null> {
-  try {
-    await writeRecords(master, RUN, { kind: 'record', action: 'put', keys: count, valueBytes: VALUE_BYTES });
-    yield null;
-    if (!signal.aborted) await once(signal, 'abort');
-  } finally {
-    await removeRecords(master, RUN, count);
+export class TourRecords {
+  /** For each tour step in progress, a function that deletes its records. */
+  readonly #cleanups = new Set<() => Promise<unknown>>();
+
+  /**
+   * Writes `count` records, yields once, and deletes the records when `signal` aborts. This is a stream, so that the
+   * records are also deleted if the window closes during the tour step.
+   */
+  async *hold(master: string, count: number, signal: AbortSignal): AsyncGenerator<null> {
+    const written = writeRecords(master, RUN, { kind: 'record', action: 'put', keys: count, valueBytes: VALUE_BYTES });
+    let removed: Promise<unknown> | undefined;
+    const cleanUp = () => (removed ??= Promise.allSettled([written]).then(() => removeRecords(master, RUN, count)));
+    this.#cleanups.add(cleanUp);
+    try {
+      await written;
+      if (removed !== undefined) return;
+      yield null;
+      if (!signal.aborted) await once(signal, 'abort');
+    } finally {
+      await cleanUp();
+      this.#cleanups.delete(cleanUp);
+    }
+  }
+
+  /** Deletes the records now. Call it before the cluster stops, or they would be kept as if they were the user's. */
+  async removeAll(): Promise<void> {
+    await Promise.all([...this.#cleanups].map((cleanUp) => cleanUp()));
   }
 }
