@@ -57,7 +57,7 @@ describe('which place is meant', () => {
   test('the most populous, with all namesakes', () => {
     const choice = choosePlace(paris, wanted('Paris'));
     expect(choice).toMatchObject({ chosen: { country_code: 'FR' }, slug: 'paris' });
-    expect(choice?.namesakes.map(({ country_code }) => country_code)).toEqual(['FR', 'US', 'CA']);
+    expect(choice?.alternatives.map(({ country_code }) => country_code)).toEqual(['FR', 'US', 'CA']);
   });
 
   test('two of equal size, or of unknown size, have records of their own', () => {
@@ -73,7 +73,7 @@ describe('which place is meant', () => {
     expect(choosePlace(paris, wanted('Paris', { hint: 'Texas' }))).toMatchObject({
       chosen: { region: 'Texas' },
       slug: 'paris-us-texas',
-      namesakes: [{ region: 'Texas' }],
+      alternatives: [{ region: 'Texas' }],
     });
     expect(choosePlace(paris, wanted('Paris', { hint: 'Spain' }))).toBeNull();
   });

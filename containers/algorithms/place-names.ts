@@ -164,12 +164,12 @@ export function countryName(code: string, language = 'en'): string {
 }
 
 export type PlaceQuery = { city: string; hint: string | null; near: { latitude: number; longitude: number } | null };
-export type PlaceChoice = { chosen: GeoPlace; slug: string; namesakes: GeoPlace[] };
+export type PlaceChoice = { chosen: GeoPlace; slug: string; alternatives: GeoPlace[] };
 
 /**
  * Picks one place from search results that are ordered by relevance. The candidates are all exact name matches, plus
  * the first result, whose name may be in another language. If the query has coordinates, the nearest candidate wins;
- * otherwise the most populous does. Returns null if none fits. `namesakes` lists all fitting places with the winner's
+ * otherwise the most populous does. Returns null if none fits. `alternatives` lists all fitting places with the winner's
  * name, starting with the winner.
  */
 export function choosePlace(results: readonly GeoPlace[], query: PlaceQuery): PlaceChoice | null {
@@ -190,8 +190,8 @@ export function choosePlace(results: readonly GeoPlace[], query: PlaceQuery): Pl
   );
   const [chosen] = ranked;
   if (chosen === undefined) return null;
-  const namesakes = ranked.filter((place) => placeSlug(place.city) === placeSlug(chosen.city));
-  return { chosen, slug: slugOf(chosen, results), namesakes };
+  const alternatives = ranked.filter((place) => placeSlug(place.city) === placeSlug(chosen.city));
+  return { chosen, slug: slugOf(chosen, results), alternatives };
 }
 
 /**
@@ -200,9 +200,9 @@ export function choosePlace(results: readonly GeoPlace[], query: PlaceQuery): Pl
  */
 function slugOf(chosen: GeoPlace, results: readonly GeoPlace[]): string {
   const slug = placeSlug(chosen.city) || 'place';
-  const namesakes = results.filter((other) => placeSlug(other.city) === slug);
+  const alternatives = results.filter((other) => placeSlug(other.city) === slug);
   // Many places have no known population. The sort is stable, so the best search match wins a tie.
-  const [largest = chosen] = namesakes.toSorted((a, b) => b.population - a.population);
+  const [largest = chosen] = alternatives.toSorted((a, b) => b.population - a.population);
   if (distanceKm(largest, chosen) === 0) return slug;
   return [slug, placeSlug(chosen.country_code), placeSlug(chosen.region)].filter(Boolean).join('-');
 }

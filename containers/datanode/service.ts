@@ -78,7 +78,7 @@ export class DatanodeService {
         if (this.#uncheckedBytes > UNCHECKED_BYTES_MAX) this.#checkSpace();
         return bytes;
       },
-      perform: (effect) => this.#execute(effect),
+      execute: (effect) => this.#execute(effect),
       onFatal: context.fatal,
     });
     this.#links = new DatanodeLinks({ self, shim, clock, random });

@@ -85,7 +85,7 @@ export class HeadnodeService {
         this.#appended += 1;
         return encoder.encode(JSON.stringify(entry));
       },
-      perform: (effect) => this.#execute(effect),
+      execute: (effect) => this.#execute(effect),
       onFatal: (error) => this.#fail(error),
     });
     this.gateway = new RecordGateway(context);

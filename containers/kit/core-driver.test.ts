@@ -32,7 +32,7 @@ function setUp(log: DurableLog | null = null) {
     random: () => 0,
     log,
     encode: (entry) => Buffer.from(entry),
-    perform({ text }) {
+    execute({ text }) {
       said.push(text);
       hooks.onSay(text);
     },

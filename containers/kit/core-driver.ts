@@ -23,7 +23,7 @@ export type DriverOptions<State, Event, Effect extends { kind: string }, Entry> 
   log: Pick<DurableLog, 'append'> | null;
   encode(entry: Entry): Uint8Array;
   /** Executes the role-specific effects. */
-  perform(effect: Exclude<Effect, DriverEffect<Event, Effect, Entry>>): void;
+  execute(effect: Exclude<Effect, DriverEffect<Event, Effect, Entry>>): void;
   /** Called on a log failure or a bug. No effects run afterwards. */
   onFatal(error: OrreryError): void;
 };
@@ -64,7 +64,7 @@ export class Driver<State, Event, Effect extends { kind: string }, Entry> {
       if (this.#closed) return;
       if (isPersist<Entry, Effect>(effect)) this.#persist(effect);
       else if (isSelf<Event>(effect)) this.#queue.push(effect.event);
-      else this.#options.perform(effect as Exclude<Effect, DriverEffect<Event, Effect, Entry>>);
+      else this.#options.execute(effect as Exclude<Effect, DriverEffect<Event, Effect, Entry>>);
     }
   }
 

@@ -63,7 +63,7 @@ export const computeScenario = defineScenario<ComputeObservation, ComputeSabotag
     bystanders: [],
     watched: WORKERS,
     downMax: 3,
-    moments: ['settle', 'respond', 'results', 'snapshot', 'run', 'report'],
+    triggers: ['settle', 'respond', 'results', 'snapshot', 'run', 'report'],
     weights: {
       kill: 3,
       'kill-after': 3,

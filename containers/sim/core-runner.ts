@@ -31,7 +31,7 @@ type Core<Role, State, Event, Effect extends { kind: string }, Entry> = {
   role: Role;
   step: StepFunction<State, Event, Effect>;
   state: State;
-  perform(effect: SimShellEffect<Effect>): void;
+  execute(effect: SimShellEffect<Effect>): void;
   /** Writes to the log; a core that persists nothing never calls it. */
   append(entries: readonly Entry[], whenDurable: () => void): void;
 };
@@ -45,7 +45,7 @@ export function runCore<
   Entry,
 >(
   host: AnyHost,
-  { role, step, state: initial, perform, append }: Core<Role, State, Event, Effect, Entry>,
+  { role, step, state: initial, execute, append }: Core<Role, State, Event, Effect, Entry>,
   { observe, sabotage = (effects) => effects }: CoreHooks<Role, State, Event, Effect>,
 ): (event: Event) => void {
   const { node } = host;
@@ -68,7 +68,7 @@ export function runCore<
         continue;
       }
       observe({ role, node, at: 'effect', effect, state });
-      perform(effect as SimShellEffect<Effect>);
+      execute(effect as SimShellEffect<Effect>);
     }
   };
 

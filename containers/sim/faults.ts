@@ -12,10 +12,10 @@ type FaultKind =
    */
   | { kind: 'kill'; node: string; isSilent: boolean; isReported: boolean }
   /**
-   * Kills a node right after an event, message or effect named `moment` occurs on it. `occurrence` selects which one,
+   * Kills a node right after an event, message or effect named `trigger` occurs on it. `occurrence` selects which one,
    * counted across all nodes: 3 means the third.
    */
-  | { kind: 'kill-after'; moment: string; occurrence: number }
+  | { kind: 'kill-after'; trigger: string; occurrence: number }
   | { kind: 'pause'; node: string }
   /** Cuts the nodes in `side` off from all others. `one-way` cuts only one direction of one link. */
   | { kind: 'partition'; side: string[] }
@@ -34,9 +34,9 @@ type FaultKind =
 
 /**
  * A fault with its start time and duration. Hand-written schedules may also set `after`. The fault then waits from
- * `atMs` until the event, message or effect named `moment` has occurred `occurrence` times.
+ * `atMs` until the event, message or effect named `trigger` has occurred `occurrence` times.
  */
-export type Fault = FaultKind & { atMs: number; forMs: number; after?: { moment: string; occurrence: number } };
+export type Fault = FaultKind & { atMs: number; forMs: number; after?: { trigger: string; occurrence: number } };
 
 export type FaultOptions = {
   /** Faults begin between `fromMs` and `untilMs`, and all of them end by `untilMs`. */
@@ -59,7 +59,7 @@ export type FaultOptions = {
   /** Maximum number of nodes that are down, paused or have a disk fault at the same time. */
   downMax: number;
   /** Names of the events, messages or effects that can trigger a `kill-after` fault. */
-  moments: readonly string[];
+  triggers: readonly string[];
   /** Relative probability of each kind of fault. Kinds that are not listed never occur. */
   weights: Partial<Record<Fault['kind'], number>>;
 };
@@ -123,8 +123,8 @@ function drawFault(kind: Fault['kind'], random: SeededRandom, options: FaultOpti
     case 'kill':
       return { kind, node, isSilent: random.chance(0.25), isReported: random.chance(0.7) };
     case 'kill-after': {
-      const moment = random.pick(options.moments);
-      return moment === undefined ? null : { kind, moment, occurrence: 1 + random.integer(40) };
+      const trigger = random.pick(options.triggers);
+      return trigger === undefined ? null : { kind, trigger, occurrence: 1 + random.integer(40) };
     }
     case 'pause':
       return { kind, node };

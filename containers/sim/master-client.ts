@@ -109,8 +109,8 @@ export function sendRequest(
     // `enter` holds the callback while the node is paused, and drops it if the process has exited.
     node.enter(process, () => {
       onDisconnect = node.program?.request?.(plainCopy(payload), (response) => {
-        const answer = plainCopy(response);
-        world.schedule(network.delayMs(to, 'client'), () => finish({ outcome: 'answered', response: answer }));
+        const received = plainCopy(response);
+        world.schedule(network.delayMs(to, 'client'), () => finish({ outcome: 'answered', response: received }));
       });
     });
   });

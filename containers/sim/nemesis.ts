@@ -18,10 +18,10 @@ export class Nemesis {
   readonly #random: SeededRandom;
   readonly #active = new Set<Fault>();
   /**
-   * Faults that are waiting for a trigger. `moment` names an event, message or effect. After `left` more occurrences of
+   * Faults that are waiting for a trigger. `trigger` names an event, message or effect. After `left` more occurrences of
    * it, `strike` injects the fault.
    */
-  readonly #armed: { moment: string; left: number; strike(node: string): void }[] = [];
+  readonly #armed: { trigger: string; left: number; strike(node: string): void }[] = [];
   #isHealed = false;
 
   constructor(world: World, faults: readonly Fault[], options: NemesisOptions = {}) {
@@ -38,7 +38,7 @@ export class Nemesis {
    */
   trigger(name: string, node: string): void {
     for (const armed of this.#armed) {
-      if (armed.moment !== name) continue;
+      if (armed.trigger !== name) continue;
       armed.left -= 1;
       if (armed.left !== 0 || this.#isHealed) continue;
       // Defer the fault, so that the effects of the step that triggered it run first.
@@ -65,7 +65,7 @@ export class Nemesis {
     this.#world.record('nemesis', fault.kind, () => JSON.stringify(fault));
     if (fault.after !== undefined) {
       const { after, ...immediateFault } = fault;
-      this.#armed.push({ moment: after.moment, left: after.occurrence, strike: () => this.#begin(immediateFault) });
+      this.#armed.push({ trigger: after.trigger, left: after.occurrence, strike: () => this.#begin(immediateFault) });
       return;
     }
     this.#active.add(fault);
@@ -78,7 +78,7 @@ export class Nemesis {
         break;
       case 'kill-after':
         this.#armed.push({
-          moment: fault.moment,
+          trigger: fault.trigger,
           left: fault.occurrence,
           strike: (node) => this.#kill(node, { isSilent: false, isReported: true, forMs: fault.forMs }),
         });

@@ -66,7 +66,7 @@ export const storeScenario = defineScenario<StoreObservation, StoreSabotage>({
     bystanders: CLIENTS,
     watched: DATANODES,
     downMax: 4,
-    moments: [
+    triggers: [
       'announce',
       'adopted',
       'learned',

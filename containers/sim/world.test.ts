@@ -229,7 +229,7 @@ describe('a nemesis', () => {
     bystanders: [],
     watched: ['sender'],
     downMax: 2,
-    moments: [],
+    triggers: [],
     weights: {
       kill: 2,
       pause: 1,

@@ -42,19 +42,19 @@ export const languagesOf = (name: string): readonly string[] =>
 
 /**
  * Searches for a city in English and, if necessary, in other languages. `found` holds the candidates with their English
- * names, best match first. `wanted` is the query for choosing among them. Rethrows a failed search's error if nothing
+ * names, best match first. `selection` is the query for choosing among them. Rethrows a failed search's error if nothing
  * matches.
  */
 export async function findCity(
   { search, nameOf }: CitySearch,
   query: PlaceQuery,
   countryCode: string | null,
-): Promise<{ found: GeoPlace[]; wanted: PlaceQuery }> {
+): Promise<{ found: GeoPlace[]; selection: PlaceQuery }> {
   const english = await search(query.city, 'en', countryCode);
   const englishMatch = choosePlace(english, query)?.chosen ?? null;
   // Names are compared as slugs, a normalized form.
   const isExactMatch = englishMatch !== null && placeSlug(englishMatch.city) === placeSlug(query.city);
-  if (isExactMatch && englishMatch.population >= LARGE_POPULATION) return { found: english, wanted: query };
+  if (isExactMatch && englishMatch.population >= LARGE_POPULATION) return { found: english, selection: query };
   const searches = await Promise.allSettled(
     languagesOf(query.city).map((language) => search(query.city, language, countryCode)),
   );
@@ -64,16 +64,16 @@ export async function findCity(
   if (hasFoundNothing && failed !== undefined) throw failed.reason;
   const matches = localized.filter((place) => matchesQuery(place, query));
   const [best] = matches.toSorted((a, b) => b.population - a.population);
-  if (best === undefined) return { found: english, wanted: query };
+  if (best === undefined) return { found: english, selection: query };
   const prefersEnglishMatch = isExactMatch && best.population <= englishMatch.population;
-  if (prefersEnglishMatch) return { found: english, wanted: query };
+  if (prefersEnglishMatch) return { found: english, selection: query };
   // The best match was found in another language. Search again with its English name and its coordinates.
   const name = await nameOf(best.id);
   const englishQuery = { ...query, city: name, near: { latitude: best.latitude, longitude: best.longitude } };
   const found = await search(name, 'en', null);
   return {
     found: found.some(({ id }) => id === best.id) ? found : [{ ...best, city: name }, ...found],
-    wanted: englishQuery,
+    selection: englishQuery,
   };
 }
 

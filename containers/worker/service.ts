@@ -106,7 +106,7 @@ export class WorkerService {
       random: context.random,
       log: null,
       encode: () => new Uint8Array(),
-      perform: (effect) => this.#execute(effect),
+      execute: (effect) => this.#execute(effect),
       onFatal: (error) => context.fatal(error),
     });
     this.#heartbeats = new HeartbeatSender({

@@ -75,7 +75,7 @@ function fireAndForget(where: Method | 'start', action: Promise<unknown>): void 
 
 /** Opens the link or recording in the launch arguments. */
 function openLaunchTargets(args: readonly string[], folder: string): void {
-  const { ask, recording } = readLaunchTargets(args, folder);
+  const { link: ask, recording } = readLaunchTargets(args, folder);
   if (ask !== null) windowRequests.send(ask);
   if (recording === null) return;
   try {
@@ -257,8 +257,8 @@ function startSingleInstance(): void {
   app
     .whenReady()
     .then(start)
-    .catch(async (thrown: unknown) => {
-      const failure = toOrreryError(thrown, 'Orrery');
+    .catch(async (cause: unknown) => {
+      const failure = toOrreryError(cause, 'Orrery');
       // If a headless panel is already using the data folder, open its page in the browser instead of showing an error.
       const page = failure.code === 'panel-running' ? await pageOfRunningPanel(home) : null;
       if (page !== null) {

@@ -162,10 +162,10 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   const projects = new Projects({
     ...shared,
     docker,
-    setClusterAside: async () => {
+    detachCluster: async () => {
       // Heal the cluster's faults first. Once the panel detaches from the cluster, they can be neither seen nor healed.
       if (faults.list().length > 0) await faults.heal('all').catch(() => undefined);
-      return clusters.setAside();
+      return clusters.detach();
     },
     onProgress: (progress) => clusters.progress.set(progress),
   });

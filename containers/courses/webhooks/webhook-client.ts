@@ -36,7 +36,7 @@ export class WebhookClient {
   readonly programs: ProgramCalls;
   readonly workers = new WebhookWorkers({
     check: (check) => this.#startHealthCheck(check),
-    give: (given) => this.#sendTask(given),
+    assign: (assignment) => this.#sendTask(assignment),
   });
 
   constructor(context: RoleContext, service: MasterService) {
@@ -107,12 +107,15 @@ export class WebhookClient {
     }, this.#context.fatal);
   }
 
-  #sendTask(given: WebhookAssignment): void {
+  #sendTask(assignment: WebhookAssignment): void {
     // A failure after `dueMs` counts as a timeout. The 10 ms margin allows for timers that fire slightly early.
     const dueMs = performance.now() + RESPONSE_TIMEOUT_MS - 10;
-    this.#call('POST', given.url, '/receive-task', given.task).then((response) => {
+    this.#call('POST', assignment.url, '/receive-task', assignment.task).then((response) => {
       const result = response.reached ? callResultOf(response) : { ...response, isLate: performance.now() >= dueMs };
-      this.#service.dispatch({ kind: 'decide', decide: (out) => this.workers.noteTaskResponse(out, given, result) });
+      this.#service.dispatch({
+        kind: 'decide',
+        decide: (out) => this.workers.noteTaskResponse(out, assignment, result),
+      });
     }, this.#context.fatal);
   }
 

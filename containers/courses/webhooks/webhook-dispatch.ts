@@ -57,7 +57,7 @@ function assignTask(out: MasterOutbox, row: TaskRow, webhook: Webhook, calls: We
     // Persist the lease before sending the task. A webhook worker's result carries no lease token, so a restarted
     // master needs the stored lease to recognize the result.
     const assignment = { node, url, token, task: webhookTask(row, payload) };
-    out.after(entries, [{ kind: 'call', call: () => calls.give(assignment) }]);
+    out.after(entries, [{ kind: 'call', call: () => calls.assign(assignment) }]);
   }
 }
 

@@ -6,13 +6,13 @@ import { WebhookWorkers, type WebhookAssignment, type HealthCheck } from './webh
 export class WebhookRig extends MasterRig {
   readonly #checks: HealthCheck[] = [];
   readonly #assignments: WebhookAssignment[] = [];
-  workers = new WebhookWorkers({ check: () => {}, give: () => {} });
+  workers = new WebhookWorkers({ check: () => {}, assign: () => {} });
 
   override boot(): void {
     super.boot();
     this.workers = new WebhookWorkers({
       check: (check) => void this.#checks.push(check),
-      give: (assignment) => void this.#assignments.push(assignment),
+      assign: (assignment) => void this.#assignments.push(assignment),
     });
     this.state.external.push(this.workers);
     this.decide((out) => this.workers.restore(out));

@@ -54,7 +54,7 @@ const UNKNOWN_WORKER = { node: null, url: '' };
 export type HealthCheck = { node: string; registeredAtMs: number; url: string; holds: boolean };
 export type WebhookAssignment = { node: string; url: string; token: LeaseToken; task: WebhookTask };
 /** The HTTP calls to workers. Responses come back through `noteHealth` and `noteTaskResponse`. */
-export type WebhookCalls = { check(check: HealthCheck): void; give(assignment: WebhookAssignment): void };
+export type WebhookCalls = { check(check: HealthCheck): void; assign(assignment: WebhookAssignment): void };
 
 export class WebhookWorkers implements ExternalWorkers {
   readonly known = new Map<string, Webhook>();

@@ -13,7 +13,7 @@ export type Responder = {
    * Used by a route whose `handle` returned `'later'`: `respond` sends the response, and `reject` sends an error. Both
    * do nothing if the client has disconnected.
    */
-  readonly respond: (given: HttpResponse) => void;
+  readonly respond: (response: HttpResponse) => void;
   readonly reject: (error: unknown) => void;
   /** Calls back if the client disconnects before the response is complete; cheaper than `signal`. */
   readonly onGone: (listener: () => void) => void;

@@ -123,7 +123,7 @@ export class MasterService {
         this.#logBytes += bytes.length;
         return bytes;
       },
-      perform: (effect) => this.#execute(effect),
+      execute: (effect) => this.#execute(effect),
       onFatal: (error) => this.#fail(error),
     });
     this.links = new WorkerLinks(this);

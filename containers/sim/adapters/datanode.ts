@@ -68,7 +68,7 @@ class DatanodeProcess implements SimProcess {
     this.#incarnation = host.incarnation;
     this.#state = rebuild(host, simulation);
     const core = { role: 'datanode', step: stepDatanode, state: this.#state } as const;
-    this.#dispatch = runCore(host, { ...core, perform: this.#execute, append: this.#append }, simulation);
+    this.#dispatch = runCore(host, { ...core, execute: this.#execute, append: this.#append }, simulation);
     this.#linkTo = linksOf(
       host,
       () => ({ node: host.node, role: 'datanode' }),

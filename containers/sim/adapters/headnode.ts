@@ -52,7 +52,7 @@ class HeadnodeProcess implements SimProcess {
       host.append(entries, whenDurable);
     };
     const core = { role: 'headnode', step: stepHeadnode, state: this.#state } as const;
-    this.#dispatch = runCore(host, { ...core, perform: this.#execute, append }, simulation);
+    this.#dispatch = runCore(host, { ...core, execute: this.#execute, append }, simulation);
     host.every(TICK_INTERVAL_MS, () => this.#tick());
   }
 

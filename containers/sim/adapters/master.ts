@@ -59,7 +59,7 @@ class MasterProcess implements SimProcess {
     const snapshot = (host.log.snapshot ?? []) as Uint8Array[];
     this.#state = rebuildState(settings, snapshot, plainCopy([...host.entries()]), steadyTime(host)());
     const core = { role: 'master', step: stepMaster, state: this.#state } as const;
-    this.#dispatch = runCore(host, { ...core, perform: this.#execute, append: host.append }, simulation);
+    this.#dispatch = runCore(host, { ...core, execute: this.#execute, append: host.append }, simulation);
     this.#dispatch({ kind: 'boot' });
     host.every(settings.tickMs, () => this.#dispatch({ kind: 'tick' }));
   }

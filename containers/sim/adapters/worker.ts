@@ -59,7 +59,7 @@ class WorkerProcess implements SimProcess {
     this.#incarnation = host.incarnation;
     this.#state = new WorkerState(settings.capacity);
     const core = { role: 'worker', step: stepWorker, state: this.#state } as const;
-    this.#dispatch = runCore(host, { ...core, perform: this.#execute, append: () => undefined }, settings);
+    this.#dispatch = runCore(host, { ...core, execute: this.#execute, append: () => undefined }, settings);
     this.#link = this.#dial();
   }
 

@@ -57,7 +57,7 @@ const BEFORE_SECRET =
  * Path segments that precede a person's identifier. The following segment is masked unless it is a common action or
  * page name.
  */
-const BEFORE_PERSON =
+const BEFORE_USER_NAME =
   /^(users?|accounts?|members?|customers?|clients?|profiles?|people|persons?|patients?|students?|emails?|e-?mail)$/i;
 const ACTION =
   /^(me|self|all|new|search|list|find|count|login|logout|log-?in|log-?out|sign-?in|sign-?up|register|create|update|delete|edit|add|get|status|health|ping|settings|preferences|profile|password|avatar|info|current|orders|repos|orgs|roles|groups|events|notifications|sessions|tokens|keys|emails|export|import|stats|verify|activate|sign_?(in|up|out)|(forgot|reset|change)[-_]password)$/i;
@@ -108,7 +108,7 @@ function isSafeToShow(segment: string, previous: string): boolean {
   const cached = visibilityCache.get(cacheKey);
   if (cached !== undefined) return cached;
   if (visibilityCache.size >= VISIBILITY_CACHE_MAX) visibilityCache.clear();
-  const isSecret = BEFORE_SECRET.test(previous) || (BEFORE_PERSON.test(previous) && !ACTION.test(segment));
+  const isSecret = BEFORE_SECRET.test(previous) || (BEFORE_USER_NAME.test(previous) && !ACTION.test(segment));
   const isHarmless = !isSecret && consistsOfWords(segment);
   visibilityCache.set(cacheKey, isHarmless);
   return isHarmless;

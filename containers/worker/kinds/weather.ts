@@ -50,7 +50,7 @@ async function lookUp(payload: WeatherPayload, context: KindContext): Promise<We
     search: (name, language, code) => geocode(geocoding, { name, language, countryCode: code }, signal),
     nameOf: (id) => englishName(geocoding, id, signal),
   };
-  const choice = await resolvePlace(payload, (wanted) => locate(wanted, search));
+  const choice = await resolvePlace(payload, (selection) => locate(selection, search));
   const locatedMs = nowMs();
   const { latitude, longitude } = choice.chosen;
   const current = await fetchCurrent(forecast, latitude, longitude, signal);
@@ -59,7 +59,7 @@ async function lookUp(payload: WeatherPayload, context: KindContext): Promise<We
 }
 
 async function lookUpDemo(payload: WeatherPayload, { nowMs }: KindContext): Promise<WeatherReading> {
-  const choice = await resolvePlace(payload, (wanted) => choosePlace(findDemoCities(wanted.city), wanted));
+  const choice = await resolvePlace(payload, (selection) => choosePlace(findDemoCities(selection.city), selection));
   const { latitude, longitude } = choice.chosen;
   const atMs = Math.floor((nowMs() - DEMO_OFFSET_MS) / DEMO_STEP_MS) * DEMO_STEP_MS + DEMO_OFFSET_MS;
   const observed_at = new Date(atMs).toISOString().replace('.000', '');
@@ -73,7 +73,7 @@ async function lookUpDemo(payload: WeatherPayload, { nowMs }: KindContext): Prom
  */
 async function resolvePlace(
   payload: WeatherPayload,
-  find: (wanted: PlaceQuery) => PlaceChoice | null | Promise<PlaceChoice | null>,
+  find: (selection: PlaceQuery) => PlaceChoice | null | Promise<PlaceChoice | null>,
 ): Promise<PlaceChoice> {
   if (payload.city === undefined) return pointOf(payload);
   const query = queryOf(payload);
@@ -85,21 +85,21 @@ async function resolvePlace(
 
 async function locate(query: PlaceQuery, search: CitySearch): Promise<PlaceChoice | null> {
   const { hint } = query;
-  const { found, wanted } = await findCity(search, query, null);
+  const { found, selection } = await findCity(search, query, null);
   const hasHintMatch = hint === null || found.some((place) => matchesHint(place, hint));
   const code = hasHintMatch ? null : countryCode(hint.split(/[,，]/).at(-1) ?? '');
-  if (code === null) return choosePlace(found, wanted);
+  if (code === null) return choosePlace(found, selection);
   // No result is in the requested country. Search again within that country, because a small town may be beyond the
   // first page of results.
   const inCountry = await findCity(search, query, code);
-  return choosePlace([...found, ...inCountry.found], inCountry.wanted);
+  return choosePlace([...found, ...inCountry.found], inCountry.selection);
 }
 
 /** Builds an unnamed place from coordinates alone. */
 function pointOf({ latitude = 0, longitude = 0 }: WeatherPayload): PlaceChoice {
   const slug = pointSlug(latitude, longitude);
   const chosen = { city: slug, region: '', country: '', country_code: '', latitude, longitude, population: 0 };
-  return { chosen, slug, namesakes: [chosen] };
+  return { chosen, slug, alternatives: [chosen] };
 }
 
 function queryOf({ city = '', country, latitude, longitude }: WeatherPayload): PlaceQuery {
@@ -116,9 +116,9 @@ function nameOf({ city, hint, near }: PlaceQuery): string {
 function placeFields({
   chosen,
   slug,
-  namesakes,
+  alternatives,
 }: PlaceChoice): WeatherCandidate & Pick<WeatherReading, 'slug' | 'candidates'> {
-  const candidates = namesakes.slice(0, CANDIDATES_MAX).map(toCandidate);
+  const candidates = alternatives.slice(0, CANDIDATES_MAX).map(toCandidate);
   return { ...toCandidate(chosen), slug, ...(candidates.length > 1 ? { candidates } : {}) };
 }
 

@@ -181,7 +181,7 @@ function exitOf(
   const cause =
     exitCode === 0
       ? cleanExitCause(now, requested)
-      : exitCause({ asked: requested, exitCode, outOfMemory: now.outOfMemory });
+      : exitCause({ request: requested, exitCode, outOfMemory: now.outOfMemory });
   return { type: 'node-exited', node, cause, exitCode, atMs: now.finishedAtMs || nowMs };
 }
 

@@ -52,7 +52,7 @@ test('what is mended is ticked again, and forgets its reason', () => {
     atMs: 1,
     code: null,
     reason: null,
-    mend: null,
+    fixHint: null,
   });
 });
 
@@ -125,9 +125,9 @@ test('requests refused for their shape are crossed, whoever sent them', () => {
   const refusal = { ok: false, code: 'unprocessable', reason: 'nom_worker: expected string' };
   const [asker] = seen('pulling', '::1 node', [{ step: 'ask', ...refusal }]);
   expect(marks(asker)).toBe('ask failed, task-sent waiting, result waiting');
-  expect(asker?.checks[0]).toMatchObject({ mend: 'shape' });
+  expect(asker?.checks[0]).toMatchObject({ fixHint: 'shape' });
   const [astray] = seen('pulling', '::1', [{ step: 'result', ok: false, code: 'not-found', astray: true }]);
-  expect(astray?.checks[2]).toMatchObject({ mend: 'path' });
+  expect(astray?.checks[2]).toMatchObject({ fixHint: 'path' });
   const [order] = seen('pulling', '::1 node', [{ step: 'order', ...refusal }]);
   expect(order).toMatchObject({ kind: 'order', peer: '' });
   expect(marks(order)).toBe('order failed, command waiting');

@@ -24,7 +24,7 @@ export type ProgramKind = keyof typeof CHECKS;
 export type CheckName = (typeof CHECKS)[ProgramKind][number];
 
 /**
- * The state of one check. If it is `failed`, `reason` is the error from the node that received the request. `mend` says
+ * The state of one check. If it is `failed`, `reason` is the error from the node that received the request. `fixHint` says
  * what the student should fix: the request's path or the shape of its body.
  */
 export type ProtocolCheck = {
@@ -34,7 +34,7 @@ export type ProtocolCheck = {
   atMs: number | null;
   code: string | null;
   reason: string | null;
-  mend: 'path' | 'shape' | null;
+  fixHint: 'path' | 'shape' | null;
 };
 
 /**
@@ -98,7 +98,7 @@ const waitingCheck = (check: CheckName): ProtocolCheck => ({
   atMs: null,
   code: null,
   reason: null,
-  mend: null,
+  fixHint: null,
 });
 
 /**
@@ -157,11 +157,11 @@ const isEnd = ({ step }: ExternalStep): boolean =>
 /** Applies a step's outcome to a check. A failure overrides an earlier success, because it is what needs fixing now. */
 function checkAfter(check: ProtocolCheck, step: ExternalStep): ProtocolCheck {
   const { ok, atMs, code = null, reason = null, times = 1 } = step;
-  if (!ok) return { ...check, state: 'failed', atMs, code, reason, mend: fixHintOf(step) };
-  return { ...check, state: 'done', times: check.times + times, atMs, code: null, reason: null, mend: null };
+  if (!ok) return { ...check, state: 'failed', atMs, code, reason, fixHint: fixHintOf(step) };
+  return { ...check, state: 'done', times: check.times + times, atMs, code: null, reason: null, fixHint: null };
 }
 
-function fixHintOf({ astray, code }: ExternalStep): ProtocolCheck['mend'] {
+function fixHintOf({ astray, code }: ExternalStep): ProtocolCheck['fixHint'] {
   if (astray === true) return 'path';
   return code === 'unprocessable' || code === 'bad-json' ? 'shape' : null;
 }

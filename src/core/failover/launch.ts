@@ -69,11 +69,12 @@ function loginsIn(system: StoreSystem, launch: ContainerLaunch): Login[] {
 /**
  * Returns the logins to try on a server, in order. `launches` holds the command and environment of each container of
  * this system, starting with the server's own. The others are needed because a replica often has no credentials. Fields
- * in `given` come from the user, and override the discovered ones.
+ * in `userLogin` come from the user, and override the discovered ones.
  */
-export function loginsFor(system: StoreSystem, launches: readonly ContainerLaunch[], given: Login = {}): Login[] {
+export function loginsFor(system: StoreSystem, launches: readonly ContainerLaunch[], userLogin: Login = {}): Login[] {
   const found = launches.flatMap((launch) => loginsIn(system, launch));
-  const logins = Object.keys(given).length === 0 ? found : [...found, {}].map((login) => ({ ...login, ...given }));
+  const logins =
+    Object.keys(userLogin).length === 0 ? found : [...found, {}].map((login) => ({ ...login, ...userLogin }));
   // The empty login `{}` has no credentials. For PostgreSQL, try it last, because PostgreSQL logs every failed attempt.
   // For the other systems, try it first, because they reject a password when none is required.
   const ordered = system === 'postgres' ? [...logins, {}] : [{}, ...logins];

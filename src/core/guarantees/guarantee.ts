@@ -66,8 +66,8 @@ const kinds = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('counter'), ...common, increment: requestSchema, read: readSchema }),
   z.strictObject({ kind: z.literal('queue'), ...common, add: requestSchema, take: readSchema, within }),
   z.strictObject({ kind: z.literal('orrery-store'), ...builtInFields }),
-  // Default to only 2 keys, so that each key gets all its tasks quickly. The key is then verified before the master
-  // forgets its finished tasks.
+  // The master evicts old finished tasks. With only 2 keys, each key gets all its tasks quickly, and so is verified
+  // before they are evicted.
   z.strictObject({
     kind: z.literal('orrery-queue'),
     ...builtInFields,

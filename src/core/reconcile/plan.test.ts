@@ -98,14 +98,19 @@ describe('plan', () => {
     [
       'does not drain twice',
       'draining',
-      { monitorState: 'draining', drain: { firstAskedAtMs: NOW - 9, retryAtMs: NOW } },
+      { monitorState: 'draining', drain: { firstRequestedAtMs: NOW - 9, retryAtMs: NOW } },
       [],
     ],
-    ['waits before it asks again for a drain', 'draining', { drain: { firstAskedAtMs: NOW, retryAtMs: NOW + 9 } }, []],
+    [
+      'waits before it asks again for a drain',
+      'draining',
+      { drain: { firstRequestedAtMs: NOW, retryAtMs: NOW + 9 } },
+      [],
+    ],
     [
       'asks again then: its monitor may have restarted and forgotten it',
       'draining',
-      { drain: { firstAskedAtMs: NOW - 9, retryAtMs: NOW } },
+      { drain: { firstRequestedAtMs: NOW - 9, retryAtMs: NOW } },
       ['drain'],
     ],
     ['removes what has left', 'draining', { monitorState: 'left' }, ['remove']],
@@ -115,7 +120,7 @@ describe('plan', () => {
     [
       'removes when draining took too long',
       'draining',
-      { drain: { firstAskedAtMs: NOW - 80_000, retryAtMs: 0 } },
+      { drain: { firstRequestedAtMs: NOW - 80_000, retryAtMs: 0 } },
       ['remove'],
     ],
     ['removes', 'removed', {}, ['remove']],
@@ -233,16 +238,16 @@ describe('what is wanted', () => {
 });
 
 test.each<[Parameters<typeof exitCause>[0], string]>([
-  [{ asked: 'stop', exitCode: 137, outOfMemory: false }, 'stopped'],
-  [{ asked: 'remove', exitCode: 137, outOfMemory: false }, 'removed'],
-  [{ asked: 'kill', exitCode: 137, outOfMemory: true }, 'killed'],
-  [{ asked: null, exitCode: 137, outOfMemory: true }, 'out-of-memory'],
-  [{ asked: null, exitCode: 137, outOfMemory: false }, 'killed'],
-  [{ asked: null, exitCode: 143, outOfMemory: false }, 'stopped'],
-  [{ asked: null, exitCode: 0, outOfMemory: false }, 'stopped'],
-  [{ asked: null, exitCode: 1, outOfMemory: false }, 'crashed'],
-  [{ asked: null, exitCode: -1, outOfMemory: false }, 'unknown'],
-  [{ asked: 'kill', exitCode: -1, outOfMemory: false }, 'killed'],
+  [{ request: 'stop', exitCode: 137, outOfMemory: false }, 'stopped'],
+  [{ request: 'remove', exitCode: 137, outOfMemory: false }, 'removed'],
+  [{ request: 'kill', exitCode: 137, outOfMemory: true }, 'killed'],
+  [{ request: null, exitCode: 137, outOfMemory: true }, 'out-of-memory'],
+  [{ request: null, exitCode: 137, outOfMemory: false }, 'killed'],
+  [{ request: null, exitCode: 143, outOfMemory: false }, 'stopped'],
+  [{ request: null, exitCode: 0, outOfMemory: false }, 'stopped'],
+  [{ request: null, exitCode: 1, outOfMemory: false }, 'crashed'],
+  [{ request: null, exitCode: -1, outOfMemory: false }, 'unknown'],
+  [{ request: 'kill', exitCode: -1, outOfMemory: false }, 'killed'],
 ])('an exit %o was %s', (exit, cause) => {
   expect(exitCause(exit)).toBe(cause);
 });

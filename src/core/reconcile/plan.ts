@@ -235,7 +235,7 @@ function planDrain(spec: DesiredNode, node: ObservedNode, { nowMs, timings, resu
   const isKnown = monitorState === null ? wasReady : monitorState !== 'left' && monitorState !== 'dead';
   const canDrain = isAlive(node) && isKnown;
   const timeoutMs = spec.role === 'worker' || spec.role === 'datanode' ? timings.drainTimeoutMs[spec.role] : 0;
-  const endMs = (drain?.firstAskedAtMs ?? nowMs) + timeoutMs;
+  const endMs = (drain?.firstRequestedAtMs ?? nowMs) + timeoutMs;
   if (!canDrain || nowMs >= endMs) {
     result.actions.push({ kind: 'remove', node: node.node });
     return;

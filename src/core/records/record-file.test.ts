@@ -7,7 +7,7 @@ import { base64Of, bytesOf, hexRows, textOf } from './value-text.ts';
 
 const encode = (text: string): string => base64Of(new TextEncoder().encode(text));
 const reasons = (text: string, format: 'csv' | 'json') =>
-  readRecordFile(text, format).rows.map(({ line, refusal }) => [line, refusal?.message ?? null]);
+  readRecordFile(text, format).rows.map(({ line, error }) => [line, error?.message ?? null]);
 
 describe('what was exported is imported as it was', () => {
   const value = fc.oneof(
@@ -228,10 +228,10 @@ describe('a spreadsheet between export and import', () => {
 
 describe('files that converters made of an export', () => {
   const contents = (text: string, format: FileFormat) =>
-    readRecordFile(text, format).rows.map(({ key, contentType, record, refusal }) => [
+    readRecordFile(text, format).rows.map(({ key, contentType, record, error }) => [
       key,
       contentType,
-      record?.valueBase64 ?? refusal?.message,
+      record?.valueBase64 ?? error?.message,
     ]);
 
   test('CSV of a JSON export', () => {
@@ -261,7 +261,7 @@ describe('files that converters made of an export', () => {
     const file = readRecordFile('Key,Content type,Value,Notes\na,image/png,x,mine\n', 'csv');
     expect(file).toMatchObject({ rows: [{ contentType: 'image/png' }], ignored: ['Notes'] });
     const [row] = readRecordFile('key,value,value.id\na,,5\n', 'csv').rows;
-    expect(row?.refusal?.message).toContain('value.id');
+    expect(row?.error?.message).toContain('value.id');
   });
 });
 

@@ -18,7 +18,7 @@ const TEXT_DEFAULT = 'text/plain; charset=utf-8';
 const BATCH_CHARACTERS_MAX = 2_000_000;
 const SAMPLE_LENGTH = 80;
 
-/** A row of an imported file, with either the record to write or the validation error (`refusal`). */
+/** A row of an imported file, with either the record to write or the validation error (`error`). */
 export type ImportRow = {
   line: number;
   key: string;
@@ -28,7 +28,7 @@ export type ImportRow = {
   sample: string;
   /** Whether the row was edited after export, so that its checksum no longer matches. */
   isChanged: boolean;
-} & ({ record: BulkRecord; refusal: null } | { record: null; refusal: OrreryError });
+} & ({ record: BulkRecord; error: null } | { record: null; error: OrreryError });
 
 /** A parsed file. `ignored` lists the names of unrecognised columns or fields. */
 export type RecordFile = { rows: ImportRow[]; ignored: string[] };
@@ -68,13 +68,13 @@ function fieldOf(name: string): Field | null {
  * cells, it holds two: untrimmed, then trimmed.
  */
 type Fields = Partial<Record<Field, unknown>>;
-type Entry = { line: number; refusal: OrreryError | null; readings: Fields[] };
+type Entry = { line: number; error: OrreryError | null; readings: Fields[] };
 type Content = { key: string; contentType: string; value: Uint8Array };
 
 const unprocessable = (reason: string): OrreryError => new OrreryError('unprocessable', { reason });
 
 /** Validates one row. `lineByKey` collects the keys of the rows so far, to detect duplicates. */
-function importRow({ line, refusal, readings }: Entry, lineByKey: Map<string, number>): ImportRow {
+function importRow({ line, error: rowError, readings }: Entry, lineByKey: Map<string, number>): ImportRow {
   const rawKey = readings.at(-1)?.key;
   const blankRow = {
     line,
@@ -83,7 +83,7 @@ function importRow({ line, refusal, readings }: Entry, lineByKey: Map<string, nu
     contentType: '',
   };
   try {
-    if (refusal !== null) throw refusal;
+    if (rowError !== null) throw rowError;
     const { content, isChanged } = contentOf(readings);
     const { key, contentType, value } = content;
     checkKey(key);
@@ -93,10 +93,10 @@ function importRow({ line, refusal, readings }: Entry, lineByKey: Map<string, nu
     if (value.length > VALUE_BYTES_MAX) throw new OrreryError('too-large', { limit: VALUE_BYTES_MAX });
     const record = { key, contentType, valueBase64: base64Of(value) };
     const sample = textOf(value.subarray(0, 4 * SAMPLE_LENGTH))?.slice(0, SAMPLE_LENGTH) ?? '';
-    return { ...blankRow, key, bytes: value.length, contentType, sample, isChanged, record, refusal: null };
+    return { ...blankRow, key, bytes: value.length, contentType, sample, isChanged, record, error: null };
   } catch (error) {
     if (!(error instanceof OrreryError)) throw error;
-    return { ...blankRow, sample: '', isChanged: false, record: null, refusal: error };
+    return { ...blankRow, sample: '', isChanged: false, record: null, error };
   }
 }
 
@@ -203,9 +203,9 @@ function csvEntries(text: string): Entries {
     // Spreadsheets pad rows to the widest row, or omit trailing empty cells.
     const isCompleteRow = cells.length > lastRequiredColumn && cells.slice(columns.length).every((cell) => cell === '');
     const readings = [raw, cells].flatMap((input) => (input === undefined ? [] : [fieldsOf(columns, input)]));
-    if (isCompleteRow) return { line, readings, refusal: flattenedValueError(names, columns, cells) };
+    if (isCompleteRow) return { line, readings, error: flattenedValueError(names, columns, cells) };
     const reason = `it has ${cells.length} cells, and there are ${columns.length} columns`;
-    return { line, readings, refusal: unprocessable(reason) };
+    return { line, readings, error: unprocessable(reason) };
   });
   const ignored = names.filter((name, at) => name !== '' && columns[at] === null);
   return { entries, ignored };
@@ -259,7 +259,7 @@ function jsonEntries(text: string): Entries {
       if (field === null) ignored.add(name);
       else fields[field] = value;
     }
-    return { line: at + 1, readings: [fields], refusal: null };
+    return { line: at + 1, readings: [fields], error: null };
   });
   return { entries, ignored: [...ignored] };
 }

@@ -1,8 +1,7 @@
 /**
  * Derives missing replicas, re-replication progress and the cause of each repair from the store's history. A repair is
- * one transfer that creates a replica; its `end` is null while it runs. In field names, `copies` are replicas and
- * `short` means under-replicated. A `Loss` is the removal of replicas from a shard, and a `NodeEnd` is the timeline of
- * the exit of the datanode that held them.
+ * one transfer that creates a replica; its `end` is null while it runs. `store.short` lists the under-replicated
+ * shards. A `Loss` is the removal of replicas from a shard, and a `NodeEnd` is the timeline of a datanode's exit.
  */
 import type { RecoveryProgress, ShardView, StoreReason } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '../state/cluster-snapshot.ts';
@@ -14,13 +13,13 @@ export type UnderReplication = {
   /**
    * Number of under-replicated shards. Of these, `unwritable` have too few replicas for writes, and `lost` have none.
    */
-  short: number;
+  underReplicated: number;
   unwritable: number;
   lost: number;
-  copiesMissing: number;
-  copiesRunning: number;
+  replicasMissing: number;
+  transfersRunning: number;
   /** Number of missing replicas that cannot be re-created, because no spare datanode is ready. */
-  copiesWithoutNode: number;
+  replicasWithoutNode: number;
   /**
    * When the oldest current under-replication began; null if there is none. If `isSinceKnown` is false, it may have
    * begun earlier.
@@ -51,13 +50,13 @@ export function underReplicationOf({ views, nodes, store }: StoreNow): UnderRepl
   const knownStartsMs = shortShards.flatMap(([, { sinceMs }]) => sinceMs ?? []);
   return {
     shards: views.length,
-    short: replicaCounts.filter((count) => count < replicas).length,
+    underReplicated: replicaCounts.filter((count) => count < replicas).length,
     unwritable: replicaCounts.filter((count) => count < minInSync).length,
     lost: replicaCounts.filter((count) => count === 0).length,
-    copiesMissing: sum(missing),
-    copiesRunning: shardsInRepair.size,
+    replicasMissing: sum(missing),
+    transfersRunning: shardsInRepair.size,
     // A datanode holds at most one replica of a shard, so replicas beyond the number of ready datanodes have no place.
-    copiesWithoutNode: sum(replicaCounts.map((count) => Math.max(0, replicas - Math.max(count, readyDatanodes)))),
+    replicasWithoutNode: sum(replicaCounts.map((count) => Math.max(0, replicas - Math.max(count, readyDatanodes)))),
     exposedSinceMs: knownStartsMs.length === 0 ? null : Math.min(...knownStartsMs),
     isSinceKnown: knownStartsMs.length === shortShards.length,
     dueAtMs: dueTimesMs.length === 0 ? null : Math.min(...dueTimesMs),
@@ -78,7 +77,7 @@ export function progressOf(
   recovery: RecoveryProgress | undefined,
   nowMs: number,
 ): RepairProgress {
-  const isFullyReplicated = shortage.copiesMissing + shortage.copiesRunning === 0;
+  const isFullyReplicated = shortage.replicasMissing + shortage.transfersRunning === 0;
   const bytesRemaining = isFullyReplicated ? 0 : (recovery?.bytesRemaining ?? null);
   // Use the running repairs, and all others that started since the store became under-replicated.
   const sinceMs = shortage.exposedSinceMs ?? -Infinity;
@@ -91,10 +90,10 @@ export function progressOf(
   const bytesOfRunning = sum((recovery?.running ?? []).map(([, sentBytes]) => sentBytes));
   const bytesDone = sum(finished.map(({ bytes }) => bytes)) + bytesOfRunning;
   const bytesPerSecond = bytesDone > 0 && spentMs > 0 ? (bytesDone / spentMs) * 1_000 : null;
-  const replicasLeft = Math.max(shortage.copiesMissing, shortage.copiesRunning);
+  const replicasLeft = Math.max(shortage.replicasMissing, shortage.transfersRunning);
   const etaByBytesMs = bytesPerSecond === null || !bytesRemaining ? null : (bytesRemaining / bytesPerSecond) * 1_000;
   const etaByReplicasMs = finished.length === 0 ? null : (replicasLeft * spentMs) / finished.length;
-  const etaMs = shortage.copiesWithoutNode > 0 ? null : (etaByBytesMs ?? etaByReplicasMs);
+  const etaMs = shortage.replicasWithoutNode > 0 ? null : (etaByBytesMs ?? etaByReplicasMs);
   return { bytesRemaining, bytesPerSecond, etaMs };
 }
 
@@ -182,10 +181,10 @@ export type RepairStep = { atMs: number; node?: string } & (
   | { what: 'exited'; cause: ExitCause }
   | { what: 'dead' | 'back' }
   | { what: 'lost'; reason: StoreReason; nodes: string[]; shards: number }
-  | { what: 'started'; copies: number }
-  | { what: 'finished'; copies: number; records: number; bytes: number }
-  | { what: 'abandoned'; copies: number; reason: StoreReason }
-  | { what: 'unseen'; copies: number }
+  | { what: 'started'; transfers: number }
+  | { what: 'finished'; transfers: number; records: number; bytes: number }
+  | { what: 'abandoned'; transfers: number; reason: StoreReason }
+  | { what: 'unseen'; transfers: number }
   | { what: 'joined'; shards: number }
 );
 
@@ -205,7 +204,7 @@ export function repairStepsOf({ loss, nodeEnd, repairs, waitingShards }: RepairI
     steps.push({
       what: 'started',
       atMs: Math.min(...repairs.map((transfer) => transfer.startedAtMs)),
-      copies: repairs.length,
+      transfers: repairs.length,
     });
   steps.push(...endSteps(repairs));
   const joined = repairs.flatMap((repair) => repair.joined ?? []);
@@ -222,17 +221,17 @@ function endSteps(repairs: readonly Repair[]): RepairStep[] {
   if (finished.length > 0) {
     const records = sum(finished.map((end) => end.records));
     const bytes = sum(finished.map((end) => end.bytes));
-    steps.push({ what: 'finished', atMs: latest(finished), copies: finished.length, records, bytes });
+    steps.push({ what: 'finished', atMs: latest(finished), transfers: finished.length, records, bytes });
   }
   const abandoned = Map.groupBy(
     ends.filter((end) => end.how === 'abandoned'),
     ({ reason }) => reason,
   );
   for (const [reason, group] of abandoned) {
-    steps.push({ what: 'abandoned', atMs: latest(group), copies: group.length, reason });
+    steps.push({ what: 'abandoned', atMs: latest(group), transfers: group.length, reason });
   }
   const unseen = ends.filter((end) => end.how === 'unseen');
-  if (unseen.length > 0) steps.push({ what: 'unseen', atMs: latest(unseen), copies: unseen.length });
+  if (unseen.length > 0) steps.push({ what: 'unseen', atMs: latest(unseen), transfers: unseen.length });
   return steps;
 }
 

@@ -131,24 +131,32 @@ describe('shards with too few copies', () => {
   test('are counted, with the time since the first and the moment at which copying is due', () => {
     expect(underReplicationOf(after(begin))).toMatchObject({
       shards: 2,
-      short: 0,
-      copiesMissing: 0,
+      underReplicated: 0,
+      replicasMissing: 0,
       exposedSinceMs: null,
     });
     expect(underReplicationOf(after(killed))).toEqual({
       shards: 2,
-      short: 2,
+      underReplicated: 2,
       unwritable: 0,
       lost: 0,
-      copiesMissing: 2,
-      copiesRunning: 0,
-      copiesWithoutNode: 0,
+      replicasMissing: 2,
+      transfersRunning: 0,
+      replicasWithoutNode: 0,
       exposedSinceMs: 1_060,
       isSinceKnown: true,
       dueAtMs: 6_060,
     });
-    expect(underReplicationOf(after(copying))).toMatchObject({ copiesMissing: 2, copiesRunning: 2, dueAtMs: null });
-    expect(underReplicationOf(after(done))).toMatchObject({ short: 0, copiesMissing: 0, exposedSinceMs: null });
+    expect(underReplicationOf(after(copying))).toMatchObject({
+      replicasMissing: 2,
+      transfersRunning: 2,
+      dueAtMs: null,
+    });
+    expect(underReplicationOf(after(done))).toMatchObject({
+      underReplicated: 0,
+      replicasMissing: 0,
+      exposedSinceMs: null,
+    });
   });
 
   test('nothing is counted before the headnode told how many copies are wanted', () => {
@@ -160,7 +168,7 @@ describe('shards with too few copies', () => {
       ...killed,
       [2_000, { type: 'node-exited', node: 'datanode-1', cause: 'crashed', exitCode: 1, atMs: 2_000 }],
     ]);
-    expect(underReplicationOf(two)).toMatchObject({ copiesMissing: 2, copiesWithoutNode: 2 });
+    expect(underReplicationOf(two)).toMatchObject({ replicasMissing: 2, replicasWithoutNode: 2 });
   });
 
   test('exposure begins with the first short shard and ends with the last', () => {
@@ -175,7 +183,7 @@ describe('shards with too few copies', () => {
     const again = after([...killed, [9_000, pictured(short, { ...serving, short: [[0, 8_900]] })]]);
     expect(again.store.short).toMatchObject({ 0: { sinceMs: 1_060 } });
     expect(underReplicationOf(after([[1, pictured(short, serving)]]))).toMatchObject({
-      short: 1,
+      underReplicated: 1,
       exposedSinceMs: null,
       isSinceKnown: false,
     });
@@ -199,7 +207,7 @@ describe('the chain of a repair', () => {
     expect(incident && repairStepsOf(incident)).toContainEqual({
       what: 'finished',
       atMs: 8_100,
-      copies: 2,
+      transfers: 2,
       records: 15,
       bytes: 8_000,
     });

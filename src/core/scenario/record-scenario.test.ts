@@ -16,7 +16,7 @@ const nodes = [
   node('worker-4', 'worker'),
   node('datanode-1', 'datanode'),
 ];
-const picture = { ...EMPTY_SNAPSHOT, phase: 'running', cluster: 'c1', name: 'lab', nodes } as const;
+const snapshot = { ...EMPTY_SNAPSHOT, phase: 'running', cluster: 'c1', name: 'lab', nodes } as const;
 const wanted = (atMs: number, name: string) =>
   at(atMs, { type: 'node-wanted', node: name, role: 'worker', by: 'user' });
 const asked = (atMs: number, spec: object) =>
@@ -51,7 +51,13 @@ test('what was done during a load test can be done again', () => {
     thresholds: [{ metric: 'latency', quantile: 0.95, limitMs: 250 }],
   });
   const load = { plan, startedAtMs: 1_000, endedAtMs: 22_000 } as LoadRunHead;
-  const { open, seed, steps, expect: expected, ...rest } = readScenario(recordScenario({ picture, events, load }), 'r');
+  const {
+    open,
+    seed,
+    steps,
+    expect: expected,
+    ...rest
+  } = readScenario(recordScenario({ snapshot, events, load }), 'r');
   expect(open).toMatchObject({ workers: 2, datanodes: 1 });
   expect([seed, rest.load]).toMatchObject(['abc', { rate: 100, duration: 20_000, warmup: 1_000 }]);
   expect(steps).toMatchObject([
@@ -69,7 +75,7 @@ test('what was done after the load test comes while it goes on, without the paus
   const plan = completePlan({ seed: 'abc', warmupMs: 0, durationMs: 5_000, thresholds });
   const load = { plan, startedAtMs: 2_000, endedAtMs: 7_000 } as LoadRunHead;
   const later = asked(60_000, { kind: 'pause', nodes: ['worker-2'], forMs: 1_000 });
-  const text = recordScenario({ picture, events: [...events, later], load });
+  const text = recordScenario({ snapshot, events: [...events, later], load });
   const recorded = readScenario(text, 'r');
   expect(recorded.steps.map(({ atMs }) => atMs)).toEqual([1_000, 3_000, 4_000, 5_000, 6_000, 11_000]);
   expect(recorded.load?.duration).toBe(21_000);
@@ -87,7 +93,7 @@ test('healing one of two faults shortens that fault, and leaves the other active
     healed(4_400, 'a'),
     healed(9_900, 'b'),
   ];
-  const text = recordScenario({ picture, events: [...events.slice(0, 4), ...actions], load: null });
+  const text = recordScenario({ snapshot, events: [...events.slice(0, 4), ...actions], load: null });
   expect(readScenario(text, 'r').steps).toMatchObject([
     { atMs: 1_000, action: { spec: { nodes: ['worker-1'], forMs: 2_500 } } },
     { atMs: 2_000, action: { spec: { nodes: ['worker-2'], forMs: 30_000 } } },
@@ -100,19 +106,19 @@ test('a node that was added and removed again does not change the initial count'
     at(9_000, { type: 'node-wanted', node: 'worker-5', role: 'worker', by: 'autoscaler' }),
     at(9_500, { type: 'node-removed', node: 'worker-5' }),
   ];
-  const record = (all: JournalEvent[]) => recordScenario({ picture, events: all, load: null });
+  const record = (all: JournalEvent[]) => recordScenario({ snapshot, events: all, load: null });
   expect(record([...events, ...autoscaled])).toEqual(record(events));
 });
 
 test('without a load test, all since the system was ready counts', () => {
-  const { load, steps } = readScenario(recordScenario({ picture, events, load: null }), 'r');
+  const { load, steps } = readScenario(recordScenario({ snapshot, events, load: null }), 'r');
   expect(load).toBeUndefined();
   expect(steps.map(({ atMs }) => atMs)).toEqual([2_100, 4_100, 5_100, 6_100, 7_100]);
 });
 
 test('without a load test, the first step comes after 5 s at most, and the file says that it checks nothing', () => {
   const late = [168_000, 180_000].map((atMs) => asked(atMs, { kind: 'kill', nodes: ['worker-1'] }));
-  const text = recordScenario({ picture, events: [...events.slice(0, 4), ...late], load: null });
+  const text = recordScenario({ snapshot, events: [...events.slice(0, 4), ...late], load: null });
   expect(readScenario(text, 'r').steps.map(({ atMs }) => atMs)).toEqual([5_000, 17_000]);
   expect(text).toContain('# Add `expect`');
 });
@@ -131,7 +137,7 @@ describe('a load on a project', () => {
     const target = { kind: 'http', method: 'GET', url, headers, body: null } as const;
     const plan = withoutSecrets(completePlan({ seed: 's', target, retries: 2 }));
     const load = { plan, startedAtMs: 0, endedAtMs: 9 } as LoadRunHead;
-    return readScenario(recordScenario({ picture: { ...picture, project, nodes: [web] }, events: [], load }), 'r');
+    return readScenario(recordScenario({ snapshot: { ...snapshot, project, nodes: [web] }, events: [], load }), 'r');
   };
 
   test.each([

@@ -12,7 +12,7 @@ import { formatDuration } from '../format.ts';
 import { describeTarget, formatShape, formatThreshold, quantileName } from '../load/plan-text.ts';
 
 export type Recorded = {
-  picture: ClusterSnapshot;
+  snapshot: ClusterSnapshot;
   /** Events of the journal, oldest first. */
   events: readonly JournalEvent[];
   /** The system's most recent load test. Step times are relative to its start. */
@@ -23,25 +23,25 @@ export type Recorded = {
  * Returns scenario YAML for the actions since the last load test began or, if there was none, since the system was
  * ready.
  */
-export function recordScenario({ picture, events, load }: Recorded): string {
+export function recordScenario({ snapshot, events, load }: Recorded): string {
   const start = events.findLastIndex(({ body }) => body.type === 'cluster-starting');
   const runEvents = events.slice(Math.max(0, start));
   const readyAtMs = runEvents.find(({ body }) => body.type === 'cluster-ready')?.atMs ?? runEvents[0]?.atMs ?? 0;
   const zeroMs = load === null ? readyAtMs : load.startedAtMs + load.plan.warmupMs;
   const recordedEvents = runEvents.filter(({ atMs }) => atMs >= zeroMs);
-  const recorded = stepsOf(recordedEvents, nodesBefore(picture, recordedEvents), zeroMs);
+  const recorded = stepsOf(recordedEvents, nodesBefore(snapshot, recordedEvents), zeroMs);
   const steps = load === null ? withoutIdleStart(recorded) : withoutIdleGaps(recorded, load.plan.durationMs);
   // If the project's folder is known, the scenario is meant to be saved there. Its project path is then `.`.
-  const folder = picture.project?.folder ?? null;
+  const folder = snapshot.project?.folder ?? null;
   const expect = load === null ? {} : expectationsOf(load.plan);
   const hasExpectation = Object.keys(expect).length > 0;
   const scenario = {
-    name: `Recorded from ${picture.name ?? picture.cluster ?? 'a cluster'}`,
+    name: `Recorded from ${snapshot.name ?? snapshot.cluster ?? 'a cluster'}`,
     open:
-      picture.project === null
-        ? nodesBefore(picture, recordedEvents)
-        : { project: folder === null ? picture.project.name : '.' },
-    ...(load !== null && { load: loadOf(extendedToCover(load.plan, steps), picture), seed: load.plan.seed }),
+      snapshot.project === null
+        ? nodesBefore(snapshot, recordedEvents)
+        : { project: folder === null ? snapshot.project.name : '.' },
+    ...(load !== null && { load: loadOf(extendedToCover(load.plan, steps), snapshot), seed: load.plan.seed }),
     steps: steps.map(({ atMs, action }) => ({ at: formatDuration(atMs), ...action })),
     ...(hasExpectation && { expect }),
   };

@@ -29,6 +29,6 @@ test('says what a key takes, and what it is unless given', () => {
     name: 'store',
     about: 'The consistency mode of the record store.',
     values: ['linearizable', 'eventual'],
-    usual: 'linearizable',
+    defaultValue: 'linearizable',
   });
 });

@@ -15,12 +15,12 @@ type Schema = {
 
 /**
  * Help for one cursor position. `path` lists the enclosing keys. `keys` lists the keys that are allowed here, each with
- * its enumerated `values`, if any, and its default (`usual`).
+ * its enumerated `values`, if any, and its default (`defaultValue`).
  */
 export type SchemaHelp = {
   path: string[];
   about: string;
-  keys: { name: string; about: string; values: string[]; usual: string | null }[];
+  keys: { name: string; about: string; values: string[]; defaultValue: string | null }[];
 };
 
 let root: Schema | null = null;
@@ -52,7 +52,7 @@ export function helpAt(text: string, offset: number): SchemaHelp {
             branches.flatMap((branch) => branch.enum ?? (branch.const === undefined ? [] : [branch.const])).map(String),
           ),
         ],
-        usual: defaultValue === undefined || typeof defaultValue === 'object' ? null : String(defaultValue),
+        defaultValue: defaultValue === undefined || typeof defaultValue === 'object' ? null : String(defaultValue),
       };
     }),
   };

@@ -14,12 +14,12 @@ const CAUSES_BY_EXIT_CODE: Partial<Record<number, ExitCause>> = {
 };
 
 /**
- * The facts about a container's exit. `asked` is the request that preceded it, if any. `outOfMemory` means that the
+ * The facts about a container's exit. `request` is the request that preceded it, if any. `outOfMemory` means that the
  * engine saw an OOM kill since the container started, which may have hit only a child process.
  */
-type Exit = { asked: keyof typeof REQUESTED_CAUSES | null; exitCode: number; outOfMemory: boolean };
+type Exit = { request: keyof typeof REQUESTED_CAUSES | null; exitCode: number; outOfMemory: boolean };
 
-export function exitCause({ asked, exitCode, outOfMemory }: Exit): ExitCause {
-  if (asked !== null) return REQUESTED_CAUSES[asked];
+export function exitCause({ request, exitCode, outOfMemory }: Exit): ExitCause {
+  if (request !== null) return REQUESTED_CAUSES[request];
   return outOfMemory && exitCode === SIGKILLED ? 'out-of-memory' : (CAUSES_BY_EXIT_CODE[exitCode] ?? 'crashed');
 }

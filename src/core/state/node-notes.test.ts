@@ -7,9 +7,9 @@ const after = (news: SupervisorEvent[], notes: Partial<NodeNotes> = {}): NodeNot
 
 test('a requested exit, and one after a minute of life, forgive earlier failures', () => {
   const exits = [
-    { asked: true, livedMs: 0 },
-    { asked: false, livedMs: 60_000 },
-    { asked: false, livedMs: 10 },
+    { wasRequested: true, livedMs: 0 },
+    { wasRequested: false, livedMs: 60_000 },
+    { wasRequested: false, livedMs: 10 },
   ];
   expect(exits.map((exited) => after([{ exited }], { failures: 5 }).failures)).toEqual([0, 1, 6]);
 });
@@ -24,12 +24,12 @@ test('each refused action waits twice as long, at most 30 s, until one succeeds'
 
 test('a kill is repeated only where no exit was reported meanwhile', () => {
   expect(after(['action-begun', 'end-sent', 'action-over'])).toMatchObject({ busy: false, notBeforeMs: NOW + 1_000 });
-  const exited = { exited: { asked: true, livedMs: 1 } };
+  const exited = { exited: { wasRequested: true, livedMs: 1 } };
   expect(after(['action-begun', exited, 'end-sent', 'action-over'])).toMatchObject({ notBeforeMs: null });
 });
 
 test('a drain keeps its first time, and a refused order is repeated sooner', () => {
-  const notes = after(['drain-sent'], { drain: { firstAskedAtMs: 7, retryAtMs: NOW } });
-  expect(notes.drain).toEqual({ firstAskedAtMs: 7, retryAtMs: NOW + 5_000 });
-  expect(updateNotes(notes, 'drain-refused', NOW).drain).toEqual({ firstAskedAtMs: 7, retryAtMs: NOW + 1_000 });
+  const notes = after(['drain-sent'], { drain: { firstRequestedAtMs: 7, retryAtMs: NOW } });
+  expect(notes.drain).toEqual({ firstRequestedAtMs: 7, retryAtMs: NOW + 5_000 });
+  expect(updateNotes(notes, 'drain-refused', NOW).drain).toEqual({ firstRequestedAtMs: 7, retryAtMs: NOW + 1_000 });
 });

@@ -12,7 +12,7 @@ export type NodeNotes = {
   /** No action on the container starts before this time. */
   notBeforeMs: number | null;
   /** When the drain request was first sent, and when to repeat it; null if none was sent. */
-  drain: { firstAskedAtMs: number; retryAtMs: number } | null;
+  drain: { firstRequestedAtMs: number; retryAtMs: number } | null;
   notReadyReported: boolean;
   /**
    * Whether the master or headnode has been sent the node's latest start or exit. `notifying` is true while that
@@ -58,7 +58,7 @@ export type SupervisorEvent =
   | 'monitor-connected'
   | 'notification-begun'
   | 'notification-over'
-  | { exited: { asked: boolean; livedMs: number } };
+  | { exited: { wasRequested: boolean; livedMs: number } };
 
 const RETRY_MS = 1_000;
 /** Maximum backoff after the engine rejects an action. The backoff doubles with each consecutive rejection. */
@@ -77,7 +77,7 @@ export function updateNotes(notes: NodeNotes, event: SupervisorEvent, nowMs: num
 
 function changeOf(notes: NodeNotes, event: SupervisorEvent, nowMs: number): Partial<NodeNotes> {
   if (typeof event === 'object') {
-    const failures = failuresAfterExit(notes.failures, event.exited.asked, event.exited.livedMs);
+    const failures = failuresAfterExit(notes.failures, event.exited.wasRequested, event.exited.livedMs);
     return { failures, exitedAtMs: nowMs, notBeforeMs: null, notified: false };
   }
   switch (event) {
@@ -101,7 +101,7 @@ function changeOf(notes: NodeNotes, event: SupervisorEvent, nowMs: number): Part
     case 'drain-sent':
     case 'drain-refused': {
       const waitMs = event === 'drain-sent' ? DRAIN_SEEN_MS : RETRY_MS;
-      return { drain: { firstAskedAtMs: notes.drain?.firstAskedAtMs ?? nowMs, retryAtMs: nowMs + waitMs } };
+      return { drain: { firstRequestedAtMs: notes.drain?.firstRequestedAtMs ?? nowMs, retryAtMs: nowMs + waitMs } };
     }
     case 'started':
     case 'monitor-connected':
@@ -122,7 +122,7 @@ function changeOf(notes: NodeNotes, event: SupervisorEvent, nowMs: number): Part
 /**
  * The count of consecutive failures after an exit. A requested exit resets it to 0, and a long uptime resets it to 1.
  */
-function failuresAfterExit(before: number, asked: boolean, livedMs: number): number {
-  if (asked) return 0;
+function failuresAfterExit(before: number, wasRequested: boolean, livedMs: number): number {
+  if (wasRequested) return 0;
   return livedMs >= STABLE_MS ? 1 : before + 1;
 }

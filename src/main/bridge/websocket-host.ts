@@ -95,7 +95,7 @@ async function handleRequest(access: Access, folder: string, request: IncomingMe
   const { cookie: cookieName, sessions } = access;
   const url = URL.parse(request.url ?? '/', 'http://panel');
   if (!url) throw new OrreryError('bad-request', { reason: 'its URL is malformed' });
-  if (!isLoopbackHost(headers.host)) throw new OrreryError('foreign-origin', { origin: headers.host ?? 'Nobody' });
+  if (!isLoopbackHost(headers.host)) throw new OrreryError('foreign-origin', { origin: headers.host ?? '(unknown)' });
   if (method === 'POST' && (url.pathname === KEY_PATH || url.pathname === LINK_PATH)) {
     const secret = url.pathname === KEY_PATH ? await claimKey(access, request) : newLink(access, request);
     response.writeHead(200, { ...SECURITY_HEADERS, 'Content-Type': 'text/plain', 'Cache-Control': 'no-store' });
@@ -133,7 +133,7 @@ async function handleRequest(access: Access, folder: string, request: IncomingMe
 /** Exchanges the code in the request body for the session's key. Throws `foreign-origin`, `no-session`. */
 async function claimKey({ cookie, sessions }: Access, request: IncomingMessage): Promise<string> {
   const { host, origin, cookie: cookies } = request.headers;
-  if (!isOwnOrigin(origin, host)) throw new OrreryError('foreign-origin', { origin: origin ?? 'Nobody' });
+  if (!isOwnOrigin(origin, host)) throw new OrreryError('foreign-origin', { origin: origin ?? '(unknown)' });
   let code = '';
   for await (const chunk of request) {
     code += String(chunk);
@@ -160,7 +160,7 @@ function authenticate({ token, cookie, sessions }: Access, request: IncomingMess
   // The command line sends no Origin header. A browser's Origin must be the panel's own.
   const isCommandLine = hasToken && origin === undefined;
   const isTrustedOrigin = isLoopbackHost(host) && (isOwnOrigin(origin, host) || isCommandLine);
-  if (!isTrustedOrigin) throw new OrreryError('foreign-origin', { origin: origin ?? host ?? 'Nobody' });
+  if (!isTrustedOrigin) throw new OrreryError('foreign-origin', { origin: origin ?? host ?? '(unknown)' });
   if (hasToken) return 'command-line';
   // A browser sends its session key as a subprotocol, because it cannot set headers on a WebSocket.
   const key = offered.split(',').find((protocol) => protocol.trim().startsWith(KEY_PREFIX));

@@ -175,7 +175,7 @@ export class Clusters {
    * Detaches from the running cluster and leaves it running, so that a Compose project can be shown instead. Returns
    * null if no cluster is running. A cluster that is starting or stopping is stopped, not detached.
    */
-  async setAside(): Promise<DetachedCluster | null> {
+  async detach(): Promise<DetachedCluster | null> {
     if (this.#starting !== null || this.#stopping !== null) await this.stop(undefined).catch(ignoreNoCluster);
     await this.#options.beforeLeaving();
     const session = this.#session;

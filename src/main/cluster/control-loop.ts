@@ -4,8 +4,8 @@
  */
 import type { Action, Plan } from '#core/reconcile/plan.ts';
 
-/** Creates the loop. `perform` must start an action in the background and return immediately. */
-export function createControlLoop(options: { plan(): Plan; perform(action: Action): void; nowMs(): number }) {
+/** Creates the loop. `execute` must start an action in the background and return immediately. */
+export function createControlLoop(options: { plan(): Plan; execute(action: Action): void; nowMs(): number }) {
   let scheduled: NodeJS.Immediate | null = null;
   let timer: NodeJS.Timeout | undefined;
   let stopped = false;
@@ -15,7 +15,7 @@ export function createControlLoop(options: { plan(): Plan; perform(action: Actio
     clearTimeout(timer);
     if (stopped) return;
     const { actions, wakeAtMs } = options.plan();
-    for (const action of actions) options.perform(action);
+    for (const action of actions) options.execute(action);
     if (wakeAtMs !== null) timer = setTimeout(wake, Math.max(1, wakeAtMs - options.nowMs()));
   }
 

@@ -216,7 +216,7 @@ export class Observer {
   /** Records the exit of a node that was killed before it had a container. */
   killedBeforeLaunch(node: string): void {
     this.#recordExit(node, 'killed', { exitCode: 137, outOfMemory: false, atMs: this.#clock.nowMs() });
-    this.note(node, { exited: { asked: true, livedMs: 0 } });
+    this.note(node, { exited: { wasRequested: true, livedMs: 0 } });
   }
 
   note(node: string, event: SupervisorEvent): void {
@@ -242,12 +242,12 @@ export class Observer {
     if (node.engineState === 'exited' || node.engineState === 'none') return;
     const { desired } = this.#state;
     const intent = desiredNode(desired, node.node)?.intent;
-    const asked = this.#requestedExit(node, intent);
+    const request = this.#requestedExit(node, intent);
     const livedMs = node.launchedAtMs === null ? 0 : this.#clock.nowMs() - node.launchedAtMs;
-    this.#recordExit(node.node, exitCause({ ...exit, asked }), exit);
-    this.note(node.node, { exited: { asked: asked !== null, livedMs } });
+    this.#recordExit(node.node, exitCause({ ...exit, request }), exit);
+    this.note(node.node, { exited: { wasRequested: request !== null, livedMs } });
     if (keepDesired && intent === 'running') return;
-    if (asked === null && intent === 'running') this.#exitedUnexpectedly.add(node.node);
+    if (request === null && intent === 'running') this.#exitedUnexpectedly.add(node.node);
     else this.#exitedUnexpectedly.delete(node.node);
     this.#state.setDesired(afterExit(desired, node.node, exit.exitCode));
   }

@@ -100,7 +100,7 @@ export class ClusterSession {
         this.#save();
         return result;
       },
-      perform: (action) => this.#executor.execute(action),
+      execute: (action) => this.#executor.execute(action),
       nowMs: () => clock.nowMs(),
     });
     this.#watch = this.#watchEngine(onLost);

@@ -33,8 +33,8 @@ const USAGE_ERRORS: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /** Formats an error for stderr as `code: message — remedy`. */
-export function describeFailure(thrown: unknown): string {
-  const { code, error, todo } = toOrreryError(thrown, 'the command line').toBody();
+export function describeFailure(cause: unknown): string {
+  const { code, error, todo } = toOrreryError(cause, 'the command line').toBody();
   return `${code}: ${error.replace(/\.+$/, '')} — ${todo}`;
 }
 

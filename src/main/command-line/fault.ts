@@ -7,7 +7,7 @@ import { parseNames } from '#core/input/parse-values.ts';
 import { resolveFault } from '#core/replication/role-targets.ts';
 import type { ExitCode } from './exit.ts';
 import { describeActiveFault, describeHealed, describeInjectedFault } from './fault-report.ts';
-import { duration as parseDuration, share as parsePercentage } from './load.ts';
+import { duration as parseDuration, percentage as parsePercentage } from './load.ts';
 import { callPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 

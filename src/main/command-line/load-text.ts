@@ -65,9 +65,9 @@ export function describeRun(run: LoadRun, summary: LoadSummary): string {
     `${t(`verdict-${summary.verdict}`)}  ${run.name}`,
     ...summary.invalid.map((reason) => `  ${invalidText(reason, t)}`),
     ...inconclusiveTexts(summary, t).map((text) => `  ${text}`),
-    ...summary.judgements.map((judgement) => {
-      const { value, interval, verdict } = thresholdTexts(judgement, summary, t);
-      return `  ${verdict.padEnd(13)} ${formatThreshold(judgement.threshold)}: ${value} (${interval})`;
+    ...summary.judgements.map((result) => {
+      const { value, interval, verdict } = thresholdTexts(result, summary, t);
+      return `  ${verdict.padEnd(13)} ${formatThreshold(result.threshold)}: ${value} (${interval})`;
     }),
     ...(coverage === null ? [] : [`coverage   ${coverage}`]),
     `requests   ${summary.offered} due, ${summary.sent} sent, ${summary.ok} succeeded (${digits(summary.okPerSecond)}/s), ${summary.failed} failed`,

@@ -201,7 +201,7 @@ function asArgumentParser<T>(parse: (text: string) => T): (text: string) => T {
 }
 
 export const duration = asArgumentParser(parseDuration);
-export const share = asArgumentParser(parsePercentage);
+export const percentage = asArgumentParser(parsePercentage);
 
 export const collectHeader = repeatable((text) => [asArgumentParser(parseHeader)(text)]);
 

@@ -26,7 +26,7 @@ type OpenProjectState = {
    * The built-in cluster that was running when the project was opened, if any. It keeps running until the whole project
    * is up.
    */
-  aside: DetachedCluster | null;
+  detachedCluster: DetachedCluster | null;
 };
 /** A Compose operation, aborted when the project is closed. */
 type ComposeOperation = (target: RunTarget, closing: AbortSignal) => Promise<void>;
@@ -43,7 +43,7 @@ export class OpenProject {
 
   constructor(
     { engine, docker }: ProjectEngine,
-    { project, place, aside }: OpenProjectState,
+    { project, place, detachedCluster }: OpenProjectState,
     compose: ComposeRunner,
     options: OpenProjectOptions,
   ) {
@@ -52,7 +52,7 @@ export class OpenProject {
     this.#compose = compose;
     this.#options = options;
     this.#location = place;
-    this.#detachedCluster = aside;
+    this.#detachedCluster = detachedCluster;
   }
 
   /** Makes the project visible to windows: records its start and all its containers in the journal. */
@@ -124,10 +124,10 @@ export class OpenProject {
     const { phase, startFailure, startingSinceMs } = journal.snapshot();
     if (phase === 'starting' || startFailure !== null)
       journal.record({ type: 'cluster-ready', tookMs: clock.nowMs() - (startingSinceMs ?? clock.nowMs()) });
-    const aside = this.#detachedCluster;
+    const detachedCluster = this.#detachedCluster;
     this.#detachedCluster = null;
     await this.session.measure();
-    await aside?.end();
+    await detachedCluster?.end();
   }
 
   /**

@@ -218,8 +218,8 @@ export class ProjectTaps {
   /** Reconciles the taps with the running containers: attaches missing ones and detaches stale ones. */
   reconcile(targets: readonly TapTarget[]): void {
     this.updateAddresses(targets);
-    const [hostNetworkTargets, isolatedTargets] = [true, false].map((shares) =>
-      targets.filter(({ hostNetwork }) => hostNetwork === shares),
+    const [hostNetworkTargets, isolatedTargets] = [true, false].map((usesHostNetwork) =>
+      targets.filter(({ hostNetwork }) => hostNetwork === usesHostNetwork),
     );
     this.#loopback.reconcile(hostNetworkTargets ?? []);
     const desired = new Map(isolatedTargets?.map((target) => [target.node, target]));

@@ -35,7 +35,7 @@ export type ProjectsOptions = OpenProjectOptions & {
    * Detaches from the running built-in cluster, if any, and leaves it running. The cluster is stopped once the project
    * is up. If the project is closed before that, Orrery resumes the cluster.
    */
-  setClusterAside(): Promise<DetachedCluster | null>;
+  detachCluster(): Promise<DetachedCluster | null>;
 };
 
 /** How to close a project: leave it running, take it down, or restore the state that it had before it was opened. */
@@ -235,8 +235,8 @@ export class Projects {
 
   async #startSession(target: ProjectEngine, project: ProjectInfo, place: ProjectLocation | null): Promise<void> {
     const { title } = await target.engine.info();
-    const aside = await this.#options.setClusterAside();
-    this.#open = new OpenProject(target, { project, place, aside }, this.#compose, this.#options);
+    const detachedCluster = await this.#options.detachCluster();
+    this.#open = new OpenProject(target, { project, place, detachedCluster }, this.#compose, this.#options);
     await this.#open.show(title);
   }
 

@@ -35,8 +35,8 @@ export const RECORDING_EXTENSION = '.orrery';
  */
 type LinkTarget = Exclude<ShowRequest, { show: 'recording' }>;
 
-/** What to open at launch: the first `orrery://` link (`ask`) and the first recording file among the arguments. */
-type LaunchTargets = { ask: LinkTarget | null; recording: string | null };
+/** What to open at launch: the first `orrery://` link (`link`) and the first recording file among the arguments. */
+type LaunchTargets = { link: LinkTarget | null; recording: string | null };
 
 const NAME = /^[a-z][a-z0-9-]{0,63}$/;
 
@@ -73,7 +73,7 @@ export function readLaunchTargets(args: readonly string[], folder: string): Laun
     .map(plainPath)
     .filter((file) => file.endsWith(RECORDING_EXTENSION));
   const [file] = files;
-  return { ask: links[0] ?? null, recording: file === undefined ? null : path.resolve(folder, file) };
+  return { link: links[0] ?? null, recording: file === undefined ? null : path.resolve(folder, file) };
 }
 
 /**

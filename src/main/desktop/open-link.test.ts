@@ -47,10 +47,10 @@ test('a link may name the folder of a project, which is offered', () => {
 test('a start is read for one link and one recording, whatever else stands there', () => {
   const args = ['--no-sandbox', '.', 'orrery://bad', 'orrery://node/master', 'runs/first.orrery', '--x=a.orrery'];
   expect(readLaunchTargets(args, '/home/ada')).toEqual({
-    ask: { show: 'node', node: 'master' },
+    link: { show: 'node', node: 'master' },
     recording: path.resolve('/home/ada', 'runs/first.orrery'),
   });
-  expect(readLaunchTargets([], '/')).toEqual({ ask: null, recording: null });
+  expect(readLaunchTargets([], '/')).toEqual({ link: null, recording: null });
 });
 
 test('a recording may come as an address, as file managers hand it over', () => {

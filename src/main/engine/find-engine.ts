@@ -58,12 +58,12 @@ export async function findEngine(
 
 /** Tries the Docker candidates in order until one responds. */
 export async function searchDocker(options: FindEngineOptions): Promise<DockerSearch> {
-  const { candidates, refusals }: DockerDiscovery = discoverDocker(
+  const { candidates, rejected }: DockerDiscovery = discoverDocker(
     options.discoveryContext ?? machineContext(os.homedir()),
   );
   // Loaded lazily, because the Docker client would delay the window's start.
   const { fleetOf } = await import('./fleet/fleet-engine.ts');
-  const attempts: EngineAttempt[] = refusals.map(({ url, because, reason }) => ({ url, because, outcome: reason }));
+  const attempts: EngineAttempt[] = rejected.map(({ url, because, reason }) => ({ url, because, outcome: reason }));
   for (const candidate of candidates) {
     const { url, because, target } = candidate;
     if ('host' in target && !(await isThisMachine(target.host))) {

@@ -51,7 +51,7 @@ function run(given: Partial<LoadPlan>, world: World = {}): { summary: LoadSummar
       send(slot) {
         const [atMs, timeoutAtMs] = [respondAt(now), now + plan.timeoutMs];
         if (atMs > timeoutAtMs) at(timeoutAtMs, () => events.failed(slot, 'timeout'));
-        else at(atMs, () => events.answered(slot, { status: 200, body: '', location: null }));
+        else at(atMs, () => events.responded(slot, { status: 200, body: '', location: null }));
       },
       sweep: () => undefined,
       close: () => (isClosed = true),

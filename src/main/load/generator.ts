@@ -88,7 +88,7 @@ export class Generator {
     const requests = target.requests.map((bytes) => Buffer.from(bytes));
     const [first = Buffer.alloc(0)] = requests;
     this.#sockets = connect({
-      answered: (slot, response) => {
+      responded: (slot, response) => {
         this.#onResponse(slot, response);
         // Send due requests after each response too, because timers fire at most once per millisecond.
         this.#sender.tick();
@@ -128,7 +128,7 @@ export class Generator {
     this.#wake();
   }
 
-  #onResponse(slot: number, { status, body, location }: Parameters<SocketsEvents['answered']>[1]): void {
+  #onResponse(slot: number, { status, body, location }: Parameters<SocketsEvents['responded']>[1]): void {
     const { good, task } = this.#options.target;
     // `good` lists the statuses that count as success, and is empty by default.
     const usesDefaultStatuses = good.length === 0;

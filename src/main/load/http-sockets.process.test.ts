@@ -28,7 +28,7 @@ test('opens another connection after a server said something unasked on an idle 
     addresses: [{ address: '127.0.0.1', family: 4 }],
     timeoutMs: 10_000,
     nowMs: () => performance.now(),
-    events: { answered: (_, { status }) => ends.push(String(status)), failed: (_, kind) => ends.push(kind) },
+    events: { responded: (_, { status }) => ends.push(String(status)), failed: (_, kind) => ends.push(kind) },
   });
   const request = Buffer.from('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n');
   sockets.send(0, request);

@@ -11,7 +11,7 @@ import type { WireTarget } from './target-requests.ts';
 
 /** Callbacks for the end of a request: a response of any status, or a transport error. `slot` is the request's id. */
 export type SocketsEvents = {
-  answered(slot: number, response: Pick<ResponseReader, 'status' | 'body' | 'location'>): void;
+  responded(slot: number, response: Pick<ResponseReader, 'status' | 'body' | 'location'>): void;
   failed(slot: number, kind: string): void;
 };
 
@@ -156,14 +156,14 @@ export class HttpSockets {
     const { slot, reader } = connection;
     connection.unlink();
     connection.slot = -1;
-    connection.answers += 1;
-    if (connection.answers === 1 && reader.idleTimeoutS !== null)
+    connection.responses += 1;
+    if (connection.responses === 1 && reader.idleTimeoutS !== null)
       this.#idleMs = Math.min(this.#idleMs, Math.max(0, reader.idleTimeoutS * 1_000 - IDLE_MARGIN_MS));
     if (reader.keepAlive && !this.#closed) {
       connection.idleSinceMs = this.#options.nowMs();
       this.#idle.push(connection);
     } else this.#drop(connection);
-    this.#options.events.answered(slot, reader);
+    this.#options.events.responded(slot, reader);
   }
 
   #onEof(connection: Connection): void {
@@ -185,8 +185,8 @@ export class HttpSockets {
    * latency counts from the first attempt.
    */
   #closedWhileBusy(connection: Connection, kind: string): void {
-    const { slot, sentMs, request, reader, answers } = connection;
-    const wasClosedIdle = kind === 'reset' && answers > 0 && !reader.begun;
+    const { slot, sentMs, request, reader, responses } = connection;
+    const wasClosedIdle = kind === 'reset' && responses > 0 && !reader.begun;
     if (!wasClosedIdle || !this.#options.target.idempotent) return this.#fail(connection, kind);
     connection.unlink();
     connection.slot = -1;
@@ -220,7 +220,7 @@ class Connection {
   sentMs = 0;
   request: Uint8Array = NO_BYTES;
   /** Number of responses received on this connection. */
-  answers = 0;
+  responses = 0;
   idleSinceMs = 0;
   dropped = false;
   next: Connection = this;

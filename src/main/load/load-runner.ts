@@ -65,7 +65,7 @@ type ActiveRun = {
   /** The measurements of each second. `version` is the value of `#changes` at which the row last changed. */
   rows: Map<number, { row: LoadSecond; version: number }>;
   /** Deduplicates equal histogram entries across the rows, to save memory. */
-  share: ReturnType<typeof createPairInterner>;
+  intern: ReturnType<typeof createPairInterner>;
   summary: RunningSummary;
   /** The journal events that are marked on the run's timeline. */
   marks: LoadMark[];
@@ -152,7 +152,7 @@ export class LoadRunner {
       head,
       progress: null,
       rows: new Map(),
-      share: createPairInterner(),
+      intern: createPairInterner(),
       summary: new RunningSummary(plan),
       marks,
       isStored: false,
@@ -255,7 +255,7 @@ export class LoadRunner {
     const { runMs, inFlight, connections, paused, draining } = progress;
     const now = this.#ports.nowMs();
     const version = this.#changes.value + 1;
-    for (const counted of seconds.map((second) => withCounts(second, current.share))) {
+    for (const counted of seconds.map((second) => withCounts(second, current.intern))) {
       const existing = current.rows.get(counted.second)?.row;
       // A row can be reported several times. Keep the wall-clock time and the ready worker count from its first report.
       const atMs = existing?.atMs ?? Math.round(now - (runMs - counted.second * 1_000));

@@ -142,12 +142,8 @@ async function waitForRecovery(check: Check, { during, healedMs }: FaultPhase): 
 }
 
 /**
- * Whether the check can end without seeing a recovery. This applies only to a caller that polls rarely, where waiting
- * for the next request is expensive. The wait is skipped in three cases:
- * - a later check will show the recovery (`defersRecovery`);
- * - every call during the fault got its response, so there is nothing to recover from;
- * - the caller made no call during the fault.
- * `needsRecovery` covers the first two cases, and `hasStayedUnused` the third. After a restart, the check always waits.
+ * Whether the check can end without waiting for a recovery: none is required, or the connection was never used. This
+ * saves minutes for a caller that polls rarely. After a restart, the check always waits.
  */
 const canSkipRecovery = ({ fault }: Check, evidence: Evidence): boolean =>
   fault.name !== 'restarted' && (!needsRecovery(evidence) || hasStayedUnused(evidence));

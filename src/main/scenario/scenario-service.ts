@@ -126,12 +126,12 @@ export class ScenarioService {
 
   /** Generates a scenario file that replays the actions taken on the running system so far. Throws `no-cluster`. */
   async #recordScenario(): Promise<string> {
-    const picture = await this.#client.call('cluster.picture', undefined);
-    if (picture.phase !== 'running') throw new OrreryError('no-cluster');
+    const snapshot = await this.#client.call('cluster.picture', undefined);
+    if (snapshot.phase !== 'running') throw new OrreryError('no-cluster');
     const events = await pastEvents(this.#client, ({ body }) => body.type === 'cluster-starting');
     const runs = await this.#client.call('load.list', undefined);
-    const load = runs.find(({ cluster, state }) => cluster === picture.cluster && isOver(state)) ?? null;
-    return recordScenario({ picture, events, load });
+    const load = runs.find(({ cluster, state }) => cluster === snapshot.cluster && isOver(state)) ?? null;
+    return recordScenario({ snapshot, events, load });
   }
 }
 

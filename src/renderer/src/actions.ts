@@ -136,7 +136,7 @@ export async function spawnNodes(role: SpawnableRole, count: number, host?: stri
  * requests in flight.
  */
 export async function startDemoLoad(): Promise<void> {
-  const { nodes } = clusterStore.getState().picture;
+  const { nodes } = clusterStore.getState().snapshot;
   const workers = nodes.filter(({ role, state }) => role === 'worker' && state === 'ready').length;
   const serviceMs = Math.min(80, 20 * Math.max(1, workers));
   const seed = String(Date.now() % 1e6);
@@ -211,7 +211,7 @@ export async function putRecord(key: string, value: string): Promise<void> {
 
 /** Selects all nodes of a role, or all nodes. */
 export function selectRole(role: SpawnableRole | 'all'): void {
-  const { nodes } = clusterStore.getState().picture;
+  const { nodes } = clusterStore.getState().snapshot;
   selectNodes(nodes.filter((node) => role === 'all' || node.role === role).map((node) => node.node));
 }
 

@@ -69,7 +69,7 @@ export function degradeLink(
   values: LinkValues,
   bothWays?: boolean,
 ): Promise<void> {
-  const isProject = clusterStore.getState().picture.nodes.some(({ role }) => role === 'service');
+  const isProject = clusterStore.getState().snapshot.nodes.some(({ role }) => role === 'service');
   const delayOn: 'both' | 'requests' = bothWays === true ? 'both' : 'requests';
   const isProjectDelay = isProject && (values.delayMs ?? 0) > 0;
   const scope = isProjectDelay && bothWays !== false ? { delayOn } : {};
@@ -80,7 +80,7 @@ const forMs = (): number => draftStore.getState().forMs;
 
 /** Returns the other running nodes that communicate directly with any of `nodes`. */
 function peersOf(nodes: string[]): string[] {
-  const running = clusterStore.getState().picture.nodes.filter((node) => node.engineState === 'running');
+  const running = clusterStore.getState().snapshot.nodes.filter((node) => node.engineState === 'running');
   const others = running.map((node) => node.node).filter((node) => !nodes.includes(node));
   // Find the peers with an imaginary partition: every link that it would cut ends at a peer.
   const spec = { kind: 'partition' as const, sideA: nodes, sideB: others, oneWay: true, forMs: 0 };

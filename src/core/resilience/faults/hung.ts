@@ -16,7 +16,12 @@
  * | timed out on some | none, or all abandoned          | blocking                            |
  * | never timed out   | all abandoned                   | blocking or background              |
  *
- * A fault during which no call was seen is a separate case, at the end of this file. `verdict.ts` adds the rules that all faults share, such as recovery.
+ * Three special cases:
+ * - A call that the caller closed only long after its upstream clients gave up counts as blocking.
+ * - A caller that exited during the fault is not reported for a missing timeout. Its exit is a weak spot of its own.
+ * - A fault during which no call was seen is assessed by `assessWithoutCalls`.
+ *
+ * `verdict.ts` adds the rules that all faults share, such as recovery.
  */
 import type { ObservedRequest } from '../../compose/requests.ts';
 import { abandonedBlockingRead } from '../blocking-reads.ts';

@@ -50,7 +50,7 @@ describe('discovery of a Docker engine', () => {
   test('an engine behind ssh is refused with the reason', () => {
     const found = discoverDocker(world({ env: { DOCKER_HOST: 'ssh://ada@box' } }));
     expect(found.candidates).toEqual([]);
-    expect(found.refusals[0]?.reason).toContain('another machine');
+    expect(found.rejected[0]?.reason).toContain('another machine');
   });
 
   test('the current context comes before known sockets, each engine once', () => {
@@ -78,7 +78,7 @@ describe('discovery of a Docker engine', () => {
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: 'colina' }, files }));
     expect(found).toEqual({
       candidates: [],
-      refusals: [{ url: 'colina', because: 'docker context colina', reason: 'there is no such docker context' }],
+      rejected: [{ url: 'colina', because: 'docker context colina', reason: 'there is no such docker context' }],
     });
   });
 

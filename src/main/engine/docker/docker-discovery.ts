@@ -27,7 +27,7 @@ export type DockerCandidate = {
 
 /** An unusable candidate, with the reason. */
 type RejectedCandidate = { url: string; because: string; reason: string };
-export type DockerDiscovery = { candidates: DockerCandidate[]; refusals: RejectedCandidate[] };
+export type DockerDiscovery = { candidates: DockerCandidate[]; rejected: RejectedCandidate[] };
 
 /** The environment and files that discovery reads; injectable for tests. */
 export type DiscoveryContext = {
@@ -63,29 +63,29 @@ export function machineContext(homeFolder: string): DiscoveryContext {
  */
 export function discoverDocker(machine: DiscoveryContext): DockerDiscovery {
   const candidates: DockerCandidate[] = [];
-  const refusals: RejectedCandidate[] = [];
+  const rejected: RejectedCandidate[] = [];
   const add = (url: string, because: string, tls: TlsFiles) => {
     if (candidates.some((candidate) => candidate.url === url)) return;
     const target = targetOf(url, machine, tls);
-    if (typeof target === 'string') refusals.push({ url, because, reason: target });
+    if (typeof target === 'string') rejected.push({ url, because, reason: target });
     else candidates.push({ url, target, because, ...certificatesOf(tls) });
   };
   const dockerHost = machine.env['DOCKER_HOST'];
   if (dockerHost !== undefined && dockerHost !== '') {
     add(dockerHost, 'DOCKER_HOST', environmentTls(machine));
-    return { candidates, refusals };
+    return { candidates, rejected };
   }
   const requested = machine.env['DOCKER_CONTEXT'] ?? '';
   const name = requested === '' ? configuredContext(machine) : requested;
   if (name !== 'default') {
     const because = `docker context ${name}`;
     const context = contextNamed(name, machine);
-    if (context === null) refusals.push({ url: name, because, reason: 'there is no such docker context' });
+    if (context === null) rejected.push({ url: name, because, reason: 'there is no such docker context' });
     else add(context.url, because, context.tls);
-    if (requested !== '') return { candidates, refusals };
+    if (requested !== '') return { candidates, rejected };
   }
   for (const { url, owner } of knownSockets(machine)) add(url, `known socket (${owner})`, null);
-  return { candidates, refusals };
+  return { candidates, rejected };
 }
 
 /**

@@ -80,10 +80,10 @@ export async function ensureImage(options: ImageOptions, report: Report): Promis
     }
     report({ step: 'ready', done: 1, total: 1 });
     return tag;
-  } catch (thrown) {
-    const error = thrown instanceof OrreryError ? thrown : buildError(thrown);
+  } catch (cause) {
+    const error = cause instanceof OrreryError ? cause : buildError(cause);
     if (error.code !== 'engine-failed') throw error;
-    throw new OrreryError('image-build-failed', { reason: String(error.details['reason']) }, { cause: thrown });
+    throw new OrreryError('image-build-failed', { reason: String(error.details['reason']) }, { cause });
   }
 }
 

@@ -160,8 +160,8 @@ export class DockerObjects {
 async function awaitRemoval(removal: Promise<unknown>): Promise<void> {
   try {
     await removal;
-  } catch (thrown) {
-    const error = dockerError(thrown);
+  } catch (cause) {
+    const error = dockerError(cause);
     const reason = String(error.details['reason']);
     if (/no such|not found|is already in progress|in use by task/i.test(reason)) return;
     throw error;

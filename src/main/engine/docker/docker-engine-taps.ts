@@ -58,14 +58,14 @@ export class DockerTaps implements TapHost {
     try {
       const tap = await client.call(client.docker.createContainer(options));
       return await startOrRemove(client, tap);
-    } catch (thrown) {
-      const error = dockerError(thrown);
+    } catch (cause) {
+      const error = dockerError(cause);
       if (error.code !== 'engine-failed') throw error;
       await this.#checkTappable(container);
       throw new OrreryError(
         'tap-refused',
         { container: container ?? MACHINE, reason: String(error.details['reason']) },
-        { cause: thrown },
+        { cause },
       );
     }
   }

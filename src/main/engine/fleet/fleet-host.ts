@@ -77,8 +77,8 @@ export class FleetHost {
    * Returns the error to throw for a failed call to this host. On engine-unavailable, marks the host as lost and
    * returns host-unavailable instead, so that callers do not treat all hosts as down.
    */
-  failure(thrown: unknown): OrreryError {
-    const error = toOrreryError(thrown);
+  failure(cause: unknown): OrreryError {
+    const error = toOrreryError(cause);
     if (error.code !== 'engine-unavailable') return error;
     this.markLost(String(error.details['reason']));
     return this.#unavailable(this.trouble ?? '');

@@ -41,11 +41,10 @@ function Failure({ area, reason }: { area: string; reason: string }) {
  * Banner that warns that the connection to the Orrery backend is down, so the window shows only the last known state.
  */
 export function ConnectionBanner() {
-  const { connected, ever, lostAtMs, refused } = useConnection();
+  const { connected, hasConnected, lostAtMs, refused } = useConnection();
   const nowMs = useNowMs(1_000);
-  // At startup, allow 1.5 s for the first connection before showing the banner. `ever` is true once a connection has
-  // been made.
-  if (connected || lostAtMs === null || (!ever && nowMs - lostAtMs < 1_500)) return null;
+  // At startup, allow 1.5 s for the first connection before showing the banner.
+  if (connected || lostAtMs === null || (!hasConnected && nowMs - lostAtMs < 1_500)) return null;
   return (
     <div className="banner" data-tone="retry" role="alert">
       <IconPlugConnectedX size={16} />

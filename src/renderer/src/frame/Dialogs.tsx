@@ -168,7 +168,7 @@ export function KeysDialog() {
   return (
     <Dialog opened={opened} onClose={closeDialog} title={t('keys.title')} size={420}>
       <PropertyList
-        facts={KEYS.map(([keys, description]) => [
+        properties={KEYS.map(([keys, description]) => [
           t(description),
           <Kbd key={keys} size="xs">
             {keys}

@@ -10,7 +10,7 @@ export const courses = {
   'courses.tabs': ['Page sections', 'Sections de la page', 'Secciones de la página'],
   'courses.tab-systems': ['Systems', 'Systèmes', 'Sistemas'],
   'courses.tab-connect': ['Connect your program', 'Connecter votre programme', 'Conectar su programa'],
-  'courses.ways': ['Your own work', 'Votre propre travail', 'Su propio trabajo'],
+  'courses.links': ['Your own work', 'Votre propre travail', 'Su propio trabajo'],
   'courses.open-project': ['Open your whole project', 'Ouvrir votre projet entier', 'Abrir su proyecto entero'],
   'courses.open-project-text': [
     'unchanged, if it has a Compose file',
@@ -23,8 +23,8 @@ export const courses = {
     'Conectar su programa al clúster',
   ],
   'courses.join-text': ['in place of one component', 'à la place d’un composant', 'en lugar de un componente'],
-  'courses.answers': ['listening', 'à l’écoute', 'a la escucha'],
-  'courses.would-answer': [
+  'courses.listening': ['listening', 'à l’écoute', 'a la escucha'],
+  'courses.would-respond': [
     'once its ports are published',
     'une fois les ports publiés',
     'cuando se publiquen sus puertos',
@@ -153,7 +153,7 @@ export const courses = {
   ],
   'diagnosis.ended': ['disconnected', 'déconnecté', 'desconectado'],
   'diagnosis.received': ['Received', 'Reçu', 'Recibido'],
-  'diagnosis.mend': ['How to fix it', 'Pour corriger', 'Para corregirlo'],
+  'diagnosis.fix': ['How to fix it', 'Pour corriger', 'Para corregirlo'],
   'diagnosis.nothing': ['no reason given', 'aucune raison donnée', 'sin motivo indicado'],
   'diagnosis.state.done': ['done', 'fait', 'hecho'],
   'diagnosis.state.failed': ['failed', 'échoué', 'falló'],
@@ -173,7 +173,7 @@ export const courses = {
     'Cette origine peut appeler le cluster',
     'Este origen puede llamar al clúster',
   ],
-  'mend.page.page-call': [
+  'fix.page.page-call': [
     'Allow the origin here. A page opened as a file has none: serve it, for example with python3 -m http.server.',
     'Autorisez l’origine ici. Une page ouverte comme fichier n’en a pas : servez-la, par exemple avec python3 -m http.server.',
     'Permita el origen aquí. Una página abierta como archivo no tiene: sírvala, por ejemplo con python3 -m http.server.',
@@ -183,7 +183,7 @@ export const courses = {
     'GET /health répond 200 en moins de 5 s',
     'GET /health responde 200 en menos de 5 s',
   ],
-  'mend.webhook.health': [
+  'fix.webhook.health': [
     'Start listening before you register, on the port that you register, and return 200 for /health.',
     'Démarrez le programme avant de l’enregistrer, écoutez au port qu’il enregistre et répondez 200 à /health.',
     'Inicie el programa antes de registrarlo, escuche en el puerto que registra y responda 200 a /health.',
@@ -193,7 +193,7 @@ export const courses = {
     'POST /register-slave-api/… répond 200',
     'POST /register-slave-api/… responde 200',
   ],
-  'mend.webhook.give-id': [
+  'fix.webhook.give-id': [
     'Serve this path, store the ID it contains and return 200. The master calls it before responding to your registration.',
     'Servez ce chemin, gardez son id et répondez 200 ; le master l’appelle avant de répondre à votre enregistrement.',
     'Sirva esa ruta, guarde su id y responda 200; el master la llama antes de responder a su registro.',
@@ -203,7 +203,7 @@ export const courses = {
     'POST /register-slave avec webhook_url est accepté',
     'POST /register-slave con webhook_url es aceptado',
   ],
-  'mend.webhook.register': [
+  'fix.webhook.register': [
     'Send a JSON body with webhook_url once: a registered URL is rejected while its worker is alive.',
     'Envoyez un corps JSON avec webhook_url, une fois : une URL déjà enregistrée est refusée tant que son worker vit.',
     'Envíe un cuerpo JSON con webhook_url, una vez: una URL ya registrada se rechaza mientras su worker viva.',
@@ -213,7 +213,7 @@ export const courses = {
     'POST /receive-task accepte une tâche avec 200',
     'POST /receive-task acepta una tarea con 200',
   ],
-  'mend.webhook.task-sent': [
+  'fix.webhook.task-sent': [
     'Return 200 immediately, then run the task. Return 503 only while busy.',
     'Répondez 200 tout de suite et travaillez ensuite ; 503 seulement si occupé.',
     'Responda 200 enseguida y trabaje después; 503 solo si está ocupado.',
@@ -223,7 +223,7 @@ export const courses = {
     'POST /complete-task/… apporte le résultat',
     'POST /complete-task/… trae el resultado',
   ],
-  'mend.webhook.result': [
+  'fix.webhook.result': [
     'Use the ID of the task you received and a body with result.',
     'Utilisez l’id de la tâche reçue et un corps avec result.',
     'Use el id de la tarea recibida y un cuerpo con result.',
@@ -233,13 +233,13 @@ export const courses = {
     'POST /send_task avec nom_worker',
     'POST /send_task con nom_worker',
   ],
-  'mend.pulling.ask': [
+  'fix.pulling.ask': [
     'Poll again after each result, and every 3 s while idle.',
     'Redemandez après chaque résultat, et toutes les 3 s s’il n’y a rien à faire.',
     'Pida de nuevo tras cada resultado, y cada 3 s si no hay nada que hacer.',
   ],
   'expect.pulling.task-sent': ['A task was assigned', 'Une tâche a été attribuée', 'Se asignó una tarea'],
-  'mend.pulling.task-sent': [
+  'fix.pulling.task-sent': [
     'Place an order: POST /create_task/.',
     'Passez une commande : POST /create_task/.',
     'Haga un pedido: POST /create_task/.',
@@ -249,7 +249,7 @@ export const courses = {
     'POST /result rapporte la tâche',
     'POST /result devuelve la tarea',
   ],
-  'mend.pulling.result': [
+  'fix.pulling.result': [
     'Return the task unchanged, with its id and fruit, and add nom_worker.',
     'Renvoyez la tâche telle quelle, avec id et fruit, en ajoutant nom_worker.',
     'Devuelva la tarea tal cual, con id y fruit, añadiendo nom_worker.',
@@ -259,7 +259,7 @@ export const courses = {
     'POST /create_task/ passe une commande',
     'POST /create_task/ hace un pedido',
   ],
-  'mend.order.order': [
+  'fix.order.order': [
     'Send a list of objects with fruit.',
     'Envoyez une liste d’objets avec fruit.',
     'Envíe una lista de objetos con fruit.',
@@ -269,19 +269,19 @@ export const courses = {
     'GET /send_command l’annonce, ou un master externe l’a reprise',
     'GET /send_command lo anuncia, o un master externo se hizo cargo',
   ],
-  'mend.order.command': [
+  'fix.order.command': [
     'All pieces have to be prepared first.',
     'Tous les fruits doivent d’abord être prêts.',
     'Antes deben estar listas todas las frutas.',
   ],
   'expect.connected': ['A connection was opened', 'Une connexion a été ouverte', 'Se abrió una conexión'],
-  'mend.connected': [
+  'fix.connected': [
     'Keep reading, and send data before the headnode’s idle timeout.',
     'Continuez à lire et envoyez des données avant le délai d’inactivité du headnode.',
     'Siga leyendo y envíe datos antes del tiempo de inactividad del headnode.',
   ],
   'expect.unknown.word': ['Sends Cliente or Datanode', 'Envoie Cliente ou Datanode', 'Envía Cliente o Datanode'],
-  'mend.word': [
+  'fix.word': [
     'Send exactly Cliente or Datanode after the greeting, as raw bytes: Java’s writeUTF adds a two-byte length prefix.',
     'Envoyez exactement Cliente ou Datanode après le message d’accueil, en simples octets : writeUTF de Java en ajoute deux devant.',
     'Envíe exactamente Cliente o Datanode tras el saludo, como bytes simples: writeUTF de Java pone dos más delante.',
@@ -289,13 +289,13 @@ export const courses = {
   'expect.client.word': ['Sent Cliente', 'A envoyé Cliente', 'Envió Cliente'],
   'expect.datanode.word': ['Sent Datanode', 'A envoyé Datanode', 'Envió Datanode'],
   'expect.client.stored': ['A message was stored', 'Un message a été enregistré', 'Se guardó un mensaje'],
-  'mend.client.stored': [
+  'fix.client.stored': [
     'Messages are limited to 2,048 bytes. Wait for each response before sending the next, and check the Records page.',
     'Un message a au plus 2 048 octets ; attendez la réponse avant le suivant et regardez la page Données.',
     'Un mensaje tiene como máximo 2048 bytes; espere la respuesta antes del siguiente y mire la página Registros.',
   ],
   'expect.datanode.heartbeat': ['Alive every 4 s', 'Alive toutes les 4 s', 'Alive cada 4 s'],
-  'mend.datanode.heartbeat': [
+  'fix.datanode.heartbeat': [
     'Send Alive every 4 s from a separate thread, so that reads do not block it.',
     'Envoyez Alive toutes les 4 s depuis un thread séparé : la lecture ne doit pas le retarder.',
     'Envíe Alive cada 4 s desde un hilo aparte: la lectura no debe retrasarlo.',
@@ -305,7 +305,7 @@ export const courses = {
     'POST /submit-task accepte une expression',
     'POST /submit-task acepta una expresión',
   ],
-  'mend.calculator.submit': [
+  'fix.calculator.submit': [
     'Send JSON with payload: an expression of digits, + - * / ( ) . and spaces, or an operation with its task_id.',
     'Envoyez du JSON avec payload : une expression de chiffres, + - * / ( ) . et espaces, ou une opération avec son task_id.',
     'Envíe JSON con payload: una expresión de cifras, + - * / ( ) . y espacios, o una operación con su task_id.',
@@ -315,12 +315,12 @@ export const courses = {
     'Son résultat est lu : ?wait=5s, ou GET /tasks/… avec son taskId',
     'Se lee su resultado: ?wait=5s, o GET /tasks/… con su taskId',
   ],
-  'mend.calculator.outcome': [
+  'fix.calculator.outcome': [
     'Use the taskId from the submit response. If the task failed, read its error and fix the expression.',
     'Demandez avec le taskId reçu à la soumission ; une tâche échouée dit pourquoi : corrigez son expression.',
     'Pregunte con el taskId que recibió al enviar; una tarea fallida dice por qué: corrija su expresión.',
   ],
-  'mend.lines.connected': [
+  'fix.lines.connected': [
     'Keep reading responses and send a line periodically: idle connections are closed after 5 minutes.',
     'Lisez les réponses et envoyez une ligne de temps en temps : une connexion silencieuse est fermée après 5 minutes.',
     'Lea las respuestas y envíe una línea de vez en cuando: una conexión silenciosa se cierra a los 5 minutos.',
@@ -330,23 +330,23 @@ export const courses = {
     'Les lignes reçoivent une réponse',
     'Las líneas reciben respuesta',
   ],
-  'mend.lines.line': [
+  'fix.lines.line': [
     'End every line with a newline, send UTF-8 (in Java with println, not writeUTF) and at most 32,768 bytes per line.',
     'Terminez chaque ligne par un retour à la ligne, en UTF-8 (en Java avec println, pas writeUTF), 32 768 octets au plus.',
     'Termine cada línea con un salto de línea, en UTF-8 (en Java con println, no writeUTF), con 32.768 bytes como máximo.',
   ],
   'expect.lines.quit': ['quit closes the connection', 'quit termine la connexion', 'quit termina la conexión'],
-  'mend.lines.quit': [
+  'fix.lines.quit': [
     'Send quit and a newline when you are done.',
     'Envoyez quit et un retour à la ligne quand vous avez fini.',
     'Envíe quit y un salto de línea al terminar.',
   ],
-  'mend.path': [
+  'fix.path': [
     'Use exactly this method and path.',
     'Utilisez exactement cette méthode et ce chemin.',
     'Use exactamente este método y esta ruta.',
   ],
-  'mend.shape': [
+  'fix.shape': [
     'Send a JSON body with the same structure as the example on this page.',
     'Envoyez un corps JSON de la même forme que l’exemple de cette page.',
     'Envíe un cuerpo JSON con la misma forma que el ejemplo de esta página.',

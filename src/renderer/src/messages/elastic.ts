@@ -51,7 +51,7 @@ export const elastic = {
     'Aucune décision pour l’instant. Quand l’autoscaler est actif, chaque décision apparaît ici avec sa raison.',
     'Aún no hay decisiones. Con el autoescalador activo, aquí aparece cada decisión con su motivo.',
   ],
-  'elastic.looked-at': ['Observed', 'Observé', 'Observado'],
+  'elastic.inputs': ['Observed', 'Observé', 'Observado'],
   'elastic.decided': ['Decided', 'Décidé', 'Decidido'],
   'elastic.next': ['Next', 'Ensuite', 'Después'],
   'elastic.took-over': [
@@ -98,7 +98,7 @@ export const elastic = {
     'Tiene efecto inmediato y se conserva al reiniciar el master. El master activa los de reserva por sí mismo, incluso sin Orrery.',
   ],
   'elastic.by-worker': ['Load distribution', 'Répartition de la charge', 'Distribución de la carga'],
-  'elastic.share': ['Traffic', 'Trafic', 'Tráfico'],
+  'elastic.traffic': ['Traffic', 'Trafic', 'Tráfico'],
   'elastic.in-flight': ['In flight', 'En cours', 'En curso'],
   'elastic.waiting': ['Queued', 'En file', 'En cola'],
   'elastic.ewma': ['EWMA', 'EWMA', 'EWMA'],
@@ -106,7 +106,7 @@ export const elastic = {
   'elastic.weight': ['Weight', 'Poids', 'Peso'],
   'elastic.errors': ['Consecutive errors', 'Erreurs consécutives', 'Errores consecutivos'],
   'elastic.ejected': ['ejected, {left} left', 'éjecté, encore {left}', 'expulsado, quedan {left}'],
-  'elastic.hint.share': [
+  'elastic.hint.traffic': [
     'Percentage of requests dispatched in the last 5 s.',
     'Pourcentage des requêtes attribuées dans les 5 dernières secondes.',
     'Porcentaje de las peticiones asignadas en los últimos 5 s.',

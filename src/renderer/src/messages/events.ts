@@ -296,12 +296,12 @@ export const events = {
     '{count, plural, one {# shard répliqué} other {# shards répliqués}}',
     '{count, plural, one {# shard replicado} other {# shards replicados}}',
   ],
-  'incident.copying': [
+  'incident.replicating': [
     '{done} of {count} shards replicated',
     '{done} shards sur {count} répliqués',
     '{done} de {count} shards replicados',
   ],
-  'incident.copies': ['Replicas moved', 'Répliques déplacées', 'Réplicas movidas'],
+  'incident.transfers': ['Replicas moved', 'Répliques déplacées', 'Réplicas movidas'],
   'incident.dead': ['{nodes} declared dead', '{nodes} : déclaré mort', '{nodes}: declarado muerto'],
   'incident.new-leader': ['new leader: {leader}', 'nouveau leader : {leader}', 'nuevo líder: {leader}'],
   'incident.split-brain': ['split brain', 'split-brain', 'split-brain'],
@@ -320,7 +320,11 @@ export const events = {
   'incident.expired': ['expired', 'expiré', 'expirado'],
   'incident.failed': ['failed', 'échoué', 'fallido'],
   'incident.ended-nodes': ['{nodes}: {cause}', '{nodes} : {cause}', '{nodes}: {cause}'],
-  'incident.wanted-nodes': ['{nodes}: requested by {by}', '{nodes} : demandés par {by}', '{nodes}: pedidos por {by}'],
+  'incident.requested-nodes': [
+    '{nodes}: requested by {by}',
+    '{nodes} : demandés par {by}',
+    '{nodes}: pedidos por {by}',
+  ],
   'incident.show': ['Events related to: {what}', 'Événements liés à : {what}', 'Eventos relacionados con: {what}'],
   'incident.many.node-wanted': ['{count} nodes requested', '{count} nœuds demandés', '{count} nodos pedidos'],
   'incident.many.node-launched': ['{count} nodes launched', '{count} nœuds lancés', '{count} nodos lanzados'],
@@ -363,7 +367,7 @@ export const events = {
   'timeline.filter': ['Filter events', 'Filtrer les événements', 'Filtrar eventos'],
   'timeline.older': ['Older events', 'Événements plus anciens', 'Eventos anteriores'],
   'timeline.rate': ['rate', 'débit', 'tasa'],
-  'timeline.picture': [
+  'timeline.chart-label': [
     'The last five minutes: events as marks, request rate and p95 as lines',
     'Les cinq dernières minutes : événements en marques, débit et p95 en lignes',
     'Los últimos cinco minutos: eventos como marcas, tasa de peticiones y p95 como líneas',

@@ -44,7 +44,7 @@ export const faults = {
     '{subject} : demandé +{asked}, mesuré +{found}',
     '{subject}: pedido +{asked}, medido +{found}',
   ],
-  'measure.share': [
+  'measure.ratio': [
     '{subject}: requested {asked}, measured {found} of {of}',
     '{subject} : demandé {asked}, mesuré {found} sur {of}',
     '{subject}: pedido {asked}, medido {found} de {of}',
@@ -69,7 +69,7 @@ export const faults = {
     '{subject} : une synchronisation a pris {found}',
     '{subject}: una sincronización tardó {found}',
   ],
-  'measure.sync-asked': [
+  'measure.sync-expected': [
     '{subject}: requested {asked} per sync, measured {found}',
     '{subject} : demandé {asked} par synchronisation, mesuré {found}',
     '{subject}: pedido {asked} por sincronización, medido {found}',
@@ -153,7 +153,7 @@ export const faults = {
   'break.loss': ['Loss', 'Perte', 'Pérdida'],
   'break.duplication': ['Duplicates', 'Doublons', 'Duplicados'],
   'break.disk': ['Sync', 'Sync.', 'Sinc.'],
-  'break.both-ways': ['bidirectional', 'bidirectionnel', 'bidireccional'],
+  'break.bidirectional': ['bidirectional', 'bidirectionnel', 'bidireccional'],
   'break.link': ['Messages', 'Messages', 'Mensajes'],
   'break.menu': ['Faults for {what}', 'Pannes pour {what}', 'Fallos para {what}'],
   'hint.cut-off': [

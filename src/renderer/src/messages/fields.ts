@@ -44,7 +44,7 @@ export const fields = {
   'field.attempts': ['Attempts', 'Tentatives', 'Intentos'],
   'field.took': ['Duration', 'Durée', 'Duración'],
   'field.outcome': ['Outcome', 'Résultat', 'Resultado'],
-  'field.answer': ['Response', 'Réponse', 'Respuesta'],
+  'field.response': ['Response', 'Réponse', 'Respuesta'],
   'field.version': ['Version', 'Version', 'Versión'],
   'field.size': ['Size', 'Taille', 'Tamaño'],
   'field.updated': ['Updated', 'Modifié', 'Actualizado'],

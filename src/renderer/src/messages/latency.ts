@@ -97,10 +97,10 @@ export const latency = {
   'trace.because.slow': ['slow', 'lente', 'lenta'],
   'trace.because.asked': ['requested by the client', 'demandé par le client', 'pedido por el cliente'],
   'trace.because.chance': ['random (1 %)', 'aléatoire (1 %)', 'aleatorio (1 %)'],
-  'trace.asked-by': ['Caller', 'Appelant', 'Origen'],
+  'trace.called-by': ['Caller', 'Appelant', 'Origen'],
   'trace.id': ['Trace ID', 'ID de trace', 'ID de traza'],
   'trace.then': ['Events at {at}', 'Événements à {at}', 'Eventos a las {at}'],
-  'trace.way': ['Time breakdown', 'Répartition du temps', 'Desglose del tiempo'],
+  'trace.path': ['Time breakdown', 'Répartition du temps', 'Desglose del tiempo'],
   'trace.slowest': ['{percent} % of the time', '{percent} % du temps', '{percent} % del tiempo'],
   'trace.injected': [
     '+{delay} injected per round trip',

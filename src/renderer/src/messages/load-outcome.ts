@@ -12,32 +12,32 @@ export const loadOutcome = {
   'load.brief.inconclusive': ['inconclusive', 'non concluant', 'no concluyente'],
   'load.brief.invalid': ['invalid', 'non valide', 'no válida'],
   'load.brief.none': ['no thresholds', 'sans seuil', 'sin umbrales'],
-  'load.said.pass': [
+  'load.summary.pass': [
     'Passed: 95 % of {offered} requests completed within {p95}.',
     'Réussi : 95 % des {offered} requêtes ont reçu leur réponse en {p95}.',
     'Superada: el 95 % de las {offered} peticiones se respondió en {p95}.',
   ],
-  'load.said.fail': [
+  'load.summary.fail': [
     'Too slow or too many errors: {ok} of {offered} succeeded, p95 {p95}.',
     'Trop lent ou trop d’erreurs : {ok} réponses sur {offered}, p95 {p95}.',
     'Demasiado lento o con demasiados errores: {ok} de {offered} respondidas, p95 {p95}.',
   ],
-  'load.said.inconclusive': [
+  'load.summary.inconclusive': [
     'Inconclusive: {ok} of {offered} requests succeeded, p95 {p95}.',
     'Non concluant : {ok} requêtes réussies sur {offered}, p95 {p95}.',
     'No concluyente: {ok} de {offered} peticiones correctas, p95 {p95}.',
   ],
-  'load.said.invalid': [
+  'load.summary.invalid': [
     'Invalid: this host was too busy to measure.',
     'Non valide : cet hôte était trop chargé pour mesurer.',
     'No válida: este host estaba demasiado cargado para medir.',
   ],
-  'load.said.none': [
+  'load.summary.none': [
     '{ok} of {offered} requests succeeded, 95 % within {p95}.',
     '{ok} requêtes sur {offered} ont reçu leur réponse, 95 % en {p95}.',
     'Se respondieron {ok} de {offered} peticiones, el 95 % en {p95}.',
   ],
-  'load.said.all-failed': [
+  'load.summary.all-failed': [
     'All {offered} requests failed.',
     'Les {offered} requêtes ont toutes échoué.',
     'Fallaron las {offered} peticiones.',
@@ -52,7 +52,7 @@ export const loadOutcome = {
     'Ensuite : il répond {status}. Vérifiez chemin, méthode, en-têtes et corps.',
     'Después: responde {status}. Compruebe ruta, método, cabeceras y cuerpo.',
   ],
-  'load.said.redirected': [
+  'load.summary.redirected': [
     'Invalid: the responses were redirects ({redirect}).',
     'Non valide : les réponses étaient des redirections ({redirect}).',
     'No válida: las respuestas eran redirecciones ({redirect}).',

@@ -143,7 +143,7 @@ export const load = {
     '{done} de {all}, quedan {left}',
   ],
   'load.warming': ['warm-up, {left} left', 'mise en route, reste {left}', 'calentamiento, quedan {left}'],
-  'load.under-way': [
+  'load.in-flight': [
     '{count} in flight on {connections, plural, one {# connection} other {# connections}}',
     '{count} en cours sur {connections, plural, one {# connexion} other {# connexions}}',
     '{count} en curso en {connections, plural, one {# conexión} other {# conexiones}}',

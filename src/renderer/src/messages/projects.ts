@@ -17,7 +17,7 @@ export const projects = {
   ],
   'projects.profiles': ['Profiles (optional)', 'Profils (facultatif)', 'Perfiles (opcional)'],
   'projects.cancel': ['Cancel opening', 'Annuler l’ouverture', 'Cancelar la apertura'],
-  'projects.mend': [
+  'projects.fix': [
     'Fix the project, then click Update.',
     'Corrigez le projet, puis appuyez sur « Mettre à jour ».',
     'Corrija el proyecto y pulse «Actualizar».',

@@ -76,7 +76,11 @@ export const repairs = {
   'repair.given-up': ['{count} aborted', '{count} annulés', '{count} canceladas'],
   'repair.running': ['{count} running', '{count} en cours', '{count} en curso'],
   'repair.chain': ['Chain of events', 'Chaîne des événements', 'Cadena de eventos'],
-  'repair.copies': ['Transfers of this repair', 'Transferts de cette réparation', 'Transferencias de esta reparación'],
+  'repair.transfers': [
+    'Transfers of this repair',
+    'Transferts de cette réparation',
+    'Transferencias de esta reparación',
+  ],
   'repair.step.asked': [
     '{node}: termination requested by {by}',
     '{node} : arrêt demandé par {by}',

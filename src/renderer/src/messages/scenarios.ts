@@ -94,7 +94,7 @@ export const scenarios = {
   'scenario.readable': ['Valid', 'Valide', 'Válido'],
   'scenario.possible': ['Available keys', 'Clés disponibles', 'Claves disponibles'],
   'scenario.possible-in': ['Available keys in {path}', 'Clés disponibles dans {path}', 'Claves disponibles en {path}'],
-  'scenario.usual': ['Default: {value}', 'Par défaut : {value}', 'Por defecto: {value}'],
+  'scenario.default': ['Default: {value}', 'Par défaut : {value}', 'Por defecto: {value}'],
   'scenario.folder': ['Folder of this file', 'Dossier de ce fichier', 'Carpeta de este archivo'],
   'scenario.folder-hint': [
     'The project path {project} is relative to it. A browser does not reveal where a file is.',

@@ -47,7 +47,7 @@ export const settings = {
   'hosts.add': ['Add', 'Ajouter', 'Añadir'],
   'hosts.examine': ['Check', 'Vérifier', 'Comprobar'],
   'hosts.remove': ['Remove', 'Retirer', 'Quitar'],
-  'hosts.answers': ['Reachable', 'Joignable', 'Accesible'],
+  'hosts.reachable': ['Reachable', 'Joignable', 'Accesible'],
   'hosts.stays': [
     '{host} stays in the Swarm, because leaving it would disconnect {containers}.',
     '{host} reste dans le Swarm : le quitter déconnecterait {containers}.',

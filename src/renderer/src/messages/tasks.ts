@@ -76,24 +76,24 @@ export const tasks = {
   'attempts.title': ['Task history', 'Historique de la tâche', 'Historial de la tarea'],
   'attempts.close': ['Close the task', 'Fermer la tâche', 'Cerrar la tarea'],
   'attempts.history': ['History of {id}', 'Historique de {id}', 'Historial de {id}'],
-  'happening.queued': ['Queued, durable', 'En file, durable', 'En cola, duradera'],
-  'happening.leased': [
+  'task-event.queued': ['Queued, durable', 'En file, durable', 'En cola, duradera'],
+  'task-event.leased': [
     'Attempt {attempt}, token {token}, leased to',
     'Tentative {attempt}, jeton {token}, attribuée à',
     'Intento {attempt}, token {token}, asignada a',
   ],
-  'happening.retried': [
+  'task-event.retried': [
     'Retry in {wait}: {reason}',
     'Nouvelle tentative dans {wait} : {reason}',
     'Reintento en {wait}: {reason}',
   ],
-  'happening.done': ['Done: {result}', 'Terminée : {result}', 'Terminada: {result}'],
-  'happening.failed': [
+  'task-event.done': ['Done: {result}', 'Terminée : {result}', 'Terminada: {result}'],
+  'task-event.failed': [
     'Failed permanently (dead letter): {reason}',
     'Échec définitif (dead letter) : {reason}',
     'Fallo definitivo (dead letter): {reason}',
   ],
-  'happening.redriven': ['Retried manually', 'Relancée manuellement', 'Reintentada manualmente'],
+  'task-event.redriven': ['Retried manually', 'Relancée manuellement', 'Reintentada manualmente'],
   'redrive.open': ['Retry failed…', 'Relancer les échecs…', 'Reintentar fallidas…'],
   'redrive.title': ['Retry failed tasks', 'Relancer les tâches échouées', 'Reintentar tareas fallidas'],
   'redrive.none': [

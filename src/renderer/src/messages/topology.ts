@@ -67,7 +67,7 @@ export const topology = {
   'topology.silent': ['silent {age}', 'silencieux depuis {age}', 'sin señal desde hace {age}'],
   'inspector.label': ['Selection', 'Sélection', 'Selección'],
   'inspector.close': ['Close the inspector', 'Fermer l’inspecteur', 'Cerrar el inspector'],
-  'node.trouble': ['Problem: {text}', 'Problème : {text}', 'Problema: {text}'],
+  'node.problem': ['Problem: {text}', 'Problème : {text}', 'Problema: {text}'],
   'edge.counters': ['Edge counters', 'Compteurs de ce lien', 'Contadores de este enlace'],
   'edge.text': [
     'Requests since the reporting node started.',

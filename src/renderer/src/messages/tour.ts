@@ -26,7 +26,7 @@ export const tour = {
     'SIGKILL, sans arrêt propre. Ses tâches passent aux autres workers : regardez leurs liens grossir. Aucune tâche n’est perdue.',
     'SIGKILL, sin cierre ordenado. Sus tareas pasan a los otros workers: vea cómo crecen sus enlaces. No se pierde ninguna tarea.',
   ],
-  'tour.share-moved': ['Its traffic moves to {to}.', 'Son trafic passe à {to}.', 'Su tráfico pasa a {to}.'],
+  'tour.traffic-moved': ['Its traffic moves to {to}.', 'Son trafic passe à {to}.', 'Su tráfico pasa a {to}.'],
   'tour.partition': ['Isolate a datanode.', 'Isolez un datanode.', 'Aísle un datanode.'],
   'tour.partition-why': [
     'It keeps running, but its heartbeats are dropped. Watch suspicion rise until the headnode declares it dead.',

@@ -43,7 +43,7 @@ function describeMeasure(measure: Measure): string {
   const over = { over: formatMs(overMs ?? 0), of: of ?? 0 };
   if (isShareKind(quantity)) {
     const effect = describeEffect({ kind: quantity, share: asked ?? 0 }, t);
-    return t('measure.share', { subject, asked: effect, found: briefPercent(found), ...over });
+    return t('measure.ratio', { subject, asked: effect, found: briefPercent(found), ...over });
   }
   switch (quantity) {
     case 'beats':
@@ -60,7 +60,8 @@ function describeMeasure(measure: Measure): string {
     case 'refused-writes':
       return t('measure.refused-writes', { subject, share: briefPercent(found) });
     case 'sync-ms':
-      if (asked !== null) return t('measure.sync-asked', { subject, asked: formatMs(asked), found: formatMs(found) });
+      if (asked !== null)
+        return t('measure.sync-expected', { subject, asked: formatMs(asked), found: formatMs(found) });
       return t('measure.sync-ms', { subject, found: formatMs(found) });
     case 'down-ms':
     case 'up-ms':

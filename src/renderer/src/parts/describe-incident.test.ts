@@ -28,7 +28,7 @@ const killed: JournalBody[] = [
 
 test('a killed datanode is one line, with the progress of its repair', () => {
   const headline = (bodies: JournalBody[]) =>
-    incidentsOf(bodies.map(event)).map((one) => describeIncident(one)?.told.text);
+    incidentsOf(bodies.map(event)).map((one) => describeIncident(one)?.description.text);
   expect(headline([...killed, ...transfers])).toEqual(['datanode-1 killed, exit code 137 · 5 shards replicated']);
   expect(headline([...killed, ...transfers.slice(0, -1)])).toEqual([
     'datanode-1 killed, exit code 137 · 4 of 5 shards replicated',
@@ -38,7 +38,7 @@ test('a killed datanode is one line, with the progress of its repair', () => {
 test('its nested events of one type are grouped', () => {
   const [incident] = incidentsOf([...killed, ...transfers].map(event));
   const nested = (incident && describeIncident(incident)?.nested?.()) ?? [];
-  expect(nested.map(({ told }) => told.text)).toEqual([
+  expect(nested.map(({ description }) => description.text)).toEqual([
     'datanode-1: kill requested by you',
     'datanode-1 killed, exit code 137',
     'datanode-1 declared dead: the runtime reported its exit',
@@ -68,7 +68,7 @@ test('removals precede the transfers and additions follow them, each with its ti
     row
       ?.nested?.()
       .slice(3)
-      .map(({ told, atMs, endMs }) => [told.text, atMs, endMs]),
+      .map(({ description, atMs, endMs }) => [description.text, atMs, endMs]),
   ).toEqual([
     ['datanode-1 removed from 4 replica sets', 3, 6],
     ['5 transfers started', 7, 15],
@@ -91,7 +91,7 @@ test('a failover is part of the incident that caused it; a later one is an incid
     { type: 'store-leader-changed', store: 's', leader: 'c', previous: 'b' },
   ];
   const events = bodies.map((body, seq) => ({ ...event(body, seq), atMs: seq * 10_000 }));
-  expect(incidentsOf(events).map((one) => describeIncident(one)?.told.text)).toEqual([
+  expect(incidentsOf(events).map((one) => describeIncident(one)?.description.text)).toEqual([
     'Partition: a | b, c, by you · new leader: b · split brain · healed',
     'No leader: b is unreachable or stepped down · new leader: c',
   ]);

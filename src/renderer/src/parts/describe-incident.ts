@@ -1,6 +1,6 @@
 /**
  * Describes incidents (a cause and the journal events that follow from it) as text. Each gets a summary row with the
- * cause and outcome, and its events are nested under that row. `told` is always a description: text, tone, and the node
+ * cause and outcome, and its events are nested under that row. `description` is always a description: text, tone, and the node
  * or request that it links to.
  */
 import { deadNodeOf, payloadOf, removedNodeOf, type Payload, type PayloadOf } from '#core/sequence/node-failure.ts';
@@ -20,7 +20,7 @@ export type EventRow = {
   atMs: number;
   /** The time of the last event, if the row stands for a group. */
   endMs?: number;
-  told: EventText;
+  description: EventText;
   /** Returns the nested rows; null if there are none. */
   nested: (() => EventRow[]) | null;
   /** The node deaths in this row that get a "What happened?" link, one per node. */
@@ -44,7 +44,7 @@ export function describeIncident(incident: Incident): EventRow | null {
   const nested = incident.events.length === 1 ? null : () => groupRows(describeEvents(incident.events));
   // List no deaths while the cluster is stopping, because those exits are not failures.
   const deaths = first.body.type === 'cluster-stopping' ? [] : deathsIn(incident.events);
-  return { id: String(first.seq), atMs: first.atMs, told: { ...head, text }, nested, deaths };
+  return { id: String(first.seq), atMs: first.atMs, description: { ...head, text }, nested, deaths };
 }
 
 function deathsIn(events: readonly JournalEvent[]): Death[] {
@@ -70,28 +70,28 @@ const MARKED: ReadonlySet<Payload['type']> = new Set([
 ] as const);
 
 /** Time axis markers: the start of each incident and its key follow-up events. */
-export function timelineMarks(events: readonly JournalEvent[]): { atMs: number; told: EventText }[] {
+export function timelineMarks(events: readonly JournalEvent[]): { atMs: number; description: EventText }[] {
   return incidentsOf(events).flatMap((incident) => {
     const line = describeIncident(incident);
     if (line === null) return [];
     const keyEvents = describeEvents(incident.events.slice(1).filter((event) => MARKED.has(payloadOf(event).type)));
-    return [line, ...keyEvents.map(({ event, told }) => ({ atMs: event.atMs, told }))];
+    return [line, ...keyEvents.map(({ event, description }) => ({ atMs: event.atMs, description }))];
   });
 }
 
-type DescribedEvent = { event: JournalEvent; told: EventText };
+type DescribedEvent = { event: JournalEvent; description: EventText };
 
 function describeEvents(events: readonly JournalEvent[]): DescribedEvent[] {
   return events.flatMap((event) => {
-    const told = describeEvent(event);
-    return told === null ? [] : [{ event, told }];
+    const description = describeEvent(event);
+    return description === null ? [] : [{ event, description }];
   });
 }
 
-const eventRowOf = ({ event, told }: DescribedEvent): EventRow => ({
+const eventRowOf = ({ event, description }: DescribedEvent): EventRow => ({
   id: `event ${event.seq}`,
   atMs: event.atMs,
-  told,
+  description,
   nested: null,
   deaths: payloadOf(event).type === 'member-dead' ? deathsIn([event]) : [],
 });
@@ -112,9 +112,9 @@ function groupRows(all: readonly DescribedEvent[]): EventRow[] {
     if (text === null) return eventRowOf(entry);
     // A collapsed group gets one row, at its first event.
     if (group[0] !== entry) return [];
-    const told = { ...entry.told, text, node: null, request: null };
+    const description = { ...entry.description, text, node: null, request: null };
     const [atMs, endMs] = [entry.event.atMs, (group.at(-1) ?? entry).event.atMs];
-    return { id: `many ${entry.event.seq}`, atMs, endMs, told, nested: () => group.map(eventRowOf) };
+    return { id: `many ${entry.event.seq}`, atMs, endMs, description, nested: () => group.map(eventRowOf) };
   });
 }
 
@@ -174,16 +174,16 @@ function describeHeadline(incident: Incident): EventText | null {
     if (exitHeadline !== null) return exitHeadline;
   }
   if (isAboutReplicas(body) && incident.events.length > 1)
-    return { text: t('incident.copies'), node: null, request: null, tone: 'plain' };
-  const told = describeEvent(first);
+    return { text: t('incident.transfers'), node: null, request: null, tone: 'plain' };
+  const description = describeEvent(first);
   // `node-wanted` records a request for a new node.
   const requested = allOf(incident, 'node-wanted');
-  if (told === null || body.type !== 'node-wanted' || requested.length < 2) return told;
+  if (description === null || body.type !== 'node-wanted' || requested.length < 2) return description;
   const nodes = listNodes(
     requested.map(({ node }) => node),
     t,
   );
-  return { ...told, text: t('incident.wanted-nodes', { nodes, by: t(`actor.${body.by}`) }) };
+  return { ...description, text: t('incident.requested-nodes', { nodes, by: t(`actor.${body.by}`) }) };
 }
 
 /** Describes an incident's node exits in one sentence, with the first exit's cause. Null if no node has exited. */
@@ -191,11 +191,11 @@ function describeExits({ events }: Incident): EventText | null {
   const exits = events.filter((event) => event.body.type === 'node-exited');
   const [firstExit] = exits;
   if (firstExit === undefined) return null;
-  const told = describeEvent(firstExit);
+  const description = describeEvent(firstExit);
   const nodes = exits.flatMap((event) => ('node' in event.body ? event.body.node : []));
-  if (told === null || firstExit.body.type !== 'node-exited' || nodes.length <= 1) return told;
+  if (description === null || firstExit.body.type !== 'node-exited' || nodes.length <= 1) return description;
   const text = t('incident.ended-nodes', { nodes: listNodes(nodes, t), cause: t(`cause.${firstExit.body.cause}`) });
-  return { ...told, text };
+  return { ...description, text };
 }
 
 /**
@@ -234,7 +234,7 @@ function repairOutcomesOf(incident: Incident): string[] {
   const total = allOf(incident, 'repair-started').length - allOf(incident, 'repair-abandoned').length;
   const done = allOf(incident, 'repair-finished').length;
   if (done === 0) return [];
-  return [t(done < total ? 'incident.copying' : 'incident.copied', { done, count: Math.max(done, total) })];
+  return [t(done < total ? 'incident.replicating' : 'incident.copied', { done, count: Math.max(done, total) })];
 }
 
 /**

@@ -26,7 +26,7 @@ const always = (): boolean => true;
 
 const pause = (paused: boolean) => () => callPanel('cluster.pause', { paused });
 const selectNewestRequest = (): void => {
-  const [newest] = clusterStore.getState().picture.requests;
+  const [newest] = clusterStore.getState().snapshot.requests;
   if (newest) selectRequest(newest.id);
 };
 

@@ -14,7 +14,7 @@ import type { ProgressState } from '#contract/contract.ts';
 const EVENTS_KEPT = 3_000;
 
 type ClusterStoreState = {
-  picture: ClusterSnapshot;
+  snapshot: ClusterSnapshot;
   /** Events of the current or most recent cluster or project, oldest first. */
   events: readonly JournalEvent[];
   /** Whether the first snapshot has arrived. */
@@ -23,7 +23,7 @@ type ClusterStoreState = {
 };
 
 export const clusterStore = createStore<ClusterStoreState>(() => ({
-  picture: EMPTY_SNAPSHOT,
+  snapshot: EMPTY_SNAPSHOT,
   events: [],
   loaded: false,
   progress: null,
@@ -37,7 +37,7 @@ export const ClusterSource = createContext(clusterStore);
 
 /** Resets the store to a snapshot and the events that led to it. */
 export function loadSnapshot(snapshot: ClusterSnapshot, events: readonly JournalEvent[]): void {
-  clusterStore.setState({ picture: snapshot, events: sinceSystemStart(events).slice(-EVENTS_KEPT), loaded: true });
+  clusterStore.setState({ snapshot, events: sinceSystemStart(events).slice(-EVENTS_KEPT), loaded: true });
 }
 
 /**
@@ -55,8 +55,8 @@ export function prependEvents(older: readonly JournalEvent[]): boolean {
 
 /** Applies new events to the snapshot, skipping those it already includes. */
 export function applyEvents(batch: readonly JournalEvent[]): void {
-  const { picture, events } = clusterStore.getState();
-  let next = picture;
+  const { snapshot, events } = clusterStore.getState();
+  let next = snapshot;
   const added: JournalEvent[] = [];
   for (const event of batch) {
     if (event.seq <= next.seq) continue;
@@ -65,18 +65,18 @@ export function applyEvents(batch: readonly JournalEvent[]): void {
     // displayed and can be very numerous.
     if (event.body.type !== 'external-steps') added.push(event);
   }
-  if (next === picture) return;
+  if (next === snapshot) return;
   markActive();
   const retained = added.length === 0 ? events : sinceSystemStart([...events, ...added]).slice(-EVENTS_KEPT);
-  clusterStore.setState({ picture: next, events: retained });
+  clusterStore.setState({ snapshot: next, events: retained });
 }
 
 export function useCluster<T>(select: (snapshot: ClusterSnapshot) => T): T {
-  return useStore(useContext(ClusterSource), (state) => select(state.picture));
+  return useStore(useContext(ClusterSource), (state) => select(state.snapshot));
 }
 
 /** Names of a role's ready nodes. */
-export const readyNodes = (role: NodeSnapshot['role'], snapshot = clusterStore.getState().picture): string[] =>
+export const readyNodes = (role: NodeSnapshot['role'], snapshot = clusterStore.getState().snapshot): string[] =>
   snapshot.nodes.filter((node) => node.role === role && node.state === 'ready').map(({ node }) => node);
 
 /**

@@ -43,7 +43,7 @@ function edgeOfGroup(group: string, nodes: readonly NodeSnapshot[]): string | nu
 async function mediansBetween(fromMs: number, toMs: number): Promise<Map<string, number | null>> {
   const span = { fromMs, toMs, by: 'node', group: null, quantiles: [0.5] } as const;
   const { groups } = await getClient().call('latency.history', { ...span, quantiles: [0.5] });
-  const { nodes } = clusterStore.getState().picture;
+  const { nodes } = clusterStore.getState().snapshot;
   return new Map(
     groups.flatMap(({ group, values }): [string, number | null][] => {
       const edge = edgeOfGroup(group, nodes);

@@ -1,15 +1,15 @@
 /**
- * State of the connection to the main process. `ever` is true once it has connected at least once. `refused` means that
+ * State of the connection to the main process. `hasConnected` is true once it has connected at least once. `refused` means that
  * the process is reachable but rejects this browser's access key.
  */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 
-export type ConnectionState = { connected: boolean; ever: boolean; lostAtMs: number | null; refused: boolean };
+export type ConnectionState = { connected: boolean; hasConnected: boolean; lostAtMs: number | null; refused: boolean };
 
 const connectionStore = createStore<ConnectionState>(() => ({
   connected: false,
-  ever: false,
+  hasConnected: false,
   lostAtMs: null,
   refused: false,
 }));
@@ -21,7 +21,7 @@ const connectionStore = createStore<ConnectionState>(() => ({
 export function noteConnection(connected: boolean, silentMs = 0): void {
   connectionStore.setState((state) =>
     connected
-      ? { connected: true, ever: true, lostAtMs: null, refused: false }
+      ? { connected: true, hasConnected: true, lostAtMs: null, refused: false }
       : { connected: false, lostAtMs: state.lostAtMs ?? Date.now() - silentMs },
   );
 }

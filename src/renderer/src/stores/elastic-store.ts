@@ -66,7 +66,7 @@ function withPoint(
   const { active, standby, desired, facts, settings } = autoscaler;
   const starting = clusterStore
     .getState()
-    .picture.nodes.filter(({ role, state }) => role === 'worker' && (state === 'starting' || state === 'wanted'));
+    .snapshot.nodes.filter(({ role, state }) => role === 'worker' && (state === 'starting' || state === 'wanted'));
   const point = {
     atMs,
     active,

@@ -79,13 +79,13 @@ async function followJournal(client: Client, signal: AbortSignal): Promise<void>
     // If this fails, only heartbeats received from now on are shown.
     .catch(() => undefined);
   const add = createFrameBatcher<JournalEvent>((events) => {
-    const { run } = clusterStore.getState().picture;
+    const { run } = clusterStore.getState().snapshot;
     applyEvents(events);
-    const { picture } = clusterStore.getState();
-    if (picture.run !== run) resetStores();
-    pruneSelection((id) => [...picture.nodes, ...picture.externals].some(({ node }) => node === id));
+    const { snapshot } = clusterStore.getState();
+    if (snapshot.run !== run) resetStores();
+    pruneSelection((id) => [...snapshot.nodes, ...snapshot.externals].some(({ node }) => node === id));
   }, precedesExit);
-  const from = (): { afterSeq: number } => ({ afterSeq: clusterStore.getState().picture.seq });
+  const from = (): { afterSeq: number } => ({ afterSeq: clusterStore.getState().snapshot.seq });
   await keepReading(client, 'journal.follow', from, add, signal);
 }
 

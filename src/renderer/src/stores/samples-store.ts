@@ -151,7 +151,7 @@ const TRANSITIONAL_STATES: ReadonlySet<NodeState> = new Set(['wanted', 'starting
  * state.
  */
 function isEventful({ sample }: SamplePush): boolean {
-  const { faults, nodes } = clusterStore.getState().picture;
+  const { faults, nodes } = clusterStore.getState().snapshot;
   return sample.traces.length > 0 || faults.length > 0 || nodes.some(({ state }) => TRANSITIONAL_STATES.has(state));
 }
 

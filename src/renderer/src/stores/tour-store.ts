@@ -24,7 +24,7 @@ export const tourStore = createStore<Tour>(() => ({ step: null, after: 0, last: 
 
 /** Moves the tour to `step`. `last` is the sequence number of the event that completed the previous step. */
 export function showStep(step: string | null, last: number | null = null): void {
-  tourStore.setState({ step, after: clusterStore.getState().picture.seq, last });
+  tourStore.setState({ step, after: clusterStore.getState().snapshot.seq, last });
   const isSeen = step === null || step === 'over';
   if (isSeen) markSeen();
   getClient()

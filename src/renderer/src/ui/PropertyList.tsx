@@ -6,10 +6,10 @@ import { Fragment, type ReactNode } from 'react';
  */
 export type Property = [label: string, value: ReactNode, hint?: string] | false;
 
-export function PropertyList({ facts, className = '' }: { facts: readonly Property[]; className?: string }) {
+export function PropertyList({ properties, className = '' }: { properties: readonly Property[]; className?: string }) {
   return (
     <dl className={`facts ${className}`}>
-      {facts
+      {properties
         .filter((fact) => fact !== false)
         .map(([label, value, hint]) => (
           <Fragment key={label}>

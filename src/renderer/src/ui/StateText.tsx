@@ -20,7 +20,7 @@ const TONES = new Map(
 );
 
 /** Colour tone of a state, verdict or outcome. */
-export const toneOf = (how: string | boolean | undefined): string | undefined => TONES.get(String(how));
+export const toneOf = (status: string | boolean | undefined): string | undefined => TONES.get(String(status));
 
 /** A node state with a coloured dot. */
 export const StateText = ({ state }: { state: DisplayState }) => (
@@ -29,7 +29,7 @@ export const StateText = ({ state }: { state: DisplayState }) => (
   </span>
 );
 
-/** Text coloured by the outcome `how`. */
-export const Outcome = ({ how, ...rest }: ComponentProps<'span'> & { how: string | boolean | undefined }) => (
-  <span className="outcome" data-tone={toneOf(how)} {...rest} />
+/** Text that is coloured according to `status`. */
+export const Outcome = ({ status, ...rest }: ComponentProps<'span'> & { status: string | boolean | undefined }) => (
+  <span className="outcome" data-tone={toneOf(status)} {...rest} />
 );

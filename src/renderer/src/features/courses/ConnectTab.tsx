@@ -71,7 +71,7 @@ function Example({ program, language }: { program: Program; language: ProgramLan
   if (target === null) return null;
   const text = exampleOf(program, language, target);
   const showsUrl = publishedTarget === null || publishedTarget.url.includes('://');
-  const portStatus = publishedTarget === null ? 'connect.not-published' : 'courses.answers';
+  const portStatus = publishedTarget === null ? 'connect.not-published' : 'courses.listening';
   return (
     <>
       <p className="row" data-testid="connect-address" data-open={hasCluster && publishedTarget !== null}>
@@ -139,16 +139,16 @@ function Program({ program: { kind, peer, node, atMs, ended, checks } }: { progr
  * Returns the message key that describes what a protocol check expects or how to fix it. A message specific to the
  * program kind takes precedence over the generic one.
  */
-function textOf(topic: 'expect' | 'mend', kind: ProgramKind, check: ProtocolCheck['check']): MessageKey {
+function textOf(topic: 'expect' | 'fix', kind: ProgramKind, check: ProtocolCheck['check']): MessageKey {
   const specificKey = `${topic}.${kind}.${check}`;
   return (specificKey in messages ? specificKey : `${topic}.${check}`) as MessageKey;
 }
 
 const allowPages = (origin: string) => getClient().call('cluster.allow-origin', { origin, isAllowed: true });
 
-/** One protocol check. If it failed, shows what was received and how to fix it; `mend` names a specific fix. */
+/** One protocol check. If it failed, shows what was received and how to fix it; `fixHint` names a specific fix. */
 function CheckLine({ kind, check: line }: { kind: ProgramKind; check: ProtocolCheck }) {
-  const { check, state, times, atMs, code, reason, mend } = line;
+  const { check, state, times, atMs, code, reason, fixHint } = line;
   const Icon = ICONS[state];
   return (
     <li data-check={check} data-state={state} data-tone={toneOf(state)}>
@@ -159,8 +159,8 @@ function CheckLine({ kind, check: line }: { kind: ProgramKind; check: ProtocolCh
           <dl className="facts alert">
             <dt>{t('diagnosis.received')}</dt>
             <dd className="mono">{reason ?? code ?? t('diagnosis.nothing')}</dd>
-            <dt>{t('diagnosis.mend')}</dt>
-            <dd>{t(mend === null ? textOf('mend', kind, check) : `mend.${mend}`)}</dd>
+            <dt>{t('diagnosis.fix')}</dt>
+            <dd>{t(fixHint === null ? textOf('fix', kind, check) : `fix.${fixHint}`)}</dd>
           </dl>
         )}
       </div>

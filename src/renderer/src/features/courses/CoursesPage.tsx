@@ -68,7 +68,7 @@ export function CoursesPage() {
 /** Offers two ways to run a student's program: open it as a Compose project, or connect it to the cluster. */
 function JoinOptions({ onConnect }: { onConnect: () => void }) {
   return (
-    <ul className="row wide-gap links" aria-label={t('courses.ways')}>
+    <ul className="row wide-gap links" aria-label={t('courses.links')}>
       <li>
         <Button variant="subtle" onClick={() => openProjectDialog()}>
           {t('courses.open-project')}
@@ -140,7 +140,7 @@ function CourseCard({ course }: { course: Course }) {
               {address}
             </span>
           ))}
-          <span className="dim">{t(isReachable ? 'courses.answers' : 'courses.would-answer')}</span>
+          <span className="dim">{t(isReachable ? 'courses.listening' : 'courses.would-respond')}</span>
           {displacedCourses.map((other) => (
             <span key={other} className="dim">
               {t('courses.closes', { course: t(`course.${other}`) })}

@@ -117,7 +117,7 @@ function Balancing({ balancer }: { balancer: BalancerState }) {
       <ReadoutValue name={t('balancing.retries')} value={formatCount(retries)} />
       <ReadoutValue name={t('balancing.shed')} value={formatCount(shed)} />
       <ReadoutValue name={t('balancing.missed')} value={formatCount(deadlineMissed)} />
-      {shedding && <Outcome how="retry">{t('balancing.shedding')}</Outcome>}
+      {shedding && <Outcome status="retry">{t('balancing.shedding')}</Outcome>}
       <Select
         aria-label={t('elastic.balancing')}
         data={BALANCER_POLICIES.map((value) => ({ value, label: t(`balancing.policy.${value}`) }))}
@@ -190,8 +190,8 @@ function WorkerTable() {
           { title: t('field.node'), cell: ({ node }) => <NodeChip node={node} /> },
           { title: t('field.state'), cell: (worker) => <WorkerState worker={worker} /> },
           {
-            title: t('elastic.share'),
-            hint: t('elastic.hint.share'),
+            title: t('elastic.traffic'),
+            hint: t('elastic.hint.traffic'),
             cell: ({ node }) => <TrafficBar fraction={traffic.get(node) ?? null} />,
           },
           { title: t('elastic.in-flight'), num: true, cell: ({ inFlight, capacity }) => `${inFlight} / ${capacity}` },
@@ -215,7 +215,7 @@ function WorkerState({ worker: { node, ejectedUntilMs } }: { worker: WorkerLoad 
   const nowMs = useNowMs();
   const state = useNode(node)?.state;
   if (ejectedUntilMs !== null)
-    return <Outcome how="retry">{t('elastic.ejected', { left: formatElapsed(ejectedUntilMs - nowMs) })}</Outcome>;
+    return <Outcome status="retry">{t('elastic.ejected', { left: formatElapsed(ejectedUntilMs - nowMs) })}</Outcome>;
   return state && <StateText state={state} />;
 }
 
@@ -252,7 +252,7 @@ function BalancerDecisions() {
         { title: t('field.cause'), cell: ({ why }) => t(`why.reason.${why.reason}`) },
         { title: t('elastic.in-flight'), num: true, cell: ({ why }) => why.candidates[0]?.inFlight ?? '–' },
         { title: t('elastic.ewma'), num: true, cell: ({ why }) => formatMs(why.candidates[0]?.ewmaMs || null) },
-        { title: t('why.others'), className: styles['told'], cell: describeOthers },
+        { title: t('why.others'), className: styles['text'], cell: describeOthers },
       ]}
     />
   );
@@ -264,7 +264,7 @@ const DECISION_ROWS_MAX = 100;
 function DecisionLog() {
   const events = useEvents();
   const decisions = useMemo(() => decisionsIn(events, DECISION_ROWS_MAX), [events]);
-  const textClass = styles['told'];
+  const textClass = styles['text'];
   return (
     <div className={styles['log']}>
       <Table
@@ -279,7 +279,7 @@ function DecisionLog() {
           { title: t('elastic.decided'), className: textClass, cell: (logged) => <DecisionCell logged={logged} /> },
           { title: t('elastic.policy'), cell: ({ decision }) => t(`scaling.policy.${decision.policy}`) },
           {
-            title: t('elastic.looked-at'),
+            title: t('elastic.inputs'),
             className: textClass,
             cell: ({ decision }) => describeInputs(decision.facts),
           },
@@ -297,7 +297,7 @@ function DecisionLog() {
 function DecisionCell({ logged: { decision, takenOver } }: { logged: LoggedDecision }) {
   return (
     <>
-      <Outcome how={isChange(decision) ? 'asked' : 'retry'}>{describeDecision(decision)}</Outcome>
+      <Outcome status={isChange(decision) ? 'asked' : 'retry'}>{describeDecision(decision)}</Outcome>
       {takenOver.map((taken) => (
         <Takeover key={taken.node} taken={taken} />
       ))}

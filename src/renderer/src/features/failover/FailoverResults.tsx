@@ -56,7 +56,7 @@ export function FailoverResults({ report, isRunning }: { report: FailoverReport;
         <Findings report={report} isRunning={isRunning} />
         {settings.length > 0 && (
           <Section title={t('failover.settings')}>
-            <PropertyList className="pad" facts={settings} />
+            <PropertyList className="pad" properties={settings} />
           </Section>
         )}
       </div>
@@ -87,13 +87,13 @@ function columnsOf(term: string, open: (trial: FailoverTrial) => void): Column<F
     { ...measureColumn('acknowledged'), cell: (trial) => count(trial, trial.acknowledged) },
     {
       ...measureColumn('lost'),
-      cell: (trial) => <Outcome how={trial.lost ? 'lost' : undefined}>{count(trial, trial.lost)}</Outcome>,
+      cell: (trial) => <Outcome status={trial.lost ? 'lost' : undefined}>{count(trial, trial.lost)}</Outcome>,
     },
     { ...measureColumn('unknown'), hideWhenNarrow: true, cell: (trial) => count(trial, trial.unknown) },
     {
       title: t('scenario.verdict-column'),
       wide: true,
-      cell: ({ verdict }) => <Outcome how={OUTCOMES[verdict]}>{t(`failover.verdict.${verdict}`)}</Outcome>,
+      cell: ({ verdict }) => <Outcome status={OUTCOMES[verdict]}>{t(`failover.verdict.${verdict}`)}</Outcome>,
     },
     {
       title: <span className="visually-hidden">{t('failover.diagram')}</span>,
@@ -149,7 +149,7 @@ function Finding({ trials }: { trials: readonly FailoverTrial[] }) {
     <div>
       <div className="row">
         <strong>{faults}</strong>
-        <Outcome how={OUTCOMES[verdict]}>{t(`failover.verdict.${verdict}`)}</Outcome>
+        <Outcome status={OUTCOMES[verdict]}>{t(`failover.verdict.${verdict}`)}</Outcome>
         {advice !== null && <code className="mono dim push">{`${advice.setting}: ${advice.value}`}</code>}
       </div>
       {reason !== null && <p>{reason}</p>}

@@ -97,7 +97,7 @@ function VerdictTable() {
         { title: t('field.node'), cell: ({ node }) => <NodeChip node={node} /> },
         {
           title: t('verdicts.verdict'),
-          cell: ({ verdict }) => <Outcome how={verdict}>{t(`verdict.${verdict}`)}</Outcome>,
+          cell: ({ verdict }) => <Outcome status={verdict}>{t(`verdict.${verdict}`)}</Outcome>,
         },
         { title: t('field.took'), hint: t('hint.detection'), num: true, cell: ({ tookMs }) => formatMs(tookMs) },
         { title: t('verdicts.phi'), num: true, cell: phiOf },

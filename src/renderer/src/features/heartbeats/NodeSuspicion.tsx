@@ -71,7 +71,7 @@ function Deadlines({ countdown }: { countdown: Countdown }) {
   return (
     <>
       <PropertyList
-        facts={DEADLINES.map((which) => {
+        properties={DEADLINES.map((which) => {
           const { afterMs, leftMs } = countdown[which];
           const left = leftMs === 0 ? t('countdown.due') : formatElapsed(leftMs);
           const text = `${left}, ${t('countdown.after', { after: formatMs(afterMs) })}`;

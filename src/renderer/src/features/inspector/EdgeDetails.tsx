@@ -41,15 +41,15 @@ export function EdgeDetails({ from, to }: { from: string; to: string }) {
       {connections.map(({ kind, connection }) => (
         <Fragment key={`${kind} ${connection.port}/${connection.transport}`}>
           {kind !== 'calls' && <p className="dim">{t(`edge.about.${kind}`, { from, to })}</p>}
-          <PropertyList facts={connectionFacts(connection, kind === 'replication')} />
+          <PropertyList properties={connectionProperties(connection, kind === 'replication')} />
           {kind !== 'replication' && connection.commands.length > 0 && <Commands commands={connection.commands} />}
         </Fragment>
       ))}
-      {!isProject && <PropertyList facts={counts(forward)} />}
+      {!isProject && <PropertyList properties={counts(forward)} />}
       {reverse && (
         <>
           <h3>{t('edge.reverse', { from: to, to: from })}</h3>
-          <PropertyList facts={counts(reverse)} />
+          <PropertyList properties={counts(reverse)} />
         </>
       )}
       {from !== 'client' && from !== OUTSIDE && to !== OUTSIDE && <FaultsTab target={{ from, to }} />}
@@ -79,7 +79,7 @@ function Commands({ commands }: Pick<Connection, 'commands'>) {
  * Returns the properties to show for a connection. Replication has no requests and responses, so it shows throughput
  * instead of failures and latency.
  */
-function connectionFacts({ port, transport, ...stats }: Connection, isReplication: boolean): Property[] {
+function connectionProperties({ port, transport, ...stats }: Connection, isReplication: boolean): Property[] {
   const {
     protocol,
     open,
@@ -94,7 +94,7 @@ function connectionFacts({ port, transport, ...stats }: Connection, isReplicatio
   } = stats;
   const accuracy = describeAccuracy(stats);
   // `pushedPerS` counts messages that the server sent unprompted. `requestsPerS` includes them.
-  const callFacts: Property[] = [
+  const callProperties: Property[] = [
     [t('field.requests-per-s'), formatPerS(Math.max(0, requestsPerS - pushedPerS))],
     pushedPerS > 0 && [t('field.pushed-per-s'), formatPerS(pushedPerS)],
     [t('field.failed-per-s'), formatPerS(failedPerS)],
@@ -102,14 +102,14 @@ function connectionFacts({ port, transport, ...stats }: Connection, isReplicatio
     [t('field.latency-p50'), formatMs(p50Ms)],
     [t('field.latency-p99'), formatMs(p99Ms)],
   ];
-  const replicationFacts: Property[] = [
+  const replicationProperties: Property[] = [
     [t('edge.messages-per-s'), formatPerS(pushedPerS)],
     [t('edge.throughput'), `${formatBytes(Math.round(stats.bytesPerS))}/s`],
   ];
   return [
     [t('field.protocol'), `${protocol} · ${port}/${transport}${group === null ? '' : ` · ${group}`}`],
     [t('field.open-connections'), formatCount(open)],
-    ...(isReplication ? replicationFacts : callFacts),
+    ...(isReplication ? replicationProperties : callProperties),
     accuracy !== null && [t('field.accuracy'), accuracy],
     heartbeats !== null && [t('page.heartbeats'), describeHeartbeats(heartbeats)],
   ];

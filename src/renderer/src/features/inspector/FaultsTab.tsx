@@ -135,7 +135,7 @@ function LinkFault({ from, to }: { from: string[]; to: string[] | 'all' }) {
       <div className="row between">
         <CheckboxField
           size="xs"
-          label={t('break.both-ways')}
+          label={t('break.bidirectional')}
           checked={bothWays}
           onChange={(checked) => draftFault({ bothWays: checked })}
         />

@@ -158,7 +158,7 @@ function Overview({ node }: { node: NodeSnapshot }) {
       {node.external !== undefined && <p className="dim">{t('external.note')}</p>}
       {node.trouble && (
         <div className="alert" role="alert">
-          {t('node.trouble', { text: node.trouble.text })}
+          {t('node.problem', { text: node.trouble.text })}
         </div>
       )}
       {node.service && <ServiceDetails service={node.service} measuring={node.measuring} />}
@@ -179,7 +179,7 @@ function Suspicion({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) {
   if (countdown === undefined || node.state === 'dead') return null;
   return (
     <PropertyList
-      facts={(['suspect', 'dead'] as const).map((which) => [
+      properties={(['suspect', 'dead'] as const).map((which) => [
         t(`heartbeats.${which}-in`),
         <PhiGauge
           key={which}
@@ -226,7 +226,7 @@ function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) 
   const beat = lastBeatOf(node.node);
   const aliveBeat = currentBeatOf(node);
   // A `tombstone` records how a dead node ended. Entries that evaluate to false are not shown.
-  const facts: Property[] = [
+  const properties: Property[] = [
     tombstone !== null && [t('field.cause'), t(`cause.${tombstone.cause}`)],
     tombstone !== null && [t('field.at'), formatClock(tombstone.atMs, true)],
     typeof tombstone?.exitCode === 'number' && [t('field.exit-code'), String(tombstone.exitCode)],
@@ -243,7 +243,7 @@ function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) 
       t('hint.lag'),
     ],
   ];
-  return <PropertyList facts={facts} />;
+  return <PropertyList properties={properties} />;
 }
 
 /**
@@ -259,7 +259,7 @@ function ServiceDetails({ service, measuring }: { service: ServiceInfo; measurin
     <>
       {measuring?.state === 'off' && <p className="dim">{t('projects.not-measured', { reason: measuring.reason })}</p>}
       <PropertyList
-        facts={[
+        properties={[
           [t('field.image'), service.image],
           !!service.addresses?.length && [t('field.address'), service.addresses.join(', ')],
           [t('field.ports'), ports.length === 0 ? '–' : ports.join(', ')],

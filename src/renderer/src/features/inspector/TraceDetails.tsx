@@ -47,13 +47,13 @@ export function TraceDetails({ trace }: { trace: string }) {
   return (
     <div className="stack pad scroll" tabIndex={0} role="group" aria-label={t('trace.title')}>
       <PropertyList
-        facts={[
+        properties={[
           !isProjectTrace && [t('field.series'), t(`series.${series}`)],
           !isProjectTrace && kind !== undefined && [t('field.kind'), kind],
           [t('trace.subject'), subject],
           [t('field.outcome'), spans[0]?.note ?? t(`outcome.${outcome}`)],
           [t('field.took'), formatMs(durationMs)],
-          isProjectTrace && [t('trace.asked-by'), from === OUTSIDE ? t('projects.outside') : from],
+          isProjectTrace && [t('trace.called-by'), from === OUTSIDE ? t('projects.outside') : from],
           [t('trace.because'), t(`trace.because.${because}`)],
           !isProjectTrace && [t('trace.id'), trace],
         ]}
@@ -87,7 +87,7 @@ function TraceWaterfall({ parts }: { parts: readonly TracePart[] }) {
   const estimatedSpan = waterfall.rows.find(({ span }) => span.centred === true)?.span;
   return (
     <>
-      <h3>{t('trace.way')}</h3>
+      <h3>{t('trace.path')}</h3>
       <Bars waterfall={waterfall} />
       {estimatedSpan && <p className="dim">{t(estimatedSpan.name === 'call' ? 'trace.clocks' : 'trace.centred')}</p>}
     </>
@@ -190,10 +190,10 @@ export function RequestDetails({ request }: { request: UserRequest }) {
   return (
     <div className="stack pad scroll" tabIndex={0} role="group" aria-label={t('request.title')}>
       <PropertyList
-        facts={[
+        properties={[
           [t('field.kind'), t(`request.${kind}`)],
           [t('field.outcome'), t(`outcome.${outcome}`)],
-          [t('field.answer'), answer === '' ? '–' : answer],
+          [t('field.response'), answer === '' ? '–' : answer],
           [t('field.took'), formatMs(tookMs)],
         ]}
       />

@@ -146,7 +146,7 @@ function Readout({ stepped: timeSteps, stepMs, quantiles, marks, faults, cursor 
   const point = timeSteps.findLast((step) => step.atMs <= atMs)?.point ?? null;
   const labels = [
     ...faultsAt(faults, atMs).map(({ spec }) => describeFault(spec)),
-    ...marks.filter((mark) => Math.abs(mark.atMs - atMs) <= stepMs).map((mark) => mark.told.text),
+    ...marks.filter((mark) => Math.abs(mark.atMs - atMs) <= stepMs).map((mark) => mark.description.text),
   ];
   return (
     <ReadoutLine>

@@ -1,6 +1,6 @@
 /**
  * Table of latency percentiles per group (such as a series or a node). It is the text alternative to the charts.
- * Clicking a row charts that group; `wanted` is the charted group, or null for all.
+ * Clicking a row charts that group; `selectedGroup` is the charted group, or null for all.
  */
 import type { Grouping, LatencyGroup } from '#core/latency/latency-history.ts';
 import { quantileName } from '#core/load/plan-text.ts';
@@ -35,24 +35,27 @@ type Props = {
   groups: readonly LatencyGroup[];
   by: Grouping;
   quantiles: readonly number[];
-  wanted: string | null;
+  selectedGroup: string | null;
   choose: (group: string | null) => void;
 };
 
-export function GroupTable({ groups, by, quantiles, wanted, choose }: Props) {
+export function GroupTable({ groups, by, quantiles, selectedGroup, choose }: Props) {
   const isProject = useCluster(({ project }) => project !== null);
   return (
     <Table
       label={t('latency.table')}
       rows={groups.toSorted((a, b) => Number(b.group === PROJECT_GROUP) - Number(a.group === PROJECT_GROUP))}
       keyOf={({ group }) => group}
-      isChosen={({ group }) => group === wanted}
+      isChosen={({ group }) => group === selectedGroup}
       columns={[
         {
           title: t(`latency.by.${isProject ? 'connection' : by}`),
           wide: true,
           cell: ({ group }) => (
-            <RowButton aria-pressed={group === wanted} onClick={() => choose(group === wanted ? null : group)}>
+            <RowButton
+              aria-pressed={group === selectedGroup}
+              onClick={() => choose(group === selectedGroup ? null : group)}
+            >
               {groupTitle(by, group)}
             </RowButton>
           ),

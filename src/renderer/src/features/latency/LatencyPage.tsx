@@ -32,22 +32,29 @@ const AXIS_STEPS_MIN = 30;
 
 /**
  * `sinceMs` is when the current cluster or project started; null includes data from before that. `by` is how requests
- * are grouped. `wanted` is the group to chart, or null for all.
+ * are grouped. `selectedGroup` is the group to chart, or null for all.
  */
 type LatencyQuery = {
   span: LatencyRange;
   sinceMs: number | null;
   by: Grouping;
-  wanted: string | null;
+  selectedGroup: string | null;
   quantiles: number[];
   failedOnly: boolean;
 };
 
-function useLatencyData({ span, sinceMs, by, wanted, quantiles, failedOnly }: LatencyQuery): LatencyData | undefined {
+function useLatencyData({
+  span,
+  sinceMs,
+  by,
+  selectedGroup,
+  quantiles,
+  failedOnly,
+}: LatencyQuery): LatencyData | undefined {
   const fetchData = useCallback(async (): Promise<LatencyData> => {
     const toMs = windowNowMs();
     const fromMs = Math.max(toMs - span.ms, sinceMs === null ? 0 : firstStepAfter(sinceMs, toMs));
-    const query = { fromMs, toMs, by, group: wanted };
+    const query = { fromMs, toMs, by, group: selectedGroup };
     const [history, traces] = await Promise.all([
       getClient().call('latency.history', { ...query, quantiles }),
       getClient().call('traces.list', { ...query, failedOnly, limit: SLOWEST }),
@@ -56,7 +63,7 @@ function useLatencyData({ span, sinceMs, by, wanted, quantiles, failedOnly }: La
     const endMs = Math.floor(toMs / history.stepMs) * history.stepMs;
     const shownFromMs = axisStart(endMs, span.ms, history.points[0]?.atMs ?? null, AXIS_STEPS_MIN * history.stepMs);
     return { history, traces, fromMs: shownFromMs, toMs: endMs, sinceMs };
-  }, [span, sinceMs, quantiles, by, wanted, failedOnly]);
+  }, [span, sinceMs, quantiles, by, selectedGroup, failedOnly]);
   const latest = usePolled(fetchData, () => true, { everyMs: span.everyMs });
   // Keep the previous result while the new one loads.
   const [last, setLast] = useState<LatencyData | undefined>(undefined);
@@ -66,12 +73,13 @@ function useLatencyData({ span, sinceMs, by, wanted, quantiles, failedOnly }: La
 
 /**
  * Subscribes to request tracing, because a project's slowest requests are retained only while there is a subscriber.
- * `onShare` receives the fraction of time during which tracing is active. Returns an unsubscribe function.
+ * `onFraction` receives the fraction of time during which tracing is active. Returns an unsubscribe function.
  */
-function followRequests(onShare: (share: number) => void): () => void {
+function followRequests(onFraction: (share: number) => void): () => void {
   const subscription = new AbortController();
   const follow = async (): Promise<void> => {
-    for await (const { share } of getClient().stream('requests.follow', undefined, subscription.signal)) onShare(share);
+    for await (const { share } of getClient().stream('requests.follow', undefined, subscription.signal))
+      onFraction(share);
   };
   fireAndForget(follow());
   return () => subscription.abort();
@@ -84,18 +92,25 @@ export function LatencyPage() {
   // A Compose project's requests have no kinds or roles, so they are always grouped by connection. The latency history
   // stores the connection in its `node` field.
   const by = isProject ? 'node' : clusterGrouping;
-  const [wanted, setWanted] = useState<string | null>(null);
+  const [selectedGroup, setSelectedGroup] = useState<string | null>(null);
   const [chosen, setChosen] = useState<ReadonlySet<number>>(new Set([0.5, 0.95, 0.99]));
   const [failedOnly, setFailedOnly] = useState(false);
   const quantiles = useMemo(() => [...chosen].sort((a, b) => a - b), [chosen]);
   const systemStartMs = useSystemStartMs();
-  const [followedShare, setFollowedShare] = useState(1);
+  const [tracedFraction, setFollowedShare] = useState(1);
   useEffect(() => (isProject ? followRequests(setFollowedShare) : undefined), [isProject]);
   const [withEarlier, setWithEarlier] = useState(false);
-  const data = useLatencyData({ span, sinceMs: withEarlier ? null : systemStartMs, by, wanted, quantiles, failedOnly });
+  const data = useLatencyData({
+    span,
+    sinceMs: withEarlier ? null : systemStartMs,
+    by,
+    selectedGroup,
+    quantiles,
+    failedOnly,
+  });
   const chooseBy = (value: Grouping): void => {
     setClusterGrouping(value);
-    setWanted(null);
+    setSelectedGroup(null);
   };
   return (
     <Page title={t('page.latency')} text={t('latency.text')} aside={isProject && <SendRequest />}>
@@ -122,7 +137,19 @@ export function LatencyPage() {
       </div>
       {data !== undefined && data.history.groups.length === 0 && <NothingYet />}
       {data !== undefined && data.history.groups.length > 0 && (
-        <Figures {...{ seen: data, span, by, wanted, quantiles, failedOnly, followedShare, setWanted, setFailedOnly }}>
+        <Figures
+          {...{
+            seen: data,
+            span,
+            by,
+            selectedGroup,
+            quantiles,
+            failedOnly,
+            tracedFraction,
+            setSelectedGroup,
+            setFailedOnly,
+          }}
+        >
           <QuantileButtons chosen={chosen} choose={setChosen} />
           <CustomPercentileInput add={(q) => setChosen(new Set([...chosen, q]))} />
         </Figures>
@@ -151,24 +178,34 @@ type FiguresProps = Omit<LatencyQuery, 'sinceMs'> & {
   seen: LatencyData;
   /** Controls for the header of the charts. */
   children: ReactNode;
-  followedShare: number;
-  setWanted(group: string | null): void;
+  tracedFraction: number;
+  setSelectedGroup(group: string | null): void;
   setFailedOnly(only: boolean): void;
 };
 
 function Figures(props: FiguresProps) {
-  const { seen: data, span, by, wanted, quantiles, failedOnly, followedShare, setWanted, setFailedOnly } = props;
+  const {
+    seen: data,
+    span,
+    by,
+    selectedGroup,
+    quantiles,
+    failedOnly,
+    tracedFraction,
+    setSelectedGroup,
+    setFailedOnly,
+  } = props;
   const { history, traces, fromMs, toMs } = data;
   const isProject = useCluster(({ project }) => project !== null);
-  const title = wanted === null ? t(isProject ? 'latency.entry' : 'latency.all') : groupTitle(by, wanted);
+  const title = selectedGroup === null ? t(isProject ? 'latency.entry' : 'latency.all') : groupTitle(by, selectedGroup);
   return (
     <>
       <Section
         title={t('latency.chart', { series: title })}
         aside={
           <div className="row end">
-            {wanted !== null && (
-              <Button variant="subtle" onClick={() => setWanted(null)}>
+            {selectedGroup !== null && (
+              <Button variant="subtle" onClick={() => setSelectedGroup(null)}>
                 {t('latency.show-all')}
               </Button>
             )}
@@ -180,9 +217,9 @@ function Figures(props: FiguresProps) {
       </Section>
       <div className="abreast">
         <Section title={t('latency.groups', { span: t(`latency.span.${span.key}`) })}>
-          <GroupTable groups={history.groups} {...{ by, quantiles, wanted }} choose={setWanted} />
+          <GroupTable groups={history.groups} {...{ by, quantiles, selectedGroup }} choose={setSelectedGroup} />
         </Section>
-        <SlowestTable {...{ traces, failedOnly, followedShare, setFailedOnly }} />
+        <SlowestTable {...{ traces, failedOnly, tracedFraction, setFailedOnly }} />
       </div>
     </>
   );

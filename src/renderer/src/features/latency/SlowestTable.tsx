@@ -13,11 +13,11 @@ type Props = {
   traces: readonly TraceHead[];
   failedOnly: boolean;
   /** The fraction of time during which a project's requests are traced; below 1 if the project is busy. */
-  followedShare: number;
+  tracedFraction: number;
   setFailedOnly: (only: boolean) => void;
 };
 
-export function SlowestTable({ traces, failedOnly, followedShare, setFailedOnly }: Props) {
+export function SlowestTable({ traces, failedOnly, tracedFraction, setFailedOnly }: Props) {
   const { trace: selected } = useSelection();
   const isProject = useCluster(({ project }) => project !== null);
   const title = t(isProject ? 'latency.slowest-project' : 'latency.slowest');
@@ -46,7 +46,7 @@ export function SlowestTable({ traces, failedOnly, followedShare, setFailedOnly 
         />
       }
     >
-      {followedShare < 1 && <p className="dim">{t('latency.followed', { share: formatPercent(followedShare) })}</p>}
+      {tracedFraction < 1 && <p className="dim">{t('latency.followed', { share: formatPercent(tracedFraction) })}</p>}
       <Table
         label={title}
         none={t(isProject ? 'latency.none-followed' : 'latency.none-kept')}

@@ -24,7 +24,7 @@ test('marks are what changed the cluster, whatever the kind of event; single req
     event(2, { type: 'node-launched', node: 'worker-1', role: 'worker' }),
     event(3, { type: 'fault-asked', fault: 'f1', spec, by: 'user', endsAtMs: 33_000 }),
   ]);
-  expect(marks.map(({ atMs, told }) => [atMs, told.text])).toEqual([
+  expect(marks.map(({ atMs, description }) => [atMs, description.text])).toEqual([
     [1_000, 'worker-1: kill requested by you'],
     [3_000, 'Pause worker-1, by you'],
   ]);

@@ -35,13 +35,13 @@ export function heatColumns({ points }: LatencyHistory): HeatColumn[] {
   });
 }
 
-/** An event marker on a chart. `told` is the event's description. */
-export type ChartMark = { atMs: number; colour: Colour; told: EventText };
+/** An event marker on a chart. `description` is the event's description. */
+export type ChartMark = { atMs: number; colour: Colour; description: EventText };
 
 /** Markers for events that changed the system; requests are excluded. */
 export const marksOf = (events: readonly JournalEvent[]): ChartMark[] =>
-  timelineMarks(events.filter(({ body }) => body.type !== 'request-sent')).flatMap(({ atMs, told }) =>
-    told.tone === 'plain' ? [] : [{ atMs, colour: TONE_COLOURS[told.tone], told }],
+  timelineMarks(events.filter(({ body }) => body.type !== 'request-sent')).flatMap(({ atMs, description }) =>
+    description.tone === 'plain' ? [] : [{ atMs, colour: TONE_COLOURS[description.tone], description }],
   );
 
 const MINUTE_MS = 60_000;

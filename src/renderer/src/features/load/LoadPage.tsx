@@ -250,7 +250,7 @@ function RunRow({ head, ticked }: { head: LoadRunHead; ticked: boolean }) {
 
 function RunOutcome({ head: { summary, state } }: { head: LoadRunHead }) {
   return (
-    <Outcome how={summary?.verdict ?? 'fail'}>
+    <Outcome status={summary?.verdict ?? 'fail'}>
       {summary === null ? t(`load.state.${state}`) : t(`load.brief.${summary.verdict}`)}
     </Outcome>
   );

@@ -78,7 +78,7 @@ function RunHead({ run }: { run: LoadRun }) {
   return (
     <div className="row">
       <h2>{run.name}</h2>
-      <Outcome how={run.state}>{t(`load.state.${run.state}`)}</Outcome>
+      <Outcome status={run.state}>{t(`load.state.${run.state}`)}</Outcome>
       <span className="row push">
         {isOver(run.state) ? (
           <>
@@ -165,7 +165,7 @@ function RunProgress({ plan, progress }: { plan: LoadPlan; progress: LoadProgres
     <div className="row wide-gap small dim">
       <Progress flex={1} aria-label={t('load.progress')} value={100 * fraction} />
       <span>{text}</span>
-      <span>{t('load.under-way', { count: inFlight, connections })}</span>
+      <span>{t('load.in-flight', { count: inFlight, connections })}</span>
     </div>
   );
 }
@@ -253,12 +253,12 @@ function RunResult({ run, summary, rerun }: ResultProps) {
 function verdictSentence({ plan, seconds }: LoadRun, summary: LoadSummary): string {
   const { verdict, offered, ok } = summary;
   const redirect = redirectOf(summary);
-  if (redirect !== null) return t('load.said.redirected', { redirect });
+  if (redirect !== null) return t('load.summary.redirected', { redirect });
   const { p95Ms } = summary[basisOf(plan)];
   const isRamp = plan.loop.kind === 'open' && plan.loop.shape.kind === 'ramp';
   const saturatedAt = isRamp && verdict !== 'all-failed' ? saturationRate(seconds) : null;
   if (saturatedAt !== null) return t('load.broke', { rate: formatRate(saturatedAt) });
-  return t(`load.said.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95: formatMs(p95Ms) });
+  return t(`load.summary.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95: formatMs(p95Ms) });
 }
 
 /** The most frequent redirect target, if redirects invalidated the run. */
@@ -288,7 +288,7 @@ function Why({ run, summary }: Pick<ResultProps, 'run' | 'summary'>) {
     <details>
       <summary>{t('load.why')}</summary>
       <PropertyList
-        facts={[
+        properties={[
           [
             t('load.figure.lag'),
             isLate && verdict !== 'invalid'

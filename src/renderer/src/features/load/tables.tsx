@@ -25,9 +25,9 @@ import { translateReport } from './export-run.ts';
 import styles from './load.module.css';
 
 export function ThresholdTable({ summary }: { summary: LoadSummary }) {
-  const rows = summary.judgements.map((judgement) => ({
-    judgement,
-    texts: thresholdTexts(judgement, summary, translateReport),
+  const rows = summary.judgements.map((result) => ({
+    judgement: result,
+    texts: thresholdTexts(result, summary, translateReport),
   }));
   return (
     <Section title={translateReport('thresholds')}>
@@ -47,7 +47,7 @@ export function ThresholdTable({ summary }: { summary: LoadSummary }) {
           { title: translateReport('margin'), num: true, cell: ({ texts }) => texts.margin },
           {
             title: translateReport('verdict'),
-            cell: ({ judgement, texts }) => <Outcome how={judgement.verdict}>{texts.verdict}</Outcome>,
+            cell: ({ judgement, texts }) => <Outcome status={judgement.verdict}>{texts.verdict}</Outcome>,
           },
         ]}
       />

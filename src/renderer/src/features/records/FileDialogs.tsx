@@ -1,6 +1,6 @@
 /**
  * Dialogs for exporting records to a file, and for importing them with a preview and per-row results. In an invalid
- * `ImportRow`, `record` is null and `refusal` holds the validation error. Fields named `how` hold a status.
+ * `ImportRow`, `record` is null and `error` holds the validation error.
  */
 import { Button, Group, Progress, SegmentedControl, Select } from '@mantine/core';
 import { useMemo, useRef, useState } from 'react';
@@ -30,8 +30,12 @@ import { Dialog } from '../../ui/layout.tsx';
 import { recordsChanged } from './delete-record.ts';
 import { exportRecords, importRows, type ExportProgress, type RowOutcome } from './transfer.ts';
 
-type ExportRun = { how: 'idle' | 'running' | 'done' | 'cancelled' | 'failed'; progress: ExportProgress; text?: string };
-const IDLE: ExportRun = { how: 'idle', progress: { records: 0, bytes: 0 } };
+type ExportRun = {
+  status: 'idle' | 'running' | 'done' | 'cancelled' | 'failed';
+  progress: ExportProgress;
+  text?: string;
+};
+const IDLE: ExportRun = { status: 'idle', progress: { records: 0, bytes: 0 } };
 
 export function ExportDialog({ prefix: initialPrefix, onClose }: { prefix: string; onClose: () => void }) {
   const [prefix, setPrefix] = useState(initialPrefix);
@@ -42,17 +46,17 @@ export function ExportDialog({ prefix: initialPrefix, onClose }: { prefix: strin
   const run = async (): Promise<void> => {
     const controller = new AbortController();
     controllerRef.current = controller;
-    setState({ ...IDLE, how: 'running' });
-    const onProgress = (progress: ExportProgress): void => setState({ how: 'running', progress });
+    setState({ ...IDLE, status: 'running' });
+    const onProgress = (progress: ExportProgress): void => setState({ status: 'running', progress });
     try {
       const file = await exportRecords(getClient(), { prefix, format }, onProgress, controller.signal);
       const isSaved = file !== null && (await saveFileAndWait(name, file));
-      setState(({ progress }) => ({ how: isSaved ? 'done' : 'cancelled', progress }));
+      setState(({ progress }) => ({ status: isSaved ? 'done' : 'cancelled', progress }));
     } catch (error) {
-      setState(({ progress }) => ({ how: 'failed', progress, text: failureText(error, 'headnode') }));
+      setState(({ progress }) => ({ status: 'failed', progress, text: failureText(error, 'headnode') }));
     }
   };
-  const isRunning = state.how === 'running';
+  const isRunning = state.status === 'running';
   const close = (): void => {
     controllerRef.current?.abort();
     onClose();
@@ -91,18 +95,18 @@ type ExportStatusProps = { state: ExportRun; name: string; isFullExport: boolean
  * Shows an export's progress or result. Only a full export gets a progress bar, because the number of records with a
  * given key prefix is unknown.
  */
-function ExportStatus({ state: { how, progress, text }, name, isFullExport }: ExportStatusProps) {
+function ExportStatus({ state: { status, progress, text }, name, isFullExport }: ExportStatusProps) {
   const all = isFullExport ? gaugeOf('headnode', 'records') : undefined;
   const values = { done: formatCount(progress.records), bytes: formatBytes(progress.bytes), name };
   return (
     <div className="stack" style={{ minHeight: 40, paddingTop: 12 }} role="status">
-      {how === 'running' && all !== undefined && all > 0 && (
+      {status === 'running' && all !== undefined && all > 0 && (
         <Progress value={Math.min(100, (100 * progress.records) / all)} aria-label={t('export.progress', values)} />
       )}
-      {how === 'running' && <p className="num">{t('export.progress', values)}</p>}
-      {how === 'done' && <p>{t('export.done', values)}</p>}
-      {how === 'cancelled' && <p>{t('export.cancelled', values)}</p>}
-      {how === 'failed' && (
+      {status === 'running' && <p className="num">{t('export.progress', values)}</p>}
+      {status === 'done' && <p>{t('export.done', values)}</p>}
+      {status === 'cancelled' && <p>{t('export.cancelled', values)}</p>}
+      {status === 'failed' && (
         <p className="outcome" data-tone="error">
           {text}
         </p>
@@ -117,7 +121,7 @@ const VERSION_LOOKUPS_MAX = 100;
 
 type Outcomes = ReadonlyMap<ImportRow, RowOutcome>;
 type ParsedFile = { name: string; rows: ImportRow[]; ignored: string[]; versions: Versions };
-type ImportRun = { how: 'running' | 'over'; outcomes: Outcomes };
+type ImportRun = { status: 'running' | 'over'; outcomes: Outcomes };
 type ImportState = {
   chosen?: ParsedFile;
   failed?: string;
@@ -160,11 +164,12 @@ function useImport() {
     const controller = new AbortController();
     controllerRef.current = controller;
     let outcomes: Outcomes = new Map();
-    update({ run: { how: 'running', outcomes } });
-    const onProgress = (latest: Outcomes): void => update({ run: { how: 'running', outcomes: (outcomes = latest) } });
+    update({ run: { status: 'running', outcomes } });
+    const onProgress = (latest: Outcomes): void =>
+      update({ run: { status: 'running', outcomes: (outcomes = latest) } });
     await importRows(getClient(), rows, onProgress, controller.signal);
     recordsChanged();
-    update({ run: { how: 'over', outcomes } });
+    update({ run: { status: 'over', outcomes } });
   };
   return { ...state, choose, write, stop: () => controllerRef.current?.abort() };
 }
@@ -199,21 +204,21 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
       <Group mt="lg" gap="sm" justify="flex-end">
         <OpenFile
           accept=".csv,.json,text/csv,application/json"
-          disabled={run?.how === 'running'}
+          disabled={run?.status === 'running'}
           onOpen={(file) => fireAndForget(choose(file))}
         >
           {t('import.choose')}
         </OpenFile>
-        {run?.how === 'running' ? (
+        {run?.status === 'running' ? (
           <Button onClick={stop}>{t('action.cancel')}</Button>
         ) : (
           <Button onClick={close}>{t('action.close')}</Button>
         )}
-        {chosen && run?.how !== 'over' && (
+        {chosen && run?.status !== 'over' && (
           <Button
             variant="filled"
             disabled={validCount === 0}
-            loading={run?.how === 'running'}
+            loading={run?.status === 'running'}
             onClick={() => fireAndForget(write(chosen.rows))}
           >
             {t('import.do', { count: formatCount(validCount) })}
@@ -257,10 +262,10 @@ function Preview({ chosen: { name, rows, ignored, versions }, run, validCount }:
         {!hasStarted && areSomeVersionsUnknown && (
           <span className="dim">{t('import.looked', { count: versions.size })}</span>
         )}
-        {run?.how === 'running' && (
+        {run?.status === 'running' && (
           <span className="num">{t('import.progress', { done: run.outcomes.size, all: formatCount(validCount) })}</span>
         )}
-        {run?.how === 'over' && <strong>{t('import.done', countsOf(rows, run.outcomes))}</strong>}
+        {run?.status === 'over' && <strong>{t('import.done', countsOf(rows, run.outcomes))}</strong>}
         {!hasStarted && editedCount > 0 && (
           <strong>{t('import.counts-changed', { count: editedCount, rows: formatCount(editedCount) })}</strong>
         )}
@@ -274,7 +279,7 @@ function Preview({ chosen: { name, rows, ignored, versions }, run, validCount }:
         )}
       </div>
       {ignored.length > 0 && <p className="small dim">{t('import.ignored', { names: ignored.join(', ') })}</p>}
-      {run?.how === 'running' && (
+      {run?.status === 'running' && (
         <Progress
           mb="xs"
           value={(100 * run.outcomes.size) / Math.max(1, validCount)}
@@ -294,15 +299,15 @@ function Preview({ chosen: { name, rows, ignored, versions }, run, validCount }:
 }
 
 function isWritten(row: ImportRow, outcomes: Outcomes): boolean {
-  const how = outcomes.get(row)?.how;
-  return how === 'created' || how === 'replaced';
+  const status = outcomes.get(row)?.status;
+  return status === 'created' || status === 'replaced';
 }
 
 function countsOf(rows: readonly ImportRow[], outcomes: Outcomes) {
   const counts = { written: 0, refused: 0, unknown: 0, waiting: 0 };
   for (const row of rows) {
-    const how = row.record === null ? 'refused' : (outcomes.get(row)?.how ?? 'waiting');
-    counts[how === 'created' || how === 'replaced' ? 'written' : how] += 1;
+    const status = row.record === null ? 'refused' : (outcomes.get(row)?.status ?? 'waiting');
+    counts[status === 'created' || status === 'replaced' ? 'written' : status] += 1;
   }
   return counts;
 }
@@ -355,9 +360,9 @@ function ImportTable(props: ImportTableProps) {
           title: t(outcomes === null ? 'import.would' : 'field.outcome'),
           wide: true,
           cell: (row) => {
-            const { how, text } = describeRow(row, props);
+            const { status, text } = describeRow(row, props);
             return (
-              <Outcome title={text} how={how}>
+              <Outcome title={text} status={status}>
                 {text}
               </Outcome>
             );
@@ -369,19 +374,21 @@ function ImportTable(props: ImportTableProps) {
 }
 
 /** An import row's status. Before the import it is `refused` (invalid), `edited` (changed since export) or `write`. */
-type RowStatus = { how: RowOutcome['how'] | 'write' | 'edited'; text: string };
+type RowStatus = { status: RowOutcome['status'] | 'write' | 'edited'; text: string };
 
 function describeRow(row: ImportRow, { versions, outcomes }: ImportTableProps): RowStatus {
-  if (row.refusal) {
-    return { how: 'refused', text: t('import.refused', { reason: describeFailure(row.refusal).what }) };
+  if (row.error) {
+    return { status: 'refused', text: t('import.refused', { reason: describeFailure(row.error).what }) };
   }
   if (outcomes !== null) {
-    const { how, ...outcomeFields }: RowOutcome = outcomes.get(row) ?? { how: 'waiting' };
-    return { how, text: t(`import.${how}`, outcomeFields) };
+    const { status, ...outcomeFields }: RowOutcome = outcomes.get(row) ?? { status: 'waiting' };
+    return { status, text: t(`import.${status}`, outcomeFields) };
   }
   const plan = describePlannedWrite(versions.get(row.key));
   // Warn if the row was edited after export.
-  return row.isChanged ? { how: 'edited', text: `${plan}; ${t('import.changed')}` } : { how: 'write', text: plan };
+  return row.isChanged
+    ? { status: 'edited', text: `${plan}; ${t('import.changed')}` }
+    : { status: 'write', text: plan };
 }
 
 /** `version` is the stored record's version: null if there is no such record, undefined if it was not looked up. */

@@ -75,7 +75,7 @@ function StoredRecord({ name }: { name: string }) {
   };
   return (
     <div className="stack">
-      <RecordFacts record={record} />
+      <RecordProperties record={record} />
       {isEditing ? (
         <RecordEditor key={record.version} record={record} onDone={onSaved} onCancel={() => setEditing(false)} />
       ) : (
@@ -87,16 +87,16 @@ function StoredRecord({ name }: { name: string }) {
           </div>
         </>
       )}
-      <Replicas asked={{ key: name }} nodes={record.replicas} />
+      <Replicas subject={{ key: name }} nodes={record.replicas} />
     </div>
   );
 }
 
-function RecordFacts({ record: { version, contentType, updatedAt, valueBase64 } }: { record: RecordContent }) {
+function RecordProperties({ record: { version, contentType, updatedAt, valueBase64 } }: { record: RecordContent }) {
   const nowMs = useNowMs(1_000);
   return (
     <PropertyList
-      facts={[
+      properties={[
         [t('field.version'), version],
         [t('field.size'), formatBytes(bytesOf(valueBase64).length)],
         [t('records.type'), contentType],

@@ -77,16 +77,15 @@ function ReplicationStatus() {
   const { nodes, store } = snapshot;
   const underReplication = underReplicationOf(snapshot);
   if (underReplication === null || store.settings === null || underReplication.shards === 0) return null;
-  // Of all `shards`, `short` are under-replicated and `lost` have no replica left.
-  const { short, shards, lost } = underReplication;
+  const { underReplicated, shards, lost } = underReplication;
   // `replicas` is the replication factor, and `minInSync` the number of replicas that a shard needs to accept writes.
   const { replicas, minInSync } = store.settings;
   const hasOneDatanode = minInSync === 1 && nodes.filter(({ role }) => role === 'datanode').length === 1 && lost === 0;
-  const isFullyReplicated = short === 0;
+  const isFullyReplicated = underReplicated === 0;
   const replicationTone = isFullyReplicated ? 'ok' : 'retry';
   const replicationText = isFullyReplicated
     ? t('store.whole', { shards, replicas })
-    : t('store.short', { short, shards, replicas });
+    : t('store.short', { short: underReplicated, shards, replicas });
   return (
     <span className="dotted" data-tone={lost > 0 ? 'error' : replicationTone}>
       {hasOneDatanode ? t('store.single') : replicationText}
@@ -102,7 +101,7 @@ function HeadnodeDisconnected() {
   if (isConnected || sinceMs === undefined) return null;
   return (
     <span className="dotted" data-tone="retry">
-      {t('store.headnode-away', { age: formatElapsed(nowMs - sinceMs) })}
+      {t('store.headnode-down', { age: formatElapsed(nowMs - sinceMs) })}
     </span>
   );
 }

@@ -1,5 +1,5 @@
 /**
- * Lists and verifies the replicas of a record or shard. The `asked` prop names the record's key or the shard, and the
+ * Lists and verifies the replicas of a record or shard. The `subject` prop names the record's key or the shard, and the
  * response's `isSound` is true if verification found no problem.
  */
 import { Button } from '@mantine/core';
@@ -17,7 +17,7 @@ import { useCluster } from '../../stores/cluster-store.ts';
 import { Outcome } from '../../ui/StateText.tsx';
 import { Table } from '../../ui/Table.tsx';
 
-type Props = { asked: VerifyBody; nodes: readonly string[] };
+type Props = { subject: VerifyBody; nodes: readonly string[] };
 
 /** A row of the replica table. `state` is null until the replica has been verified. */
 type Replica = Pick<ReplicaVerdict, 'node' | 'isPrimary' | 'version' | 'checksum' | 'corruptKeys'> & {
@@ -25,32 +25,32 @@ type Replica = Pick<ReplicaVerdict, 'node' | 'isPrimary' | 'version' | 'checksum
 };
 
 /** Table of the datanodes that hold a record's replicas, with a button to verify them. */
-export function Replicas({ asked, nodes }: Props) {
+export function Replicas({ subject, nodes }: Props) {
   const views = useCluster((snapshot) => snapshot.views);
-  const primary = primaryOf('key' in asked ? asked.key : '', views);
-  const { answer, busy, verify } = useVerify(asked);
-  const copies: Replica[] =
+  const primary = primaryOf('key' in subject ? subject.key : '', views);
+  const { answer, busy, verify } = useVerify(subject);
+  const replicas: Replica[] =
     answer?.copies ?? nodes.map((node) => ({ node, isPrimary: node === primary, ...UNCHECKED }));
   return (
     <div className="stack">
       <div className="row between">
-        <h3>{t('copies.title')}</h3>
+        <h3>{t('replicas.title')}</h3>
         <Verdict answer={answer} />
         <Button loading={busy} onClick={verify}>
-          {t('copies.verify')}
+          {t('replicas.verify')}
         </Button>
       </div>
       <Table
-        label={t('copies.title')}
+        label={t('replicas.title')}
         isPlain
-        rows={copies}
+        rows={replicas}
         keyOf={({ node }) => node}
         columns={[
           { title: t('field.node'), cell: ({ node }) => <NodeChip node={node} /> },
           { title: t('field.role'), cell: ({ isPrimary }) => t(`shards.state.${isPrimary ? 'primary' : 'secondary'}`) },
           { title: t('field.state'), cell: (copy) => <ReplicaState copy={copy} /> },
           { title: t('field.version'), num: true, cell: ({ version }) => version ?? '–' },
-          { title: t('copies.checksum'), num: true, cell: ({ checksum }) => checksum ?? '–' },
+          { title: t('replicas.checksum'), num: true, cell: ({ checksum }) => checksum ?? '–' },
         ]}
       />
     </div>
@@ -66,12 +66,12 @@ const UNCHECKED = { version: null, checksum: null, state: null, corruptKeys: [] 
 /**
  * Hook that checks the replicas of a record or shard when `verify` is called, and keeps the latest result in `answer`.
  */
-export function useVerify(asked: VerifyBody) {
+export function useVerify(subject: VerifyBody) {
   const [answer, setAnswer] = useState<VerifyResponse | null>(null);
   const [busy, setBusy] = useState(false);
   const runVerify = async (): Promise<void> => {
     setBusy(true);
-    const result = await callPanel('store.verify', asked);
+    const result = await callPanel('store.verify', subject);
     setBusy(false);
     if (result !== undefined) setAnswer(result);
   };
@@ -83,18 +83,18 @@ export function Verdict({ answer }: { answer: VerifyResponse | null }) {
   if (answer === null) return <span role="status" />;
   const { isSound, copies, checkedAtMs } = answer;
   return (
-    <Outcome role="status" how={isSound}>
-      {isSound ? t('copies.sound', { count: copies.length }) : t('copies.unsound')}{' '}
+    <Outcome role="status" status={isSound}>
+      {isSound ? t('replicas.sound', { count: copies.length }) : t('replicas.unsound')}{' '}
       <span className="dim">{t('age.checked', { age: formatElapsed(nowMs - checkedAtMs) })}</span>
     </Outcome>
   );
 }
 
 function ReplicaState({ copy: { state, corruptKeys } }: { copy: Replica }) {
-  const keys = corruptKeys.length === 0 ? undefined : t('copies.corrupt-keys', { keys: corruptKeys.join(', ') });
+  const keys = corruptKeys.length === 0 ? undefined : t('replicas.corrupt-keys', { keys: corruptKeys.join(', ') });
   return (
-    <Outcome how={state ?? 'unchecked'} title={keys}>
-      {state === null ? t('copies.unchecked') : t(`copy.state.${state}`)}
+    <Outcome status={state ?? 'unchecked'} title={keys}>
+      {state === null ? t('replicas.unchecked') : t(`replica.state.${state}`)}
     </Outcome>
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Shards tab: replica placement, recovery progress and repair history. In field names, `copies` are replicas, `short`
- * counts under-replicated shards, and an `exposure` is a period in which some shard was under-replicated.
+ * Shards tab: replica placement, recovery progress and repair history. An `exposure` is a period in which some shard
+ * was under-replicated.
  */
 import { Button, UnstyledButton } from '@mantine/core';
 import { useMemo, useState } from 'react';
@@ -51,7 +51,7 @@ export function ShardsTab() {
         fill={isTable}
         aside={
           <Button variant="subtle" onClick={() => setTable(!isTable)}>
-            {t(isTable ? 'shards.picture' : 'shards.table')}
+            {t(isTable ? 'shards.as-grid' : 'shards.table')}
           </Button>
         }
       >
@@ -96,7 +96,7 @@ function ShardTable({ grid }: { grid: ShardGrid }) {
           num: true,
           cell: ({ missing, sinceMs }) => (missing === 0 ? '–' : elapsedText(sinceMs, nowMs)),
         },
-        { title: t('copies.title'), wide: true, cell: ({ view }) => <Verification shard={view.shard} /> },
+        { title: t('replicas.title'), wide: true, cell: ({ view }) => <Verification shard={view.shard} /> },
       ]}
     />
   );
@@ -112,11 +112,11 @@ function Verification({ shard }: { shard: number }) {
       <Button
         mr="sm"
         loading={busy}
-        aria-label={t('copies.verify-shard', { shard })}
+        aria-label={t('replicas.verify-shard', { shard })}
         onClick={verify}
         size="compact-xs"
       >
-        {t('copies.verify')}
+        {t('replicas.verify')}
       </Button>
       <Verdict answer={answer} />
     </>
@@ -134,17 +134,17 @@ function RecoveryStatus() {
     <Section title={t('recovery.title')}>
       <PropertyList
         className="pad"
-        facts={[
+        properties={[
           ...(underReplication === null
             ? [[t('recovery.under'), t('outcome.unknown')] satisfies Property]
-            : factsOf(underReplication, snapshot, nowMs)),
+            : propertiesOf(underReplication, snapshot, nowMs)),
           [
-            t('recovery.away'),
-            unavailable.length === 0 ? t('recovery.nobody-away') : <AbsentNodes nodes={unavailable} nowMs={nowMs} />,
+            t('recovery.absent'),
+            unavailable.length === 0 ? t('recovery.none-absent') : <AbsentNodes nodes={unavailable} nowMs={nowMs} />,
           ],
         ]}
       />
-      {underReplication !== null && underReplication.copiesWithoutNode > 0 && (
+      {underReplication !== null && underReplication.replicasWithoutNode > 0 && (
         <div className="stack pad">
           <span>{t('recovery.no-room')}</span>
           <Button onClick={() => fireAndForget(spawnNodes('datanode', 1))}>{t('spawn.datanode')}</Button>
@@ -167,39 +167,43 @@ const AbsentNodes = ({ nodes, nowMs }: { nodes: ReturnType<typeof unavailableNod
     </span>
   ));
 
-function factsOf(underReplication: UnderReplication, { store }: ClusterSnapshot, nowMs: number): Property[] {
-  const { short, shards, copiesMissing, copiesRunning: running, unwritable } = underReplication;
+function propertiesOf(underReplication: UnderReplication, { store }: ClusterSnapshot, nowMs: number): Property[] {
+  const { underReplicated, shards, replicasMissing, transfersRunning: running, unwritable } = underReplication;
   const { bytesRemaining, bytesPerSecond, etaMs } = progressOf(store, underReplication, currentRecovery(), nowMs);
   const lastExposure = store.exposures.findLast(({ toMs }) => toMs !== null);
   const bytes = (count: number | null, unit = ''): string =>
     count === null ? t('outcome.unknown') : `${formatBytes(Math.round(count))}${unit}`;
-  const facts: Property[] = [
-    [t('recovery.under'), t('recovery.under-value', { short, shards })],
-    [t('recovery.copies'), t('recovery.copies-value', { missing: Math.max(copiesMissing, running), running })],
+  const properties: Property[] = [
+    [t('recovery.under'), t('recovery.under-value', { short: underReplicated, shards })],
+    [t('recovery.replicas'), t('recovery.replicas-value', { missing: Math.max(replicasMissing, running), running })],
   ];
-  if (unwritable > 0) facts.push([t('recovery.unwritable'), t('recovery.under-value', { short: unwritable, shards })]);
-  facts.push([t('recovery.bytes'), bytes(bytesRemaining)]);
-  if (copiesMissing + running > 0) {
-    facts.push([t('recovery.rate'), bytes(bytesPerSecond, '/s')]);
-    facts.push([t('recovery.eta'), etaText(underReplication, etaMs, nowMs)]);
+  if (unwritable > 0)
+    properties.push([t('recovery.unwritable'), t('recovery.under-value', { short: unwritable, shards })]);
+  properties.push([t('recovery.bytes'), bytes(bytesRemaining)]);
+  if (replicasMissing + running > 0) {
+    properties.push([t('recovery.rate'), bytes(bytesPerSecond, '/s')]);
+    properties.push([t('recovery.eta'), etaText(underReplication, etaMs, nowMs)]);
   }
-  if (short > 0) facts.push([t('recovery.exposed'), exposedText(underReplication, nowMs)]);
+  if (underReplicated > 0) properties.push([t('recovery.exposed'), exposedText(underReplication, nowMs)]);
   if (lastExposure) {
     const age = formatElapsed(exposureMs(lastExposure, nowMs));
-    facts.push([t('recovery.last-exposure'), t('recovery.last-exposure-value', { age, shards: lastExposure.shards })]);
+    properties.push([
+      t('recovery.last-exposure'),
+      t('recovery.last-exposure-value', { age, shards: lastExposure.shards }),
+    ]);
   }
-  return facts;
+  return properties;
 }
 
 /**
  * Returns the time until recovery ends, or what it is waiting for. A shard waits until `dueAtMs` for its lost node to
- * return. `copiesWithoutNode` counts the missing replicas for which no spare datanode is ready.
+ * return. `replicasWithoutNode` counts the missing replicas for which no spare datanode is ready.
  */
 function etaText(underReplication: UnderReplication, etaMs: number | null, nowMs: number): string {
-  const { copiesRunning, copiesWithoutNode, dueAtMs } = underReplication;
+  const { transfersRunning, replicasWithoutNode, dueAtMs } = underReplication;
   const waitMs = dueAtMs === null ? 0 : dueAtMs - nowMs;
-  if (copiesRunning === 0 && waitMs > 0) return t('recovery.wait-due', { age: formatElapsed(waitMs) });
-  if (copiesWithoutNode > 0) return t('recovery.wait-node');
+  if (transfersRunning === 0 && waitMs > 0) return t('recovery.wait-due', { age: formatElapsed(waitMs) });
+  if (replicasWithoutNode > 0) return t('recovery.wait-node');
   return etaMs === null ? t('outcome.unknown') : formatElapsed(etaMs);
 }
 
@@ -309,14 +313,14 @@ function describe(step: RepairStep): string {
         reason: describeReason(step.reason),
       });
     case 'finished': {
-      const { copies, records, bytes } = step;
-      return t('repair.step.finished', { copies, records: formatCount(records), bytes: formatBytes(bytes) });
+      const { transfers, records, bytes } = step;
+      return t('repair.step.finished', { copies: transfers, records: formatCount(records), bytes: formatBytes(bytes) });
     }
     case 'abandoned':
-      return t('repair.step.abandoned', { copies: step.copies, reason: describeReason(step.reason) });
+      return t('repair.step.abandoned', { copies: step.transfers, reason: describeReason(step.reason) });
     case 'started':
     case 'unseen':
-      return t(`repair.step.${step.what}`, { copies: step.copies });
+      return t(`repair.step.${step.what}`, { copies: step.transfers });
     case 'joined':
       return t('repair.step.joined', { shards: step.shards });
   }
@@ -328,7 +332,7 @@ function RepairTable({ repairs }: { repairs: readonly Repair[] }) {
   const progressById = new Map(currentRecovery()?.running.map(([id, ...bytes]) => [id, bytes]));
   return (
     <Table
-      label={t('repair.copies')}
+      label={t('repair.transfers')}
       scroll="long"
       isPlain
       rows={repairs}
@@ -352,7 +356,7 @@ function RepairTable({ repairs }: { repairs: readonly Repair[] }) {
 function RepairOutcome({ repair: { repair, end } }: { repair: Repair }) {
   const how = end?.how ?? 'running';
   return (
-    <Outcome how={how} title={end?.how === 'abandoned' ? describeReason(end.reason) : repair}>
+    <Outcome status={how} title={end?.how === 'abandoned' ? describeReason(end.reason) : repair}>
       {t(`repair.end.${how}`)}
       {end?.how === 'finished' && ` · ${formatMs(end.tookMs)}`}
     </Outcome>

@@ -45,9 +45,9 @@ async function readPage(client: Client, prefix: string, after: string | null) {
  * The outcome of importing one row. An `unknown` row may or may not have been written. A `waiting` row was never sent.
  */
 export type RowOutcome =
-  | { how: 'created' | 'replaced'; version: number }
-  | { how: 'refused' | 'unknown'; reason: string }
-  | { how: 'waiting' };
+  | { status: 'created' | 'replaced'; version: number }
+  | { status: 'refused' | 'unknown'; reason: string }
+  | { status: 'waiting' };
 
 /**
  * Writes the rows in batches and reports the outcomes after each batch. If a batch request fails, its rows are marked
@@ -68,7 +68,7 @@ export async function importRows(
       for (const [at, row] of batch.entries()) outcomes.set(row, outcomeOf(results[at]));
     } catch (error) {
       const { message, definite } = toOrreryError(error, 'headnode');
-      for (const row of batch) outcomes.set(row, { how: definite ? 'refused' : 'unknown', reason: message });
+      for (const row of batch) outcomes.set(row, { status: definite ? 'refused' : 'unknown', reason: message });
       onOutcomes(new Map(outcomes));
       return;
     }
@@ -78,8 +78,8 @@ export async function importRows(
 
 /** Converts a write's result to its row's outcome. `definite` means that a failed write certainly did not happen. */
 function outcomeOf(result: BulkResult | undefined): RowOutcome {
-  if (result === undefined) return { how: 'unknown', reason: '–' };
+  if (result === undefined) return { status: 'unknown', reason: '–' };
   const { status, version, error = '', definite } = result;
-  if (status < 400) return { how: status === 201 ? 'created' : 'replaced', version: version ?? 0 };
-  return { how: definite === false ? 'unknown' : 'refused', reason: error };
+  if (status < 400) return { status: status === 201 ? 'created' : 'replaced', version: version ?? 0 };
+  return { status: definite === false ? 'unknown' : 'refused', reason: error };
 }

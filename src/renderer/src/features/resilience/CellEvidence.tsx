@@ -20,12 +20,12 @@ import styles from './resilience.module.css';
 
 export function CellEvidence({ cell, row }: { cell: Cell; row: ConnectionRow }) {
   const { fault, operations } = cell;
-  const facts = callerBehaviourOf(cell);
+  const properties = callerBehaviourOf(cell);
   const checks = useResilience(({ state }) => (state?.progress ?? state?.report)?.requests) ?? [];
   // Leave out operations whose requests had their credentials redacted. Without the original cookies, the saved
   // scenario would test the login redirect instead of the page, and could pass by mistake.
   const reproducible = operations.filter((operation) => !isFromRedactedRequest(operation, checks));
-  const scenario = cellScenario(clusterStore.getState().picture, row, { ...cell, operations: reproducible });
+  const scenario = cellScenario(clusterStore.getState().snapshot, row, { ...cell, operations: reproducible });
   return (
     <section aria-label={`${edgeText(row)}, ${t(`resilience.fault.${fault}`)}`}>
       <div className="row between">
@@ -40,9 +40,9 @@ export function CellEvidence({ cell, row }: { cell: Cell; row: ConnectionRow }) 
         )}
       </div>
       <div className={styles['parts']}>
-        {facts.length > 0 && (
+        {properties.length > 0 && (
           <dl className="facts">
-            {facts.map(([name, value]) => (
+            {properties.map(([name, value]) => (
               <div key={name}>
                 <dt>{name}</dt>
                 <dd>{value}</dd>

@@ -73,15 +73,15 @@ export function callerBehaviourOf({ fault, patience, recoveredMs, weaknesses }: 
   // caller has sent no requests since the fault.
   const noRecovery = weaknesses.some(({ kind }) => kind === 'no-recovery') ? t('resilience.no-recovery') : null;
   const timeoutText = (): string =>
-    givesUpAfterMs === null ? t('resilience.no-time-out', { time: formatMs(longestWaitMs) }) : formatMs(givesUpAfterMs);
+    givesUpAfterMs === null ? t('resilience.no-timeout', { time: formatMs(longestWaitMs) }) : formatMs(givesUpAfterMs);
   // `attempts` is a mean, so below 1.5 it rounds to a single attempt. The backoff is then hidden, because `pauseMs` is
   // just the time until the next request.
   const doesNotRetry = attempts !== null && attempts < 1.5;
-  const facts: [MessageKey, string | null][] = [
-    ['resilience.time-out', fault === 'hung' ? timeoutText() : null],
+  const properties: [MessageKey, string | null][] = [
+    ['resilience.timeout', fault === 'hung' ? timeoutText() : null],
     ['resilience.attempts', attempts === null ? null : fixed(attempts, 1)],
     ['resilience.pause', pauseMs === null || doesNotRetry ? null : formatMs(pauseMs)],
     ['resilience.recovery', recoveredMs === null ? noRecovery : formatMs(recoveredMs)],
   ];
-  return facts.flatMap(([name, value]) => (value === null ? [] : [[t(name), value]]));
+  return properties.flatMap(([name, value]) => (value === null ? [] : [[t(name), value]]));
 }

@@ -75,13 +75,13 @@ function Help({ text, cursor, insert }: { text: string; cursor: number; insert(k
       <h3>{path.length === 0 ? t('scenario.possible') : t('scenario.possible-in', { path: path.join(' › ') })}</h3>
       {about !== '' && <p className="dim">{about}</p>}
       <ul className="stack">
-        {keys.map(({ name, about: description, values, usual: fallback }) => (
+        {keys.map(({ name, about: description, values, defaultValue: fallback }) => (
           <li key={name}>
             <button type="button" className="mono" onClick={() => insert(name)}>
               {name}
             </button>
             <span>
-              {[description, values.join(' | '), fallback === null ? '' : t('scenario.usual', { value: fallback })]
+              {[description, values.join(' | '), fallback === null ? '' : t('scenario.default', { value: fallback })]
                 .filter(Boolean)
                 .join(' ')}
             </span>

@@ -35,9 +35,9 @@ export function ScenarioRun({ state }: { state: ScenarioState }) {
       {moments.length > 0 && (
         <Section title={t('scenario.happened')}>
           <ol className="story pad">
-            {moments.map((moment) => (
-              <li key={`${moment.kind === 'step' ? moment.number : moment.kind} ${moment.atMs}`}>
-                <span className="mono dim">{fixed(moment.runMs / 1_000, 1)} s</span> <RunEvent moment={moment} />
+            {moments.map((entry) => (
+              <li key={`${entry.kind === 'step' ? entry.number : entry.kind} ${entry.atMs}`}>
+                <span className="mono dim">{fixed(entry.runMs / 1_000, 1)} s</span> <RunEvent moment={entry} />
               </li>
             ))}
           </ol>
@@ -90,7 +90,7 @@ function Result({ result }: { result: ScenarioResult }) {
           { title: t('scenario.found'), wide: true, cell: describeActual },
           {
             title: t('scenario.verdict-column'),
-            cell: (check) => <Outcome how={check.verdict}>{t(`scenario.verdict.${check.verdict}`)}</Outcome>,
+            cell: (check) => <Outcome status={check.verdict}>{t(`scenario.verdict.${check.verdict}`)}</Outcome>,
           },
         ]}
       />

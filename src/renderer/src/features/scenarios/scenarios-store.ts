@@ -180,7 +180,7 @@ export const showAnswer = (id: string): void =>
 export async function startScenario(shown: ShownScenario): Promise<void> {
   const { scenario } = shown;
   if (scenario === null) return;
-  const { phase } = clusterStore.getState().picture;
+  const { phase } = clusterStore.getState().snapshot;
   const reach = scenarioTargetsOf(scenario);
   const folder = folderOf(shown);
   // Resolve a relative project path, so that the consent dialog shows the full path.
@@ -228,7 +228,7 @@ export async function saveNewScenario(stem: string, text: string): Promise<void>
   // Wait until the scenario list has loaded. It is needed to pick an unused name, and if it arrived after the save, it
   // would overwrite the new entry.
   await listLoaded;
-  await saveAs(stem, text, clusterStore.getState().picture.project?.folder ?? null);
+  await saveAs(stem, text, clusterStore.getState().snapshot.project?.folder ?? null);
 }
 
 export const duplicate = (shown: ShownScenario): Promise<void> =>

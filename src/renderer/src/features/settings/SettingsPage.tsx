@@ -96,7 +96,7 @@ function About() {
     <Section title={t('settings.about')}>
       <PropertyList
         className="pad"
-        facts={[
+        properties={[
           [t('field.version'), info?.version ?? '–'],
           [t('settings.host'), info ? t(`host.${info.host}`) : '–'],
           [t('settings.platform'), info?.platform ?? '–'],
@@ -268,7 +268,7 @@ function Hosts() {
           <div key={name} className="row between">
             <div>
               <span className="mono">{name}</span> <span className="dim">{docker}</span>
-              <div className="dim">{trouble ?? t('hosts.answers')}</div>
+              <div className="dim">{trouble ?? t('hosts.reachable')}</div>
             </div>
             <div className="row">
               <Button disabled={isBusy} onClick={() => fireAndForget(checkHost(name))}>

@@ -48,7 +48,7 @@ export function Orders({ chosen, onChoose, onItem, onTable }: Props) {
               </RowButton>
             ),
           },
-          { title: t('field.state'), cell: ({ state }) => <Outcome how={state}>{t(`order.${state}`)}</Outcome> },
+          { title: t('field.state'), cell: ({ state }) => <Outcome status={state}>{t(`order.${state}`)}</Outcome> },
           { title: t('orders.progress'), wide: true, cell: (batch) => <OrderProgress batch={batch} /> },
           { title: t('field.took'), num: true, cell: ({ took_ms: tookMs }) => formatMs(tookMs) },
         ]}

@@ -41,7 +41,7 @@ export function TaskTable({ tasks, chosen, onChoose }: Props) {
         },
         { title: t('field.kind'), cell: ({ kind }) => kind },
         { title: t('field.payload'), mono: true, wide: true, cell: ({ payload }) => payloadText(payload) },
-        { title: t('field.status'), cell: ({ status }) => <Outcome how={status}>{t(`task.${status}`)}</Outcome> },
+        { title: t('field.status'), cell: ({ status }) => <Outcome status={status}>{t(`task.${status}`)}</Outcome> },
         { title: t('field.result'), num: true, cell: resultOf },
         { title: t('field.worker'), cell: ({ assigned_to: node }) => (node ? <NodeChip node={node} /> : '–') },
         { title: t('field.attempts'), num: true, hideWhenNarrow: true, cell: ({ attempts }) => attempts },
@@ -141,7 +141,7 @@ export function TaskAttempts({ id, onClose }: { id: string; onClose: () => void 
         <p className="mono">{id}</p>
         {response && (
           <p className="dim">
-            <Outcome how={response.status}>{t(`task.${response.status}`)}</Outcome>{' '}
+            <Outcome status={response.status}>{t(`task.${response.status}`)}</Outcome>{' '}
             {t('field.counted', { what: t('field.attempts'), count: response.attempts })}
           </p>
         )}
@@ -181,16 +181,16 @@ function AttemptEvent({ event, sinceMs: elapsedMs }: { event: TaskEventView; sin
 function describe(event: TaskEventView): string {
   switch (event.what) {
     case 'leased':
-      return t('happening.leased', { attempt: event.attempt, token: event.token });
+      return t('task-event.leased', { attempt: event.attempt, token: event.token });
     case 'retried': {
       const waitMs = Math.max(0, Date.parse(event.not_before) - Date.parse(event.at));
-      return t('happening.retried', { reason: event.reason, wait: formatMs(waitMs) });
+      return t('task-event.retried', { reason: event.reason, wait: formatMs(waitMs) });
     }
     case 'done':
-      return t('happening.done', { result: String(event.result ?? '–') });
+      return t('task-event.done', { result: String(event.result ?? '–') });
     case 'failed':
-      return t('happening.failed', { reason: event.reason ?? '–' });
+      return t('task-event.failed', { reason: event.reason ?? '–' });
     default:
-      return t(`happening.${event.what}`);
+      return t(`task-event.${event.what}`);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Filterable list of incidents (related journal events, grouped by cause), newest first. Shows either the latest ones,
- * with paging, or those around a timestamp. A row's `told` is its description: text, tone, and the node or request that
+ * with paging, or those around a timestamp. A row's `description` is its description: text, tone, and the node or request that
  * it links to.
  */
 import { ActionIcon, Button } from '@mantine/core';
@@ -75,7 +75,8 @@ function useLines(events: readonly JournalEvent[], filter: string, max: number):
  * as its nested rows. Otherwise it is returned unchanged if its own text matches, and null if not.
  */
 function filterRow(line: EventRow, incident: Incident, query: string): EventRow | null {
-  const matches = ({ told }: { told: EventText }): boolean => told.text.toLowerCase().includes(query);
+  const matches = ({ description }: { description: EventText }): boolean =>
+    description.text.toLowerCase().includes(query);
   const nested = eventRowsOf(incident.events).filter(matches);
   if (nested.length > 0 && incident.events.length > 1) return { ...line, nested: () => nested };
   return matches(line) ? line : null;
@@ -158,14 +159,14 @@ function Lines({ lines, atMs, startsExpanded, children }: LinesProps) {
               size={20}
               mr={4}
               aria-expanded={isExpanded}
-              aria-label={t('incident.show', { what: line.told.text })}
+              aria-label={t('incident.show', { what: line.description.text })}
               style={{ verticalAlign: 'middle', visibility: line.nested === null ? 'hidden' : 'visible' }}
               onClick={() => toggle(line.id)}
             >
               {isExpanded ? <IconChevronDown size={14} /> : <IconChevronRight size={14} />}
             </ActionIcon>
-            <span className="dotted" data-tone={line.told.tone} />
-            <EventText told={line.told} />
+            <span className="dotted" data-tone={line.description.tone} />
+            <EventText description={line.description} />
             {line.endMs !== undefined && (
               <span
                 className="dim"
@@ -209,7 +210,7 @@ function WhatHappenedLinks({ deaths }: { deaths: readonly Death[] }) {
   );
 }
 
-function EventText({ told: { node, request, text } }: { told: EventText }) {
+function EventText({ description: { node, request, text } }: { description: EventText }) {
   if (request) return <RowButton onClick={() => selectRequest(request)}>{text}</RowButton>;
   if (node) return <RowButton onClick={() => selectNodes([node])}>{text}</RowButton>;
   return <span>{text}</span>;

@@ -106,7 +106,7 @@ function Strip({ marks, faults }: { marks: readonly TimelineMark[]; faults: read
     return index === null ? null : (marks[index] ?? null);
   };
   const selectMark = (event: MouseEvent<HTMLElement>): void => {
-    const description = markAt(event)?.told;
+    const description = markAt(event)?.description;
     if (description?.request) selectRequest(description.request);
     else if (description?.node) selectNodes([description.node]);
   };
@@ -117,10 +117,10 @@ function Strip({ marks, faults }: { marks: readonly TimelineMark[]; faults: read
       onMouseLeave={() => setHovered(null)}
       onClick={selectMark}
     >
-      <Canvas draw={draw} className={styles['canvas']} label={t('timeline.picture')} />
+      <Canvas draw={draw} className={styles['canvas']} label={t('timeline.chart-label')} />
       {hovered && (
         <span className={styles['under']}>
-          <span className="mono">{formatClock(hovered.atMs, true)}</span> {hovered.told.text}
+          <span className="mono">{formatClock(hovered.atMs, true)}</span> {hovered.description.text}
         </span>
       )}
     </div>

@@ -10,8 +10,8 @@ export const STRIP_MS = 300_000;
 const MARKS_HEIGHT = 18;
 const AXIS_HEIGHT = 16;
 
-/** `told` describes the event. Its tone sets the marker's colour and height. */
-export type TimelineMark = { atMs: number; told: EventText };
+/** `description` describes the event. Its tone sets the marker's colour and height. */
+export type TimelineMark = { atMs: number; description: EventText };
 /**
  * A line on the timeline. Its y axis extends to at least `topMin`, so that a single request does not look like a spike.
  */
@@ -72,7 +72,7 @@ function drawMarks(
     context.fillStyle = colours[TONE_COLOURS[tone]];
     const markHeight = tone === 'plain' ? 6 : tone === 'error' ? 14 : 10;
     for (const mark of marks) {
-      if (mark.told.tone !== tone || mark.atMs < scale.fromMs) continue;
+      if (mark.description.tone !== tone || mark.atMs < scale.fromMs) continue;
       context.fillRect(Math.round(xOf(scale, mark.atMs)) - 1, MARKS_HEIGHT - markHeight, 2, markHeight);
     }
   }

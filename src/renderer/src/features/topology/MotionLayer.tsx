@@ -43,8 +43,8 @@ export function MotionLayer({
       motion.attach(canvas.current),
       flow.subscribe(followViewport),
       onSample((push) => motion.addSample(push)),
-      clusterStore.subscribe(({ picture }, before) => {
-        const started = startedSince(before.picture.store.repairs, picture.store.repairs);
+      clusterStore.subscribe(({ snapshot }, before) => {
+        const started = startedSince(before.snapshot.store.repairs, snapshot.store.repairs);
         motion.addTransfers(started.filter(({ startedAtMs }) => windowNowMs() - startedAtMs < TRANSFER_AGE_MAX_MS));
       }),
       onMotionAllowed((allowed) => motion.setAllowed(allowed)),

@@ -63,7 +63,7 @@ function StartFailureBanner() {
   return (
     <div className="banner" data-tone="error" role="alert">
       <span>
-        {failure.reason} {t('projects.mend')}
+        {failure.reason} {t('projects.fix')}
       </span>
     </div>
   );

@@ -30,7 +30,7 @@ function targetNodes(): readonly string[] {
 /** Applies the action with this shortcut to the selection, or to the focused node. */
 function actByKey(key: string): void {
   const targets = targetNodes();
-  const { nodes } = clusterStore.getState().picture;
+  const { nodes } = clusterStore.getState().snapshot;
   const offers = availableActions(nodes.filter(({ node }) => targets.includes(node)));
   const offer = offers.find(({ action }) => action.shortcut === key);
   if (offer) fireAndForget(offer.action.perform(offer.nodes));

@@ -28,16 +28,16 @@ export function repairStatusOf(snapshot: StoreState): RepairStatus | null {
   const { fromMs = Infinity, toMs } = underReplicatedPeriods.at(-1) ?? {};
   const recent = repairs.filter(({ startedAtMs }) => startedAtMs >= fromMs && startedAtMs < (toMs ?? Infinity));
   const isTransferring = recent.some(({ end }) => end === null);
-  const lacksDatanodes = shortage.copiesWithoutNode > 0;
+  const lacksDatanodes = shortage.replicasWithoutNode > 0;
   if (lacksDatanodes && !isTransferring) return { phase: 'too-few-datanodes', replicas: settings.replicas };
   // Count a replica as done only once it has joined its shard's replica set. Until then it still counts as missing.
   const done = recent.filter(({ joined }) => joined !== null).length;
   const hasLoss = [...recent, ...Object.values(underReplicatedShards)].some(({ loss }) => loss !== null);
-  const underReplicatedCount = shortage.short;
+  const underReplicatedCount = shortage.underReplicated;
   // If no replica was lost, the transfers were a new cluster's initial replication, so report nothing.
   if (underReplicatedCount === 0) return hasLoss && done > 0 ? { phase: 'finished', done } : null;
   if (recent.length === 0) return { phase: 'waiting', shards: underReplicatedCount };
-  return { phase: 'transferring', done, total: done + shortage.copiesMissing };
+  return { phase: 'transferring', done, total: done + shortage.replicasMissing };
 }
 
 /** The transfers in `after` that had not started in `before`. */

@@ -35,7 +35,7 @@ const EFFECT_TIMEOUT_MS = 60_000;
 /** Advances the tour once the current step's effect is observed. Only events with a `seq` above `after` count. */
 function useProgress(step: TourStep | undefined, after: number): void {
   const events = useEvents();
-  const missing = useCluster((snapshot) => underReplicationOf(snapshot)?.short ?? 0);
+  const missing = useCluster((snapshot) => underReplicationOf(snapshot)?.underReplicated ?? 0);
   const okNow = useSampled(() => edgeOf('client', 'master')?.ok ?? 0);
   const [before, setBefore] = useState({ step, ok: okNow });
   if (before.step !== step) setBefore({ step, ok: okNow });
@@ -52,7 +52,7 @@ async function offerTour(): Promise<void> {
   // Ignore a failure to read the setting. The connection banner already reports the cause.
   const saved = await savedStep(TOUR_STEPS[0]).catch(() => null);
   if (saved === null || tourStore.getState().step !== null) return;
-  showStep(resumeAt(saved, clusterStore.getState().picture));
+  showStep(resumeAt(saved, clusterStore.getState().snapshot));
 }
 
 export function Tour() {
@@ -172,7 +172,7 @@ function useLastIncident(): { text: string; exited: string | undefined } | null 
     const incident = incidentsOf(events).find((other) => other.events.some(({ seq }) => seq === last));
     if (incident === undefined) return null;
     const exit = incident.events.map(({ body }) => body).find((body) => body.type === 'node-exited');
-    return { text: describeIncident(incident)?.told.text ?? '', exited: exit?.node };
+    return { text: describeIncident(incident)?.description.text ?? '', exited: exit?.node };
   }, [events, last]);
 }
 
@@ -183,7 +183,7 @@ function Result() {
   return (
     <div className={`outcome small ${styles['result']}`} data-tone="ok" title={incident.text}>
       {incident.text}
-      {incident.exited?.startsWith('worker-') && workers !== '' && `. ${t('tour.share-moved', { to: workers })}`}
+      {incident.exited?.startsWith('worker-') && workers !== '' && `. ${t('tour.traffic-moved', { to: workers })}`}
     </div>
   );
 }

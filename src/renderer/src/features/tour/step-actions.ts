@@ -52,7 +52,7 @@ async function killDatanode(node: string | undefined, signal: AbortSignal): Prom
   if (node === undefined) return;
   openPage('topology');
 
-  const toAdd = datanodesToAdd(clusterStore.getState().picture, node);
+  const toAdd = datanodesToAdd(clusterStore.getState().snapshot, node);
   if (toAdd > 0) await spawnNodes('datanode', toAdd);
   await untilReadyForRepair(node, signal);
   if (signal.aborted) return;
@@ -64,7 +64,7 @@ async function killDatanode(node: string | undefined, signal: AbortSignal): Prom
 function untilReadyForRepair(node: string, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const check = (): void => {
-      if (!signal.aborted && !isReadyForRepair(clusterStore.getState().picture, node)) return;
+      if (!signal.aborted && !isReadyForRepair(clusterStore.getState().snapshot, node)) return;
       unsubscribe();
       resolve();
     };

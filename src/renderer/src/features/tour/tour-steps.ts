@@ -66,7 +66,7 @@ export function datanodesToAdd({ nodes, store }: ClusterSnapshot, victim: string
 /** Whether every shard is fully replicated, and enough other datanodes are ready to replace `victim`. */
 export function isReadyForRepair(snapshot: ClusterSnapshot, victim: string | undefined): boolean {
   const ready = { ...snapshot, nodes: snapshot.nodes.filter(({ state }) => state === 'ready') };
-  return datanodesToAdd(ready, victim) === 0 && underReplicationOf(snapshot)?.short === 0;
+  return datanodesToAdd(ready, victim) === 0 && underReplicationOf(snapshot)?.underReplicated === 0;
 }
 
 /**

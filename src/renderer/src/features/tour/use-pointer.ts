@@ -18,9 +18,9 @@ const STEP_SELECTORS: Record<TourStep, (node: string | undefined) => string[]> =
   partition: (node) => ['[data-tour="cut-off datanode"]', '[data-tour="break datanode"]', ...nodeSelectors(node)],
   heal: () => ['[data-tour="heal-all"]'],
   repair(node) {
-    const { picture } = clusterStore.getState();
-    if (datanodesToAdd(picture, node) > 0) return ['[data-tour="spawn-datanode"]', '[href="#/topology"]'];
-    return isReadyForRepair(picture, node) ? ['[data-tour="kill datanode"]', ...nodeSelectors(node)] : [];
+    const { snapshot } = clusterStore.getState();
+    if (datanodesToAdd(snapshot, node) > 0) return ['[data-tour="spawn-datanode"]', '[href="#/topology"]'];
+    return isReadyForRepair(snapshot, node) ? ['[data-tour="kill datanode"]', ...nodeSelectors(node)] : [];
   },
 };
 

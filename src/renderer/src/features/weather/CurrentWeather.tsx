@@ -53,7 +53,7 @@ function LastSeen() {
   const age = formatElapsed(nowMs - Date.parse(newest.observed_at));
   return (
     <div className="stack pad">
-      <Sky of={newest} isDay={null} more={`${t('elastic.looked-at')}: ${t('age.ago', { age })}`} />
+      <Sky of={newest} isDay={null} more={`${t('elastic.inputs')}: ${t('age.ago', { age })}`} />
       <Attribution source={newest.source} />
     </div>
   );
@@ -127,7 +127,7 @@ function Weather({ answer, atMs }: { answer: WeatherResponse; atMs: number }) {
     <div className="stack pad">
       <Sky of={answer} isDay={is_day} more={more.join(', ')} />
       <WeatherDetails answer={answer} atMs={atMs} />
-      <Namesakes answer={answer} />
+      <SameNamePlaces answer={answer} />
     </div>
   );
 }
@@ -173,9 +173,9 @@ function WeatherDetails({ answer, atMs }: { answer: WeatherResponse; atMs: numbe
   const from = <Attribution source={source} />;
   return (
     <PropertyList
-      facts={[
+      properties={[
         [t('weather.source'), from],
-        [t('elastic.looked-at'), `${formatClock(observedMs)}, ${ago(nowMs - observedMs)}`],
+        [t('elastic.inputs'), `${formatClock(observedMs)}, ${ago(nowMs - observedMs)}`],
         [t('weather.fetched'), fetched],
         [t('record.title'), stored],
       ]}
@@ -198,7 +198,7 @@ function Attribution({ source }: { source: WeatherSource }) {
 }
 
 /** Buttons to look up other cities of the same name. */
-function Namesakes({ answer: { candidates, source, latitude, longitude } }: { answer: WeatherResponse }) {
+function SameNamePlaces({ answer: { candidates, source, latitude, longitude } }: { answer: WeatherResponse }) {
   const others = (candidates ?? []).filter((other) => other.latitude !== latitude || other.longitude !== longitude);
   if (others.length === 0) return null;
   return (
@@ -229,7 +229,7 @@ export function LookupTrace() {
   const aside = (
     <span className="row small">
       <span className="dim" data-testid="way-from">
-        {t(`weather.way.from.${answer.way.from}`)}
+        {t(`weather.path.from.${answer.way.from}`)}
       </span>
       <button
         type="button"
@@ -242,7 +242,7 @@ export function LookupTrace() {
     </span>
   );
   return (
-    <Section title={t('weather.way')} aside={aside}>
+    <Section title={t('weather.path')} aside={aside}>
       <Steps answer={answer} />
     </Section>
   );
@@ -253,27 +253,27 @@ function Steps({ answer: { way, source } }: { answer: WeatherResponse }) {
   return (
     <ol className="story pad">
       <li>
-        <NodeChip node="master" /> {t('weather.way.master')}
+        <NodeChip node="master" /> {t('weather.path.master')}
       </li>
       {way.worker !== null && (
         <li>
-          <NodeChip node={way.worker} /> {t('weather.way.worker')}{' '}
+          <NodeChip node={way.worker} /> {t('weather.path.worker')}{' '}
           <span className="num">{formatMs(way.lookup_ms)}</span>
         </li>
       )}
       {calledOpenMeteo && (
         <li className="dim">
-          {t('weather.way.geocoding')} <span className="num">{formatMs(way.geocoding_ms)}</span>
+          {t('weather.path.geocoding')} <span className="num">{formatMs(way.geocoding_ms)}</span>
         </li>
       )}
       {calledOpenMeteo && (
         <li className="dim">
-          {t('weather.way.forecast')} <span className="num">{formatMs(way.forecast_ms)}</span>
+          {t('weather.path.forecast')} <span className="num">{formatMs(way.forecast_ms)}</span>
         </li>
       )}
       {way.replicas.length > 0 && (
         <li>
-          <NodeChips nodes={way.replicas} label={t('record.replicas')} /> {t('weather.way.store')}{' '}
+          <NodeChips nodes={way.replicas} label={t('record.replicas')} /> {t('weather.path.store')}{' '}
           {way.store_ms !== null && <span className="num">{formatMs(way.store_ms)}</span>}
         </li>
       )}

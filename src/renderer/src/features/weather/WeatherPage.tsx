@@ -270,7 +270,7 @@ function SeenTable() {
             ),
           },
           {
-            title: t('elastic.looked-at'),
+            title: t('elastic.inputs'),
             num: true,
             hideWhenNarrow: true,
             cell: ({ observed_at, latitude, longitude }) => (
