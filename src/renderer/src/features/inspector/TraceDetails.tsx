@@ -17,7 +17,6 @@ import { showEventsAt } from '../../stores/navigation-store.ts';
 import { highlightHops } from '../../stores/highlight-store.ts';
 import { CommandText } from '../../ui/CommandText.tsx';
 import { formatClock } from '../../ui/format-clock.ts';
-import table from '../../ui/table.module.css';
 import { PropertyList } from '../../ui/PropertyList.tsx';
 import styles from './inspector.module.css';
 import waterfallStyles from './waterfall.module.css';
@@ -64,9 +63,7 @@ export function TraceDetails({ trace }: { trace: string }) {
         </p>
       )}
       <p>
-        <button type="button" className={table['linkish']} onClick={() => showEventsAt(atMs)}>
-          {t('trace.then', { at: formatClock(atMs, true) })}
-        </button>
+        <Button onClick={() => showEventsAt(atMs)}>{t('trace.then', { at: formatClock(atMs, true) })}</Button>
       </p>
       <TraceWaterfall parts={parts} />
     </div>

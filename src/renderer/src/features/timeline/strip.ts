@@ -8,7 +8,7 @@ import { niceMax, ticks, xOf, type TimeScale } from '../../ui/time-scale.ts';
 
 export const STRIP_MS = 300_000;
 const MARKS_HEIGHT = 18;
-const AXIS_HEIGHT = 16;
+const AXIS_HEIGHT = 18;
 
 /** `description` describes the event. Its tone sets the marker's colour and height. */
 export type TimelineMark = { atMs: number; description: EventText };
@@ -56,7 +56,7 @@ function drawAxis(context: CanvasRenderingContext2D, scale: TimeScale, height: n
     context.moveTo(x, 0);
     context.lineTo(x, height - AXIS_HEIGHT);
     // Labels include seconds, since ticks can be less than a minute apart.
-    if (x > 34 && x < scale.width - 34) context.fillText(formatClock(at), x, height - 4);
+    if (x > 34 && x < scale.width - 34) context.fillText(formatClock(at), x, height - 6);
   }
   context.stroke();
 }
