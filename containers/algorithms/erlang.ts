@@ -62,9 +62,8 @@ function isEnough(ratePerS: number, service: ServiceShape, servers: number, thre
 }
 
 /**
- * Returns the smallest number of servers that is enough. It is enough if 95 % of responses are within the threshold, or
- * if at most 1 % of requests have to queue. Returns null if more than 5 % of requests exceed the threshold even without
- * queueing.
+ * Returns the smallest number of servers with which 95 % of responses are within the threshold, or at most 1 % of
+ * requests have to queue. Returns null if more than 5 % of requests exceed the threshold even without queueing.
  */
 export function serversNeeded(ratePerS: number, service: ServiceShape, thresholdMs: number): number | null {
   if (lateWithoutQueueing(service, thresholdMs) > LATE_RATIO_MAX) return null;

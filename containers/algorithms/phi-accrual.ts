@@ -92,7 +92,7 @@ export function discountLocalPause(detector: PhiDetector, lateMs: number): void 
 
 /**
  * Resets the history after the heartbeat interval changed, because the old gaps no longer apply. The node's next
- * heartbeat still follows the old interval. If that was longer, the difference does not count as silence.
+ * heartbeat still follows the old interval. If the old interval was longer, the extra wait does not count as silence.
  */
 export function changeInterval(
   detector: PhiDetector,

@@ -1,9 +1,7 @@
 /**
- * Handles the primary's messages on a follower. A follower is either a secondary (a member of the view), which
- * reconciles its log with each new primary, or a learner (a new replica), which first receives a snapshot in chunks.
- * Both then receive writes as `prepare` messages. Messages of an older epoch are rejected (fencing). A shard's `last`,
- * `durable` and `committed` are the seqs of its last appended, synced and committed log entry. `learned` is a learner's
- * progress: of `chunks` in total, `taken` have arrived and `durable` are on disk.
+ * Handles the primary's messages on a follower. There are two kinds of follower. A secondary is a member of the view,
+ * and reconciles its log with each new primary. A learner is a new replica, and first receives a snapshot in chunks.
+ * Both then receive writes as `prepare` messages. Messages of an older epoch are rejected (fencing).
  */
 import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { PrimaryMessage, StoredOperation, SyncedEntry } from '../protocol/store-messages.ts';
@@ -109,8 +107,8 @@ function canConfirm(shard: Shard | undefined, epoch: number): boolean {
 }
 
 /**
- * Truncates this log to the part that it shares with a new primary's. `tailEpochs` lists the epochs of the primary's
- * entries after `committed`. Responds with `lacks` if this log is missing committed entries.
+ * Truncates this node's log to the part that it shares with the new primary's log. `tailEpochs` lists the epochs of the
+ * primary's entries after `committed`. The response has `lacks` set if this node is missing committed entries.
  */
 function onReconcile(out: DatanodeOutbox, from: string, message: Extract<PrimaryMessage, { t: 'reconcile' }>): void {
   const { state } = out;
@@ -242,7 +240,7 @@ export function applyChunk(
   learned.taken = chunk.number;
   if (learned.taken < learned.chunks) return;
   const { base } = learned;
-  // `logFloor` is the seq after which the log in memory begins.
+  // The in-memory log starts empty, at the snapshot's seq.
   Object.assign(shard, { committed: base, last: base, logFloor: base });
 }
 

@@ -1,8 +1,6 @@
 /**
  * The primary's side of replication: becoming primary, reconciling the followers' logs, filling gaps in those logs, and
- * resending lost messages. `shard.lead` holds the primary's state, and is null on other nodes. A member of the view
- * starts in the state `reconciling`, and a learner (a new replica) starts in `snapshot`. Both then move to `streaming`.
- * Commits wait for the followers in the ack set. The report `lacks` means that a node is missing committed entries.
+ * resending lost messages. The primary's state (`shard.lead`) is described in lead-state.ts.
  */
 import type { FollowerMessage } from '../protocol/store-messages.ts';
 import type { ShardView } from '../protocol/stream.ts';

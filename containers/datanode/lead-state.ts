@@ -33,8 +33,8 @@ export class Follower {
   /** When the primary started waiting for a response; null if none is outstanding. */
   unackedSinceMs: number | null;
   /**
-   * The last seq that the follower had before the most recent gap in its log. Used to recognise repeated nacks for one
-   * gap; -1 until a gap occurs.
+   * The follower's last seq when the primary last resent entries to fill a gap; -1 if it never has. Another nack with
+   * this seq is about the same gap.
    */
   gapResentAfter = -1;
   /** When the primary last resent entries to fill a gap. */

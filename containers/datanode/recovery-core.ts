@@ -1,9 +1,8 @@
 /**
  * Encodes log entries and recovers the datanode's state from them. A recovered shard does not resume its former role:
- * it stays `restarted` until it receives a newer epoch. A shard's data is stored as a series of `learn-chunk` entries.
- * The series starts with a `shard` entry in this node's own snapshot, or with a `learn-begin` entry in a snapshot from
- * the primary. `shard.learned` tracks the loading: `chunks` is the total, `taken` is the number applied so far, and
- * `base` is the last seq that the snapshot includes.
+ * it stays `restarted` until it receives a newer epoch. A shard's data is stored as a header entry followed by
+ * `learn-chunk` entries. The header is `shard` in this node's own snapshot, and `learn-begin` in a snapshot received
+ * from the primary.
  */
 import { OrreryError } from '../protocol/errors.ts';
 import { decodeWrite, pack, unpack, type WriteEntry } from '../protocol/record-codec.ts';

@@ -9,10 +9,9 @@ import type { StoredOperation } from '../protocol/store-messages.ts';
 export const RETRY_PREFIX = '~';
 
 /**
- * Limits how far in the future a timestamp may be, measured from the expiry cutoff. Operations expire in insertion
- * order, so one future timestamp from a faulty clock would keep all later operations in memory. Such an operation is
- * therefore treated as expired. The limit must exceed every deduplication window, or current timestamps would count as
- * future ones.
+ * An operation whose timestamp is more than this far past the expiry cutoff counts as expired. Operations expire in
+ * insertion order, so one future timestamp from a faulty clock would otherwise keep all later operations in memory. The
+ * limit must exceed every deduplication window, or current operations would expire too.
  */
 const AHEAD_MS_MAX = 3_600_000;
 
@@ -32,7 +31,10 @@ const COMPACT_ROWS_MIN = 1_024;
 export class Retries {
   /** Index from an id of the form `prefix.number` to its row position, keyed first by prefix and then by number. */
   readonly #positions = new Map<string, Map<number, number>>();
-  /** Rows in insertion order; those before `#first` have expired. Positions count from the first row ever added. */
+  /**
+   * Rows in insertion order; those before `#first` have expired. A row's position counts from the first row ever added,
+   * so compaction does not change it.
+   */
   readonly #rows = {
     /** The id's prefix; the whole id if it has no number. */
     family: [] as string[],
@@ -138,9 +140,9 @@ function base36Digit(code: number): number {
 }
 
 /**
- * Returns the part of an id before the dot, or the whole id if it has no number. Consecutive ids with the same prefix
- * share one string, which compares quickly. It also saves memory, because each new substring would keep its whole id
- * alive.
+ * Returns the part of an id before the dot, or the whole id if it has no number. Reuses the previous result if the
+ * prefix is the same. A shared string compares faster and saves memory, because V8 keeps the whole id alive for each
+ * new substring.
  */
 function prefixOf(id: string, number: number): string {
   if (number < 0) return id;

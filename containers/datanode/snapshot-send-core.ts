@@ -1,7 +1,6 @@
 /**
  * Sends a rate-limited snapshot of a shard to a learner (a new replica), then asks the headnode to add the learner to
- * the shard's view. Chunks are sent one at a time, each after the previous one is acknowledged. `shard.lead` is the
- * primary's state, and a follower with `isInAckSet` is one that commits wait for.
+ * the shard's view. Chunks are sent one at a time, each after the previous one is acknowledged.
  */
 import { Follower, type PrimaryState } from './lead-state.ts';
 import { beginTransfer, nextChunk } from './snapshot-chunks-core.ts';

@@ -1,8 +1,7 @@
 /**
  * The primary's write path: validates a write and sends it to all replicas in parallel (PREPARE). The write commits
- * once the whole ack set has acknowledged it: all members of the view, and any new replica that has caught up.
- * `shard.lead` holds the primary's state. A follower's `sent` and `acked` are the highest seqs that it was sent and has
- * acknowledged.
+ * once every node in the ack set has acknowledged it. The ack set consists of all members of the view and any new
+ * replica that has caught up.
  */
 import { crc32c } from '../algorithms/crc32c.ts';
 import type { ErrorCode, ErrorDetails } from '../protocol/errors.ts';
@@ -310,7 +309,9 @@ export function refused(code: ErrorCode, details: ErrorDetails): StoreResponse {
   return { t: 'refused', code, details };
 }
 
-/** Builds the response that makes a client retry, because this node is not the shard's primary in its epoch. */
+/**
+ * Builds the response that makes a client retry, because this node is not the shard's primary in the request's epoch.
+ */
 export function elsewhere(shard: number, epoch: number): StoreResponse {
   return { t: 'elsewhere', shard, epoch };
 }

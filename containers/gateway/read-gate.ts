@@ -5,7 +5,10 @@
 import { VALUE_BYTES_MAX } from '../protocol/record-limits.ts';
 import type { ClientRequest } from '../protocol/store-messages.ts';
 
-/** Limit on the worst-case total size of outstanding responses. It is below a datanode's 32 MB send buffer. */
+/**
+ * Limit on the worst-case total size of outstanding responses. It is below the send buffer limit of a datanode with 512
+ * MiB of memory, which is 32 MiB.
+ */
 const RESPONSE_BYTES_MAX = 24 * 1024 * 1024;
 /** Maximum size of a list page that includes values. */
 const PAGE_BYTES = 4 * 1024 * 1024;

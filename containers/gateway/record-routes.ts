@@ -145,7 +145,7 @@ async function instrumented<Result>(
   }
 }
 
-/** Returns the key from the URL, and the trace context of the request. */
+/** Returns the request's trace context and its subject: the record key, or the query of a list request. */
 function requestInfoOf({ headers, params, search }: HttpRequest): { traceparent?: unknown; subject: string } {
   return { traceparent: headers[TRACEPARENT_HEADER], subject: params['*'] ?? search };
 }
@@ -266,9 +266,9 @@ function writeOptionsOf(request: HttpRequest) {
 
 /**
  * Converts If-Unmodified-Since to a precondition on the record's current version, so that no other write can slip in
- * after the check. The header is ignored for a missing record. If the record was modified, the precondition is one that
- * never matches, and the datanode decides the response. The gateway cannot respond with 412 itself: the request may be
- * a retry of a write that succeeded, and only the datanode can tell.
+ * after the check. The header is ignored for a missing record. A modified record gets a precondition that never
+ * matches, so that the datanode decides the response. The gateway cannot respond with 412 itself: the request may be a
+ * retry of a write that succeeded, and only the datanode can tell.
  */
 async function withTimeCondition<Write extends { key: string; precondition?: Precondition }>(
   { client }: RecordRoutesOptions,

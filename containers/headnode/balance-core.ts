@@ -1,8 +1,7 @@
 /**
  * Rebalances replicas and primaries after nodes join. A replica moves in two steps, so that the replica count never
  * drops: a new one is added where rendezvous hashing places it, and then the surplus one is removed. Rebalancing runs
- * only in a healthy cluster, a few shards at a time. `state.joins` holds the running replica transfers by shard.
- * `state.announced` holds the views that were persisted and sent to the datanodes.
+ * only in a healthy cluster, a few shards at a time.
  */
 import type { ShardView } from '../protocol/stream.ts';
 import { isGone } from '../membership/membership.ts';

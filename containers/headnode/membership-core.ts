@@ -1,8 +1,4 @@
-/**
- * Datanode membership and its effect on the views. Failure detection itself is in containers/membership. `state.views`
- * holds each shard's newest view, and `state.announced` the last one that was persisted and sent out. `info.store` is
- * the id of a datanode's volume.
- */
+/** Datanode membership and its effect on the shard views. Failure detection itself is in containers/membership. */
 import type { DatanodeInfo } from '../protocol/store-messages.ts';
 import { type DetectorParameters, type MemberHealth, type MonitorEvent, type ShardView } from '../protocol/stream.ts';
 import {
@@ -77,8 +73,8 @@ function join(
   out.publish({ type: 'member-ready', node, incarnation });
   if (before !== undefined && before.info.store !== info.store) removeLostVolume(out, node);
   else renewEpochs(out, node);
-  // Persist the new volume id last, after the view changes. If the headnode crashes in between, it still has the old
-  // id. It then detects the replaced disk again when the datanode reconnects.
+  // Persist the new volume id only after the changed views. A headnode that crashes in between still has the old id, so
+  // it detects the replaced disk again when the datanode reconnects.
   out.persist({ kind: 'member', node, incarnation, info });
 }
 
@@ -97,9 +93,9 @@ export function sumOfEpochs(views: Iterable<ShardView>): number {
 }
 
 /**
- * Sends all views to a datanode, even those that do not list it: they tell it to drop those shards. A view is skipped
- * while its successor is being persisted. The outdated view might list a node that has lost its disk, and so make it a
- * primary without data.
+ * Sends all views to a datanode. A view that does not list the datanode tells it to drop that shard. Skips any view
+ * whose successor is still being persisted: the outdated view might make a node that has lost its disk a primary
+ * without data.
  */
 export function sendAllViews(out: HeadnodeOutbox, to: string): void {
   const views = [...out.state.announced.values()].filter((view) => isNewest(out.state, view));
@@ -138,8 +134,8 @@ export function onHeartbeat(out: HeadnodeOutbox, event: HeadnodeEventOf<'heartbe
   const { incarnation, inFlight } = beat;
   const member = state.members.get(node);
   if (member !== undefined && incarnation !== member.incarnation) return;
-  // If the sender is listed as dead or as having left, tell it to rejoin as a new incarnation. Treat an unknown sender
-  // the same way, because only such members are ever removed from the list.
+  // Tell a sender that is dead or has left to rejoin as a new incarnation. The same goes for an unknown sender, because
+  // a member is only removed from the list after it has died or left.
   if (member === undefined || isGone(member)) return out.send(node, { t: 'outdated', known: incarnation });
   const accepted = takeHeartbeat(member, beat, nowMs, state.settings.phi);
   if (accepted === null) return;

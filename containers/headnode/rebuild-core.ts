@@ -1,9 +1,9 @@
 /**
  * Rebuilds the shard views after the headnode lost its disk. Each datanode sends a block report: the state of every
- * shard that it holds. The reports are kept in `state.blocks`. The newest view in them may be outdated, because a node
- * that has not reported may know a later one. Any later view would be on the disk of one of this view's members, or of
- * its `joiner` (a new replica that was about to be added). So the view is trusted (`isCertain`) once all of those have
- * reported. If reports stay missing, the operator must order an unsafe recovery, which is published as an event.
+ * shard that it holds. The newest reported view may be outdated, because a node that has not reported may know a later
+ * one. Only two kinds of node can have a later view on disk: the reported view's members, and a new replica that was
+ * about to be added (`joiner`). So a view is trusted once all of these nodes have reported. If a report never arrives,
+ * the operator must order an unsafe recovery, which is published as an event.
  */
 import type { BlockReport } from '../protocol/store-messages.ts';
 import type { ShardView } from '../protocol/stream.ts';

@@ -1,7 +1,7 @@
 /**
- * Re-replicates under-replicated shards, drains nodes, and removes members that lag or fail. A `Join` is a running
- * transfer of a shard from its primary (`from`) to a new replica (`node`). It starts with a `learn` command; the
- * primary reports progress with `learning`, and finally asks to `add` the replica to the view.
+ * Re-replicates under-replicated shards, drains nodes, and removes members that lag or fail. To add a replica, the
+ * headnode sends a `learn` command to the shard's primary. The primary transfers the shard and reports its progress in
+ * `learning` messages. Finally it sends `add`, which asks the headnode to add the new replica to the view.
  */
 import type { DatanodeMessage } from '../protocol/store-messages.ts';
 import type { CorruptionRemedy, ShardView, StoreReason } from '../protocol/stream.ts';
@@ -296,8 +296,8 @@ function onCorrupt(out: HeadnodeOutbox, message: Extract<DatanodeMessage, { t: '
   const report = (remedy: CorruptionRemedy): void => {
     out.publish({ type: 'corruption-found', node, shard, key, place, remedy, reason });
   };
-  // Only publish the event if no shard is affected or the node has already handled the corruption. The remedy
-  // `withheld` means that the data is not served; `copied-again` means that the replica is rebuilt.
+  // If the report names no shard, or the datanode has already handled the corruption, just publish the event.
+  // `withheld` means that the data is not served.
   if (shard === null || message.remedy !== null) return report(message.remedy ?? 'withheld');
   const view = state.views.get(shard);
   // Ignore the report if the view has changed since it was sent.

@@ -28,7 +28,8 @@ export function headnodeRoutes(service: HeadnodeService, context: RoleContext): 
       body: unsafeRecoveryBody,
       responses: { 200: recoveryResponse, 202: recoveryResponse, 409: 'nothing is lost' },
       async handle(request) {
-        // `empty`: recreate shards without any replica as empty. `preview`: only report the expected losses.
+        // `empty` recreates the shards that have no replica left, without their data. `preview` only reports the
+        // expected losses.
         const { empty, preview } = await request.readJson(unsafeRecoveryBody);
         const expected = service.previewRecovery(empty);
         if (preview) return { status: 200, json: expected };

@@ -57,7 +57,7 @@ export type DatanodeMember = MonitoredNode & {
   inFlight: number;
 };
 
-/** A transfer of a replica to a new member. */
+/** A running transfer of a shard from its primary (`from`) to a new replica (`node`). */
 export type Join = {
   /** Id of the repair, shared by all events about this transfer. */
   repair: string;

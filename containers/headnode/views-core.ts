@@ -1,7 +1,7 @@
 /**
  * All changes to shard views. A view lists a shard's members (its replicas) and its primary. Every change raises the
- * view's epoch, and is written to disk before it is announced. `state.joins` holds, by shard, the running transfer to a
- * new replica (`node`); any view change ends it.
+ * view's epoch, and is written to disk before it is announced. A change also ends any running transfer of the shard to
+ * a new replica.
  */
 import { acrossDomains, rendezvous } from '../algorithms/rendezvous.ts';
 import type { ShardView, StoreReason } from '../protocol/stream.ts';
@@ -89,8 +89,8 @@ export function removeMember(out: HeadnodeOutbox, node: string, views: Iterable<
     const { shard } = view;
     const next = withoutMember(out, view, node);
     if (next !== null) recordLoss(out, shard, reason);
-    // The node may not be a member yet, but the target of a running transfer. The primary may already be waiting for
-    // its acks, and would wait forever. A new epoch ends that wait.
+    // The node may be the target of a running transfer and not yet a member. If the primary already waits for that
+    // node's acks, it would wait forever. A new epoch ends the wait.
     const wasOnlyReceiving = next === null && state.joins.get(shard)?.node === node;
     changed.push(wasOnlyReceiving ? sameMembers(out, view) : next);
   }
@@ -177,8 +177,8 @@ export function dropSurplus(out: HeadnodeOutbox, view: ShardView, node: string):
  */
 export function replaceViews(out: HeadnodeOutbox, recovered: readonly ShardView[], reason: StoreReason): void {
   const views = recovered.map((view) => {
-    // `nextView` rejects a view whose epoch is not the current one. So pass the view with the current epoch, and set
-    // its real epoch as a change.
+    // `nextView` accepts only a view with the current epoch. So pass that epoch in the view, and the recovered epoch in
+    // the `changes` argument.
     const currentEpoch = out.state.views.get(view.shard)?.epoch ?? 0;
     return nextView(out, { ...view, epoch: currentEpoch }, { epoch: view.epoch });
   });

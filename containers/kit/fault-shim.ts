@@ -19,8 +19,8 @@ export type RuleState = { rule: FaultRule; counts: RuleCounts };
 export const PASS: FrameDelivery = Object.freeze({ copies: 1, delayMs: 0 });
 
 /**
- * Maximum delay of the expiry timer, because `setTimeout` overflows at about 24 days. The timer is set again when it
- * fires.
+ * Maximum delay of the expiry timer, which is set again when it fires. The cap is needed because `setTimeout` overflows
+ * at about 24 days.
  */
 const TIMER_MS_MAX = 60_000;
 /** Maximum number of ended rules that are kept for reporting. */

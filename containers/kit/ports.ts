@@ -10,7 +10,7 @@ export interface Clock {
   monotonicMs(): number;
   /** Calls back once after `delayMs`; returns a canceller. */
   after(delayMs: number, callback: () => void): () => void;
-  /** Calls back every `intervalMs`, scheduled against absolute time; returns a canceller. */
+  /** Calls back every `intervalMs`, on a fixed schedule that does not drift; returns a canceller. */
   every(intervalMs: number, callback: (lateMs: number) => void): () => void;
 }
 

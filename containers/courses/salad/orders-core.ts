@@ -1,10 +1,14 @@
 /**
- * Handles fruit orders and the workers that poll for their tasks (the course's protocol B). An order is a batch of
- * tasks, one per fruit. The tasks wait in a separate part of the queue (`pulled`) until a worker fetches them. Workers
- * send no heartbeats while busy, so a lease covers the whole execution time. A batch's `order` field is `open` until a
- * client is told that the order is finished, or until an external master takes the order over. Only orders that have
- * not started can be taken over. Each handler returns its result directly. It calls `out.respond` with the kind `set`
- * only to signal that the request is complete and its log entries are durable.
+ * Handles fruit orders and the workers that poll for their tasks (the course's protocol B).
+ *
+ * An order is a batch of tasks, one per fruit. The tasks wait in a separate part of the queue (`pulled`) until a worker
+ * fetches them. Workers send no heartbeats while busy, so a lease covers the whole execution time.
+ *
+ * An order stays `open` until a client is told that it is finished, or until an external master takes it over. Only
+ * orders that have not started can be taken over.
+ *
+ * Each handler returns its result directly. The call `out.respond(request, { kind: 'set' })` carries no result; it only
+ * signals that the request is complete and its log entries are durable.
  */
 import { drawSeconds } from '../../protocol/external.ts';
 import { createBatch, acceptBatch } from '../../master/decisions/batches-core.ts';

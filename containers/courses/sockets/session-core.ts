@@ -1,9 +1,12 @@
 /**
  * The state machine of one plain TCP connection (the course's protocol C), without I/O. It identifies the peer, finds
- * message boundaries and decides the responses. A session's role starts as `unknown`, and the peer's first keyword sets
- * it: a `client` sends messages, a `datanode` sends heartbeats, and an `exercise` peer only exchanges greetings. The
- * protocol has no framing, so a message is everything that arrives before a short pause. A message has at most 2,048
- * bytes and never ends within a character. Each message is stored and answered before the next is read.
+ * message boundaries and decides the responses.
+ *
+ * The peer's first keyword sets its role: a `client` sends messages, a `datanode` sends heartbeats, and an `exercise`
+ * peer only exchanges greetings.
+ *
+ * The protocol has no framing, so a message is everything that arrives before a short pause. A message has at most
+ * 2,048 bytes and never ends within a character. Each message is stored and answered before the next is read.
  */
 import { otherProtocol } from '../../algorithms/other-protocol.ts';
 import { notHttpResponse } from '../../protocol/not-http-response.ts';
@@ -172,8 +175,8 @@ function withoutPadding(bytes: Uint8Array): Uint8Array {
 function withoutLeadingMarker(bytes: Uint8Array): Uint8Array {
   const hasByteOrderMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
   if (hasByteOrderMark) return bytes.slice(3);
-  // A NUL that is followed by binary data is not a string terminator. If nothing follows it, 32 (a space) stands in for
-  // the next byte.
+  // A leading NUL is a string terminator unless binary data follows it. A missing next byte counts as text (32 is a
+  // space).
   const hasLateTerminator = bytes[0] === 0 && !isBinary(bytes[1] ?? 32);
   return hasLateTerminator ? bytes.slice(1) : bytes;
 }

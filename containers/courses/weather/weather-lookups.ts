@@ -1,8 +1,7 @@
 /**
  * Weather lookups with request coalescing, a cache and a circuit breaker. Each reading is stored before it is returned.
- * If the weather source is unavailable, the error includes the last known reading. The breaker protects Open-Meteo, not
- * the demo source. It opens after consecutive failures, for a cooldown that ends at `restsUntilMs`, and then allows one
- * trial request. Open-Meteo's rate limits (quotas) reset at the start of the next minute, hour or day.
+ * If the weather source is unavailable, the error includes the last known reading. The breaker applies to Open-Meteo,
+ * not to the demo source. It opens after consecutive failures, and allows one trial request after a cooldown.
  */
 import type { Clock } from '../../kit/ports.ts';
 import { messageOf } from '../../protocol/errors.ts';

@@ -61,7 +61,7 @@ function assignTask(out: MasterOutbox, row: TaskRow, webhook: Webhook, calls: We
   }
 }
 
-/** Returns the free worker whose last task is oldest, skipping those in a backoff or cooldown (`restUntilMs`). */
+/** Returns the free worker that has gone longest without a new task. Skips workers in a backoff or cooldown. */
 function longestIdle(out: MasterOutbox, webhooks: readonly Webhook[]): Webhook | null {
   let chosen: Webhook | null = null;
   for (const webhook of webhooks) {

@@ -1,9 +1,8 @@
 /**
  * Membership, health and task handling for webhook workers (the course's protocol A). They are cluster members like
  * built-in workers, but run one task at a time. They receive tasks over HTTP, and health checks replace heartbeats. A
- * failed check declares the worker dead and sets `forgetAtMs`, the time of its removal; a later successful check resets
- * it to null. Registrations are persisted in the master's log, because the course's programs register only once, at
- * startup.
+ * worker that fails a check is declared dead, and is removed later unless it passes a check in the meantime.
+ * Registrations are persisted in the master's log, because the course's programs register only once, at startup.
  */
 import { describeError, type ErrorCode, type ErrorDetails } from '../../protocol/errors.ts';
 import type { ExternalStep, WebhookTask } from '../../protocol/external.ts';

@@ -22,8 +22,8 @@ export type DialerOptions = {
   /** `host:port`. */
   address: string;
   /**
-   * The peer that is expected at `address`; the connection is closed if another one responds. The handshake alone is
-   * not enough: a stopped node's address may be reassigned to another node of the same cluster.
+   * The peer that is expected at `address`; the connection is closed if another one responds. The handshake proves only
+   * that the peer belongs to the cluster, and a stopped node's address may be reassigned to another of its nodes.
    */
   peer: { role: Role; node?: string };
   self: Self;
@@ -94,8 +94,8 @@ export class FrameDialer {
     if (head.t === 'welcome' && typeof head['node'] === 'string') {
       const isWrongPeer = head['role'] !== peer.role || (peer.node !== undefined && head['node'] !== peer.node);
       if (isWrongPeer) return connection.close(`${head['node']} answered instead of ${peer.node ?? `a ${peer.role}`}`);
-      // Injected packet loss is configured per peer name, and `#dial` could only apply it for the expected name. If the
-      // peer has another name, apply the loss for that name now.
+      // `#dial` applied injected packet loss for the expected peer name. Loss is configured per name, so apply it again
+      // if the peer turns out to have another name.
       if (head['node'] !== this.#peerName && drawHandshakeLoss(shim, head['node']))
         return connection.close('lost by a fault');
       this.#peerName = head['node'];

@@ -14,9 +14,8 @@ export class RefusedPeers {
   readonly #clock: Clock;
   readonly #report: (refused: RefusedPeer) => void;
   /**
-   * Rejections that are waiting for the next report, by error code. A code has an entry for `REPEAT_INTERVAL_MS` after
-   * each report; the value is null until another rejection occurs. A rejection whose code has no entry is reported
-   * immediately.
+   * For each error code reported within the last `REPEAT_INTERVAL_MS`: the rejections since that report, or null if
+   * there were none. A rejection with any other code is reported immediately.
    */
   readonly #repeats = new Map<string, RefusedPeer | null>();
 

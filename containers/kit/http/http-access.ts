@@ -60,8 +60,8 @@ export class HttpAccess {
     for (const name of [authority, host]) {
       if (!this.isKnownHost(name)) throw new OrreryError('foreign-host', { host: String(name).slice(0, HOST_SHOWN) });
     }
-    // Reject requests that Orrery meant for a webhook worker. Otherwise a worker could register a node's URL and make
-    // Orrery call that node.
+    // Reject Orrery's own calls to webhook workers. Otherwise a worker could register a node's URL and make Orrery call
+    // that node.
     if (headers['user-agent'] === WEBHOOK_AGENT) throw new OrreryError('foreign-page', { origin: 'a webhook' });
     if (origin !== undefined && this.origins.has(origin)) return origin;
     const foreign = foreignPage(headers);

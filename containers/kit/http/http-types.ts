@@ -134,8 +134,9 @@ export class HttpRequest implements Responder {
 export type StreamWrite = (chunk: string | Uint8Array) => boolean;
 
 /**
- * A route's response, with at most one of `json`, `body` and `stream`. A stream ends when its function completes; if
- * that throws, the connection is aborted. `bufferedBytes` returns the amount not yet sent.
+ * A route's response, with at most one of `json`, `body` and `stream`. A streamed response ends when the `stream`
+ * function completes, and the connection is aborted if the function throws. `bufferedBytes` returns the amount not yet
+ * sent.
  */
 export type HttpResponse = {
   status: number;

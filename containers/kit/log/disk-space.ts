@@ -4,7 +4,7 @@ import { statfs } from 'node:fs/promises';
 /** Free space that is kept for metadata changes, writes in flight and deletes. */
 const FREE_BYTES_MIN = 16 * 1024 * 1024;
 
-/** Free space level. At `short` the log should be compacted; at `low` new data is rejected. */
+/** Free space level: `short` is an early warning that triggers compaction; `low` is worse, and new data is rejected. */
 export type DiskSpace = 'ok' | 'short' | 'low';
 
 /**

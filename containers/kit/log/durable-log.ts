@@ -334,8 +334,8 @@ export class DurableLog {
   /** Deletes older snapshots, and the segments whose entries are all in the current snapshot. */
   async #dropCovered(): Promise<void> {
     const obsolete: string[] = [];
-    // A segment ends just before the next one begins. So the snapshot covers the first segment if it reaches the entry
-    // before the second segment's first index.
+    // A segment's last entry comes just before the next segment's first. Drop the oldest segment while the snapshot
+    // includes that last entry.
     while (this.#segments[1] !== undefined && this.#segments[1] <= this.#snapshotIndex + 1) {
       obsolete.push(this.#segmentPath(this.#segments[0] ?? 0));
       this.#segments.shift();

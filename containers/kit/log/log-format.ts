@@ -61,8 +61,8 @@ export function scanEntries(bytes: Buffer, visit?: (entry: Uint8Array, position:
 }
 
 /**
- * Whether a segment has format version 1, which does not mark the start of each write. A segment that starts with zeros
- * does not count: there, a crash lost the beginning of the first write.
+ * Whether a segment has format version 1, which does not mark the start of each write. False for a segment that starts
+ * with zeros, because that only means that a crash lost the beginning of its first write.
  */
 export function isUnmarked(segment: Uint8Array): boolean {
   const length = segment.subarray(0, 4);
