@@ -18,7 +18,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   peers: () => import('./peers.ts'),
   requests: () => import('./requests.ts'),
 };
-/** Benches that read files. */
+/** Benchmarks that accept input files. */
 const READERS = new Set(['requests']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;

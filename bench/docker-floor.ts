@@ -29,7 +29,7 @@ export class DockerFloor {
     return new DockerFloor(inspected);
   }
 
-  /** Milliseconds from the first `docker run` until every container has answered once. */
+  /** Milliseconds from the first `docker run` until every container has responded once. */
   async run(count: number): Promise<number> {
     const startedMs = performance.now();
     const names = Array.from({ length: count }, () => this.#made++);

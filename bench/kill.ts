@@ -1,6 +1,6 @@
 /**
- * From a click on Kill until the window has drawn the tombstone, with the default cluster on Docker, against the
- * time that `docker kill` takes for the same container.
+ * Time from a click on Kill until the window has drawn the dead node's tombstone, with the default cluster on Docker.
+ * The baseline is `docker kill` of the same container.
  */
 import type { Page } from '@playwright/test';
 import type { Client } from '#contract/contract.ts';
@@ -10,7 +10,10 @@ import { isRunning, until, withPanel } from './own-panel.ts';
 import { openWindow } from './panel/window.ts';
 
 const NODE = 'worker-1';
-/** No event tells when a respawned node and Docker are idle again, and their work would count towards the next kill. */
+/**
+ * Wait between kills, so that work left from respawning a node does not count towards the next kill. No event signals
+ * when the node and Docker are idle again.
+ */
 const SETTLE_MS = 1_500;
 
 export function run({ quick, say }: Options): Promise<Figures> {

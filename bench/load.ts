@@ -98,7 +98,7 @@ async function ours(url: string, plan: Partial<LoadPlan>, seconds: number): Prom
   const { stdout, cpuS: allCpuS } = await timedRun(given);
   const cpuS = await beyondStart('ours', allCpuS, () => timedRun({ ...given, durationMs: 1_000, requestsMax: 1 }));
   const { ok, errors } = JSON.parse(stdout) as LoadSummary;
-  // Requests that the server could not take are missing from the rate.
+  // Requests that the server could not accept do not count towards the rate.
   if (Object.keys(errors).length > 0) throw new Error(`our generator met errors: ${JSON.stringify(errors)}`);
   return { requests: ok, seconds, cpuS };
 }
@@ -206,7 +206,7 @@ async function percentileError(say: (line: string) => void): Promise<number> {
   }
 }
 
-type Server = { url: string; stop(): void; /** Ends it; gives what it says last. */ end(): Promise<string> };
+type Server = { url: string; stop(): void; /** Stops it; returns its last output line. */ end(): Promise<string> };
 
 async function startServer(...stall: number[]): Promise<Server> {
   const child = spawn(process.execPath, [file('plain-server.ts'), ...stall.map(String)], {

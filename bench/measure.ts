@@ -1,11 +1,11 @@
-/** Small statistics for benches, and the one way a bench reports. */
+/** Statistics and output helpers shared by all benchmarks. */
 import { cpus, loadavg } from 'node:os';
 
 export type Figures = Record<string, number>;
 /** `say` logs a human-readable line. `files`: additional inputs, for benchmarks that read files. */
 export type Options = { quick: boolean; files?: readonly string[]; say(line: string): void };
 
-/** Middle value; the mean of the two middle ones for an even count. Throws on an empty list. */
+/** The median; for an even count, the mean of the two middle values. Throws on an empty list. */
 export function median(values: readonly number[]): number {
   if (values.length === 0) throw new Error('no values to take a median of');
   const sorted = [...values].sort((a, b) => a - b);
@@ -30,7 +30,7 @@ export async function interleaved(
   return values;
 }
 
-/** `12.3 (11.9 … 14.0, n=5)` */
+/** Formats the median, range and count: `12.3 (11.9 … 14.0, n=5)`. */
 export function describe(values: readonly number[], digits = 1): string {
   return `${median(values).toFixed(digits)} (${Math.min(...values).toFixed(digits)} … ${Math.max(...values).toFixed(digits)}, n=${values.length})`;
 }

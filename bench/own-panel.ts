@@ -31,7 +31,7 @@ export async function until(client: Client, is: (snapshot: ClusterSnapshot) => b
   return waitFor(client, { afterSeq: seq, limitMs: LIMIT_MS }, ({ snapshot }) => is(snapshot));
 }
 
-/** Workers in a state. */
+/** Returns the workers that are in `state`. */
 export const workersIn = ({ nodes }: ClusterSnapshot, state: string) =>
   nodes.filter((node) => node.role === 'worker' && node.state === state);
 
@@ -47,13 +47,13 @@ export async function spawnWorkers(client: Client, count: number): Promise<strin
   return nodes;
 }
 
-/** Resolves when they are gone. */
+/** Removes the nodes and resolves when they are gone. */
 export async function removeNodes(client: Client, nodes: string[]): Promise<void> {
   await client.call('nodes.remove', { nodes });
   await until(client, (snapshot) => !snapshot.nodes.some(({ node }) => nodes.includes(node)));
 }
 
-/** Memory of a container. The third reading counts, because the first ones may still include the start. */
+/** A container's memory use in MB. Uses the third reading, because earlier ones may still reflect its startup. */
 export async function memoryMb(client: Client, name: string): Promise<number> {
   const abort = new AbortController();
   let readings = 0;

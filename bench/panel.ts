@@ -1,7 +1,7 @@
 /**
- * The window under load: frames a second with 20, 200 and 1,000 nodes and 2,000 requests/s in Chromium without a GPU,
- * and memory over the run. Also the cost of an idle window, and of the panel's own process with 100 idle nodes. The
- * cluster is fake; the panel and the window are those that are shipped.
+ * Measures the window under load: frame rate and memory with 20, 200 and 1,000 nodes at 2,000 requests/s, in Chromium
+ * without a GPU. Also measures the cost of an idle window, and of the panel process with 100 idle nodes. The cluster is
+ * fake; the panel and the window are the production builds.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The cluster against the tools that people would use instead, all as plain processes on loopback: tasks whose result
- * is awaited against HAProxy, durable tasks against BullMQ, records against etcd. An error on any side fails the bench.
+ * Compares the cluster with established tools, all as plain processes on loopback: synchronous tasks with HAProxy,
+ * durable tasks with BullMQ, and records with etcd. An error on either side fails the benchmark.
  */
 import type { Figures, Options } from './measure.ts';
 import { logMachine } from './measure.ts';

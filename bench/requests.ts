@@ -1,6 +1,7 @@
 /**
- * Share of requests of which every call is found, and no other: on recorded calls (files given by their paths), and on
- * `examples/shop`, whose services pass on a header that only this bench reads.
+ * Measures the fraction of requests whose call tree is reconstructed exactly. Runs on recorded calls (files given as
+ * arguments) and on `examples/shop`. The shop's services forward a header that only this benchmark reads, as the ground
+ * truth.
  */
 import { chmod, cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,7 +22,7 @@ const IN_FLIGHT = [1, 6, 24, 60];
 const SHOP = path.resolve(import.meta.dirname, '../examples/shop');
 const TRUTH = path.resolve(import.meta.dirname, 'requests/told-truth.mjs');
 const SERVICES = ['web', 'api', 'store', 'queue', 'packer', 'visitors'];
-/** Taps report an answer half a second after its last byte. */
+/** Taps report a response half a second after its last byte. */
 const LAST_REPORT_MS = 1_500;
 
 export async function run(options: Options): Promise<Figures> {
@@ -56,11 +57,11 @@ function judge(calls: readonly KnownCall[]): { right: number; sure: number; righ
   return { right: shareRight(requests), sure: sure.length / requests.length, rightOfSure: shareRight(sure) };
 }
 
-/** Under the traffic of its own visitors, then with twenty more that never pause. */
+/** Measures the shop under its own traffic, then with 20 more clients that never pause. */
 async function measureShop({ quick, say }: Options): Promise<Figures> {
   const folder = await mkdtemp(path.join(tmpdir(), 'orrery-bench-shop-'));
   try {
-    // Services run as a user of their own.
+    // The services run as a different user, who must be able to read the folder.
     await chmod(folder, 0o755);
     await cp(SHOP, folder, { recursive: true });
     await cp(TRUTH, path.join(folder, 'told-truth.mjs'));
@@ -109,7 +110,10 @@ async function underLoad<T>(client: Client, visitors: number, measure: () => Pro
   }
 }
 
-/** All calls that were seen in this time, each with the one that it was made for. Of parts of requests `request` is empty. */
+/**
+ * Returns all calls observed during `forMs`, each with its true parent. `request` is empty for the calls of a request
+ * that was only partly observed.
+ */
 async function observe(client: Client, forMs: number): Promise<KnownCall[]> {
   const over = new AbortController();
   const seen: ObservedRequest[] = [];
@@ -130,11 +134,12 @@ async function observe(client: Client, forMs: number): Promise<KnownCall[]> {
   }));
   const called = new Set(calls.map(({ to }) => to));
   return [...Map.groupBy(calls, ({ request }) => request)].flatMap(([request, own]) => {
-    // The first call was made by nobody who is called himself; requests that began before are seen without it.
+    // The root call comes from a service that receives no calls. It is missing if the request began before the
+    // observation.
     const first = own.find(({ from }) => !called.has(from));
     const isWhole =
       request !== '' && first !== undefined && first.sentMs > startMs + WARM_UP_MS && first.returnedMs < endMs;
-    // Each service of the shop has one part in a request.
+    // Each service is called at most once per request, so a call's parent is the call to its sender.
     return own.map((call) => ({
       ...call,
       request: isWhole ? request : '',
@@ -153,7 +158,10 @@ async function toldBy(client: Client, node: string): Promise<Told[]> {
   return lines;
 }
 
-/** The request that each callee was told of, by callee and arrival: on a connection they come one after the other. */
+/**
+ * Maps callee and arrival time to the request id that the callee logged. Requests on one connection arrive in sequence,
+ * so a call matches the next log line with its port.
+ */
 function matched(seen: readonly ObservedRequest[], told: ReadonlyMap<string, Told[]>): Map<string, string> {
   const result = new Map<string, string>();
   for (const { seenBy, to, callerPort, askedUs } of seen) {

@@ -1,7 +1,7 @@
 /**
- * `npm run bench:setup`: installs what the benches compare with, apart from the project's own dependencies:
- * Debian packages by apt-get (which needs root), npm packages from the lockfile in bench/peers. What is
- * there already is left alone. Prints the versions.
+ * `npm run bench:setup`: installs the tools that the benchmarks compare with, separately from the project's
+ * dependencies. Debian packages come from apt-get (which needs root), npm packages from the lockfile in bench/peers.
+ * Skips what is already installed, and prints the versions.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,7 +9,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { peerVersions, PEERS_FOLDER } from './compute/peer-versions.ts';
 
-/** Program by Debian package. */
+/** Maps each Debian package to the program that it installs. */
 const PACKAGES = {
   haproxy: 'haproxy',
   'redis-server': 'redis-server',
@@ -39,7 +39,7 @@ function installPackages(): void {
     run(program, rest);
   };
   apt('update', '-qq');
-  // Debian starts a service with its package; the benches start their own, on free ports.
+  // Installing a Debian package starts its service, but the benchmarks start their own instances on free ports.
   apt('install', '-y', '-qq', '--no-install-recommends', ...missing);
 }
 

@@ -1,10 +1,10 @@
 /**
- * `npm run soak -- store --minutes 10 [--seed 1]`: real containers under faults, every history checked.
- * `npm run soak -- workers [--workers 1000]`: workers started and removed in turn, nothing left behind.
- * `npm run soak -- queue --kills 200 [--per-second 500] [--seed 1]`: a real master killed again and again.
- * `npm run soak -- faults --kills 20 [--engine docker]`: a panel killed in the middle of faults of every kind.
- * `npm run soak -- hosts --cuts 20`: hosts cut off from the cluster and back, under load. Needs root and Linux.
- * `npm run soak -- simulation [--seeds 5000] [--seed 1]`: the simulator over many seeds, from one that differs each time.
+ * `npm run soak -- store --minutes 10 [--seed 1]`: real containers under faults; checks every history.
+ * `npm run soak -- workers [--workers 1000]`: starts and removes workers repeatedly; checks for leaks.
+ * `npm run soak -- queue --kills 200 [--per-second 500] [--seed 1]`: kills a real master repeatedly.
+ * `npm run soak -- faults --kills 20 [--engine docker]`: kills the panel while faults of every kind are active.
+ * `npm run soak -- hosts --cuts 20`: partitions and reconnects hosts under load. Needs root and Linux.
+ * `npm run soak -- simulation [--seeds 5000] [--seed 1]`: simulates many seeds; the default start differs per run.
  */
 import { parseArgs } from 'node:util';
 import { execute } from '../scripts/test/stages.mjs';
@@ -58,7 +58,10 @@ async function main(): Promise<number> {
   return 0;
 }
 
-/** The simulator prints which seed failed, and how to replay it. The unit tests take the first few. */
+/**
+ * Runs the simulator on a range of seeds. It prints any seed that fails, and how to replay it. The unit tests cover the
+ * first few seeds.
+ */
 async function searchSeeds(from: number, seeds: number): Promise<{ seeds: number }> {
   for (const scenario of ['compute', 'store']) {
     const range = ['--from', String(from), '--seeds', String(seeds)];

@@ -69,7 +69,7 @@ async function killAndWait(client: Client, node: string): Promise<number> {
   return performance.now() - startedMs;
 }
 
-/** From the npm command until its line says that everything is ready. Each cluster is stopped by a signal to npm. */
+/** Times from the npm command until it prints that everything is ready. Each cluster is stopped by a signal to npm. */
 async function measureWarmStarts(rounds: number): Promise<number[]> {
   const home = await mkdtemp(path.join(tmpdir(), 'orrery-bench-'));
   const values: number[] = [];

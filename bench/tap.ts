@@ -124,9 +124,9 @@ async function measureCost(bench: Bench): Promise<Figures> {
 }
 
 /**
- * Throughput per CPU second of nginx, wrk and `others`, which compete for the same cores. Unlike requests per second,
- * it is independent of other load. `othersShare`, their fraction of that CPU time, is also independent of the machine's
- * speed, but excludes the kernel's packet copies.
+ * Measures requests per CPU second of nginx, wrk and `others` together, which compete for the same cores. Unlike
+ * requests per second, this does not depend on other load. `othersShare` is the fraction of that CPU time used by
+ * `others`. It does not depend on the machine's speed either, but excludes the kernel's packet copies.
  */
 async function loadWith(bench: Bench, others: readonly string[]): Promise<{ perCpuS: number; othersShare: number }> {
   const cpuNs = async (containers: readonly string[]) => {

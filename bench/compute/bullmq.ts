@@ -79,7 +79,7 @@ export class BullMq {
   }
 }
 
-/** Resolves when it is ready. */
+/** Starts a BullMQ child process and resolves when it is ready. */
 async function fork(stage: Stage, name: string, ...args: string[]): Promise<Child> {
   const program = path.join(PEERS_FOLDER, `bullmq-${name}.mjs`);
   const child = stage.start(`bullmq ${name}`, process.execPath, [program, ...args], { NODE_ENV: 'production' }, true);
@@ -90,7 +90,7 @@ async function fork(stage: Stage, name: string, ...args: string[]): Promise<Chil
 async function nextMessage({ name, process: child }: Child): Promise<Message> {
   const over = new AbortController();
   const ended = once(child, 'exit', over).then(() => [{ kind: 'failed', reason: `${name} ended` }]);
-  // Once the child has responded, its exit is no longer awaited.
+  // Prevents an unhandled rejection when the child responds first and the wait for its exit is aborted.
   ended.catch(() => undefined);
   const [message] = (await Promise.race([once(child, 'message', over), ended])) as [Message];
   over.abort();

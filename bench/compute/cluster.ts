@@ -4,7 +4,7 @@ import path from 'node:path';
 import { HttpClient } from './http-client.ts';
 import type { Child, Stage } from './processes.ts';
 
-/** The nodes' programs, which are built before a bench runs. */
+/** Folder of the nodes' bundles, which are built before a benchmark runs. */
 export const BUNDLES = path.resolve(import.meta.dirname, '..', '..', 'out', 'containers');
 
 export const CLUSTER = 'bench';
@@ -48,7 +48,7 @@ export async function startMonitor(
   return { node, http: Number(http), frames: Number(frames) };
 }
 
-/** `ORRERY_BENCH_PROFILE` names a folder for processor profiles of all nodes. */
+/** `ORRERY_BENCH_PROFILE` names a folder for CPU profiles of all nodes. */
 export async function startNode(stage: Stage, node: string, environment: Record<string, string> = {}): Promise<Child> {
   const role = node.replace(/-\d+$/, '');
   const data = path.join(stage.folder, node);

@@ -1,4 +1,6 @@
-/** Client for durable tasks. An acknowledged task is synced to disk, and so is one that a read reports as done. */
+/**
+ * Client for durable tasks. A task is on disk once it is acknowledged, and its result once a read reports it as done.
+ */
 import { HttpClient } from './http-client.ts';
 import type { Stage } from './processes.ts';
 
@@ -19,7 +21,7 @@ export class DurableClient {
     this.#reader = new HttpClient(port);
   }
 
-  /** From the first enqueue until all results are stored, s. A sample of the results is checked afterwards. */
+  /** Seconds from the first enqueue until all results are stored. A sample of the results is checked afterwards. */
   async enqueueAndFinish({ tasks, batch, inFlight, payload }: Run): Promise<number> {
     while (this.#clients.length < inFlight) this.#clients.push(new HttpClient(this.#port));
     const before = await this.#counts();

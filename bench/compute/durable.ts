@@ -1,4 +1,4 @@
-/** Durable tasks, enqueue acknowledged as synced → executed → result stored: ours against BullMQ on Redis. */
+/** Compares durable tasks on Orrery and on BullMQ with Redis: synced enqueue, execution and stored result. */
 import { describe, interleaved, median } from '../measure.ts';
 import type { Figures, Options } from '../measure.ts';
 import { BullMq, REDIS_SETTINGS } from './bullmq.ts';
@@ -9,7 +9,9 @@ import type { Stage } from './processes.ts';
 const WORKERS = 2;
 const CONCURRENCY = 64;
 const PAYLOAD = '4 * (2 + 3)';
-/** Clients that enqueue at the same time. Below the 10,000 unfinished tasks that our queue takes. */
+/**
+ * Workloads. `inFlight` clients enqueue concurrently; `tasks` stays below the queue's limit of 10,000 unfinished tasks.
+ */
 const BATCHED = { tasks: 8_000, batch: 100, inFlight: 4, payload: PAYLOAD };
 const SINGLE = { tasks: 4_000, batch: 1, inFlight: 32, payload: PAYLOAD };
 
@@ -29,7 +31,7 @@ export async function measureDurable(stage: Stage, { quick, say }: Options): Pro
       stage.check();
       return sized.tasks / tookS;
     };
-    // Not counted: the first round finds both sides cold.
+    // Warm-up round for both systems; not measured.
     await perSecond(ours);
     await perSecond(bull);
     const { a, b } = await interleaved(

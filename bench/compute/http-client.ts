@@ -35,7 +35,7 @@ export class HttpClient {
     });
   }
 
-  /** As `request`; throws for every status but `status`. */
+  /** Like `request`, but returns the body, and throws unless the response has the given `status`. */
   async expect(status: number, method: string, path: string, body = ''): Promise<string> {
     const result = await this.request(method, path, body);
     if (result.status === status) return result.body;

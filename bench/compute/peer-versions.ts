@@ -1,4 +1,4 @@
-/** Which versions of the peers are installed. */
+/** Reports the installed versions of the tools that Orrery is compared with (the peers). */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

@@ -16,7 +16,7 @@ export type Child = {
   name: string;
   pid: number;
   process: ChildProcess;
-  /** The first matching line of output, past or future. */
+  /** Resolves with the first matching output line, even if it was printed before this call. */
   line(pattern: RegExp): Promise<RegExpExecArray>;
 };
 
@@ -71,7 +71,7 @@ export class Stage {
     }
   }
 
-  /** Resolves when something listens. */
+  /** Resolves when the port accepts connections. */
   async listening(port: number): Promise<void> {
     await this.until(`something listens on port ${port}`, async () => {
       const socket = connect(port, '127.0.0.1');
@@ -81,14 +81,14 @@ export class Stage {
     });
   }
 
-  /** Processor time of all processes whose name begins with one of these, s. */
+  /** Total CPU seconds of all processes whose name starts with one of `names`. */
   async cpuSeconds(...names: string[]): Promise<number> {
     const chosen = this.#children.filter((child) => names.some((name) => child.name.startsWith(name)));
     const times = await Promise.all(chosen.map(({ pid }) => cpuSeconds(pid)));
     return times.reduce((sum, time) => sum + time, 0);
   }
 
-  /** kill -9, on purpose. */
+  /** Kills the process with SIGKILL. Its exit does not count as a crash. */
   async kill(child: Child): Promise<void> {
     this.#killed.add(child.pid);
     child.process.kill('SIGKILL');
@@ -115,10 +115,10 @@ async function end(child: ChildProcess): Promise<void> {
   clearTimeout(timer);
 }
 
-/** Processor time that a process has used so far, all threads, s (Linux: in steps of 10 ms). */
+/** CPU seconds that a process has used so far, over all threads. Linux counts in steps of 10 ms. */
 export async function cpuSeconds(pid: number): Promise<number> {
   const stat = await readFile(`/proc/${pid}/stat`, 'utf8');
-  // The second field is the name in parentheses and may hold anything.
+  // The second field is the process name in parentheses, which may contain any character.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / 100;
 }

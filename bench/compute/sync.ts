@@ -1,4 +1,4 @@
-/** Synchronous tasks: our master with two workers against HAProxy before two HTTP workers. */
+/** Compares synchronous tasks on Orrery's master with two workers, and on HAProxy in front of two HTTP workers. */
 import { describe, interleaved, median } from '../measure.ts';
 import type { Figures, Options } from '../measure.ts';
 import { startCluster } from './cluster.ts';

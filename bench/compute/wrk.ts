@@ -1,4 +1,4 @@
-/** wrk, the client of our side and of its peer: the same script and as many connections for both, in one thread. */
+/** Runs wrk against Orrery or its peer. Both get the same script, the same number of connections and one thread. */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';

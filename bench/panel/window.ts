@@ -1,4 +1,4 @@
-/** The window as it is shipped, in Chromium without a GPU. */
+/** Runs the production build of the window in Chromium without a GPU. */
 import path from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { WORKERS_MAX } from '#contract/names.ts';
@@ -9,7 +9,7 @@ import { PanelBench, ready, start, until } from '#main/panel.testing.ts';
 
 export type BenchWindow = { page: Page; close(): Promise<void> };
 
-/** The Topology page of a fake cluster with `nodes` nodes, master and headnode among them. */
+/** Opens the Topology page of a fake cluster with `nodes` nodes, including the master and the headnode. */
 export async function openStage(nodes: number, requestsPerSecond: number): Promise<BenchWindow> {
   const bench = new PanelBench({ beats: true, requestsPerSecond });
   const panel = await bench.open();
@@ -27,7 +27,7 @@ export async function openStage(nodes: number, requestsPerSecond: number): Promi
   return { page, close: () => close().then(() => bench.close()) };
 }
 
-/** The Topology page of a panel whose cluster runs, as a new user sees it after pausing the demo traffic. */
+/** Opens the Topology page of a running cluster, as a new user sees it after pausing the demo traffic. */
 export async function openWindow(panel: Panel): Promise<BenchWindow> {
   await panel.handlers['demo.set']({ isOn: false });
   const folder = path.resolve(import.meta.dirname, '../../out/renderer');
@@ -64,7 +64,7 @@ export async function browserCpuFraction({ page }: BenchWindow, forMs: number): 
   return (1_000 * ((await usedSeconds()) - before)) / forMs;
 }
 
-/** Frames a second while `forMs` go by. */
+/** Frames per second over `forMs`. */
 export function framesPerSecond(page: Page, forMs: number): Promise<number> {
   return page.evaluate(
     (durationMs) =>
@@ -84,7 +84,7 @@ export function framesPerSecond(page: Page, forMs: number): Promise<number> {
   );
 }
 
-/** Bytes of live objects, after a collection. */
+/** Bytes of live objects after a garbage collection. */
 export function heapBytes(page: Page): Promise<number> {
   return page.evaluate(() => {
     const known = globalThis as unknown as { gc?: () => void };

@@ -85,7 +85,7 @@ export async function measureListed({ quick, say }: Options): Promise<Figures> {
   }
 }
 
-/** Requests to a node since the project was opened. */
+/** Number of requests to a node since the project was opened. */
 async function requestsTo(client: Client, node: string | undefined): Promise<number> {
   const connections = await client.call('projects.connections', undefined);
   return connections.find(({ to }) => to === node)?.requests ?? 0;

@@ -1,4 +1,4 @@
-/** Calls whose parents are known, read from a file, with as many requests in flight as wanted. */
+/** Reads recorded calls with known parents from a file, and shifts them in time to reach a given concurrency. */
 import { readFileSync } from 'node:fs';
 import type { Call } from '#core/requests/call.ts';
 
@@ -9,7 +9,10 @@ const COLUMNS = [
   'request', 'call', 'parent', 'from', 'to', 'operation', 'sent_us', 'received_us', 'answered_us', 'answer_seen_us',
 ] as const; // prettier-ignore
 
-/** One line a call: the request and the calls are numbers, `parent` is a call of the same request or 0, times are in µs. */
+/**
+ * Reads a CSV file with one call per line. `request` and `call` are numbers, `parent` is a call of the same request or
+ * 0, and times are in µs.
+ */
 export function readCalls(file: string): KnownCall[] {
   const [head = '', ...lines] = readFileSync(file, 'utf8').split(/\r?\n/).filter(Boolean);
   const names = head.split(',');

@@ -11,7 +11,7 @@ import { TestPanel } from '#main/faults/panel.testing.ts';
 
 const LEASE_MS = 4_000;
 const GRACE_MS = 5_000;
-/** Spans the time from before the first measurement until all faults are active and measured. */
+/** The kill happens at a random time within this window, which lasts until all faults are active and measured. */
 const KILL_WITHIN_MS = 4_000;
 const LOOK_EVERY_MS = 50;
 const READY_LIMIT_MS = 60_000;
@@ -31,7 +31,7 @@ export async function soakFaults({ kills, engine, seed, say }: Options) {
       const asked = panel.use((client) =>
         Promise.all(kindsOf(LEASE_MS).map((spec) => client.call('faults.inject', spec).catch(() => null))),
       );
-      // It is cut off by the kill.
+      // The kill may interrupt these calls.
       const cutOff = asked.catch(() => null);
       await delay(afterMs);
       await panel.kill();
@@ -55,7 +55,7 @@ export async function soakFaults({ kills, engine, seed, say }: Options) {
   return { engine, kills, wereOn, lateMsMax: Math.max(...lateMs), residue: 0 };
 }
 
-/** One of each kind, on nodes of its own. */
+/** One fault of each kind, spread over the nodes. */
 function kindsOf(forMs: number): FaultSpec[] {
   return [
     { kind: 'pause', nodes: ['worker-1', 'datanode-4'], forMs },

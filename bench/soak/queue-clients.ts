@@ -21,7 +21,7 @@ export type QueueApi = {
   ): Promise<{ status: number; json: Record<string, unknown> }>;
 };
 
-/** Acknowledged tasks: the ids of a 201, with the expected result of each. */
+/** Tasks acknowledged with status 201: the expected result by task id, and the batch ids. */
 type Acknowledged = { results: Map<string, string>; batches: string[] };
 
 export class Producer {
@@ -53,7 +53,7 @@ export class Producer {
       const nowMs = performance.now();
       this.#owed += ((nowMs - lastMs) * this.#perSecond) / 1_000;
       lastMs = nowMs;
-      // Requests that were due while the master was down are not all sent at once.
+      // Cap the backlog, so that requests that were due while the master was down are not all sent at once.
       this.#owed = Math.min(this.#owed, OPEN_MAX / 2);
       for (; this.#owed >= 1 && this.#open.size < OPEN_MAX; this.#owed--) this.#ask(this.#asked++);
     }, TICK_MS);
@@ -115,7 +115,7 @@ export class Checker {
   tasks = 0;
   batches = 0;
   readonly #api: QueueApi;
-  /** Reported and not yet seen done: results by task, and batches whose end was not yet reported. */
+  /** Expected results of acknowledged tasks that have not been seen as done yet, by task id. */
   readonly #owed = new Map<string, string>();
   readonly #owedBatches = new Set<string>();
   readonly #ended = new Set<string>();

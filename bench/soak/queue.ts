@@ -8,7 +8,7 @@ import { createRandom } from '#algorithms/seeded-random.ts';
 import { ComputeProcesses } from '#containers/master/compute-processes.testing.ts';
 import { Checker, Producer } from './queue-clients.ts';
 
-/** From a start to the next kill. */
+/** Range of the master's uptime between a start and the next kill. */
 const LIFE_MS = { least: 100, most: 1_300 };
 
 type Options = { kills: number; perSecond: number; seed: number; say(line: string): void };
@@ -39,7 +39,7 @@ export async function soakQueue({ kills, perSecond, seed, say }: Options) {
     await producer.finish();
     await checker.check(producer.take());
     await checker.finish();
-    // `unknown`: enqueues whose response a kill lost. Each was retried with its idempotency key.
+    // `unknown` counts the enqueues whose response was lost in a kill. Each was retried with its idempotency key.
     const { enqueues, unknown } = producer;
     const { tasks, batches } = checker;
     return { kills, enqueues, tasks, batches, unknown, enqueuesPerSecond: Math.round(enqueues / (upMs / 1_000)) };

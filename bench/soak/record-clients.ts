@@ -61,7 +61,7 @@ export class RecordClients {
     return true;
   }
 
-  /** With `expected`, a compare-and-set. */
+  /** Writes a unique value. The write is a compare-and-set if `expected` is given. */
   async #put(key: string, known: Map<string, Known>, expected: Known | undefined): Promise<void> {
     const value = randomUUID();
     const headers: Record<string, string> = { 'Idempotency-Key': value };

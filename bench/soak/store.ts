@@ -1,7 +1,7 @@
 /**
- * The record store on real containers under faults for as long as wanted: kill -9, pause, restart, lost
- * disk, loss of the headnode. In rounds, each with keys of its own; after a round its keys are read once
- * more and its history must be linearizable. Unknown outcomes are counted.
+ * Soak test of the record store on real containers under faults: kill -9, pause, restart, disk loss and loss of the
+ * headnode. Each round uses new keys. After a round its keys are read once more, and its history must be linearizable.
+ * Unknown outcomes are counted.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { createRandom, type SeededRandom } from '#algorithms/seeded-random.ts';
@@ -47,7 +47,7 @@ async function kill(
   await store.launch(victim);
 }
 
-/** Throws at the first history that is not linearizable, or was not decided. */
+/** Throws on the first history that is not linearizable, or that the checker cannot decide. */
 export async function soakStore(options: {
   minutes: number;
   seed: number;

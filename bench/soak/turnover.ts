@@ -7,7 +7,7 @@ import type { Client } from '#contract/contract.ts';
 import { docker } from '#main/tap/tapped-project.testing.ts';
 import { isRunning, memoryMb, removeNodes, spawnWorkers, until, withPanel } from '../own-panel.ts';
 
-/** Allowed growth: pools and caches still grow after the first turns. */
+/** Allowed growth: pools and caches still grow after the first rounds. */
 const SLACK = { containers: 0, ports: 0, networks: 0, volumes: 0, descriptors: 8, panelMb: 48, masterMb: 24 };
 type Held = typeof SLACK;
 

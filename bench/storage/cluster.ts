@@ -1,11 +1,11 @@
-/** Our side: a headnode and datanodes as plain processes on loopback. */
+/** Starts Orrery's record store: a headnode and datanodes as plain processes on loopback. */
 import { startMonitor, startNode } from '../compute/cluster.ts';
 import type { Stage } from '../compute/processes.ts';
 
 const DATANODES = ['datanode-1', 'datanode-2', 'datanode-3'];
 const START_LIMIT_MS = 120_000;
 
-/** Resolves with the headnode's HTTP port when every shard has three copies. */
+/** Resolves with the headnode's HTTP port when every shard has three replicas. */
 export async function startStore(stage: Stage): Promise<number> {
   const { http, frames } = await startMonitor(stage, 'headnode');
   for (const node of DATANODES) await startNode(stage, node, { ORRERY_HEADNODE: `127.0.0.1:${frames}` });

@@ -6,7 +6,7 @@ import type { Stage } from '../compute/processes.ts';
 
 const MEMBERS = 3;
 
-/** Starts the members on the stage's disk; gives the leader's port for clients. */
+/** Starts the members, with their data in the stage's folder, and returns the leader's client port. */
 export async function startEtcd(stage: Stage): Promise<number> {
   const ports: { client: number; peer: number }[] = [];
   for (let at = 0; at < MEMBERS; at++) ports.push({ client: await freePort(), peer: await freePort() });

@@ -7,7 +7,7 @@ import { startStore } from './cluster.ts';
 import { startEtcd } from './etcd.ts';
 
 const CONNECTIONS = 128;
-/** Few enough to be written, all of them, before they are read. */
+/** Few enough that every key is written before the reads start. */
 const KEYS = 100;
 
 export async function measureRecords(stage: Stage, { quick, say }: Options): Promise<Figures> {
@@ -20,7 +20,7 @@ export async function measureRecords(stage: Stage, { quick, say }: Options): Pro
   say(`records: wrk, ${CONNECTIONS} connections, values of 256 bytes`);
   const figures: Figures = {};
   for (const verb of ['put', 'get'] as const) {
-    // Warm-up, and the records that are read.
+    // Warms up, and writes the records that are read later.
     for (const side of ['orrery', 'etcd'] as const) await load(side, 'put', 2);
     const { a, b } = await interleaved(
       quick ? 3 : 5,

@@ -7,7 +7,7 @@ const steps = fc.array(
   { maxLength: 600 },
 );
 
-test('holds what a Map holds, in the same order', () => {
+test("has the same entries as a Map, in the same order", () => {
   fc.assert(
     fc.property(steps, (all) => {
       const map = new ChurnMap<number, number>();
@@ -31,7 +31,7 @@ test('holds what a Map holds, in the same order', () => {
   );
 });
 
-test('what is deleted while one goes through it is not shown, also after much came and went', () => {
+test("iteration skips an entry that is deleted meanwhile, even after heavy churn", () => {
   const map = new ChurnMap<number, string>();
   for (let n = 0; n < 1_000; n++) {
     map.set(n, 'old');

@@ -9,7 +9,7 @@ describe('seeded random', () => {
     expect(draw(createRandom(7), 5)).not.toEqual(draw(createRandom(8), 5));
   });
 
-  test('the sequence of a seed never changes: old seeds must go on replaying', () => {
+  test("the sequence of a seed never changes, so that old seeds still replay", () => {
     expect(
       Array.from(
         { length: 4 },
@@ -46,12 +46,12 @@ describe('seeded random', () => {
         cells[cell] = (cells[cell] ?? 0) + 1;
       }
     }
-    // 16,000 draws, 1,000 expected a cell; chi-square with 15 degrees of freedom, p = 0.001 at 37.7.
+    // 16,000 draws, 1,000 expected per cell. Chi-square with 15 degrees of freedom: p = 0.001 at 37.7.
     const chiSquare = cells.reduce((sum, count) => sum + (count - 1_000) ** 2 / 1_000, 0);
     expect(chiSquare).toBeLessThan(37.7);
   });
 
-  test('exponential has its mean, pick stays inside', () => {
+  test("exponential has the requested mean, and pick returns an item of the list", () => {
     const random = createRandom('mean');
     const sum = Array.from({ length: 20_000 }, () => random.exponential(5)).reduce((a, b) => a + b, 0);
     expect(sum / 20_000).toBeCloseTo(5, 0);

@@ -5,7 +5,7 @@ const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
 const PARENT = '00f067aa0ba902b7';
 
 describe('traceparent', () => {
-  test('is read and written', () => {
+  test("is parsed and formatted", () => {
     const text = `00-${TRACE}-${PARENT}-01`;
     const context = { traceId: TRACE, parentId: PARENT, sampled: true };
     expect(readTraceparent(text)).toEqual(context);
@@ -13,13 +13,13 @@ describe('traceparent', () => {
     expect(readTraceparent(`00-${TRACE}-${PARENT}-00`)?.sampled).toBe(false);
   });
   test.each(Array.from('0123456789abcdef'))(
-    'the last bit of the flags …%s says whether the caller keeps its part',
+    "isSampled agrees with the parser for flags ending in %s",
     (digit) => {
       const text = `00-${TRACE}-${PARENT}-2${digit}`;
       expect(isSampled(text)).toBe(readTraceparent(text)?.sampled);
     },
   );
-  test('a later version may have more to say', () => {
+  test("a later version may have extra fields", () => {
     expect(readTraceparent(`01-${TRACE}-${PARENT}-03-what-comes`)).toMatchObject({ traceId: TRACE, sampled: true });
   });
   test.each([
@@ -31,12 +31,12 @@ describe('traceparent', () => {
     ['upper case', `00-${TRACE.toUpperCase()}-${PARENT}-01`],
     ['too short', `00-${TRACE}-${PARENT}`],
     ['a list', [`00-${TRACE}-${PARENT}-01`]],
-  ])('%s is no context', (_, text) => {
+  ])("%s is invalid", (_, text) => {
     expect(readTraceparent(text)).toBeNull();
   });
 });
 
-test('what came without a trace gets one by its id, the same at every node', () => {
+test("a request without a trace gets a deterministic trace id from its id", () => {
   expect(traceIdOf('4bf92f35-77b3-4da6-a3ce-929d0e0e4736')).toBe(TRACE);
   expect(traceIdOf('my task')).toMatch(/^[0-9a-f]{32}$/);
   expect(traceIdOf('my task')).toBe(traceIdOf('my task'));

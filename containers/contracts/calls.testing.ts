@@ -1,11 +1,11 @@
 /**
- * HTTP calls that programs of users make. What each release answered is in the file of its commit, written by
- * scripts/generate/record-responses.ts. Later releases have to answer the same, and may say more.
+ * HTTP calls that users' programs make. Each release's responses are stored in a file named after its commit, written
+ * by scripts/generate/record-responses.ts. Later releases must give the same responses, but may add fields.
  */
 import { LOAD_HEADER } from '../protocol/weather-limits.ts';
 
 type Server = 'master' | 'headnode' | 'salad' | 'shared';
-/** The server with the method and the path. A body that is a text goes as it is, anything else as JSON. */
+/** A call: `<server> <method> <path>`, its body and its headers. A string body is sent as is, any other as JSON. */
 export type Call = [call: `${Server} ${string} /${string}`, body?: unknown, headers?: Record<string, string>];
 
 const tasks = [
@@ -94,7 +94,7 @@ const calls9079512: readonly Call[] = [
   ['master POST /tasks/redrive', { filter: { tenant: 'kitchen' }, preview: true }],
   ['master POST /tasks/redrive', { ids: ['divided', 'first'], preview: true }],
 
-  // Programs of the course
+  // The course's programs
   ['master GET /slaves'],
   ['master POST /register-slave', { url: 'http://127.0.0.1:9' }],
   ['master POST /register-slave', { webhook_url: 'http://127.0.0.1:9' }],
@@ -172,6 +172,9 @@ const callsB7882f45: readonly Call[] = [
 /** This release renamed error codes and added fields, so its responses to all earlier calls are pinned as well. */
 const callsA295cf7c: readonly Call[] = [...calls9079512, ...callsB7882f45];
 
-/** By the commit of a release: what programs written for it ask, in this order, on a new cluster with one worker. */
+/**
+ * For each release, by commit: the calls that programs written for it make. They run in this order, on a new cluster
+ * with one worker.
+ */
 export const CALLS = { '9079512': calls9079512, b7882f45: callsB7882f45, a295cf7c: callsA295cf7c };
 export type Release = keyof typeof CALLS;

@@ -8,12 +8,13 @@ import { CALLS, type Release } from './calls.testing.ts';
 /** Intentional differences. */
 const CHANGED: Record<Release, RegExp[]> = {
   '9079512': [
-    // Both releases have programs that read `code`: the former one is in `former_code`.
+    // These error codes were renamed. Programs written for either release read `code`; the old code is in
+    // `former_code`.
     /code: "not-found" is "unknown-path"$/,
     /code: "guest-unhealthy" is "external-unhealthy"$/,
-    // Memory sets the default, not the number of processors.
+    // The default depends on the machine's memory, not on its CPU count.
     /settings\.maximum: /,
-    // `drop` is understood, and reported by its present name.
+    // `drop` is still accepted, but reported under its current name, `loss`.
     /effect\.kind: "drop" is "loss"$|effect\.probability: /,
   ],
   b7882f45: [],
@@ -21,7 +22,7 @@ const CHANGED: Record<Release, RegExp[]> = {
   a295cf7c: [/settings\.maximum: /],
 };
 
-test.for(Object.keys(CALLS) as Release[])('what %s answered', async (release) => {
+test.for(Object.keys(CALLS) as Release[])("responses are compatible with release %s", async (release) => {
   const file = path.join(import.meta.dirname, `${release}.json`);
   const then = JSON.parse(await readFile(file, 'utf8')) as Answer[];
   const now = await playCalls(release);

@@ -1,10 +1,10 @@
-/** Plays the calls on a cluster of processes, and compares answers of two releases. */
+/** Runs the recorded calls on a cluster of processes, and compares the responses of two releases. */
 import { CALLS, type Call, type Release } from './calls.testing.ts';
 import { ProcessCluster, SECRET } from '../headnode/store-processes.testing.ts';
 
 export type Answer = { call: string; status: number; type: string | null; content: unknown };
 
-/** The answers to the calls of a release, in their order. */
+/** Returns the responses to a release's calls, in order. */
 export async function playCalls(release: Release): Promise<Answer[]> {
   const cluster = new ProcessCluster({ ORRERY_REPLICAS: '1', ORRERY_MIN_IN_SYNC: '1', ORRERY_WEATHER_SOURCE: 'auto' });
   try {
@@ -40,7 +40,7 @@ async function ask(cluster: ProcessCluster, [call, body, headers = {}]: Call): P
   };
 }
 
-/** Only which routes there are: what they take and give is tried by the other calls. */
+/** Reduces an OpenAPI document to its list of routes. The other calls cover their requests and responses. */
 function routesOf(description: unknown): Record<string, true> {
   const { paths } = description as { paths: Record<string, object> };
   return Object.fromEntries(
@@ -50,7 +50,7 @@ function routesOf(description: unknown): Record<string, true> {
   );
 }
 
-/** Words for people, and what differs from run to run, as the name of its type. */
+/** Fields with human-readable text, or with values that differ between runs. They are replaced by their type name. */
 const UNSTEADY =
   /^(error|todo|reason|details|store|node|incarnation|replicas|digest|checksum|epoch|shard|temperature.*|record|wind.*|humidity.*|weather_code|is_day|age_s|description|passed|rate\d+|.*(Ms|_ms|_at|At|_time))$/;
 const UNSTEADY_TEXT = /^[0-9a-f]{8}-[0-9a-f-]{27}$|^\d{4}-\d\d-\d\dT/;
@@ -63,7 +63,7 @@ function masked(value: unknown, name = ''): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, masked(inner, key)]));
 }
 
-/** The parts of `then` that `now` lacks or has otherwise. More fields than there were do no harm. */
+/** Lists the parts of `then` that are missing or different in `now`. Additional fields are allowed. */
 export function differences(then: unknown, now: unknown, at = ''): string[] {
   if (typeof then !== 'object' || then === null || typeof now !== 'object' || now === null) {
     return Object.is(then, now) ? [] : [`${at}: ${JSON.stringify(then)} is ${JSON.stringify(now)}`];

@@ -7,7 +7,7 @@ const DATANODES = ['datanode-1', 'datanode-2'];
 const cluster = new ProcessCluster({ ORRERY_SHARDS: '2', ORRERY_REPLICAS: '2' });
 afterAll(() => cluster.stop());
 
-/** Damages the beginning of a node's log, or repairs it again. */
+/** Flips a bit at the start of a node's log. A second call repairs the log. */
 function flip(node: string): void {
   const path = join(cluster.folder, node, 'records', '1.log');
   const bytes = readFileSync(path);
@@ -22,7 +22,7 @@ async function lastMember(): Promise<string> {
   return picture?.kind === 'picture' ? (picture.views[0]?.members[0] ?? '') : '';
 }
 
-test('damaged volumes stay where they are while nobody else has the records', async () => {
+test("a damaged volume is not quarantined while no other node has its records", async () => {
   await cluster.start('headnode');
   await Promise.all(DATANODES.map((node) => cluster.start(node)));
   await cluster.replicated(2);

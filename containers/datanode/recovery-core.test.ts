@@ -4,7 +4,7 @@ import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 import { decodeLogEntry, encodeSnapshot, finishReplay, replay } from './recovery-core.ts';
 import { chunksOf } from './snapshot-chunks-core.ts';
 
-/** A primary's shard with records of two chunks, and those chunks. */
+/** Returns the two snapshot chunks of a primary's shard that has two records. */
 function copyOfTwo() {
   const bench = new DatanodeRig();
   bench.lead();
@@ -12,7 +12,7 @@ function copyOfTwo() {
   return [...chunksOf(bench.shard, { chunkBytes: 1, chunkOperations: 100 })];
 }
 
-test('a snapshot in the middle of a copy keeps what was taken: the rest of the log completes it', () => {
+test("a snapshot taken mid-transfer keeps the received chunks, and the rest of the log completes the replica", () => {
   const [first, second] = copyOfTwo();
   if (first === undefined || second === undefined) throw new Error('the copy has two chunks');
   const learner = new DatanodeRig();

@@ -6,7 +6,7 @@ import { Compaction, damageOf, guardLog } from './storage.ts';
 
 const entry = new Uint8Array([1, 2, 3]);
 
-test('a full disk is told of once; what waits for it is never called durable', async () => {
+test("a full disk is reported once, and the affected appends never settle", async () => {
   const disk = new MemoryDisk();
   const log = await openLog({ disk, folder: '/log' });
   const told: string[] = [];
@@ -16,20 +16,20 @@ test('a full disk is told of once; what waits for it is never called durable', a
   const settled: string[] = [];
   const first = guarded.append([entry]).finally(() => settled.push('first'));
   const second = guarded.append([entry]).finally(() => settled.push('second'));
-  // The log itself has refused both by the time it refuses a third.
+  // Once the log has rejected a third append, it has also rejected the first two.
   await expect(log.append([entry])).rejects.toMatchObject({ code: 'disk-full' });
   await Promise.race([first, second, new Promise((resolve) => setImmediate(resolve))]);
   expect([told, settled]).toEqual([['disk-full'], []]);
 });
 
-test('another failure is passed on', async () => {
+test("other disk errors are propagated", async () => {
   const disk = new MemoryDisk();
   const guarded = guardLog(await openLog({ disk, folder: '/log' }), () => undefined);
   disk.fail({ op: 'sync', code: 'EIO' });
   await expect(guarded.append([entry])).rejects.toMatchObject({ code: 'log-corrupt' });
 });
 
-test('a damaged snapshot is replaced from memory, also when nothing was written since', async () => {
+test("a damaged snapshot is replaced from memory, even if nothing was written since", async () => {
   const disk = new MemoryDisk();
   const bench = new DatanodeRig();
   bench.lead();
@@ -45,7 +45,7 @@ test('a damaged snapshot is replaced from memory, also when nothing was written 
   expect(await damageOf(log)).toBeNull();
 });
 
-test('a snapshot that failed is tried again later, not at once', async () => {
+test("a failed snapshot is retried after a backoff", async () => {
   const disk = new MemoryDisk();
   const { state } = new DatanodeRig();
   const compaction = new Compaction(await openLog({ disk, folder: '/log' }), state, 1e9);

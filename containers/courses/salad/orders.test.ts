@@ -19,7 +19,7 @@ class SaladRig extends MasterRig {
     this.state.external.push(this.pullers);
   }
 
-  /** Makes a decision and returns its result; `answers` shows when it is durable. */
+  /** Runs a decision and returns its result. `responses` has an entry for the request once the decision is durable. */
   decide<T>(request: number, decide: (out: MasterOutbox, request: number) => T): T {
     let result: { value: T } | undefined;
     this.feed({ kind: 'decide', decide: (out) => void (result = { value: decide(out, request) }) });
@@ -33,7 +33,7 @@ function ready(): SaladRig {
   return rig;
 }
 
-/** The result of a decision, which is durable at once. */
+/** Runs a decision, asserts that it is durable immediately, and returns its result. */
 function settled<T>(rig: SaladRig, decide: (out: MasterOutbox, request: number) => T): T {
   const request = ++lastRequest;
   const result = rig.decide(request, decide);
@@ -60,7 +60,7 @@ function report(rig: SaladRig, task: { id: number; fruit: string }, worker = 'w1
 
 const SET: MasterResponse = { kind: 'set' };
 
-test('an order is worked off, and its salad is announced once with its time', () => {
+test("a completed order is announced once, with its duration", () => {
   const rig = ready();
   expect(ask(rig)).toBeNull();
   order(rig, 'mango', 'kiwi');
@@ -78,7 +78,7 @@ test('an order is worked off, and its salad is announced once with its time', ()
   expect(rig.state.membership.members.get('pull-w1')).toMatchObject({ external: 'pulling', health: 'ready' });
 });
 
-test('each question is a beat of its worker, but no flood of them', () => {
+test("a poll counts as a heartbeat, with a rate limit", () => {
   const rig = ready();
   const gaps = () => rig.take('beat').map(({ beat: { node, gapMs } }) => [node, gapMs]);
   ask(rig);
@@ -89,7 +89,7 @@ test('each question is a beat of its worker, but no flood of them', () => {
   expect(gaps()).toEqual([['pull-w1', 3_000]]);
 });
 
-test('orders are kept apart, whichever is ready first', () => {
+test("orders complete independently, in any order", () => {
   const rig = ready();
   const [first, second] = [order(rig, 'mango', 'kiwi'), order(rig, 'fig')];
   const [mango, kiwi, fig] = [ask(rig), ask(rig), ask(rig)];
@@ -102,7 +102,7 @@ test('orders are kept apart, whichever is ready first', () => {
   expect([command(rig), command(rig), command(rig)]).toEqual([expect.any(Number), expect.any(Number), null]);
 });
 
-test('a task whose worker died is offered again when its time is over, a late result counts once', () => {
+test("a dead worker’s task is reassigned when its lease expires, and a late result counts once", () => {
   const rig = ready();
   order(rig, 'mango');
   const mango = ask(rig) ?? expect.fail('nothing to do');
@@ -118,11 +118,11 @@ test('a task whose worker died is offered again when its time is over, a late re
   expect([command(rig), command(rig)]).toEqual([expect.any(Number), null]);
 });
 
-test('who asks again after its time without a result never got the task: it is given again, to anybody', () => {
+test("a task is requeued when its worker polls again after the result is overdue", () => {
   const rig = ready();
   order(rig, 'mango');
   const mango = ask(rig) ?? expect.fail('nothing to do');
-  // The caller may be another worker of the same name while the first may still be working.
+  // The poll may come from another worker with the same name, while the first is still working.
   rig.advance(mango.execution_time * 1_000 + 2_000);
   expect(ask(rig)).toBeNull();
   rig.advance(1_500);
@@ -132,7 +132,7 @@ test('who asks again after its time without a result never got the task: it is g
   expect([command(rig), command(rig)]).toEqual([expect.any(Number), null]);
 });
 
-test('a task is never given up because workers die with it', () => {
+test("a task is retried however many workers die while running it", () => {
   const rig = ready();
   order(rig, 'mango');
   for (let n = 0; n < 10; n++) {
@@ -142,7 +142,7 @@ test('a task is never given up because workers die with it', () => {
   expect(rig.state.queue.rows.get('fruit-1')?.state).toBe('READY');
 });
 
-test('results that cannot be are refused', () => {
+test("results for an unknown task, an unassigned task or the wrong fruit are rejected", () => {
   const rig = ready();
   order(rig, 'mango', 'kiwi');
   const mango = ask(rig) ?? expect.fail('nothing to do');
@@ -151,7 +151,7 @@ test('results that cannot be are refused', () => {
   expect(report(rig, { ...mango, fruit: 'kiwi' })).toMatchObject({ code: 'conflict' });
 });
 
-test('what nobody has begun may be fetched by another master, whole orders only', () => {
+test("an external master can take over only whole orders that have not started", () => {
   const rig = ready();
   const begun = order(rig, 'mango', 'kiwi');
   ask(rig);
@@ -172,7 +172,7 @@ test('what nobody has begun may be fetched by another master, whole orders only'
   expect(ask(rig)).toMatchObject({ id: 5, fruit: 'plum' });
 });
 
-test('native workers leave a piece to a pulling worker that waits, and take the others', () => {
+test("built-in workers leave tasks to an idle pulling worker, and take them otherwise", () => {
   const rig = ready();
   rig.join('worker-1');
   rig.feed({ kind: 'set-orders', request: 999, change: { native: true, secondsMin: 60, secondsMax: 60 } });
@@ -187,7 +187,7 @@ test('native workers leave a piece to a pulling worker that waits, and take the 
   order(rig, 'fig');
   rig.join('worker-2', { link: 2 });
   expect(rig.takeOrders()).toEqual([]);
-  // It has gone away.
+  // The idle pulling worker stops polling.
   rig.advance(4_500, () => {
     beating();
     rig.beat('worker-2', Math.round(rig.nowMs), { link: 2 });
@@ -195,7 +195,7 @@ test('native workers leave a piece to a pulling worker that waits, and take the 
   expect(rig.takeOrders().map(({ task }) => task)).toEqual(['fruit-3']);
 });
 
-test('native workers take an order only when that is switched on, also over a restart', () => {
+test("built-in workers take orders only if enabled, and the setting survives a restart", () => {
   const rig = ready();
   rig.join('worker-1');
   order(rig, 'mango');
@@ -209,7 +209,7 @@ test('native workers take an order only when that is switched on, also over a re
   expect(rig.state.settings.orders).toEqual({ native: true, secondsMin: 0, secondsMax: 1 });
 });
 
-test('a flood of names is served, but only so many are shown, and all are forgotten', () => {
+test("any number of workers is served, but at most 200 are listed, and silent ones are removed", () => {
   const rig = ready();
   for (let n = 0; n < 1_000; n++) expect(ask(rig, `w${n}`)).toBeNull();
   expect(rig.state.membership.members.size).toBe(200);
@@ -221,7 +221,7 @@ test('a flood of names is served, but only so many are shown, and all are forgot
   expect(rig.state.membership.members.size).toBe(1);
 });
 
-test('names of external programs stay apart, whatever they are', () => {
+test("different worker names map to distinct, valid node names", () => {
   const rig = ready();
   const names = ['w1', 'w 1', 'w_1', 'ü', 'û', '\u0000', 'x'.repeat(100), 'x'.repeat(99), 'master', '../..'];
   for (const name of names) ask(rig, name);
@@ -230,7 +230,7 @@ test('names of external programs stay apart, whatever they are', () => {
 });
 
 /** Guarantees for clients of orders, whichever process crashes. */
-test('over crashes no order, no result and no command is lost or doubled', () => {
+test("crashes never lose an order or a result, or repeat an announcement", () => {
   const step = fc.oneof(
     { weight: 3, arbitrary: fc.record({ do: fc.constant('order' as const), size: fc.integer({ min: 1, max: 4 }) }) },
     { weight: 8, arbitrary: fc.record({ do: fc.constant('pull' as const), worker: fc.integer({ min: 1, max: 3 }) }) },

@@ -5,7 +5,7 @@ import type { HostCall, WebhookResponse } from '../../protocol/external.ts';
 import { ProgramCalls } from './program-calls.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
-/** On loopback only, as most frameworks listen by default. */
+/** A worker that listens only on loopback, as most frameworks do by default. */
 const worker = createServer((received, response) => {
   received.resume();
   calls.push(`${received.method} ${received.url}`);
@@ -45,7 +45,7 @@ function callsFrom(hostGateway: string, panel: { asked: HostCall[]; isThere: boo
 const ask = (programs: ProgramCalls, method: 'GET' | 'POST', path: string): Promise<WebhookResponse> =>
   programs.call({ method, url, path, timeoutMs: WAIT_TIMEOUT_MS });
 
-test('a worker on the loopback of the host, which no container reaches, is called by the panel, once each time', async () => {
+test("a worker on the host’s loopback is called through the panel, once per call", async () => {
   const panel = { asked: [], isThere: true };
   const programs = callsFrom('127.0.0.2', panel);
   expect(await ask(programs, 'GET', '/health')).toMatchObject({ reached: true, status: 200 });
@@ -53,13 +53,13 @@ test('a worker on the loopback of the host, which no container reaches, is calle
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test('after a restart of the master, a task is sent once, when it is known how', async () => {
+test("after a master restart, a health check selects the transport and the task is sent once", async () => {
   const programs = callsFrom('127.0.0.2', { asked: [], isThere: true });
   expect(await ask(programs, 'POST', '/receive-task')).toMatchObject({ reached: true });
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test('a worker that the container reaches is called from there', async () => {
+test("a worker that the container can reach is called directly", async () => {
   const panel = { asked: [], isThere: true };
   const programs = callsFrom('127.0.0.1', panel);
   await ask(programs, 'GET', '/health');
@@ -68,7 +68,7 @@ test('a worker that the container reaches is called from there', async () => {
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test('without a panel, the reason is that of the direct call', async () => {
+test("without a panel, the error of the direct call is reported", async () => {
   const programs = callsFrom('127.0.0.2', { asked: [], isThere: false });
   expect(await ask(programs, 'GET', '/health')).toEqual({
     reached: false,

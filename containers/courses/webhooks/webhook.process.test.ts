@@ -32,13 +32,13 @@ const healthOf = async (id: string): Promise<string | undefined> => {
   return (json[id] as { status: string } | undefined)?.status;
 };
 
-describe('a worker of the course', () => {
+describe("a student’s worker", () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
   afterEach(() => cluster.close());
 
-  test('a worker of the course registers and serves before the native ones', async () => {
+  test("registers and gets tasks before built-in workers", async () => {
     await cluster.startMaster();
     await cluster.startWorker('worker-1');
     const { program, id } = await startWebhook('--hold');
@@ -57,7 +57,7 @@ describe('a worker of the course', () => {
     await program.waitFor(`reported ${task}: 200`);
   });
 
-  test('killed in mid-task, its task goes to another; restarted, it serves again under a new id', async () => {
+  test("loses its task when killed, and gets it again under a new id after a restart", async () => {
     await cluster.startMaster();
     const doomed = await startWebhook('--hold');
     const task = await submit('6 * 7');
@@ -71,7 +71,7 @@ describe('a worker of the course', () => {
     expect(await healthOf(doomed.id)).toBeUndefined();
   });
 
-  test('paused, its task goes to another; resumed, it is taken back and its late result is welcome', async () => {
+  test("loses its task when paused, then rejoins, and its late result gets status 200", async () => {
     await cluster.startMaster();
     const paused = await startWebhook('--hold');
     const task = await submit('6 * 7');
@@ -88,7 +88,7 @@ describe('a worker of the course', () => {
     await paused.program.waitFor(`working on ${next}`);
   });
 
-  test('the master is killed in mid-task: the worker still belongs, and its result counts', async () => {
+  test("stays registered when the master is killed mid-task, and its result counts", async () => {
     const master = await cluster.startMaster();
     const { program, id } = await startWebhook('--hold');
     const tasks = [await submit('6 * 7'), await submit('7 * 7')];
@@ -137,7 +137,7 @@ describe('a master without workers', () => {
   });
   afterAll(() => cluster.close());
 
-  test('registering: every answer of the table', async () => {
+  test("registration returns the specified response for each outcome", async () => {
     const ask = (webhook_url: unknown) => cluster.request('/register-slave', { webhook_url });
     const good = await fakeWorker({ '/health': [200, 'fine'], '/register-slave-api': [200, ''] });
     const refusing = await fakeWorker({ '/health': [200, '{}'], '/register-slave-api': [500, ''] });
@@ -162,7 +162,8 @@ describe('a master without workers', () => {
       ]);
       expect(tookMs, url).toBeGreaterThan(4_900);
     }
-    // Forbidden, yet on loopback should the check ever fail. webhook-address.test.ts has the other forbidden addresses.
+    // This address is forbidden, but would only reach loopback if the check failed. webhook-address.test.ts covers the
+    // other forbidden addresses.
     expect(await ask(good.url.replace(/\/\/[^:]+/, '//[::ffff:0:0]'))).toMatchObject({
       status: 400,
       json: { code: 'bad-request' },
@@ -173,7 +174,7 @@ describe('a master without workers', () => {
     for (const { close } of [good, refusing, sick]) close();
   });
 
-  test('bad input: the right status and a body that says why, for every call', async () => {
+  test("every route rejects bad input with the right status and an error body", async () => {
     const post = async (path: string, body: string | Uint8Array<ArrayBuffer>) => {
       const response = await fetch(`${cluster.url}${path}`, { method: 'POST', body });
       return { status: response.status, json: (await response.json()) as Record<string, unknown> };
@@ -226,7 +227,7 @@ describe('a master without workers', () => {
     expect((await cluster.request('/health')).status).toBe(200);
   });
 
-  test('the documentation names every call of the protocols, on each port what is served there', async () => {
+  test("each port documents the protocol routes that it serves", async () => {
     const pathsAt = async (url: string): Promise<string[]> => {
       expect((await fetch(`${url}/docs`)).status).toBe(200);
       const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as { paths: object };

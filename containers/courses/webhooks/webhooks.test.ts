@@ -49,8 +49,8 @@ function live(rig: WebhookRig, ms: number, facts: WebhookCallResult): void {
 
 const statusOf = (rig: WebhookRig, id: string): string | undefined => rig.state.queue.rows.get(id)?.state;
 
-describe('registering', () => {
-  test('is durable before it is answered, and once for each URL', () => {
+describe("a registration", () => {
+  test("is durable before the response, and unique per URL", () => {
     const rig = new WebhookRig();
     rig.boot();
     rig.autoSync = false;
@@ -62,7 +62,7 @@ describe('registering', () => {
     expect(rig.responses.get(901)).toMatchObject({ code: 'already-registered', details: { slave_id: NODE } });
   });
 
-  test('of a process that was restarted takes the place of the one before, whose task is given back', () => {
+  test("of a restarted process replaces the old one, whose task is reassigned", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.takeWebhookAssignments();
@@ -75,7 +75,7 @@ describe('registering', () => {
     ]);
   });
 
-  test('survives a crash, with what it has in hand', () => {
+  test("survives a master crash, along with the worker’s lease", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.crash();
@@ -87,7 +87,7 @@ describe('registering', () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DONE', result: '2', worker: NODE });
   });
 
-  test('a result that was posted while the master was away does not strand its task', () => {
+  test("does not strand a task whose result was posted while the master was down", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.advance(1_000);
@@ -100,7 +100,7 @@ describe('registering', () => {
     expect(rig.takeOrders().map(({ task }) => task)).toEqual(['t1']);
   });
 
-  test('a hundred that come and go leave nothing behind', () => {
+  test("leaves no state behind after 100 workers join and drain", () => {
     const rig = new WebhookRig();
     rig.boot();
     for (let n = 0; n < 100; n++) register(rig, `slave-0000${1000 + n}`, `http://h:${6_000 + n}`, 1_000 + n);
@@ -112,8 +112,8 @@ describe('registering', () => {
   });
 });
 
-describe('giving', () => {
-  test.each(BALANCER_POLICIES)('an idle webhook worker is next, before native ones, under %s', (policy) => {
+describe("dispatch", () => {
+  test.each(BALANCER_POLICIES)("an idle webhook worker is preferred to built-in workers under %s", (policy) => {
     const rig = withWebhook();
     rig.state.settings = { ...rig.settings, balancer: { ...rig.settings.balancer, policy } };
     rig.join('worker-1');
@@ -139,7 +139,7 @@ describe('giving', () => {
     expect(orders.map(({ task }) => task)).toEqual(['t2']);
   });
 
-  test('waits for the disk: no crash may forget who has the task', () => {
+  test("the lease is durable before the task is sent", () => {
     const rig = withWebhook();
     rig.autoSync = false;
     submit(rig, 't1');
@@ -149,7 +149,7 @@ describe('giving', () => {
     expect(rig.state.queue.rows.get('t1')?.lease?.worker).toBe(NODE);
   });
 
-  test('an operation goes as an expression, and comes back as a number', () => {
+  test("an operation is sent as an expression, and its result becomes a number", () => {
     const rig = withWebhook();
     submit(rig, 't1', { operation: 'Multiplicación', operands: [5, -3, 0.5] });
     expect(rig.takeWebhookAssignments()[0]?.task.payload).toBe('5 * (-3) * 0.5');
@@ -157,7 +157,7 @@ describe('giving', () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DONE', result: -7.5 });
   });
 
-  test('what has no expression goes to native workers while there are any', () => {
+  test("an operation that has no expression goes to a built-in worker if there is one", () => {
     const rig = withWebhook();
     submit(rig, 't1', { operation: 'sqrt', operands: [2] });
     expect(rig.takeWebhookAssignments()[0]?.task.payload).toEqual({ operation: 'sqrt', operands: [2] });
@@ -177,7 +177,7 @@ describe('giving', () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DEAD', error: expect.any(String) });
   });
 
-  test.each([false, true])('what no webhook worker can do holds up nothing behind it (clients wait: %s)', (wait) => {
+  test.each([false, true])("tasks that webhook workers cannot run do not block the queue (clients wait: %s)", (wait) => {
     const rig = withWebhook();
     for (let n = 1; n <= 20; n++) rig.submit(n, { kind: n % 2 === 0 ? 'echo' : 'work' }, { wait });
     rig.submit(21, { kind: 'echo' }, { wait });
@@ -197,7 +197,7 @@ describe('giving', () => {
     expect(rig.takeOrders().map(({ task }) => task)).toEqual(rest);
   });
 
-  test('with queue=false there is room while it is idle', () => {
+  test("with queue=false a task is accepted only while the worker is idle", () => {
     const rig = withWebhook();
     const spec = { kind: 'calculator', form: 'expression', payload: '1' } as const;
     rig.submit(1, { ...spec, id: 't1' }, { queue: false });
@@ -206,7 +206,7 @@ describe('giving', () => {
     expect(rig.responses.get(2)).toMatchObject({ code: 'no-worker' });
   });
 
-  test('a busy one costs no attempt and is let be for a while; a broken one costs some', () => {
+  test("a 503 response does not count as an attempt, but a 500 does", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     const refuse = (facts: WebhookCallResult): boolean => {
@@ -229,7 +229,7 @@ describe('giving', () => {
 });
 
 describe('health', () => {
-  test('a task may take many seconds while its worker says that it is busy', () => {
+  test("a lease is renewed while the worker reports that it is busy", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 300_000, healthy('busy'));
@@ -237,7 +237,7 @@ describe('health', () => {
     expect(rig.state.queue.rows.get('t1')?.attempts).toBe(1);
   });
 
-  test.each(['busy', undefined] as const)('no lease is renewed without end (state: %s)', (state) => {
+  test.each(['busy', undefined] as const)("a lease is not renewed forever (state: %s)", (state) => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 620_000, healthy(state));
@@ -246,7 +246,7 @@ describe('health', () => {
     );
   });
 
-  test('each good check is a beat, a bad one is not', () => {
+  test("only a successful health check counts as a heartbeat", () => {
     const rig = withWebhook();
     const beats = (facts: WebhookCallResult): unknown[] => {
       rig.advance(5_000);
@@ -259,7 +259,7 @@ describe('health', () => {
     expect(beats(SILENT)).toEqual([]);
   });
 
-  test('a worker that has nothing to do has lost what it was given', () => {
+  test("a task is retried if its worker reports that it is idle", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 11_000, healthy('idle'));
@@ -270,7 +270,7 @@ describe('health', () => {
     ['silence', SILENT],
     ['another status', { reached: true, status: 500, id: NODE, state: 'idle' } as WebhookCallResult],
     ['another id', healthy('idle', 'slave-ffffffff')],
-  ])('%s: dead at once, its task is given back', (_, facts) => {
+  ])("%s: the worker is dead immediately, and its task is reassigned", (_, facts) => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.join('worker-1');
@@ -280,7 +280,7 @@ describe('health', () => {
     expect(rig.state.membership.members.get(NODE)?.health).toBe('dead');
   });
 
-  test('one that was paused comes back as a new incarnation, one that does not is forgotten', () => {
+  test("a dead worker that recovers gets a new incarnation, and one that does not is removed", () => {
     const rig = withWebhook();
     const before = rig.state.membership.members.get(NODE)?.incarnation ?? 0;
     live(rig, 10_000, SILENT);
@@ -295,7 +295,7 @@ describe('health', () => {
     expect(rig.workers.known.size).toBe(0);
   });
 
-  test('a program that never says its id is taken at its word; one that did and lost it is another process', () => {
+  test("a missing id marks a worker dead only if it reported its id before", () => {
     const silent = withWebhook();
     live(silent, 20_000, healthy('idle', null));
     expect(silent.state.membership.members.get(NODE)?.health).toBe('ready');
@@ -307,7 +307,7 @@ describe('health', () => {
 });
 
 describe('results', () => {
-  test('the first one counts, also of a worker that was thought dead', () => {
+  test("the first result wins, even from a worker that was declared dead", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 1_000, SILENT);
@@ -319,7 +319,7 @@ describe('results', () => {
     expect(rig.state.queue.readyCount).toEqual({ sync: 0, durable: 0, pulled: 0 });
   });
 
-  test('while a native worker has the task: its own result is stale then', () => {
+  test("a late result completes a task that was reassigned to a built-in worker", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.advance(250);
@@ -331,7 +331,7 @@ describe('results', () => {
     expect(rig.state.queue.leasedCount).toBe(0);
   });
 
-  test('come from a worker that answers only when it is done: it gets the task once', () => {
+  test("a worker that responds only when it has finished gets the task once", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     let times = 0;
@@ -345,7 +345,7 @@ describe('results', () => {
     expect([times, statusOf(rig, 't1')]).toEqual([1, 'DONE']);
   });
 
-  test('are refused for a task that is unknown, or was never given to a webhook worker', () => {
+  test("are rejected for a task that is unknown or was never sent to a webhook worker", () => {
     const rig = withWebhook();
     rig.join('worker-1');
     submit(rig, 't1');
@@ -356,14 +356,14 @@ describe('results', () => {
     expect(rig.responses.get(8)).toMatchObject({ code: 'conflict' });
   });
 
-  test('an error in place of a result is a failure', () => {
+  test("an error message as the result fails the task", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.result(7, 't1', 'Error: unsupported');
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DEAD', error: 'Error: unsupported' });
   });
 
-  test('the next task follows shortly after, not while the worker still counts as busy', () => {
+  test("the next task is sent after a short cooldown", () => {
     const rig = withWebhook();
     submit(rig, 't1');
     submit(rig, 't2');
