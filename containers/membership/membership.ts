@@ -8,9 +8,12 @@
  * Phi is the failure detector's suspicion level, which grows while a node is silent. A high phi or a lost connection
  * makes a node SUSPECT. That only stops new work, so false positives are cheap. DEAD is final for that run of the node.
  *
- * Phi has two readings. A high `phiRoute` makes a node suspect. `phiDead` tolerates `pauseMs` of extra silence. A node
- * is dead if `phiDead` is high and a probe fails, or if the container engine reports its exit.
- * Parameters named `phi` hold the detector's settings, including a threshold for each reading.
+ * The detector computes two values of phi, each with its own threshold:
+ * - `phiRoute`: at its threshold, the node becomes suspect.
+ * - `phiDead`: tolerates `pauseMs` of extra silence. At its threshold, a failed probe makes the node dead.
+ *
+ * A node is also dead if the container engine reports its exit. Function parameters named `phi` hold the detector's
+ * settings, not a value of phi.
  */
 import {
   changeInterval,
@@ -145,8 +148,7 @@ export function applyExit(
   nowMs: number,
   phi: DetectorParameters,
 ): MonitorEvent | null {
-  // An incarnation number is the wall-clock time at which the process started. An earlier exit was that of a previous
-  // process.
+  // The incarnation number is the process's wall-clock start time, so an exit before it belongs to a previous process.
   return isGone(member) || atMs < member.incarnation ? null : declareDead(member, 'engine', nowMs, phi);
 }
 

@@ -49,10 +49,12 @@ export const WHY_CANDIDATES_MAX = 16;
 export type DispatchExplanation = {
   policy: BalancerPolicy;
   /**
-   * Why the worker was selected. `only-one`: no other worker was eligible. `preferred`: its kind of worker has
-   * priority. `other-worker`: a retry avoided the previous worker. The others name the policy's criterion, such as
-   * `fewest` (fewest tasks), `lowest-time` (lowest expected time), `better-of-two` (of two random picks), `turn` (round
-   * robin) and `chance` (random).
+   * Why the worker was selected.
+   * - `only-one`: no other worker was eligible.
+   * - `preferred`: its kind of worker has priority.
+   * - `other-worker`: a retry avoided the previous worker.
+   * - The others name the policy's criterion, such as `fewest` (fewest tasks), `lowest-time` (lowest expected time),
+   *   `better-of-two` (of two random picks), `turn` (round robin) and `chance` (random).
    */
   reason:
     | 'only-one'

@@ -28,8 +28,8 @@ export const detectorBody = z.strictObject({
    */
   thresholdRoute: z.number().min(0.5).max(100).exactOptional(),
   /**
-   * Value of phi at which a member is probed. If the probe fails, the member is declared dead. For this threshold, a
-   * member may be silent for an extra `pauseMs`.
+   * Value of phi at which a member is probed. If the probe fails, the member is declared dead. Here phi is computed
+   * with an allowance of `pauseMs` of extra silence.
    */
   thresholdDead: z.number().min(0.5).max(100).exactOptional(),
   pauseMs: z.number().min(0).max(60_000).exactOptional(),
@@ -76,7 +76,10 @@ const replicaVerdict = z.object({
   digest: z.string().nullable(),
   /** Keys whose values fail their checksums, at most 20. */
   corruptKeys: z.array(z.string()),
-  /** Version and checksum (CRC-32C in hexadecimal) of the requested key; null when it does not exist, or none was requested. */
+  /**
+   * Version and checksum (CRC-32C in hexadecimal) of the requested record. Both are null if the record does not exist
+   * or no key was requested.
+   */
   version: z.number().nullable(),
   checksum: z.string().nullable(),
 });

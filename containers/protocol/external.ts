@@ -17,9 +17,7 @@ export const CLIENT_KINDS = ['calculator', 'lines', 'page'] as const;
 export type ClientKind = (typeof CLIENT_KINDS)[number];
 /** User agent of the panel's own calls, which the diagnostics ignore. */
 export const PANEL_AGENT = 'orrery';
-/**
- * User agent of webhook calls. Orrery's own servers reject this user agent, so they cannot be registered as webhooks.
- */
+/** User agent of webhook calls. Orrery's own servers reject it, so that their URLs cannot be registered as webhooks. */
 export const WEBHOOK_AGENT = 'orrery-webhook';
 
 /**

@@ -81,16 +81,17 @@ const pingReport = z.object({
 });
 export type PingReport = z.infer<typeof pingReport>;
 
-/**
- * Response to a fault command; only the fields relevant to the command are filled. `rules` are the active rules and
- * `past` the recently expired ones. `heard` counts the pings received from each peer, `pings` reports the pings sent,
- * and `syncsMs` holds the durations of test syncs.
- */
+/** Response to a fault command. Only the fields relevant to the command are filled. */
 export const faultResponse = z.object({
+  /** Active rules. */
   rules: z.array(ruleReport),
+  /** Recently expired rules. */
   past: z.array(ruleReport),
+  /** Number of pings received from each peer. */
   heard: z.array(z.object({ peer: z.string(), pings: z.number() })),
+  /** Results of the pings sent. */
   pings: z.array(pingReport),
+  /** Durations of the test syncs. */
   syncsMs: z.array(z.number()),
   /** Number of test writes that failed because the disk was full. */
   refusedWrites: z.number().optional(),

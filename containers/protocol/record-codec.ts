@@ -71,7 +71,8 @@ export function sharesMemory({ bytes }: WriteEntry): boolean {
 }
 
 /**
- * Allocates `length` bytes. They start at offset `at` of the returned memory. `slab.at` is the slab's first free byte.
+ * Allocates `length` bytes, which start at offset `at` of the returned memory. Small sizes come from the current slab,
+ * whose own `at` is its first free byte.
  */
 function allocate(length: number): Memory {
   if (length > IN_SLAB_BYTES_MAX) return memoryOf(length);

@@ -17,7 +17,7 @@ const encoder = new TextEncoder();
 /** Returns the key if it is 1 to 512 bytes of UTF-8; throws bad-key otherwise. */
 export function checkKey(key: string): string {
   if (!key.isWellFormed()) throw new OrreryError('bad-key', { reason: 'it is not UTF-8' });
-  // Skip encoding if the string length alone decides the check. A UTF-16 code unit takes one to three bytes.
+  // A UTF-16 code unit takes one to three bytes in UTF-8, so a very short or very long key needs no encoding to check.
   const lengthDecides = key.length > KEY_BYTES_MAX || 3 * key.length <= KEY_BYTES_MAX;
   const bytes = lengthDecides ? key.length : encoder.encode(key).length;
   if (bytes === 0) throw new OrreryError('bad-key', { reason: 'it is empty' });

@@ -76,8 +76,8 @@ export type StoreSettings = {
    */
   restartsEmpty: boolean;
   /**
-   * For each way in which a failover test can fail: the setting that is responsible, and an explanation. If the test
-   * killed the leader, the `…AfterKill` entries take precedence.
+   * For each failure mode of a failover test, the store setting to blame and an explanation. If the test killed the
+   * leader, the `…AfterKill` entries take precedence.
    */
   advice: Partial<
     Record<'loss' | 'lossAfterKill' | 'noFailover' | 'noFailoverAfterKill' | 'outage', Advice | undefined>

@@ -113,10 +113,11 @@ export type PrimaryMessage =
    */
   | { t: 'reconcile'; view: ShardView; committed: number; tailEpochs: number[] }
   /**
-   * Starts copying the shard to a learner (a node that is becoming a replica). The learner discards its data and then
-   * receives `chunks` chunks, numbered from 1. `base` is the log position at which the copy is taken. `versionFloor` is
-   * the highest version of any deleted record whose tombstone the primary has dropped. The learner needs it to avoid
-   * reusing a version.
+   * Starts copying the shard to a learner (a node that is becoming a replica), which first discards its own data.
+   * - `chunks`: the number of chunks that follow, numbered from 1.
+   * - `base`: the log position at which the copy is taken.
+   * - `versionFloor`: the highest version among the tombstones that the primary has dropped. The learner needs it to
+   *   avoid reusing the version of a deleted record.
    */
   | { t: 'learn-begin'; view: ShardView; chunks: number; base: number; versionFloor: number }
   /** One chunk of a shard that is being copied to a new replica. The entries are packed in the frame's body. */
@@ -160,9 +161,10 @@ export type PeerMessage = PrimaryMessage | FollowerMessage;
 
 export type HeadnodeMessage =
   /**
-   * Announces the shards' views (replica sets). The frame's body is JSON with `views`, `addresses` and `lostTo`.
-   * `addresses` holds the address of each node's frames port. `lostTo` is set only while the headnode is rebuilding
-   * views that it lost. It lists the datanodes that have not reported their shards yet.
+   * Announces the shards' views (replica sets). The frame's body is JSON with these fields:
+   * - `views`: the announced views.
+   * - `addresses`: the address of each node's frames port.
+   * - `lostTo`: the datanodes that have not reported their shards yet. Set only while the headnode rebuilds lost views.
    */
   | { t: 'views'; views: ShardView[]; addresses: Record<string, string>; mode?: StoreMode; lostTo?: string[] }
   /** The headnode lost its log, and asks each datanode to report the state of its shards. */

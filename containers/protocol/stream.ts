@@ -41,7 +41,7 @@ export type Member = {
   inFlight: number;
   /** Set when a worker is drained, and kept through later health changes. A drained worker must not be restarted. */
   leaving?: true;
-  /** Maximum number of concurrent tasks (workers). */
+  /** Maximum number of concurrent tasks. Set only for workers. */
   capacity?: number;
   /** The protocol of an external program; absent for our own nodes. */
   external?: ExternalKind;
@@ -57,8 +57,8 @@ export type DetectorParameters = {
   /** Value of phi (the suspicion level) at which a node becomes suspect. `pauseMs` does not apply to this threshold. */
   thresholdRoute: number;
   /**
-   * Value of phi at which a node is probed. If the probe fails, the node is declared dead. For this threshold, a node
-   * may be silent for an extra `pauseMs`.
+   * Value of phi at which a node is probed. If the probe fails, the node is declared dead. Here phi is computed with an
+   * allowance of `pauseMs` of extra silence.
    */
   thresholdDead: number;
   /** Extra silence that is tolerated before a node counts as dead. It is added to the mean heartbeat interval. */
@@ -73,8 +73,8 @@ export type DetectorParameters = {
 };
 
 /**
- * The values with which the failure detector marked a node suspect or dead. The detector compares phi(silentMs, meanMs
- * + pauseMs, sigmaMs) with `threshold`. Events carry these values in the field `judged`.
+ * The values that led the failure detector to mark a node suspect or dead, sent in the `judged` field of events. The
+ * detector compares `phi(silentMs, meanMs + pauseMs, sigmaMs)` with `threshold`.
  */
 export type PhiEvaluation = { threshold: number; pauseMs: number; meanMs: number; sigmaMs: number };
 

@@ -49,7 +49,7 @@ export type TapProtocol =
  */
 export type TapPurpose = 'calls' | 'replication' | 'monitoring';
 
-/** A pattern of small messages at a regular interval, which are most likely heartbeats. */
+/** A pattern of small messages at a regular interval, most likely heartbeats. */
 export type TapBeat = {
   /** The sender. */
   from: 'caller' | 'callee';
@@ -113,7 +113,7 @@ export type TapFlow = {
   commands: TapCommandCounts[];
   /**
    * The heartbeat pattern in this traffic, or null if none was detected. `work`: the messages first looked like
-   * heartbeats, but turned out to be real traffic. `relayed`: the requests are proxied, so they are not heartbeats.
+   * heartbeats, but turned out to be real traffic. `relayed`: most requests are proxied, so they are not heartbeats.
    */
   beat: TapBeat | 'work' | 'relayed' | null;
 };
@@ -184,8 +184,8 @@ export type TapFault = {
   /** Addresses of the peers, in the format of `TapFlow.peer`. */
   peers: readonly string[];
   /**
-   * If set, the fault affects only connections that this side opened. The `sender` is the side whose traffic the fault
-   * affects (see `direction`), and the `receiver` is the other side.
+   * If set, the fault affects only connections opened by the given side. `sender` is the side whose traffic the fault
+   * affects (see `direction`), and `receiver` is the other side.
    */
   openedBy?: 'sender' | 'receiver';
   /**

@@ -73,8 +73,8 @@ const taskId = z.string().min(1).max(200);
 const clientTaskId = z.union([taskId, z.int().transform(String)]).optional();
 
 /**
- * The tenant used when a task specifies none. Tenants and priorities are only labels. They are accepted for
- * compatibility with clients that were written for a scheduler that uses them.
+ * The tenant used when a task specifies none. Tenants and priorities do not affect scheduling. They are accepted as
+ * labels, for compatibility with clients that expect a scheduler with tenants and priorities.
  */
 export const DEFAULT_TENANT = 'default';
 /**

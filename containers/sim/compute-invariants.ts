@@ -196,8 +196,8 @@ function changedOutcome(
     const before = outcomes.get(runId);
     if (before !== undefined && before !== actual) return `task ${row.id} changed from ${before} to ${actual}`;
     const acknowledged = reported.get(runId);
-    // A task that was not in the log may become unfinished again after its outcome was reported. A crash may lose the
-    // task, and its client may then resubmit it.
+    // Exception: an unlogged task may be unfinished again after its outcome was reported, because a crash may lose it
+    // and its client may then resubmit it.
     if (acknowledged !== undefined && acknowledged.outcome !== actual && (hasEnded || acknowledged.isLogged))
       return `task ${row.id} was reported as ${acknowledged.outcome}, but is now ${actual}`;
     if (hasEnded) outcomes.set(runId, actual);

@@ -61,7 +61,8 @@ function submit(service: MasterService, context: RoleContext, request: HttpReque
       const spec = readSubmission(body, randomUUID, context.random, caller);
       const arrivedMs = context.clock.nowMs();
       const onResponse = (response: SuccessResponse): void => {
-        // A client that waits gets `task`, which is unfinished if its wait time ran out. Other clients get `accepted`.
+        // The response kind is `task` if the client waits, and `accepted` otherwise. If the wait timed out, the task is
+        // still unfinished.
         if (response.kind === 'task') {
           client?.submitted();
           client?.readTask(response.row);

@@ -29,8 +29,8 @@ const EQUAL_MS = 20;
 const UNKNOWN_MS = 1e9;
 
 /**
- * Maximum number of candidates compared. The best of 100 is nearly the best overall, and the cap makes a pick among
- * 1,000 workers as cheap as among 200.
+ * Maximum number of candidates compared. The best of 100 is nearly the best overall, and the cap keeps a pick cheap in
+ * a large pool: 1,000 workers cost no more than 200.
  */
 const CANDIDATES_MAX = 100;
 
@@ -135,8 +135,8 @@ function pickFastest(candidates: readonly WorkerMember[], selection: SelectionCo
 
 /**
  * Returns the worker with the lowest score: cost × (outstanding tasks + 1) / weight. A new worker's weight starts low
- * and ramps up (slow start). If workers differ only in weight, one is picked at random, in proportion to its weight.
- * Otherwise, under light load, the worker with the highest weight would get every task.
+ * and ramps up (slow start). Workers that differ only in weight count as tied, and one is drawn at random in proportion
+ * to its weight. Without that rule, the worker with the highest weight would get every task under light load.
  */
 function pickLowestCost(
   candidates: readonly WorkerMember[],
@@ -174,8 +174,8 @@ function pickLowestCost(
  * towards `fastestMs`. For a worker that is nearly as fast as the fastest, or has never responded, it is `fastestMs`.
  */
 function expectedMs({ ewmaMs, ewmaAtMs }: WorkerRecord, fastestMs: number, { nowMs, tauMs }: SelectionContext): number {
-  // Use at least 1 ms. The result is multiplied by the worker's load, so with 0, busy and idle workers would score the
-  // same. `fastestMs` is infinite if no candidate has responded yet.
+  // `fastestMs` is infinite if no candidate has responded yet. The 1 ms floor matters because the result is multiplied
+  // by the worker's load: with 0, busy and idle workers would score the same.
   const fastWorkerMs = Number.isFinite(fastestMs) ? Math.max(1, fastestMs) : 1;
   const slowAboveMs = fastestMs * EQUAL_TIMES + EQUAL_MS;
   if (ewmaMs === null || ewmaMs <= slowAboveMs) return fastWorkerMs;

@@ -21,7 +21,7 @@ export class QueueDelay {
     const targetMs = thresholdMs * TARGET_RATIO;
     if (nowMs >= this.#intervalEndsMs) {
       // A new interval begins. The queue is overloaded if even the shortest wait in the previous interval exceeded the
-      // target. That measurement is stale, and ignored, if it ended at least one whole interval ago.
+      // target. Ignore the previous interval as stale if it ended at least one interval length ago.
       this.overloaded = this.#shortestMs > targetMs && nowMs < this.#intervalEndsMs + thresholdMs;
       this.#intervalEndsMs = nowMs + thresholdMs;
       this.#shortestMs = waitedMs;

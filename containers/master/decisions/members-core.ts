@@ -29,7 +29,7 @@ import { loseLease } from './tasks-core.ts';
 /** Resend `stand-by` if a worker has not reported a finished warm-up within this time. */
 const WARM_UP_RESEND_MS = 10_000;
 
-/** Handles a connecting worker, which is a new, an outdated or a known process. Then reconciles its leases. */
+/** Admits, reconnects or rejects a worker that has sent its hello. Unless it is rejected, reconciles its leases. */
 export function onHello(out: MasterOutbox, event: MasterEventOf<'hello'>): void {
   const { state, nowMs } = out;
   const { node, incarnation, link, info } = event;
@@ -80,9 +80,9 @@ function join(out: MasterOutbox, event: MasterEventOf<'hello'>, previous: Worker
 }
 
 /**
- * Rejects a worker process whose incarnation number is outdated. If a newer process is still connected, the master just
- * closes the connection. Otherwise it first sends the latest number that it knows, so that the worker can retry with a
- * higher one. These numbers come from the wall clock, so even a new process is outdated if the clock was set back.
+ * Rejects a worker process whose incarnation number is outdated, and closes its connection. Unless a newer process is
+ * still connected, first sends the latest known number, so that the worker can retry with a higher one. Even a new
+ * process can be outdated: incarnation numbers come from the wall clock, which may have been set back.
  */
 function rejectStale(out: MasterOutbox, { link, incarnation }: MasterEventOf<'hello'>, existing: WorkerMember): void {
   const isNewerProcessConnected = incarnation < existing.incarnation && existing.link !== null && !isGone(existing);

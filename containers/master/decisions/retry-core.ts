@@ -20,8 +20,8 @@ import { isRequest, type TaskRow } from '../queue/task-row.ts';
 export function retryAtMs(out: MasterOutbox, row: TaskRow, outcome: 'failed' | 'lost'): number | null {
   const { state, nowMs, random } = out;
   const { settings, balancing } = state;
-  // Retry a logged task until it reaches the attempt limit. This does not use the retry budget. Treat a synchronous
-  // request the same way if it ran on an external worker (a student's program), which may decline tasks.
+  // Retry a logged task until it reaches the attempt limit, without using the retry budget. Do the same for a
+  // synchronous request that ran on an external worker (a student's program), because such workers may decline tasks.
   if (!isRequest(row) || isExternal(out, row.worker)) {
     if (row.attempts >= settings.attemptsMax) return null;
     const ceilingMs = Math.min(settings.backoffCapMs, settings.backoffBaseMs * 2 ** (row.attempts - 1));

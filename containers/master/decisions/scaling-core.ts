@@ -41,10 +41,7 @@ const SCALE_UP_COOLDOWN_MS = 250;
 /** Queued asynchronous tasks count as a backlog once the oldest has waited this long. */
 const BACKLOG_WAIT_MS = 250;
 const LOG_AGAIN_MS = 30_000;
-/**
- * `scaling.takeOvers` measures how long each promoted worker takes to return its first result. The measurement is
- * dropped if no result arrives within this time.
- */
+/** How long `scaling.takeOvers` waits for a promoted worker's first result before it discards the timing. */
 const TAKE_OVER_TTL_MS = 30_000;
 
 export function onSetAutoscaler(out: MasterOutbox, { request, change }: MasterEventOf<'set-autoscaler'>): void {
@@ -211,10 +208,7 @@ function metricsOf(state: MasterState, inputs: ScalingInputs, need: number | nul
   };
 }
 
-/**
- * Whether scaling is blocked and the reason should be logged again. Each reason is logged at most once per
- * LOG_AGAIN_MS.
- */
+/** Whether to log again why scaling is blocked. Each reason is logged at most once per LOG_AGAIN_MS. */
 function isReminderDue({ state, nowMs }: MasterOutbox, { verdict }: ScalingChoice): boolean {
   const isBlocked =
     verdict === 'at-maximum' || verdict === 'unachievable' || verdict === 'contention' || verdict === 'unwatched';

@@ -172,9 +172,9 @@ export function loseLease(out: MasterOutbox, row: TaskRow, reason: string, refun
   if (lease === null) return;
   const { counters, queue } = out.state;
   const { worker, token } = lease;
-  // The attempt does not count in two more cases. First, the task is for polling workers, which may disconnect at any
-  // time. Second, the lease is from before the master's last restart, so its worker was probably stopped too.
-  // `token[0]` is the boot epoch in which the lease was granted.
+  // Also refund the attempt if the task is for polling workers, which may disconnect at any time. Refund it too if the
+  // lease predates the master's last restart, because its worker was probably stopped as well. `token[0]` is the boot
+  // epoch in which the lease was granted.
   const isForPollingWorker = row.lane === 'pulled';
   const isFromEarlierRun = token[0] !== queue.epoch;
   if (refundAttempt || isForPollingWorker || isFromEarlierRun) row.attempts--;

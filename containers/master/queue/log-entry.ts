@@ -63,9 +63,7 @@ export function encodeEntry(entry: MasterLogEntry | QueueSnapshot): Uint8Array {
   return Buffer.from(JSON.stringify(entry));
 }
 
-/**
- * Decodes an entry without validation: the log verifies checksums, and only a release of Orrery can have written it.
- */
+/** Decodes an entry without validation, because the log verifies checksums and only Orrery writes to it. */
 export function decodeEntry(bytes: Uint8Array): MasterLogEntry {
   return upgradedEntry(JSON.parse(decoder.decode(bytes)) as Record<string, unknown>);
 }

@@ -33,8 +33,8 @@ export class TaskQueue {
   /** Ids of completed synchronous tasks whose clients waited for the result. They are the first to be evicted. */
   completedRequests = new Fifo();
   /**
-   * Detects heavy load. It grows by one for each addition to `completedRequests`, and shrinks by a fixed amount on each
-   * tick.
+   * A leaky-bucket counter that detects heavy load. It grows by one for each addition to `completedRequests`, up to
+   * `completedRequestsMax`, and drops by `completedRequestsPerTick` on each tick.
    */
   recentlyCompleted = 0;
   /** Finished tasks of the synchronous lane that are not in the log yet. */

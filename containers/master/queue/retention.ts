@@ -39,9 +39,9 @@ export function ensureLogged(row: TaskRow): MasterLogEntry[] {
 }
 
 /**
- * Keeps a completed synchronous task in memory, and evicts the oldest one if there are too many. Under heavy load,
- * drops the task at once, because it would be evicted before anyone could read it. This also makes garbage collection
- * cheaper. A task with an idempotency key is never dropped at once, because its client may retry.
+ * Keeps a completed synchronous task in memory, and evicts the oldest one if there are too many. Under heavy load, the
+ * task would be evicted before anyone could read it, so it is dropped at once, which also makes garbage collection
+ * cheaper. A task with an idempotency key is exempt, because its client may retry.
  */
 export function retainCompletedRequest(queue: TaskQueue, row: TaskRow, { completedRequestsMax }: MasterSettings): void {
   const isHeavyLoad = queue.recentlyCompleted >= completedRequestsMax;
@@ -96,7 +96,8 @@ export function evictExpired(queue: TaskQueue, nowMs: number, settings: MasterSe
     if (endedAtMs === null) continue;
     if (queue.batches.size <= batchesMax && endedAtMs >= cutoffMs) break;
     queue.batches.delete(id);
-    // Retain the id, so that a resubmission does not run again. The hash is empty if the client gave no id or key.
+    // Remember the batch id, so that a resubmitted batch does not run again. An empty hash means that the client gave
+    // no id or idempotency key, so there is nothing to remember.
     if (hash !== '') storeIdempotencyKey(queue, { key: idKey('batch', id), hash }, 'batch', id, nowMs);
   }
   while (queue.finished.length > finishedMax || isHeadOlder(queue, queue.finished, cutoffMs)) dropDone(queue, nowMs);

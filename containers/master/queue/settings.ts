@@ -43,7 +43,7 @@ const FIXED = {
   /** Maximum numbers of retained done and failed tasks. */
   finishedMax: 20_000,
   deadMax: 20_000,
-  /** Maximum number of retained completed synchronous tasks whose clients waited for the result. */
+  /** Maximum number of completed synchronous tasks kept in memory after their clients waited for the result. */
   completedRequestsMax: 2_000,
   /**
    * Under heavy load, only this many completed synchronous tasks are retained per tick. The rest are dropped at once.

@@ -3,8 +3,8 @@ import type { AttemptsResponse, TaskEventView } from '../../protocol/tasks.ts';
 import { isFinal, statusOf, type TaskHistoryEvent, type TaskRow } from './task-row.ts';
 
 /**
- * Maximum number of history events per task. All attempts of a task fit, so old events are dropped only if the task is
- * also redriven.
+ * Maximum number of history events per task. This is enough for all attempts up to the attempt limit, so only a
+ * redriven task can lose old events.
  */
 export const HISTORY_MAX = 40;
 

@@ -134,8 +134,8 @@ export function isRequest({ lane, kept }: Pick<TaskRow, 'lane' | 'kept'>): boole
 }
 
 /**
- * Whether the task is demo traffic. Such a task is hidden from task lists and discarded when it ends. A logged task, or
- * one with a client-chosen id or idempotency key, never counts, because its client may look it up later.
+ * Whether the task is demo traffic, which is hidden from task lists and discarded when it ends. A task is never demo
+ * traffic if its client may look it up later: if it is logged, or has a client-chosen id or idempotency key.
  */
 export function isDemo(row: Pick<TaskRow, 'tenant' | 'lane' | 'kept' | 'keyed'>): boolean {
   return row.tenant === DEMO_TENANT && isRequest(row) && !row.keyed;

@@ -87,7 +87,7 @@ type ContentionInputs = {
   desired: number;
   concurrency: number;
   serviceAt: readonly ServiceAt[];
-  /** True if the scaling rule would add workers. The cap on the worker count is retested only in that case. */
+  /** True if the scaling rule wants more workers. An expired cap on the worker count is retested only then. */
   needsMoreWorkers: boolean;
 };
 
@@ -125,8 +125,9 @@ function cappedAt(workers: number, lastsMs: number, nowMs: number): Contention {
 
 /**
  * Whether the measurements show CPU contention. Compares the service time when nearly all `slots` are busy with the
- * service time at a lower concurrency. Returns true if the service time grew at least half as much as the concurrency,
- * in percent. To rule out noise, it must pass that limit by more than three standard errors.
+ * service time at a lower concurrency. Contention means that the service time grew by at least half the percentage by
+ * which the concurrency grew. To rule out noise, the service time must exceed that limit by more than three standard
+ * errors.
  */
 function risesWithLoad(bins: readonly ServiceAt[], slots: number): boolean {
   const busiest = bins.findLast(({ concurrency }) => concurrency >= slots * BUSY_RATIO_MIN);

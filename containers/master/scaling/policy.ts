@@ -25,8 +25,9 @@ export type ScalingInputs = {
   /** Number of queued asynchronous tasks; 0 unless they have waited long enough to count as a backlog. */
   asyncBacklog: number;
   waitMs: number;
-  /** p95 latency over the last 10 s (`p95NowMs`: 2 s); null if there were no responses. */
+  /** p95 latency over the last 10 s; null if there were no responses. */
   p95Ms: number | null;
+  /** p95 latency over the last 2 s; null if there were no responses. */
   p95NowMs: number | null;
   /** Whether a panel is connected. Only the panel can start and remove workers. */
   isPanelConnected: boolean;
@@ -40,11 +41,9 @@ export class ScalingRuleState {
   requiredWorkers: { second: number; workers: number }[] = [];
   grewAtMs: number;
   shrunkAtMs: number;
-  /**
-   * When p95 latency rose above the threshold; null while it is not above. `earlySinceMs` is when it fell well below
-   * the threshold.
-   */
+  /** When p95 latency rose above the threshold; null while it is not above. */
   lateSinceMs: number | null = null;
+  /** When p95 latency fell well below the threshold; null while it is not that low. */
   earlySinceMs: number | null = null;
   /**
    * Until this time, the pool gets one more worker than the queueing model estimates, because the measured latency
@@ -56,7 +55,7 @@ export class ScalingRuleState {
    * Multiplier for `shrinkAfterMs`, the scale-down delay. Grows whenever a scale-down is reversed, to damp flapping.
    */
   scaleDownBackoff = 1;
-  /** Time of the last scale-down. Used to detect a scale-up that follows soon after. Each scale-up resets it. */
+  /** Time of the last scale-down, cleared by each scale-up. Used to detect a scale-up that reverses it soon after. */
   removedAtMs = Number.NEGATIVE_INFINITY;
   contention = NO_CONTENTION;
 
@@ -105,9 +104,8 @@ export const byErlang: ScalingRule = (inputs, memory, settings) => {
   const { service, queued } = inputs;
   const current = memory.desired;
   const hasAsyncBacklog = inputs.asyncBacklog > 0;
-  // The model cannot compute a worker count if service times are unknown or exceed the threshold. In both cases, add
-  // one worker at a time while asynchronous tasks are backlogged. If service times are unknown, do the same for a
-  // backlog of synchronous requests.
+  // The model gives no worker count if service times are unknown or exceed the latency threshold. In both cases, an
+  // asynchronous backlog adds one worker at a time. A synchronous backlog does so only if service times are unknown.
   const mayAddOne = current < settings.maximum && current <= inputs.active;
   if (service === null) {
     const hasBacklog = hasAsyncBacklog || hasSyncBacklog(inputs, settings);

@@ -47,9 +47,8 @@ export function suggestCall(method: string, path: string): (StepId & { call: str
   const [best] = candidates;
   if (best !== undefined && best.difference <= DIFFERENCE_MAX) {
     const { external, step, call, port } = best.meant;
-    // If the method and path match exactly, the client must have used the wrong port, so name the right one. The
-    // master's main port is named in words, because only the panel knows the number under which it is published on the
-    // host.
+    // If the method and path match exactly, the client must have used the wrong port, so name the right one. For the
+    // master's main port, give no number: only the panel knows which host port it is published on.
     const isWrongPort = new RegExp(`^${call.replace(/<.*>/, '[^/]+')}$`).test(`${method} ${path}`);
     const where = port === MAIN_PORT ? "the master's own port" : `port ${port}`;
     return { external, step, call: isWrongPort ? `${call} at ${where}` : call };

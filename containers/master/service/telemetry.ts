@@ -108,16 +108,16 @@ export class MasterTelemetry {
   }
 
   /**
-   * Picks finished tasks for the window to animate, by reservoir sampling. Prefers tasks that record why their worker
-   * was chosen (`why`). This adds no bias, because those tasks are a uniform sample of all tasks.
+   * Picks finished tasks for the window to animate, by reservoir sampling. Prefers tasks with an explanation of why
+   * their worker was chosen (`why`). This adds no bias, because explanations are recorded for a uniform sample of all
+   * tasks.
    */
   #sampleForAnimation(finished: Finished, durationMs: number): void {
     this.#finishedSinceSample++;
     const { length } = this.#animatedTraces;
     const isExplained = finished.explanation !== undefined;
-    // Once the reservoir is full, draw a random slot to replace. A task with an explanation always gets a valid slot.
-    // For any other task, the range is the number of tasks finished since the last sample, and the task is dropped if
-    // the slot is outside the reservoir.
+    // Once the reservoir is full, draw a random slot to replace. A task with an explanation always gets one. Any other
+    // task gets one with probability reservoir size / tasks finished since the last sample.
     const drawRange = isExplained ? TRACES_PER_SAMPLE : this.#finishedSinceSample;
     const slot = length < TRACES_PER_SAMPLE ? length : Math.floor(this.#random() * drawRange);
     if (slot >= TRACES_PER_SAMPLE) return;

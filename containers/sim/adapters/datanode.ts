@@ -77,7 +77,7 @@ class DatanodeProcess implements SimProcess {
         this.#dispatch({ kind: 'peer-up', node });
       },
     );
-    // `store` is the volume's id. An empty volume has no id yet, so create one and write it to the log before joining.
+    // `state.store` is the volume id. An empty volume has none yet, so create one and log it before joining.
     if (this.#state.store !== '') this.#join();
     else {
       this.#state.store = `store of ${host.node} ${host.incarnation}`;
@@ -198,8 +198,8 @@ class DatanodeProcess implements SimProcess {
     const { log } = this.#host;
     let index = 0;
     this.#host.append([this.#identity()], () => log.writeSnapshot(index, parts));
-    // The snapshot covers the log up to the entry that was just appended. The callback above writes the snapshot once
-    // that entry is durable.
+    // The snapshot covers the log up to the entry that was just appended. The callback above reads `index` only later,
+    // when that entry is durable.
     index = log.appendedIndex;
   }
 }

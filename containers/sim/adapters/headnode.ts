@@ -61,7 +61,7 @@ class HeadnodeProcess implements SimProcess {
     if (role === 'datanode' && isForeignVolume(this.#state, datanode.node, datanode.info)) return null;
     const exchange = new Exchange(end, this.#host.after);
     // Any peer other than a datanode is a router: a client of the record store, which needs the views to find each
-    // shard's primary. Both methods delay their first message, so that the `welcome` below goes out first.
+    // shard's primary. Both `#accept…` methods delay their first message, so that the `welcome` below goes out first.
     if (role === 'datanode') this.#acceptDatanode(exchange, datanode);
     else this.#acceptRouter(exchange);
     return { t: 'welcome' };
