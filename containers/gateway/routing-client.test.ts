@@ -32,13 +32,13 @@ function setUp() {
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test('reads run side by side only as long as their answers fit the connection, and all are answered', async () => {
+test("concurrent reads are limited to what the connection can buffer, and all complete", async () => {
   const { open, records } = setUp();
   const reads = Promise.all(Array.from({ length: 1_000 }, (_, at) => records.get(`a/${at}`)));
   let answered = 0;
   for (; answered < 1_000;) {
     await settled();
-    // The limit of unread bytes at which a datanode's connection is closed.
+    // A datanode closes the connection if too many response bytes are unread.
     expect(open.length * VALUE_BYTES_MAX).toBeLessThan(32 * 1024 * 1024);
     expect(open.length).toBeGreaterThan(0);
     for (const { answer } of open.splice(0)) {
@@ -49,7 +49,7 @@ test('reads run side by side only as long as their answers fit the connection, a
   expect(new Set(await reads)).toEqual(new Set([null]));
 });
 
-test('a read that waits for its turn is not sent when its time is over', async () => {
+test("a queued read is not sent after it times out", async () => {
   const { clock, open, records } = setUp();
   const reads = Array.from({ length: 200 }, (_, at) => records.get(`a/${at}`, newTrace()).catch(String));
   await settled();

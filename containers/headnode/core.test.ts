@@ -12,8 +12,8 @@ function running(nodes = THREE): void {
   rig.effects = [];
 }
 
-describe('the first views', () => {
-  test('wait until the nodes have gathered, then put every shard on three, its primary among them', () => {
+describe("the initial views", () => {
+  test("wait for the nodes to join, then give every shard three replicas, including its primary", () => {
     rig.hello('datanode-1');
     rig.pass(5_000, ['datanode-1']);
     expect(rig.views).toEqual([]);
@@ -30,7 +30,7 @@ describe('the first views', () => {
     expect(led.toSorted()).toEqual([2, 3, 3]);
   });
 
-  test('are made for two nodes when no third comes, which then gets copies at once', () => {
+  test("are created with two nodes if no third joins; a late third gets replicas at once", () => {
     running(['datanode-1', 'datanode-2']);
     expect(rig.views.every(({ members }) => members.length === 2)).toBe(true);
     rig.hello('datanode-3');
@@ -38,7 +38,7 @@ describe('the first views', () => {
     expect(rig.ofKind('send').length).toBe(2);
   });
 
-  test('are on disk before anybody hears of them', () => {
+  test("are persisted before they are announced", () => {
     for (const node of THREE) rig.hello(node);
     rig.nowMs += 1_000;
     const { effects } = stepHeadnode(rig.state, { kind: 'tick' }, rig.nowMs);
@@ -46,13 +46,13 @@ describe('the first views', () => {
     expect(rig.state.announced.size).toBe(0);
   });
 
-  test('are not made over the data of a cluster whose views were lost', () => {
+  test("are not created over the data of a cluster whose views were lost", () => {
     for (const node of THREE) rig.hello(node, { epoch: 4 });
     rig.pass(10_000, THREE);
     expect(rig.views).toEqual([]);
   });
 
-  test('are not made where there were some, however empty the datanodes that come first', () => {
+  test("are not created for an existing store, even if the first datanodes to join are empty", () => {
     const again = new Rig({ storeExists: true });
     for (const node of THREE) again.hello(node);
     again.pass(10_000, THREE);
@@ -61,7 +61,7 @@ describe('the first views', () => {
     expect(again.events.at(-1)).toEqual({ type: 'views-lost', waitingFor: ['all datanodes'] });
   });
 
-  test('without a panel that knows, wait for all datanodes: one that holds records takes longest to start', () => {
+  test("wait up to a minute for all expected datanodes, since one with records starts last", () => {
     const again = new Rig({ datanodes: 4 });
     for (const node of THREE) again.hello(node);
     again.pass(20_000, THREE);
@@ -75,7 +75,7 @@ describe('the first views', () => {
     expect(fresh.views).toHaveLength(8);
   });
 
-  test.each([1, 7])('are not made over it after a second restart either, when datanode-%i comes first', (first) => {
+  test.each([1, 7])("are not created over existing data after a second restart, when datanode-%i joins first", (first) => {
     for (const node of THREE) rig.hello(node, { epoch: 4 });
     const again = new Rig();
     for (const entry of rig.log) replayHeadnode(again.state, entry, again.nowMs);
@@ -86,7 +86,7 @@ describe('the first views', () => {
 });
 
 describe('membership', () => {
-  test('silence makes a suspect, a beat ends it; a failed probe makes it dead, an answered one does not', () => {
+  test("a silent node is suspect until its next heartbeat, and dead only if a probe fails", () => {
     running();
     rig.pass(3_000, ['datanode-1', 'datanode-2']);
     expect(rig.kinds()).toEqual(['member-suspect']);
@@ -105,7 +105,7 @@ describe('membership', () => {
     expect(rig.views.every(({ members }) => !members.includes('datanode-3'))).toBe(true);
   });
 
-  test('the engine’s report is enough, unless it is about the process before', () => {
+  test("an exit reported by the engine marks a node dead, unless it predates the current process", () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS - 1 });
     expect(rig.kinds()).toEqual([]);
@@ -117,7 +117,7 @@ describe('membership', () => {
     }
   });
 
-  test('dead is final: the same incarnation must come again with a higher one', () => {
+  test("a dead incarnation is rejected, and the node must rejoin with a higher one", () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS + 1 });
     rig.effects = [];
@@ -138,7 +138,7 @@ describe('membership', () => {
     expect(rig.state.members.get('datanode-1')?.health).toBe('ready');
   });
 
-  test('an observer that stood still convicts nobody', () => {
+  test("a paused headnode suspects no node when it resumes", () => {
     running();
     rig.nowMs += 3_600_000;
     rig.dispatch({ kind: 'tick' });
@@ -147,7 +147,7 @@ describe('membership', () => {
     expect(rig.kinds()).toEqual([]);
   });
 
-  test('a lost connection is a suspicion at once, a new one ends it', () => {
+  test("a node is suspect as soon as it disconnects, and trusted when it reconnects", () => {
     running();
     rig.dispatch({ kind: 'disconnected', node: 'datanode-2', incarnation: START_MS });
     rig.hello('datanode-2');
@@ -155,7 +155,7 @@ describe('membership', () => {
     expect(rig.views.every(({ epoch }) => epoch === 1)).toBe(true);
   });
 
-  test('who missed an announcement gets all views with the next beat', () => {
+  test("a node that missed an announcement gets all views after its next heartbeat", () => {
     running();
     rig.beat('datanode-1');
     const [sent] = rig.ofKind('send-views');
@@ -163,8 +163,8 @@ describe('membership', () => {
   });
 });
 
-describe('a node that starts again', () => {
-  test('resumes no epoch: its shards get new ones, those it led another primary, and keep their members', () => {
+describe("a restarted node", () => {
+  test("is no longer a primary, and its shards get new epochs with the same members", () => {
     running();
     const before = new Map(rig.views.map((view) => [view.shard, view]));
     rig.hello('datanode-1', { incarnation: START_MS + 5 });
@@ -175,7 +175,7 @@ describe('a node that starts again', () => {
     }
   });
 
-  test('without its disk it is no member any more, and gets copies at once', () => {
+  test("that lost its disk is removed from its views and gets new replicas at once", () => {
     running();
     rig.hello('datanode-1', { incarnation: START_MS + 5, store: 'a new disk' });
     expect(rig.views.every(({ members }) => members.length === 2 && !members.includes('datanode-1'))).toBe(true);
@@ -183,7 +183,7 @@ describe('a node that starts again', () => {
     expect(rig.ofKind('send').length).toBeGreaterThan(0);
   });
 
-  test('the last member is never removed; when it lost its disk, the shard is lost and not empty', () => {
+  test("stays in a view as its last member; if it lost its disk, the shard is lost rather than empty", () => {
     running();
     for (const node of THREE) rig.dispatch({ kind: 'engine-event', node, type: 'exited', atMs: START_MS + 1 });
     const [last] = rig.views[0]?.members ?? [];
@@ -194,7 +194,7 @@ describe('a node that starts again', () => {
 });
 
 describe('repair', () => {
-  /** Without datanode-3 and with a fourth node. */
+  /** Starts a cluster in which datanode-3 has died and datanode-4 has joined. */
   function wounded(): void {
     running([...THREE]);
     rig.hello('datanode-4');
@@ -203,7 +203,7 @@ describe('repair', () => {
   }
   const ALIVE = ['datanode-1', 'datanode-2', 'datanode-4'];
 
-  test('waits for the lost one to come back, then copies to another', () => {
+  test("waits for the lost node to return, then re-replicates to another node", () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-3', type: 'exited', atMs: START_MS + 1 });
     rig.nowMs += 200;
@@ -216,7 +216,7 @@ describe('repair', () => {
     expect(rig.ofKind('send').length).toBeGreaterThan(0);
   });
 
-  test('at most two copies a node at a time; the order is repeated', () => {
+  test("runs at most two transfers per node, and resends the commands", () => {
     wounded();
     rig.pass(5_200, ALIVE);
     expect(rig.state.joins.size).toBe(2);
@@ -226,7 +226,7 @@ describe('repair', () => {
     expect(rig.ofKind('send').length).toBe(before + 2);
   });
 
-  test('a complete copy becomes a member under the next epoch, only once and only for the epoch asked for', () => {
+  test("adds a caught-up replica under the next epoch, once, and only if the request's epoch is current", () => {
     wounded();
     rig.pass(5_200, ALIVE);
     const join = [...rig.state.joins.values()][0];
@@ -245,7 +245,7 @@ describe('repair', () => {
     ]);
   });
 
-  test('a copy on a disk that its node has no more is refused by a new epoch, also by a headnode that forgot the order', () => {
+  test("rejects a replica on a replaced disk with a new epoch, even if the headnode forgot the transfer", () => {
     wounded();
     rig.pass(5_200, ALIVE);
     const join = [...rig.state.joins.values()][0];
@@ -259,7 +259,7 @@ describe('repair', () => {
     expect(view?.members).not.toContain(node);
   });
 
-  test('a copy whose node died is refused by a new epoch, so that its primary waits no longer', () => {
+  test("aborts a transfer to a dead node with a new epoch, so that the primary stops waiting", () => {
     wounded();
     rig.pass(5_200, ALIVE);
     const join = [...rig.state.joins.values()][0];
@@ -269,7 +269,7 @@ describe('repair', () => {
     expect([view?.epoch, view?.members.includes('datanode-4')]).toEqual([join.epoch + 1, false]);
   });
 
-  test('a member is removed on complaint: at once when it is unwell or lacks entries, else when it goes on', () => {
+  test("removes a member that the primary keeps reporting as silent, unless only two are left", () => {
     running();
     const [view] = rig.views;
     if (view === undefined) throw new Error('no view');
@@ -294,7 +294,7 @@ describe('repair', () => {
     expect(rig.state.views.get(shard)?.members).toContain(other);
   });
 
-  test('draining moves copies to another node first; the node has left when it holds nothing', () => {
+  test("draining moves replicas to another node first; the node leaves once it holds none", () => {
     running([...THREE, 'datanode-4']);
     rig.dispatch({ kind: 'drain', node: 'datanode-1' });
     const nodes = [...THREE, 'datanode-4'];
@@ -309,7 +309,7 @@ describe('repair', () => {
     expect(rig.views.every(({ members }) => members.length === 3 && !members.includes('datanode-1'))).toBe(true);
   });
 
-  test('of datanodes that are gone only the last thousand are remembered, and those that a view names', () => {
+  test("remembers only the last 1,000 departed datanodes, plus those that are still in a view", () => {
     running();
     for (const node of THREE) rig.dispatch({ kind: 'engine-event', node, type: 'exited', atMs: START_MS + 1 });
     const holders = new Set(rig.views.flatMap(({ members }) => members));
@@ -320,12 +320,12 @@ describe('repair', () => {
     expect(rig.state.members.size).toBeLessThanOrEqual(1_001 + holders.size);
     for (const node of holders) expect(rig.state.members.has(node)).toBe(true);
     rig.effects = [];
-    // It was only paused, and its connection is still open.
+    // The forgotten datanode-4 was only paused, and its connection is still open.
     rig.beat('datanode-4');
     expect(rig.ofKind('send')).toMatchObject([{ to: 'datanode-4', message: { t: 'outdated', known: START_MS } }]);
   });
 
-  test('a full disk takes a node out of views that have others enough', () => {
+  test("removes a node with a full disk from views that have enough other members", () => {
     running();
     rig.receive('datanode-2', { t: 'disk-trouble', code: 'disk-full', reason: 'no space' });
     expect(rig.kinds()[0]).toBe('disk-trouble');
@@ -334,8 +334,8 @@ describe('repair', () => {
   });
 });
 
-describe('a restart of the headnode', () => {
-  test('finds the same views and knows whom it knew, as suspects', () => {
+describe("a headnode restart", () => {
+  test("restores the views, and the known members as suspect", () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS + 1 });
     for (const entries of [rig.log, headnodeEntries(rig.state)]) {
@@ -346,7 +346,7 @@ describe('a restart of the headnode', () => {
     }
   });
 
-  test('a node that lived on keeps its epoch, one that started meanwhile gets a new one', () => {
+  test("keeps the epochs if a node kept running, and bumps them if a node restarted meanwhile", () => {
     running();
     const again = new Rig();
     for (const entry of rig.log) replayHeadnode(again.state, entry, again.nowMs);

@@ -12,7 +12,7 @@ function setUp(): HeadnodeRig {
 }
 const suspected = (rig: HeadnodeRig) => rig.events.filter(({ type }) => type === 'member-suspect');
 
-test('a change is said when durable, makes nobody suspect by itself, and silence afterwards does', () => {
+test("a parameter change is logged and makes no node suspect, but later silence does", () => {
   const rig = setUp();
   rig.pass(20_000, [NODE]);
   rig.dispatch({ kind: 'set-detector', change: CHANGE });
@@ -24,18 +24,18 @@ test('a change is said when durable, makes nobody suspect by itself, and silence
   expect(suspected(rig)).toHaveLength(1);
 });
 
-test('a datanode is probed when the threshold for that is reached, not at the one for suspicion', () => {
+test("a datanode is probed at the dead threshold, not at the suspect threshold", () => {
   const rig = setUp();
   rig.pass(20_000, [NODE]);
   rig.dispatch({ kind: 'set-detector', change: { thresholdDead: 60 } });
-  // A silence for which phi, allowing for the acceptable pause, is between 8 and 60.
+  // Long enough for phi, after the `pauseMs` allowance, to be between 8 and 60.
   rig.pass(4_400);
   expect([suspected(rig).length, rig.ofKind('probe').length]).toEqual([1, 0]);
   rig.pass(4_000);
   expect(rig.ofKind('probe')).toHaveLength(1);
 });
 
-test('parameters that were set outlive a crash, before and after a snapshot; others are those of the start', () => {
+test("changed parameters survive a crash, with or without a snapshot; defaults are not persisted", () => {
   const rig = setUp();
   const { state, log } = rig;
   expect(headnodeEntries(state).map(({ kind }) => kind)).toEqual(['views', 'member']);

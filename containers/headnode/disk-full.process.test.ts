@@ -1,6 +1,5 @@
 /**
- * A disk that is full for real (ENOSPC): one datanode has its volume on a small file system of its own, in
- * a mount namespace that needs no root.
+ * A real full disk (ENOSPC). One datanode keeps its volume on a small tmpfs, mounted in a namespace that needs no root.
  */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +35,7 @@ async function put(key: string, body: string): Promise<RecordPutResponse> {
 }
 
 test(
-  'a full disk: the node goes out of the views by event, nothing acknowledged is lost, space brings it back',
+  "a node with a full disk is reported and removed from the views, loses no acknowledged write, and rejoins once space is freed",
   { tags: ['namespaces'] },
   async () => {
     for (const key of keys) await put(key, 'before');

@@ -1,4 +1,4 @@
-/** More records than a headnode's memory holds, while no datanode takes them. */
+/** Sends more records than fit in the headnode's memory while no datanode is available. */
 import { afterEach, expect, test } from 'vitest';
 import { ProcessCluster } from './store-processes.testing.ts';
 
@@ -7,7 +7,7 @@ const cluster = new ProcessCluster({}, (node) =>
 );
 afterEach(() => cluster.stop());
 
-test('records that wait for a datanode are refused when they are too many, and never end the headnode', async () => {
+test("excess writes waiting for a datanode are rejected, and do not crash the headnode", async () => {
   await cluster.start('headnode');
   const body = 'x'.repeat(60_000);
   const responses = await Promise.all(

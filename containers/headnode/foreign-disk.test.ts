@@ -15,7 +15,7 @@ function put(cluster: StoreCluster, key: string): string {
   return cluster.requestPrimary(key, (shard, epoch) => ({ ...write, shard, epoch })).t;
 }
 
-test.each(['datanode-3', 'datanode-5'])('%s with the disk of an older cluster keeps it and stops nobody', (node) => {
+test.each(['datanode-3', 'datanode-5'])("%s with a disk from an older cluster keeps its data and does not block the cluster", (node) => {
   const older = booted(3);
   for (let at = 0; at < 5; at++) {
     older.crash('datanode-1', { told: true });

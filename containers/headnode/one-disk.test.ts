@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { StoreCluster } from './store-cluster.testing.ts';
 
-test('a disk that is full for all datanodes ends writing; what is stored can still be read', () => {
+test("records stay readable when all datanodes' disks are full, and writes resume once space is freed", () => {
   const cluster = new StoreCluster({ seed: 5, datanodes: 3, shards: 4 });
   cluster.runUntil(() => cluster.views.size === 4 && cluster.isWhole, 10_000);
   const keys = Array.from({ length: 20 }, (_, at) => `key-${at}`);

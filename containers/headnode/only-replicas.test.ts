@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { StoreCluster } from './store-cluster.testing.ts';
 
-test('a node that leaves takes no record with it of which the only other copy is on its way', () => {
+test("draining the node with a shard's only replica loses no records", () => {
   const cluster = new StoreCluster({
     seed: 5,
     datanodes: 2,

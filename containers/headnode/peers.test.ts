@@ -53,8 +53,8 @@ function peersOf(lostTo?: string[]) {
   return { peers, events, join, state: service.state };
 }
 
-describe('a datanode that says hello', () => {
-  test('hears no announcement before its hello is handled, and every one after', async () => {
+describe("a connecting datanode", () => {
+  test("receives announcements only after its hello is handled", async () => {
     const { peers, events, join } = peersOf();
     const connection = join('datanode');
     peers.broadcast({ t: 'views', views: [], addresses: {} });
@@ -65,7 +65,7 @@ describe('a datanode that says hello', () => {
     expect(connection.sent).toEqual(['views']);
   });
 
-  test('with a disk that knows later views than there are is refused by name', () => {
+  test("is rejected if its disk has a newer epoch than the headnode knows", () => {
     const { peers, state } = peersOf();
     state.views.set(0, { shard: 0, epoch: 3, primary: 'datanode-2', members: ['datanode-2'] });
     const hello = (epoch: number) => ({ node: 'datanode-1', role: 'datanode', info: { ...INFO, epoch } }) as never;
@@ -75,14 +75,14 @@ describe('a datanode that says hello', () => {
     expect(() => peers.accept(new FakeConnection(), hello(3))).not.toThrow();
   });
 
-  test('and is gone before it is handled, never was there', async () => {
+  test("is ignored if it disconnects before its hello is handled", async () => {
     const { events, join } = peersOf();
     join('datanode').close();
     await Promise.resolve();
     expect(events).toEqual([]);
   });
 
-  test('replaces its earlier connection, whose end means nothing then', async () => {
+  test("replaces its earlier connection without a disconnect event", async () => {
     const { events, join } = peersOf();
     const first = join('datanode');
     await Promise.resolve();
@@ -94,7 +94,7 @@ describe('a datanode that says hello', () => {
   });
 });
 
-test('a router that asks is answered when it misses views, or when there are none to know', async () => {
+test("a router's request for views gets a response while views are lost, but not if it is up to date", async () => {
   for (const [lostTo, answers] of [
     [undefined, 1],
     [['datanode-2'], 2],

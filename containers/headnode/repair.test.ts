@@ -1,4 +1,4 @@
-/** Repair, balance, scrub, recovery of views and the weaker mode, on the cores of a whole cluster. */
+/** Repair, rebalancing, scrubbing, view recovery and eventual consistency, on a simulated cluster. */
 import { describe, expect, test } from 'vitest';
 import { shardOf } from '../algorithms/rendezvous.ts';
 import { encodeWrite } from '../protocol/record-codec.ts';
@@ -49,7 +49,7 @@ function ofType<Type extends MonitorEvent['type']>(
 }
 
 describe('repair', () => {
-  test('its chain can be followed: loss, start, view, end', () => {
+  test("links its events by id: start with the cause, view change, finish", () => {
     const cluster = booted({ datanodes: 4 });
     fill(cluster);
     cluster.crash('datanode-2', { told: true });
@@ -67,7 +67,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test('copies are on different hosts, and again after a host is lost', () => {
+  test("places replicas on different hosts, also after a host is lost", () => {
     const hostOf = (node: string) => `host-${Number(node.slice('datanode-'.length)) % 4}`;
     const cluster = booted({ datanodes: 8, shards: 16, domainOf: hostOf });
     const hosts = () => [...cluster.views.values()].map(({ members }) => new Set(members.map(hostOf)).size);
@@ -81,7 +81,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test('a copy whose target dies is given up by name and begun with another', () => {
+  test("abandons a transfer whose target dies, reports it, and retries with another node", () => {
     const cluster = booted({ datanodes: 5, datanode: { transferBytesPerS: 10_000 } });
     fill(cluster);
     cluster.crash('datanode-1', { told: true });
@@ -94,7 +94,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test('copies that stand still between two nodes do not hold up those of others', () => {
+  test("stalled transfers between two nodes do not block other transfers", () => {
     const cluster = booted({ shards: 16 });
     fill(cluster);
     cluster.crash('datanode-3', { told: true, wipe: true });
@@ -109,7 +109,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test('copies keep to the rate', () => {
+  test("transfers respect the bandwidth limit", () => {
     const cluster = booted({ datanodes: 3, shards: 1, datanode: { transferBytesPerS: 20_000, chunkBytes: 1_000 } });
     const bytes = 30_000;
     for (let at = 0; at < 30; at++) put(cluster, `large-${at}`, 'x'.repeat(bytes / 30));
@@ -119,12 +119,12 @@ describe('repair', () => {
     cluster.runUntil(() => cluster.isWhole, 60_000);
     const [finished] = ofType(cluster, 'repair-finished');
     expect(finished).toMatchObject({ to: 'datanode-3', records: 30, bytes });
-    // A quarter second's worth of the 30,000 bytes goes at once; the bandwidth limits the rest.
+    // The first 0.25 s of bandwidth is available as a burst. The rest of the 30,000 bytes is rate-limited.
     expect(finished?.tookMs).toBeGreaterThan(900);
     expect(finished?.tookMs).toBeLessThan(4_000);
   });
 
-  test('a node that joins gets its part of copies and offices; no shard has fewer copies on the way', () => {
+  test("a new node gets its share of replicas and primaries, and no shard is under-replicated meanwhile", () => {
     const cluster = booted({ shards: 16, headnode: { rebalanceDelayMs: 1_000 } });
     const clients = cluster.work(2);
     cluster.add('datanode-4');
@@ -163,7 +163,7 @@ describe('scrub', () => {
     return { primary: view.primary, secondaries: view.members.filter((node) => node !== view.primary) };
   };
 
-  test('a value that rots on a follower is found, reported, and copied again from a good one', () => {
+  test("a corrupt value on a follower is detected, reported and restored from a good replica", () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 1_000 } });
     fill(cluster);
     const [node = ''] = viewOf(cluster, 'key-7').secondaries;
@@ -179,7 +179,7 @@ describe('scrub', () => {
     expectAll(cluster);
   });
 
-  test('a value that rots on the primary is never served: its reader gets the good one from the next', () => {
+  test("a corrupt value on the primary is never served: a new primary returns the good one", () => {
     const cluster = booted();
     fill(cluster);
     const { primary } = viewOf(cluster, 'key-7');
@@ -191,7 +191,7 @@ describe('scrub', () => {
     expect(viewOf(cluster, 'key-7').primary).not.toBe(primary);
   });
 
-  test('the last copy of a rotten value is withheld by name', () => {
+  test("a corrupt value on the last replica is withheld with record-corrupt", () => {
     const cluster = booted();
     fill(cluster);
     const { primary, secondaries } = viewOf(cluster, 'key-7');
@@ -204,7 +204,7 @@ describe('scrub', () => {
     expect(ofType(cluster, 'corruption-found')).toMatchObject([{ node: primary, remedy: 'withheld' }]);
   });
 
-  test('a copy that differs, each value sound in itself, is replaced', () => {
+  test("a diverged replica is replaced even if all its checksums are valid", () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 1_000 } });
     fill(cluster);
     const [node = ''] = viewOf(cluster, 'key-7').secondaries;
@@ -217,7 +217,7 @@ describe('scrub', () => {
     expect(cluster.datanodes.get(node)?.shards.get(shardOf('key-7', SHARDS))?.records.has('key-7')).toBe(true);
   });
 
-  test('what is sound is left alone, also while writes go on', () => {
+  test("reports no corruption on healthy replicas during writes", () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 200 } });
     const clients = cluster.work(4);
     const passes = new Set<string>();
@@ -239,7 +239,7 @@ describe('a headnode that lost its disk', () => {
     cluster.start('headnode');
   };
 
-  test('finds the views again when all report, and everything is there', () => {
+  test("rebuilds the views with no data loss once all datanodes report", () => {
     const cluster = booted({ datanodes: 4 });
     fill(cluster);
     loseHeadnode(cluster);
@@ -251,7 +251,7 @@ describe('a headnode that lost its disk', () => {
     expect(put(cluster, 'after', 'x').t).toBe('done');
   });
 
-  test('begins nothing new with nodes that hold nothing, while those with the data stand still', () => {
+  test("creates no views on empty nodes while the nodes with the data are paused", () => {
     const cluster = booted({ datanodes: 6, shards: 1 });
     put(cluster, 'key', 'value');
     const holders = cluster.views.get(0)?.members ?? [];
@@ -264,7 +264,7 @@ describe('a headnode that lost its disk', () => {
     expect(get(cluster, 'key')).toBe('value');
   });
 
-  test('waits, by name, for a member that does not report; then goes on', () => {
+  test("names a member that has not reported, and waits for it", () => {
     const cluster = booted();
     fill(cluster);
     cluster.crash('datanode-2');
@@ -277,7 +277,7 @@ describe('a headnode that lost its disk', () => {
     expectAll(cluster);
   });
 
-  test('goes on without it only on the operator’s word, which is an event', () => {
+  test("proceeds without a missing member on unsafe recovery, and emits an event", () => {
     const cluster = booted();
     fill(cluster);
     cluster.crash('datanode-2');
@@ -293,7 +293,7 @@ describe('a headnode that lost its disk', () => {
   });
 
   test.each(Array.from({ length: 8 }, (_, at) => at + 1))(
-    'after any history nothing acknowledged is missing, seed %d',
+    "stays linearizable after random crashes, seed %d",
     (seed) => {
       const cluster = booted({ seed, datanodes: 4 });
       const clients = cluster.work(4);
@@ -314,7 +314,7 @@ describe('a headnode that lost its disk', () => {
     },
   );
 
-  test('a shard of which nobody has anything stays away until the operator recreates it', () => {
+  test("a shard with no surviving replica stays unavailable until the operator recreates it", () => {
     const cluster = booted();
     fill(cluster);
     for (const node of cluster.names) cluster.crash(node, { wipe: true });
@@ -328,10 +328,10 @@ describe('a headnode that lost its disk', () => {
   });
 });
 
-describe('mode eventual', () => {
+describe("eventual mode", () => {
   const eventual = { mode: 'eventual' } as const;
 
-  test('a write is acknowledged by one copy; another copy still answers with the old value: not linearizable', () => {
+  test("one replica acknowledges a write while another serves the old value: not linearizable", () => {
     const cluster = booted({ shards: 1, datanode: eventual });
     const history: RegisterOperation[] = [];
     const noted = (input: () => RegisterInput): void => {
@@ -364,7 +364,7 @@ describe('mode eventual', () => {
     expect(checkRegisterHistory(history).map(({ result }) => result)).toEqual(['violation']);
   });
 
-  test('what one copy acknowledged may be forgotten with it', () => {
+  test("an acknowledged write can be lost with the only replica that had it", () => {
     const cluster = booted({ shards: 1, datanode: eventual });
     put(cluster, 'k', 'old');
     cluster.run(2_000);
@@ -378,7 +378,7 @@ describe('mode eventual', () => {
     expect(get(cluster, 'k')).toBe('old');
   });
 
-  test('the same schedules do no harm in the usual mode', () => {
+  test("the same partition causes no stale read or early acknowledgement in linearizable mode", () => {
     const cluster = booted({ shards: 1 });
     put(cluster, 'k', 'old');
     cluster.run(2_000);

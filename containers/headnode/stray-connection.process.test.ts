@@ -1,4 +1,4 @@
-/** A peer dials a dead node whose address was reused by another: it completes the handshake and disconnects. */
+/** A peer dials the address of a dead node that another node has reused. It completes the handshake and disconnects. */
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeFrame } from '../kit/frames/frames.ts';
@@ -26,9 +26,10 @@ async function dialAndHangUp(port: number, node: string): Promise<void> {
   await closed;
 }
 
-test('a datanode still answers a primary that dialled it a second time and hung up', async () => {
+test("a datanode still responds to a primary that opened and closed a second connection", async () => {
   for (const node of ['datanode-1', 'datanode-2']) await dialAndHangUp(cluster.portOf('datanode-3', 'frames'), node);
-  // Keys cover every shard. An unresponsive member is removed from the view, and the write proceeds.
+  // The keys cover every shard. An unresponsive member would be removed from the view and the write would still
+  // succeed, so check the replica count.
   const puts = Array.from({ length: 16 }, async (_, at) => {
     const response = await cluster.request(`/records/k${at}`, { method: 'PUT', body: 'x' });
     return (await response.json()) as RecordPutResponse;

@@ -12,7 +12,7 @@ import { ProcessCluster } from './store-processes.testing.ts';
 const DATANODES = ['datanode-1', 'datanode-2', 'datanode-3'];
 const CALLS = 'openat,write,writev,pwrite64,pwritev,sendto,sendmsg,fsync,fdatasync';
 
-/** One file per thread, so that no call is split across lines; -D: the node keeps the spawned pid. */
+/** `-ff` writes one file per thread, so that no call is split across lines. `-D` lets the node keep the spawned pid. */
 const cluster = new ProcessCluster({ ORRERY_SHARDS: '4' }, (node, folder) => {
   const output = join(folder, `trace.${node}`);
   return `strace -D -ff -qq -ttt -T -y -s 100000 -e trace=${CALLS} -e signal=none -o ${output}`.split(' ');
@@ -41,7 +41,7 @@ function callsOf(node: string): Call[] {
   return calls.toSorted((a, b) => a.startS - b.startS);
 }
 
-/** Opened with O_DSYNC: a write to it returns when it is on the disk. */
+/** Whether the file was opened with O_DSYNC, so that a write returns only once it is durable. */
 function isSyncedByWriting(calls: readonly Call[], { on, startS }: Call): boolean {
   const opened = calls.findLast(
     (call) => call.name === 'openat' && call.endS <= startS && call.text.includes(`"${on}"`),
@@ -53,7 +53,7 @@ function syncBehind(calls: readonly Call[], { on, endS }: Call): Call | undefine
   return calls.find((call) => /^f(data)?sync$/.test(call.name) && call.on === on && call.startS >= endS);
 }
 
-test('no acknowledgement of a PUT before the syncs on every member', async () => {
+test("a PUT is acknowledged only after every replica has synced it", async () => {
   const keys = Array.from({ length: 40 }, (_, at) => `traced-${String(at).padStart(3, '0')}.`);
   const put = async (key: string): Promise<void> => {
     const response = await cluster.request(`/records/${key}`, { method: 'PUT', body: `value of ${key}` });

@@ -12,7 +12,7 @@ const step = (told: Partial<ExternalStep>): ExternalStep => ({
   ...told,
 });
 
-test('a flood of external programs keeps its newest steps, and says how many are missing', () => {
+test("keeps the newest steps of external programs under a flood, and counts the dropped ones", () => {
   const steps = new ExternalSteps();
   expect(steps.take()).toEqual({});
   for (let atMs = 0; atMs < EXTERNAL_STEPS_PER_SAMPLE + 7; atMs++) steps.note(step({ external: 'socket', atMs }));
@@ -24,7 +24,7 @@ test('a flood of external programs keeps its newest steps, and says how many are
   expect(steps.take()).toEqual({});
 });
 
-test('the same of a client is told once, in the order of the last, and never at the cost of external programs', () => {
+test("merges a client's repeated steps, ordered by last occurrence, without displacing external programs' steps", () => {
   const steps = new ExternalSteps();
   steps.note(step({ external: 'socket', step: 'stored' }));
   for (let atMs = 0; atMs < 1_000; atMs++) {

@@ -38,7 +38,7 @@ function setUp() {
 }
 
 describe('heartbeats', () => {
-  test('go out at once and then every interval', () => {
+  test("are sent immediately and then at every interval", () => {
     const { clock, sender } = setUp();
     const { connection, sent } = fakeConnection(() => null);
     sender.start(connection, 250);
@@ -55,7 +55,7 @@ describe('heartbeats', () => {
     expect(sent[0]?.['rssBytes']).toBeGreaterThan(0);
   });
 
-  test('keep the pace that the monitor wants, but not by the word of a connection that is gone', async () => {
+  test("adopt the interval in the monitor's reply, but not from a closed connection", async () => {
     const { clock, sender } = setUp();
     let heartbeatIntervalMs: unknown = 250;
     const first = fakeConnection(() => ({ t: 'heard', heartbeatIntervalMs }));
@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     expect([first.sent.length, second.sent.length]).toEqual([9, 2]);
   });
 
-  test('keep counting over a new connection, and stop on a lost one', () => {
+  test("stop when the connection is lost, and continue their sequence on a new one", () => {
     const { clock, sender } = setUp();
     const first = fakeConnection(() => null);
     const second = fakeConnection(() => null);

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bucketOf, quantile } from '../algorithms/histogram.ts';
 import { LatencyRecorder } from './latency-recorder.ts';
 
-test('a latency recorder hands out what came since the last take', () => {
+test("take returns the latencies recorded since the previous call", () => {
   const recorder = new LatencyRecorder();
   for (const durationMs of [12, 1.5, 12]) recorder.record('task-sync', durationMs);
   recorder.record('record-put', 3);
@@ -25,7 +25,7 @@ test('a latency recorder hands out what came since the last take', () => {
   expect(recorder.take()).toEqual({ latencies: [], nodeLatencies: [] });
 });
 
-test('kinds and nodes are told apart, and the time at a node is not the time of the request', () => {
+test("latencies are kept per kind and per node, with node latency separate from request latency", () => {
   const recorder = new LatencyRecorder();
   recorder.record('task-sync', 20, 'echo');
   recorder.record('task-sync', 5, 'work');

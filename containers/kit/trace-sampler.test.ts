@@ -24,7 +24,7 @@ const spread = (count: number) => [
   },
 ];
 
-test('failed ones and those asked for are kept, up to a bound between two samples', () => {
+test("failed and client-requested traces are kept, up to a limit per interval", () => {
   const sampler = new TraceSampler(() => 1);
   for (let n = 0; n < 30; n++) if (choose(sampler, 1, 'failed') === 'error') sampler.keep(part('error', 1));
   expect(choose(sampler, 1, 'asked')).toBe('asked');
@@ -32,14 +32,14 @@ test('failed ones and those asked for are kept, up to a bound between two sample
   expect(choose(sampler, 1, 'failed')).toBe('error');
 });
 
-test('where clients ask for all, what failed is kept beyond those', () => {
+test("failed traces are still kept after client-requested ones reach their limit", () => {
   const sampler = new TraceSampler(() => 1);
   for (let n = 0; n < 30; n++) if (choose(sampler, 1, 'asked') === 'asked') sampler.keep(part('asked', 1));
   expect(sampler.choose('task-sync', 1, true, true)).toBe('error');
   expect(sampler.choose('task-sync', 1, false, true)).toBeNull();
 });
 
-test('slow is what is above the 95th percentile of the series lately; before anything is known, nothing', () => {
+test("a trace is slow if it exceeds the recent p95 of its series; none is slow without data", () => {
   const sampler = new TraceSampler(() => 1);
   expect(choose(sampler, 10_000)).toBeNull();
   sampler.take(spread(1));
@@ -50,7 +50,7 @@ test('slow is what is above the 95th percentile of the series lately; before any
   expect(choose(sampler, 97)).toBeNull();
 });
 
-test('of too many slow ones the slowest are kept', () => {
+test("the slowest traces are kept when too many are slow", () => {
   const sampler = new TraceSampler(() => 1);
   sampler.take(spread(1));
   for (let ms = 101; ms <= 140; ms++) if (choose(sampler, ms) === 'slow') sampler.keep(part('slow', ms));
@@ -58,7 +58,7 @@ test('of too many slow ones the slowest are kept', () => {
   expect(kept.sort((a, b) => a - b)).toEqual([131, 132, 133, 134, 135, 136, 137, 138, 139, 140]);
 });
 
-test('of the rest about one in a hundred', () => {
+test("about one in a hundred other traces is kept", () => {
   const sampler = new TraceSampler(createRandom('traces').next);
   let chosen = 0;
   for (let n = 0; n < 20_000; n++) if (choose(sampler, 1) !== null) chosen++;

@@ -13,7 +13,7 @@ let cluster: ComputeProcesses;
 
 const startMaster = (): Promise<NodeProcess> => cluster.startMaster();
 
-/** Resolves when the master gives it work. */
+/** Starts a worker and resolves when the master marks it ready. */
 async function startWorker(node: string, master: NodeProcess): Promise<NodeProcess> {
   const worker = await cluster.startWorker(node, 1);
   await master.waitFor(`member-ready node=${node}`);
@@ -49,7 +49,7 @@ describe('a master and two workers', () => {
   });
   afterAll(() => cluster.close());
 
-  test('compute, name the worker, and refuse what is no task', { tags: ['quick'] }, async () => {
+  test("compute tasks, report the worker, and reject invalid requests", { tags: ['quick'] }, async () => {
     const finished = await submit({ payload: '4 * (2 + 3)' }, '?wait=120s');
     expect(finished).toMatchObject({ status: 200, json: { status: 'done', result: '20' } });
     expect(['worker-1', 'worker-2']).toContain(finished.json.assigned_to);
@@ -91,7 +91,7 @@ describe('a master and two workers', () => {
     expect(await ask('/control/drain', { body: { node: 'none' }, secret: SECRET })).toMatchObject({ status: 404 });
   });
 
-  test('the stream tells beats and latencies', async () => {
+  test("the stream reports heartbeats and latencies", async () => {
     const response = await fetch(`${cluster.url}/stream`, {
       headers: { Authorization: `Bearer ${SECRET}` },
     });
@@ -109,7 +109,7 @@ describe('a master and two workers', () => {
     expect(picture).toMatchObject({ kind: 'picture', members: [{ health: 'ready' }, { health: 'ready' }] });
   });
 
-  test('orders about faults reach the master and its workers, and are measured there', async () => {
+  test("fault commands reach the master and its workers, and their effect is measured", async () => {
     const order = async (node: string, asked: NodeFaultCommand): Promise<FaultResponse> => {
       const response = await ask('/control/faults', { body: { node, order: asked }, secret: SECRET });
       expect(response.status).toBe(200);
@@ -129,7 +129,7 @@ describe('a master and two workers', () => {
     expect(slow).toMatchObject({ connected: true, sent: 3 });
     expect(Math.min(...(slow?.roundTripsMs ?? []))).toBeGreaterThanOrEqual(400);
     expect(stranger).toMatchObject({ connected: false, sent: 0 });
-    // The rule matched both pings and the worker's own reports.
+    // The rule also matched the worker's regular traffic, so the count may exceed the three pings.
     const healed = await order('master', { do: 'heal', fault: 'f1' });
     expect(healed.rules).toEqual([]);
     expect(healed.past[0]?.out.passed).toBeGreaterThanOrEqual(3);
@@ -142,7 +142,7 @@ describe('a master and two workers', () => {
     expect(await ask('/control/faults', { body: unknown })).toMatchObject({ status: 401 });
   });
 
-  test("the engine's report of a death makes it known at once", async () => {
+  test("an exit reported by the engine marks a worker dead at once", async () => {
     const [worker] = workers;
     worker?.child.kill('SIGKILL');
     await worker?.ended;
@@ -152,13 +152,13 @@ describe('a master and two workers', () => {
   });
 });
 
-describe('nodes that end', () => {
+describe("nodes that exit", () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
   afterEach(() => cluster.close());
 
-  test('a worker killed in mid-task: another takes over, without the word of any engine', async () => {
+  test("another worker takes over a killed worker's task, without a report from the engine", async () => {
     const master = await startMaster();
     const worker = await startWorker('worker-1', master);
     const { json } = await submit({ kind: 'work', payload: { serviceMs: LONG_TASK_MS } });
@@ -169,7 +169,7 @@ describe('nodes that end', () => {
     expect(await outcomeOf(json.taskId)).toMatchObject({ status: 'done', assigned_to: 'worker-2', attempts: 2 });
   });
 
-  test('a master killed after its 201: the tasks are there and get done', { tags: ['quick'] }, async () => {
+  test("tasks acknowledged with 201 survive a kill of the master and complete", { tags: ['quick'] }, async () => {
     const master = await startMaster();
     const ids: string[] = [];
     for (let n = 0; n < 20; n++) ids.push((await submit({ payload: `${n} * 2` })).json.taskId as string);
@@ -182,7 +182,7 @@ describe('nodes that end', () => {
     expect(results.map(({ result }) => result)).toEqual(ids.map((_, n) => String(n * 2)));
   });
 
-  test('a worker keeps its task while the master is killed and comes back, and does it once', async () => {
+  test("a worker keeps its task across a kill and restart of the master, and runs it once", async () => {
     const master = await startMaster();
     await startWorker('worker-1', master);
     const { json } = await submit({ kind: 'work', payload: { serviceMs: 1_500 } });
@@ -194,7 +194,7 @@ describe('nodes that end', () => {
     expect(await outcomeOf(json.taskId)).toMatchObject({ status: 'done', assigned_to: 'worker-1', attempts: 1 });
   });
 
-  test('SIGTERM: a worker finishes what it has in hand, then all end with 0', async () => {
+  test("SIGTERM: a worker finishes its running task, and all nodes exit with 0", async () => {
     const master = await startMaster();
     const worker = await startWorker('worker-1', master);
     const { json } = await submit({ kind: 'work', payload: { serviceMs: 500 } });
@@ -206,7 +206,7 @@ describe('nodes that end', () => {
     expect(await master.ended).toBe(0);
   });
 
-  test('SIGTERM: a worker gets nothing new, so that nothing is begun in vain', async () => {
+  test("SIGTERM: a worker gets no new tasks, so no attempt is wasted", async () => {
     const master = await startMaster();
     const worker = await startWorker('worker-1', master);
     const tasks = Array.from({ length: 40 }, () => ({ kind: 'work', payload: { serviceMs: 300 } }));

@@ -3,7 +3,7 @@ import { HttpAccess, isForbiddenBrowserRequest } from './http-access.ts';
 
 const access = new HttpAccess({ names: ['master', 'Lab.Example.org'], origins: ['http://localhost:5173'] });
 
-describe('the name in Host', () => {
+describe("the Host header", () => {
   test.each([
     [undefined],
     ['localhost'],
@@ -19,7 +19,7 @@ describe('the name in Host', () => {
     ['master:8080'],
     ['master.course.svc.cluster.local:8080'],
     ['lab.example.org'],
-  ])('%s is answered', (host) => {
+  ])("%s is accepted", (host) => {
     expect(access.isKnownHost(host)).toBe(true);
   });
 
@@ -39,15 +39,15 @@ describe('the name in Host', () => {
     ['user@localhost'],
     ['localhost:5000, evil.test'],
     ['localhost/evil'],
-  ])('%s is refused', (host) => {
+  ])("%s is rejected", (host) => {
     expect(access.isKnownHost(host)).toBe(false);
   });
 });
 
-describe('pages', () => {
+describe("browser requests", () => {
   const host = '127.0.0.1:5000';
 
-  test('of an allowed origin are named, others refused, programs not asked', () => {
+  test("are accepted only from an allowed origin; non-browser clients are always accepted", () => {
     expect(access.admit({ host, origin: 'http://localhost:5173', 'sec-fetch-site': 'cross-site' })).toBe(
       'http://localhost:5173',
     );
@@ -57,12 +57,12 @@ describe('pages', () => {
     }
   });
 
-  test('of an allowed origin cannot bring a name of their own either', () => {
+  test("from an allowed origin are still rejected for a foreign host", () => {
     const headers = { host: 'evil.test', origin: 'http://localhost:5173' };
     expect(() => access.admit(headers)).toThrow(expect.objectContaining({ code: 'foreign-host' }));
   });
 
-  test('the host of a whole URL in the request line counts as well', () => {
+  test("are also checked for the host of an absolute URL in the request line", () => {
     expect(() => access.admit({ host }, 'evil.test')).toThrow(expect.objectContaining({ code: 'foreign-host' }));
   });
 
@@ -73,7 +73,7 @@ describe('pages', () => {
     ['a picture on a page', { 'user-agent': agent, 'sec-fetch-site': 'cross-site' }, true, true],
     ['an address that was typed', { 'user-agent': agent, 'sec-fetch-site': 'none' }, true, false],
     ['a page that hides its browser', { 'user-agent': 'curl', referer: 'https://evil.test/' }, true, true],
-  ])('a GET that changes something: %s', (_, headers, never, typed) => {
+  ])("to a state-changing GET: %s", (_, headers, never, typed) => {
     expect([isForbiddenBrowserRequest(headers, 'never'), isForbiddenBrowserRequest(headers, 'typed')]).toEqual([
       never,
       typed,

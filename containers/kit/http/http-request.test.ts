@@ -17,14 +17,14 @@ test.each<[body: string, schema: z.ZodType, reason: string]>([
   ['{"fruit":"mango"}', createTaskBody, 'the body must be a list, not an object {…}'],
   ['{"answer":20}', completeTaskBody, 'result is missing'],
   ['{"id":1,"result":"done"}', resultBody, 'task is missing'],
-])('%s: what is wrong is said in words of the protocol', (body, schema, reason) => {
+])("%s: the validation error uses the API's field names", (body, schema, reason) => {
   expect(() => readJsonBytes(Buffer.from(body), schema)).toThrow(reason);
 });
 
 test.each([
   ['owner=me', 'the query parameter owner is not known; there are limit, kind'],
   ['kind=a&kind=b', 'the query has kind more than once'],
-])('the query of a list, %s: refused, since the list would hold more than was asked for', (query, reason) => {
+])("the list query %s is rejected, since ignoring a filter would return too much", (query, reason) => {
   const schema = z.object({ limit: z.coerce.number().default(5), kind: z.string().optional() });
   expect(() => readQuery(new URLSearchParams(query), schema)).toThrow(reason);
   expect(readQuery(new URLSearchParams('kind=a&_=1766369000'), schema)).toEqual({ limit: 5, kind: 'a' });

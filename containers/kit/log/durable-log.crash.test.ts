@@ -30,7 +30,7 @@ const lives = fc.array(fc.record({ steps: fc.array(step, { maxLength: 25 }), tur
   maxLength: 4,
 });
 
-/** The log's past and present contents, as its user knows them. */
+/** The log's expected contents, tracked from the caller's side. */
 type Model = {
   life: number;
   /** A snapshot past the end of the log is being installed; no other operation is issued meanwhile. */
@@ -42,7 +42,7 @@ type Model = {
   snapshotMax: number;
 };
 
-test('after any crash every acknowledged entry is there, in order, and every other whole or absent', async () => {
+test("after any crash, acknowledged entries survive in order, and other entries are intact or absent", async () => {
   await fc.assert(
     fc.asyncProperty(lives, fc.infiniteStream(fc.nat({ max: 999 })), async (all, draws) => {
       const random = (): number => (draws.next().value ?? 0) / 1_000;
@@ -87,7 +87,7 @@ function append(log: DurableLog, model: Model, payloads: Uint8Array[]): void {
   const { life } = model;
   log.append(payloads).then(
     (last) => {
-      // A completion from before the last crash.
+      // Ignore a completion from before the last crash.
       if (life !== model.life) return;
       expect(last).toBe(first + payloads.length - 1);
       expect(last).toBeGreaterThan(model.acknowledged);
@@ -145,7 +145,7 @@ function payload(serial: number, size: number): Uint8Array {
   return bytes;
 }
 
-/** The log starts writing at the end of an event loop turn. Lets exactly `count` steps of that run. */
+/** Waits for the end of the event-loop turn, when the log starts writing, and then for exactly `count` microtasks. */
 async function turns(count: number): Promise<void> {
   await new Promise<void>(atTurnEnd);
   for (let turn = 0; turn < count; turn += 1) await Promise.resolve();

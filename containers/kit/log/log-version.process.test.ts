@@ -19,7 +19,9 @@ const open = () => openStoredLog({ disk: nodeDisk, folder });
 const files = (of: string) =>
   Object.fromEntries(readdirSync(of).map((name) => [name, readFileSync(join(of, name)).toString('hex')]));
 
-/** As version 1 wrote it: a snapshot in one piece, and entries without marks. */
+/**
+ * Writes a log in format version 1: a single-part snapshot, and entries without markers for the start of each write.
+ */
 function writeVersion1(): void {
   mkdirSync(folder);
   const state = Buffer.from('the state');
@@ -41,7 +43,7 @@ async function contents(): Promise<string[]> {
   return found;
 }
 
-test('a log of version 1 is read; what it was stays beside it while the log goes on', async () => {
+test("a version 1 log is readable, and its backup stays unchanged as the log grows", async () => {
   writeVersion1();
   const before = files(folder);
   const log = await open();
@@ -56,7 +58,7 @@ test('a log of version 1 is read; what it was stays beside it while the log goes
   expect(files(`${folder}.version-1`)).toEqual(before);
 });
 
-test('damage in the middle of a segment of version 1 is no torn tail', async () => {
+test("corruption in the middle of a version 1 segment is not treated as a torn tail", async () => {
   writeVersion1();
   const segment = readFileSync(join(folder, '2.log'));
   segment[9] = 0;
@@ -64,7 +66,7 @@ test('damage in the middle of a segment of version 1 is no torn tail', async () 
   await expect(open()).rejects.toMatchObject({ code: 'log-corrupt' });
 });
 
-test('a log of a later release is refused by name, and left as it is', async () => {
+test("a log from a later release is rejected with format-unknown and left unchanged", async () => {
   await (await open()).close();
   writeFileSync(join(folder, 'version'), '4\n');
   writeFileSync(join(folder, '1.log'), 'whatever they will look like');
@@ -75,7 +77,7 @@ test('a log of a later release is refused by name, and left as it is', async () 
 });
 
 test.each([0x10, 0x80, 0xff])(
-  'a snapshot whose length was damaged (first byte %i) is refused at once',
+  "a snapshot with a corrupt length (first byte %i) is rejected at once",
   async (byte) => {
     const log = await open();
     await log.append([Buffer.from('one')]);

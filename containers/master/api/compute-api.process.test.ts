@@ -28,7 +28,7 @@ describe('a master that a worker joins later', () => {
   });
   afterAll(() => cluster.close());
 
-  test('a page may call from the moment its origin is allowed, and no longer than that', async () => {
+  test("a page may call the API only while its origin is allowed", async () => {
     const origin = 'http://localhost:5173';
     const call = async () => {
       const response = await fetch(`${cluster.url}/tasks`, { headers: { Origin: origin } });
@@ -42,7 +42,7 @@ describe('a master that a worker joins later', () => {
     expect(await call()).toEqual([403, null]);
   });
 
-  test('a worker of another protocol version is refused by name', async () => {
+  test("a worker with another protocol version is rejected with protocol-mismatch", async () => {
     const hello = {
       t: 'hello',
       protocol: 999,
@@ -57,7 +57,7 @@ describe('a master that a worker joins later', () => {
     expect(await master.waitFor('refused a peer')).toContain('peer=old code=protocol-mismatch');
   });
 
-  test('GET of a task with wait answers with its outcome, or with the task as it stands', async () => {
+  test("GET of a task with wait returns its outcome, or its current state on timeout", async () => {
     const { json } = await cluster.request('/submit-task', { payload: '6*7' });
     const path = `/tasks/${String(json['taskId'])}`;
     expect(await cluster.request(`${path}?wait=50ms`)).toMatchObject({ status: 200, json: { status: 'pending' } });
@@ -68,7 +68,7 @@ describe('a master that a worker joins later', () => {
     expect(await cluster.request('/tasks/none?wait=120s')).toMatchObject({ status: 404 });
   });
 
-  test('a batch with a dead task: partial, found, redriven with preview, its attempts shown', async () => {
+  test("a batch with a failed task is partial; the task can be searched, previewed, redriven and its attempts listed", async () => {
     const tasks = [
       { payload: '1+1' },
       { payload: '1/0' },
@@ -129,13 +129,13 @@ describe('a master that a worker joins later', () => {
   });
 });
 
-describe('a master of its own', () => {
+describe("a fresh master per test", () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
   afterEach(() => cluster.close());
 
-  test('idempotency keys, a wrong batch, a full queue', async () => {
+  test("idempotency keys, an invalid batch and a full queue", async () => {
     await cluster.startMaster();
     const key = { 'Idempotency-Key': 'once' };
     const first = await cluster.request('/submit-task', { payload: '1' }, key);
@@ -155,7 +155,7 @@ describe('a master of its own', () => {
     expect(wrong.json['error']).toContain('task 2');
     const tasks = Array.from({ length: 1_000 }, () => ({ payload: '1' }));
     for (let n = 0; n < 9; n++) expect((await cluster.request('/tasks/batch', { tasks })).status).toBe(201);
-    // The first two tasks wait, too.
+    // The two tasks submitted earlier are still queued, so this batch fills the queue.
     expect((await cluster.request('/tasks/batch', { tasks: tasks.slice(2) })).status).toBe(201);
     const full = await cluster.request('/submit-task', { payload: '1' });
     expect(full).toMatchObject({ status: 429, json: { code: 'too-many', definite: true } });
@@ -163,14 +163,14 @@ describe('a master of its own', () => {
     expect((await cluster.request('/health')).json).toMatchObject({ status: 'healthy' });
   });
 
-  test('parameters of the detector: changed while it runs, on the workers, and over a restart', async () => {
+  test("detector parameters change at runtime, apply to workers, and survive a restart", async () => {
     const master = await cluster.startMaster();
     const worker = await cluster.startWorker('worker-1');
     const wanted = { heartbeatIntervalMs: 50, thresholdRoute: 3, thresholdDead: 5, pauseMs: 100, windowSize: 20 };
     expect(await cluster.request('/control/detector', { windowSize: 1 })).toMatchObject({ status: 422 });
     expect(await cluster.request('/control/detector', wanted)).toMatchObject({ status: 200, json: wanted });
     worker.child.kill('SIGKILL');
-    // With sigma at its floor of 200 ms, detection cannot be faster; the old parameters took 2 s more.
+    // The previous parameters would take 2 s longer. The 200 ms floor on sigma rules out faster detection.
     expect(await master.waitFor('member-suspect node=worker-1')).toContain('threshold');
     master.child.kill('SIGKILL');
     await master.ended;
@@ -178,7 +178,7 @@ describe('a master of its own', () => {
     expect((await cluster.request('/control/detector')).json).toMatchObject(wanted);
   });
 
-  test('a worker takes more at once than fits into a frame, and reports it all', async () => {
+  test("a worker receives and reports more tasks at once than fit into one frame", async () => {
     const master = await cluster.startMaster();
     const tasks = Array.from({ length: 150 }, () => ({ kind: 'echo', payload: 'é'.repeat(30_000) }));
     for (let first = 0; first < tasks.length; first += 50) {

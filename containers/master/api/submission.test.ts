@@ -81,17 +81,17 @@ describe('bodies', () => {
     [{ kind: 'work', payload: { serviceMs: -1 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'work', payload: { serviceMs: 60_001 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'calculator', payload: '1 +' }, 'bad-expression: a number is missing'],
-  ])('%j is refused: %s', (body, reason) => {
+  ])("%j is rejected: %s", (body, reason) => {
     expect(refusal(() => read(body))).toContain(reason);
   });
 
-  test('programs of the course number their operations, or leave the number out', () => {
+  test("an operation may have a numeric task id or none, as in the course's programs", () => {
     const payload = { operation: 'addition', operands: [1] };
     expect(read({ task_id: 7, payload })).toMatchObject({ id: '7', keyed: true, form: 'operation' });
     expect(read({ payload })).toMatchObject({ id: 'made', keyed: false, form: 'operation' });
   });
 
-  test('a nesting bomb within the length is a task; it fails when it is computed', () => {
+  test("a deeply nested expression within the length limit is accepted at submission", () => {
     expect(read({ payload: `${'('.repeat(400)}1${')'.repeat(400)}` })).toMatchObject({ kind: 'calculator' });
   });
 });
@@ -106,7 +106,7 @@ describe('queries', () => {
     expect(readSubmitQuery(text)).toEqual(expected);
   });
 
-  test.each(['wait=5', 'wait=', 'wait=-1s', 'wait=1.5s', 'wait=301s', 'queue=maybe'])('%s is refused', (text) => {
+  test.each(['wait=5', 'wait=', 'wait=-1s', 'wait=1.5s', 'wait=301s', 'queue=maybe'])("%s is rejected", (text) => {
     expect(refusal(() => readSubmitQuery(text))).toMatch(/^bad-request: /);
   });
 });

@@ -49,7 +49,7 @@ test('after one slow first task a worker gets a fair share again', () => {
   expect(later.get('slow-start')).toBeGreaterThan(120);
 });
 
-test('equal workers share evenly, also while none has a history', () => {
+test("equal workers get equal load, even without response-time history", () => {
   const { choose, inFlight } = fleet(['a', 'b', 'c']);
   for (let n = 0; n < 12; n++) {
     const node = choose(0)?.node ?? expect.fail('nobody has room');
@@ -59,7 +59,7 @@ test('equal workers share evenly, also while none has a history', () => {
   expect(choose(0)).toBeNull();
 });
 
-test('at low load equally good workers get equal shares, whatever their first tasks took and whoever came first', () => {
+test("at low load, equal workers get equal shares despite cold starts and join order", () => {
   const rig = fleet(['worker-1', 'worker-2', 'worker-3']);
   const { next: random } = createRandom('noise');
   rig.members.forEach(({ record }, at) => (record.slowStartFromMs = at * 300));
@@ -75,7 +75,7 @@ test('at low load equally good workers get equal shares, whatever their first ta
   for (const count of Object.values(counts)) expect(count).toBeGreaterThan(70);
 });
 
-test('a worker four times as slow has a quarter of the tasks of the other', () => {
+test("a worker four times slower gets a quarter as many tasks", () => {
   const { members, choose, inFlight } = fleet(['fast', 'slow'], 20);
   for (const member of members) recordResponse(member.record, member.node === 'fast' ? 100 : 400, 0, TAU_MS);
   for (let n = 0; n < 10; n++) {
@@ -90,7 +90,7 @@ test('a worker four times as slow has a quarter of the tasks of the other', () =
   );
 });
 
-/** How often each worker is chosen out of `times`, with only `inFlight` in flight. */
+/** Counts how often each worker is chosen in `times` picks. The picks do not change the in-flight counts. */
 function shares(rig: ReturnType<typeof fleet>, nowMs: number, times: number, change: Partial<SelectionContext> = {}) {
   const counts = Object.fromEntries(rig.members.map(({ node }) => [node, 0]));
   for (let n = 0; n < times; n++) {
@@ -101,7 +101,7 @@ function shares(rig: ReturnType<typeof fleet>, nowMs: number, times: number, cha
 }
 
 describe.each(BALANCER_POLICIES)('%s', (policy) => {
-  test('takes nobody who takes no work, cannot do it, or failed it already', () => {
+  test("skips workers that are unavailable, lack the task's kind, or already failed it", () => {
     const rig = fleet(['suspect', 'standby', 'cut-off', 'other-kind', 'tried', 'good'], 4, policy);
     rig.member('suspect').health = 'suspect';
     rig.member('standby').health = 'standby';
@@ -124,7 +124,7 @@ describe.each(BALANCER_POLICIES)('%s', (policy) => {
     expect(chooseWorker(rig.all, wanted, choosing)).toBeNull();
   });
 
-  test('gives a worker that came lately less than its share, and all of it later', () => {
+  test("gives a new worker a reduced share during slow start, and its full share later", () => {
     const rig = fleet(['old', 'new'], 400, policy);
     rig.member('old').record.slowStartFromMs = -10_000;
     const early = { slowStartMs: 10_000 };
@@ -133,7 +133,7 @@ describe.each(BALANCER_POLICIES)('%s', (policy) => {
       rig.inFlight.set(node, (rig.inFlight.get(node) ?? 0) + 1);
     }
     const got = rig.inFlight.get('new') ?? 0;
-    // Its fair share is a tenth of the other's. Power of two choices over two workers always draws the same pair.
+    // The new worker's weight is a tenth of the old one's. With only two workers, p2c always draws the same pair.
     expect(got).toBeGreaterThan(5);
     expect(got).toBeLessThan(45);
     for (const node of ['old', 'new']) rig.inFlight.set(node, 0);
@@ -142,21 +142,21 @@ describe.each(BALANCER_POLICIES)('%s', (policy) => {
     expect(later['new']).toBeLessThan(140);
   });
 
-  test('waits for room only under pull', () => {
+  test("waits for free capacity only under pull", () => {
     const rig = fleet(['a', 'b'], 1, policy);
     for (const node of ['a', 'b']) rig.inFlight.set(node, 1);
     expect(rig.choose(0) === null).toBe(policy === 'pull');
   });
 });
 
-test('round-robin goes around, whatever they have', () => {
+test("round-robin cycles through the workers regardless of load", () => {
   const rig = fleet(['a', 'b', 'c'], 1, 'round-robin');
   rig.inFlight.set('a', 50);
   const order = Array.from({ length: 6 }, () => rig.choose(0)?.node);
   expect(order).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
 });
 
-test('least-outstanding takes the fewest, p2c never the worst of three', () => {
+test("least-outstanding picks the least loaded worker, and p2c never the most loaded of three", () => {
   const rig = fleet(['a', 'b', 'c'], 1, 'least-outstanding');
   rig.inFlight.set('a', 5).set('b', 2).set('c', 9);
   expect(shares(rig, 0, 30)).toEqual({ a: 0, b: 30, c: 0 });
@@ -166,7 +166,7 @@ test('least-outstanding takes the fewest, p2c never the worst of three', () => {
   expect(drawn['b']).toBeGreaterThan(160);
 });
 
-test('peak-ewma shuns the slow at once, comes back when that has faded, and waits for the first answer', () => {
+test("peak-ewma avoids a slow worker at once, and gives a new worker one task until it responds", () => {
   const rig = fleet(['a', 'b'], 4, 'peak-ewma');
   for (const { record } of rig.members) recordResponse(record, 10, 0, TAU_MS);
   recordResponse(rig.member('a').record, 500, 1, TAU_MS);
