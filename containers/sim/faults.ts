@@ -17,8 +17,9 @@ type FaultKind =
    */
   | { kind: 'kill-after'; trigger: string; occurrence: number }
   | { kind: 'pause'; node: string }
-  /** Cuts the nodes in `side` off from all others. `one-way` cuts only one direction of one link. */
+  /** Cuts the nodes in `side` off from all others. */
   | { kind: 'partition'; side: string[] }
+  /** Cuts one direction of one link. */
   | { kind: 'one-way'; from: string; to: string }
   | ({ from: string; to: string } & MessageEffect)
   /** Resets the open connections between two nodes. */

@@ -25,8 +25,8 @@ export const membersOnlyGrow = invariantOfProcess('dead is final', () => {
  */
 export const stalledMonitorDeclaresNoDeath = masterInvariant('a paused monitor declares no node dead', () => {
   /**
-   * Total time for which the master has been running, excluding pauses. The gap between two ticks counts up to `tickMs`
-   * + 1 s. Anything beyond that is treated as a pause.
+   * Total time for which the master has been running, excluding pauses. If two ticks are more than `tickMs` plus 1 s
+   * apart, the excess counts as a pause.
    */
   let awakeMs = 0;
   let previousTickAtMs: number | null = null;

@@ -1,8 +1,4 @@
-/**
- * Invariants of synchronous requests. Each check returns a violation message, or null. `step` runs after the master has
- * handled an event, `effect` just before an effect runs, and `started` when the master starts. `isRequest` is true for
- * a synchronous task that has not been logged.
- */
+/** Invariants of synchronous requests. master-invariant.ts describes the hooks `started`, `step` and `effect`. */
 import { isPanic } from '../master/balancing/ejection.ts';
 import { isFinal, isRequest } from '../master/queue/task-row.ts';
 import { IDEMPOTENT_KINDS } from '../protocol/tasks.ts';

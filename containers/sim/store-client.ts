@@ -46,8 +46,8 @@ type ClientOperation = {
   known: ObservedVersion | null;
 };
 /**
- * Excludes the responses that cause a retry: `elsewhere` (not the primary; no effect) and `unsure` (may have taken
- * effect). A `page` is a listing, which this client never requests.
+ * A response that ends an operation. The client retries after `elsewhere` (not the primary; no effect) and `unsure`
+ * (may have taken effect). It never requests a listing, so it never gets a `page`.
  */
 type FinalResponse = Exclude<StoreResponse, { t: 'elsewhere' | 'unsure' | 'page' }>;
 /**
@@ -212,8 +212,8 @@ class StoreClient {
   }
 
   /**
-   * Calls `onChange` when the shard's view changes. Returns a function that ends the wait early and calls `onChange`,
-   * or `instead` if given. Only one callback runs, and only once.
+   * Waits for the shard's view to change, then calls `onChange`. The returned function ends the wait early: it calls
+   * `instead`, which defaults to `onChange`. Only one callback runs, and only once.
    */
   #untilView(shard: number, onChange: () => void): (instead?: () => void) => void {
     let isOver = false;

@@ -21,11 +21,9 @@ export const HEADNODE = 'headnode';
 
 export type StoreObservation = HeadnodeObservation | DatanodeObservation | StartObservation;
 
-/**
- * The reference history of a shard: each entry as it was first committed by any node. `names` maps each sequence number
- * (seq) to a string that identifies the entry (see `nameOf`).
- */
+/** The reference history of a shard: each entry as it was first committed by any node. */
 type Committed = {
+  /** Identifies the entry at each sequence number (seq); see `nameOf`. */
   names: Map<number, string>;
   /** The epoch in which each seq was first committed. */
   epochs: Map<number, number>;
@@ -48,9 +46,7 @@ export class StoreLedger {
   /** Every view that was ever announced, by shard and epoch. */
   readonly views = new Map<string, ShardView>();
   readonly durableViews = new Set<string>();
-  /**
-   * The nodes that have lost a disk. Each maps to the shards that have since announced a replica set without that node.
-   */
+  /** For each node that has lost its disk: the shards that have since announced a replica set without that node. */
   readonly wipedNodes = new Map<string, Set<number>>();
   readonly minInSync: number;
 
@@ -255,9 +251,9 @@ function operationIn(name: string): string | null {
 }
 
 /**
- * Checks that a node has all committed entries when it becomes the active primary. Entries from a later epoch than the
- * node's are not required, because a delayed response can activate a primary whose epoch is already over.
- * `activePrimaries` holds the `node/shard` pairs that were already checked.
+ * Checks that a node has all committed entries when it becomes the active primary. Entries committed in later epochs
+ * are exempt, because a delayed response can activate a primary whose epoch is already over. `activePrimaries` holds
+ * the `node/shard` pairs that were already checked.
  */
 function checkActive(ledger: StoreLedger, node: string, shard: Shard, activePrimaries: Set<string>): string | null {
   const key = `${node}/${shard.shard}`;

@@ -1,8 +1,10 @@
 /**
- * Bugs that are injected into the record store, to prove that the checkers catch them (docs/algorithms.md 5). A shard's
- * `lead` is what the primary knows about its followers. A joiner (`isLearner`) is a new replica that is catching up.
- * Once it has caught up, the primary sends ADD to make it a member. Commits and reads wait for every follower that has
- * `isInAckSet` set.
+ * Bugs that are injected into the record store, to prove that the checkers catch them (docs/algorithms.md 5).
+ *
+ * Several tamper with a shard's `lead`, the primary's state about its followers:
+ * - `isLearner` marks a new replica that is catching up. Once it has caught up, the primary sends ADD to make it a
+ *   member.
+ * - `isInAckSet` marks the followers that commits and reads must wait for.
  */
 import { Follower, PrimaryState } from '../datanode/lead-state.ts';
 import type { DatanodeSimulation } from './adapters/datanode.ts';

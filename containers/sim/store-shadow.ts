@@ -7,15 +7,14 @@ import type { decodeLogEntry } from '../datanode/recovery-core.ts';
 
 export type StoredEntry = ReturnType<typeof decodeLogEntry>;
 
-/**
- * One node's log of a shard. `names` identifies the entries from `base + 1` to `last` (see `nameOf`). The entries up to
- * `base` arrived in a snapshot.
- */
+/** One node's log of a shard. */
 export class ShadowLog {
+  /** The entries up to this seq arrived in a snapshot. */
   base = 0;
   last = 0;
   /** Commits up to this seq have been checked. */
   checkedTo = 0;
+  /** Identifies each entry from `base + 1` to `last`, by seq (see `nameOf`). */
   readonly names = new Map<number, string>();
 
   /** Whether the log has this entry at `seq`. Entries covered by the snapshot are assumed to match. */

@@ -17,7 +17,7 @@ export const REQUEST_TIMEOUT_MS = 2_000;
 export const ADMIN_TIMEOUT_MS = 15_000;
 export const CONNECT_TIMEOUT_MS = 1_000;
 
-/** A client of the whole cluster, as an application would create it. */
+/** A database client that writes to the cluster as a whole, as an application's client would. */
 export type Writer = {
   /** Resolves once the write is acknowledged. Calls `onSent` with the target server as soon as that server is known. */
   write(value: string, onSent: (node: string | null) => void): Promise<void>;

@@ -1,7 +1,7 @@
 /**
- * The store adapter for PostgreSQL with streaming replication, with or without Patroni. The test data is one table. In
- * a target, `members` are the database servers and `monitors` are Patroni's REST endpoints. Advice names the setting
- * behind a result of a failover test (lost writes, no failover, or the outage) and says what to change.
+ * The store adapter for PostgreSQL with streaming replication, with or without Patroni. Test values are written to a
+ * single table. The `Advice` functions explain a failover test's result (lost writes, no failover, or the outage): they
+ * name the setting behind it and say what to change.
  */
 import pg from 'pg';
 import { messageOf } from '../protocol/errors.ts';

@@ -1,7 +1,7 @@
 /**
- * The store adapter for Redis and Valkey, with or without Sentinel. The test data is one set. In a target, `members`
- * are the data servers, `monitors` the Sentinels, and `group` is Sentinel's name for the primary. Advice names the
- * setting behind a result of a failover test (lost writes, no failover, or the outage) and says what to change.
+ * The store adapter for Redis and Valkey, with or without Sentinel. Test values are written to a single Redis set. The
+ * `Advice` functions explain a failover test's result (lost writes, no failover, or the outage): they name the setting
+ * behind it and say what to change.
  */
 import { isIP } from 'node:net';
 import { Redis, ReplyError } from 'ioredis';
@@ -150,8 +150,8 @@ async function sentinelObstacle(sentinel: StoreServer, target: StoreTarget, lead
 
 /**
  * Names the setting that explains lost writes. The client option `wait` is the number of replicas that must confirm a
- * write. The two `min-replicas` settings make a primary reject writes while too few replicas are in sync. Setting
- * either to 0 turns that protection off.
+ * write. The two `min-replicas` settings make a primary reject writes while too few replicas are in sync, unless one of
+ * the two is 0.
  */
 function lossAdvice({ 'min-replicas-to-write': replicas, 'min-replicas-max-lag': lag }: Fields, wait?: string): Advice {
   if (wait !== undefined && wait !== '0') {
@@ -206,8 +206,8 @@ const ASYNCHRONOUS_ADVICE: Advice = {
 
 /**
  * Returns advice if Sentinel may be monitoring the primary by host name. `host` is the primary's address as Sentinel
- * reports it. Unless `announce-hostnames` is on, Sentinel reports an IP address even for a host name. So if `host` is
- * an IP address, this function also checks `resolve-hostnames`.
+ * reports it. An IP address there does not rule out a host name, because Sentinel reports names only with
+ * `announce-hostnames` on. In that case, `resolve-hostnames` decides.
  */
 async function hostNameAdvice(sentinel: StoreServer, host: string): Promise<Advice | undefined> {
   const remedy =

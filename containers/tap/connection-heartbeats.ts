@@ -10,16 +10,11 @@ type Sender = TapBeat['from'];
 
 export class ConnectionHeartbeats {
   readonly #detector: HeartbeatDetector;
-  /**
-   * For each end, the `kind` (a hash shared by similar messages) of its last message that could be a heartbeat. Null if
-   * it sent no such message on this connection.
-   */
+  /** For each end, the kind of its latest possible heartbeat on this connection; null if it has sent none. */
   readonly #kinds: Record<Sender, number | null> = { caller: null, callee: null };
-  /**
-   * Kind of the message that the caller is sending, or null if it cannot be a heartbeat. `#messageBytes` is that
-   * message's length so far.
-   */
+  /** Kind of the message that the caller is sending, or null if it cannot be a heartbeat. */
   #messageKind: number | null = null;
+  /** Length so far of the message that the caller is sending. */
   #messageBytes = 0;
 
   constructor(detector: HeartbeatDetector) {

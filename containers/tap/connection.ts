@@ -73,7 +73,7 @@ export class Connection {
   #hasPushed = false;
   #hasCallerData = false;
   #callerMessages = 0;
-  /** Set if the callee sent data first. It is a server banner if the caller replies in time, else a pushed message. */
+  /** The callee's first segment, if it sent first: a banner if the caller replies in time, else a pushed message. */
   #greeting: { weight: number; atUs: number } | null = null;
   /** Set when the number of responses is uncertain. The caller's next request then clears all pending requests. */
   #hasInexactCount = false;
@@ -168,8 +168,8 @@ export class Connection {
   }
 
   /**
-   * Whether a TCP reset counts as a failure: true if the callee sent it, or if the caller sent it mid-request. Some
-   * callers routinely reset idle connections. False if requests await responses, because those are counted separately.
+   * Whether a TCP reset counts as a failure. A callee's reset does. A caller's reset counts only mid-request, because
+   * some callers routinely reset idle connections. Unanswered requests, if there are any, are counted instead.
    */
   isFailure({ isOutgoing }: Packet): boolean {
     if (this.#pending.countWithoutResponse > 0 || this.#closed?.isCounted || this.#decoder?.isClosing?.() === true)
@@ -199,7 +199,7 @@ export class Connection {
     if (this.#replication !== null) return this.#replication.miss();
     this.#decoder?.miss?.(isOfCaller);
     const { hasRequestIds } = this.#pending;
-    // The gap may hide a whole request. After a gap, responses can be matched to requests only if they carry ids.
+    // The gap may hide a whole request. It also breaks the matching of responses, unless they carry request ids.
     if (isOfCaller && this.#isAfterResponse && !hasRequestIds) this.flow.counts.unclear += weight;
     if (!isOfCaller) this.#pending.lastGapUs = atUs;
     if (hasRequestIds) return;
@@ -227,8 +227,8 @@ export class Connection {
   }
 
   /**
-   * Whether this segment starts a new message. A decoder that cannot see message boundaries sets `startsAfter`. In that
-   * case a pause marks a boundary. If `startsAfter` is `response`, a response marks one too.
+   * Whether this segment starts a new message. If the decoder cannot see message boundaries, it sets `startsAfter`: a
+   * message then starts after a pause and, if the value is `response`, also after a response.
    */
   #startsMessage(decoded: DecodedRequests | null, isAfterPause: boolean): boolean {
     if (this.#decoder === null || decoded?.startsAfter === 'response')
@@ -321,8 +321,8 @@ export class Connection {
     this.#hasCalleeData = true;
     const response = this.#decoder?.response(bytes, payloadStart, payloadEnd, payloadBytes) ?? null;
     if (this.#decoder !== null && response === null) return this.#pending.extendResponse(atUs);
-    // The decoder sets `isTentative` if the segment looks like a TLS session ticket. True means that it could also be
-    // the response, so remember its time. False means that it is not the response.
+    // `isTentative` is defined only if the segment looks like a TLS session ticket. If it is true, the segment could
+    // also be the response, so remember its time. If it is false, the segment is not the response.
     this.#tentativeResponseUs = response?.isTentative === true ? atUs : 0;
     if (response?.isTentative !== undefined) return;
     this.#isAfterResponse = true;

@@ -15,9 +15,10 @@ import { ACK, FIN, RST, TCP, type Packet } from './packet.ts';
 /** What happens to a queued packet. `refuse` sends a TCP reset to the sender. */
 export type PacketVerdict = 'pass' | 'drop' | 'refuse';
 /**
- * How to treat one packet. `delayMs` is the sum of `delays`, or more if needed to preserve packet order. `until` is the
- * id of a hang fault, and the packet is held until that fault ends. It is not dropped, because TCP would retransmit it
- * with exponential backoff, which would roughly double the fault's duration.
+ * How to treat one packet.
+ * - `delayMs`: the sum of `delays`, or more if needed to preserve packet order.
+ * - `until`: the id of a hang fault, which holds the packet until the fault ends. Dropping the packet instead would
+ *   roughly double the fault's duration, because TCP retransmits with exponential backoff.
  */
 export type PacketDecision = { action: PacketVerdict; delayMs: number; delays: readonly Delay[]; until?: string };
 type Delay = { fault: string; addedMs: number };
@@ -73,8 +74,8 @@ export class Faults {
   }
 
   /**
-   * Records that a packet was held for `heldMs`. If several faults delayed it, each records `heldMs` minus the delays
-   * that the others added.
+   * Records that a packet was held for `heldMs`. If several faults delayed the packet, each fault is credited with
+   * `heldMs` minus the delays of the other faults.
    */
   delayed(delays: PacketDecision['delays'], heldMs: number): void {
     const configuredMs = delays.reduce((sum, { addedMs }) => sum + addedMs, 0);

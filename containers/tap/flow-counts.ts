@@ -32,11 +32,9 @@ export class FlowCounts {
   readonly commands = new CommandCounts();
   readonly purpose = new FlowPurpose();
   protocol: TapProtocol;
-  /**
-   * Name of the caller's client library, or null if unknown. `clientSearchedUs` is the time of the last attempt to
-   * detect it.
-   */
+  /** Name of the caller's client library, or null if unknown. */
   client: string | null = null;
+  /** Time of the last attempt to detect the client library. */
   clientSearchedUs = 0;
   /** Whether the callee has ever responded. */
   hasResponded = false;

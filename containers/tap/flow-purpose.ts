@@ -22,8 +22,8 @@ export class FlowPurpose {
   #hasClientMonitoring = false;
   #lastReplicationUs = -Infinity;
   /**
-   * The time until which replication is assumed to be active, based on its last message. If a member's health check
-   * arrives later than this, replication counts as stopped.
+   * When replication counts as stopped: the time of its last message plus the longest expected silence. The purpose
+   * changes only once a member's health check arrives after this time.
    */
   #replicationExpiresUs = -Infinity;
 

@@ -8,10 +8,9 @@
 import type { TapBeat } from '../protocol/tap.ts';
 
 const MESSAGE_BYTES_MAX = 1_500;
-/**
- * Number of leading bytes that are hashed to group similar messages. `TEXT_BYTES` is the number searched for keywords.
- */
+/** Number of leading bytes that are hashed to group similar messages. */
 const PREFIX_BYTES = 24;
+/** Number of leading bytes that are searched for keywords. */
 const TEXT_BYTES = 400;
 const KINDS_MAX = 8;
 /** Liveness keywords in messages and routes, in English, Spanish, French and German. */
@@ -24,11 +23,9 @@ const LIVENESS_KEYWORDS =
  */
 const MESSAGES_NEEDED = { keyword: 4, datagram: 6 } as const;
 const INTERVALS_KEPT = 9;
-/**
- * A heartbeat is confirmed when at least `STRICT_RATIO` of its intervals are close to the median. `STRICT_DEVIATION` is
- * the largest deviation that counts as close, as a fraction of the median.
- */
+/** An interval is regular if it deviates from the median by at most this fraction. */
 const STRICT_DEVIATION = 0.25;
+/** A heartbeat is confirmed when at least this fraction of its intervals is regular. */
 const STRICT_RATIO = 0.75;
 /** Hysteresis: a confirmed heartbeat is revoked only beyond these looser bounds. */
 const LOOSE_DEVIATION = 0.6;
@@ -54,7 +51,7 @@ type Message = {
   isDatagram: boolean;
 };
 
-/** One kind of recurring message that may be a heartbeat. `isConfirmed` is set once it is confirmed as one. */
+/** One kind of recurring message that may be a heartbeat. */
 type Candidate = {
   from: TapBeat['from'];
   /** Number of messages needed for confirmation. */
@@ -64,10 +61,9 @@ type Candidate = {
   isDefined: boolean;
   /** Whether the latest interval was unusually long and was left out of `intervalsUs`. */
   isAfterGap: boolean;
-  /**
-   * Time of the latest message of this kind. `aliveUs` is when the sender last sent any data on the same connection.
-   */
+  /** Time of the latest message of this kind. */
   lastUs: number;
+  /** When the sender last sent any data on the same connection. */
   aliveUs: number;
   intervalsUs: number[];
   isConfirmed: boolean;
@@ -151,9 +147,8 @@ export class HeartbeatDetector {
   }
 
   /**
-   * Returns the confirmed heartbeat with the most recorded intervals. If there is none, returns `work` if an earlier
-   * heartbeat was just revoked or became irregular, and null otherwise. `work` means that the messages are ordinary
-   * traffic.
+   * Returns the confirmed heartbeat with the most recorded intervals, or null if there is none. Returns `work` instead
+   * of null if a heartbeat was just revoked, which means that its messages turned out to be ordinary traffic.
    */
   find(nowUs: number): TapBeat | 'work' | null {
     let best: Candidate | null = null;
@@ -207,7 +202,10 @@ function periodsOf({ intervalsUs, isDefined }: Candidate): readonly number[] {
   return isAlternating ? intervalsUs.slice(1).map((us, index) => us + (intervalsUs[index] ?? 0)) : intervalsUs;
 }
 
-/** Whether at least `ratio` of the periods are within `deviation` of the median, and the median is in range. */
+/**
+ * Whether the intervals are regular: the median is a plausible heartbeat interval, and at least the fraction `ratio` of
+ * them is close to it. `deviation` is the largest distance that counts as close, as a fraction of the median.
+ */
 function isSteady(candidate: Candidate, deviation: number, ratio: number): boolean {
   const { intervalUsMin } = candidate;
   const intervalsUs = periodsOf(candidate);
@@ -218,8 +216,8 @@ function isSteady(candidate: Candidate, deviation: number, ratio: number): boole
 }
 
 /**
- * Returns the lower of the two middle values for an even count, because lost messages only ever make intervals too
- * long.
+ * For an even count, this median is the lower of the two middle values, because lost messages can only lengthen
+ * intervals.
  */
 const median = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.max(0, Math.ceil(values.length / 2) - 1)] ?? 0;

@@ -33,8 +33,8 @@ export class OpenResponses {
   }
 
   /**
-   * Marks the latest response's log entry as incomplete or complete. An incomplete entry stays in the request log,
-   * because it may still fail.
+   * Marks the latest response's log entry as incomplete or complete. An incomplete entry is held back from reports,
+   * because the response may still fail.
    */
   setIncomplete(isIncomplete: boolean): void {
     if (this.#latest?.logged !== undefined) this.#latest.logged.isIncomplete = isIncomplete;

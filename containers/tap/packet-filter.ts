@@ -20,9 +20,13 @@ export const WHOLE_BYTES = 65_000;
 export const WHOLE_PORTS_MAX = 100;
 
 /**
- * BPF opcodes. `word`, `half` and `byte` load packet data into register A, and `halfFrom` and `byteFrom` do so relative
- * to register X. `store` and `recall` use scratch memory, `copyX` copies X to A, and `headerX` sets X to the length of
- * the IPv4 header. `take` ends the program and captures `operand` bytes; 0 skips the packet.
+ * BPF opcodes.
+ * - `word`, `half`, `byte`: load packet data into register A.
+ * - `halfFrom`, `byteFrom`: the same, at an offset relative to register X.
+ * - `store`, `recall`: write and read scratch memory.
+ * - `copyX`: copies X to A.
+ * - `headerX`: sets X to the length of the IPv4 header.
+ * - `take`: ends the program and captures `operand` bytes; 0 skips the packet.
  */
 const OP = {
   word: 0x20,
@@ -63,7 +67,8 @@ export type CaptureScope = 'network' | 'loopback' | 'nothing';
 /** @param wholePorts server ports whose long packets are also captured in full */
 export function packetFilter(scope: CaptureScope, wholePorts: readonly number[] = []): Uint8Array {
   if (scope === 'nothing') return assemble([{ op: OP.take, operand: 0 }]);
-  // Branch on the device. `look` examines the packet, `none` skips it, and `names` keeps only Docker's DNS responses.
+  // Choose the jump label for each type of device: `look` examines the packet, `none` skips it, and `names` keeps only
+  // Docker's DNS responses.
   const [loopbackLabel, otherDeviceLabel] = scope === 'loopback' ? ['look', 'none'] : ['names', 'look'];
   return assemble([
     { op: OP.word, operand: DEVICE_TYPE },

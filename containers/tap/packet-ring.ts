@@ -27,11 +27,9 @@ const BLOCK_MS_MAX = 80;
 
 const PACKET_STATISTICS = 6;
 
-/**
- * Byte offsets of the fields of a block (struct tpacket_block_desc) and, in `FRAME`, of a packet within it (struct
- * tpacket3_hdr, struct sockaddr_ll).
- */
+/** Byte offsets of a block's fields (struct tpacket_block_desc). */
 const BLOCK = { status: 8, packets: 12, first: 16 } as const;
+/** Byte offsets of the fields of a packet within a block (struct tpacket3_hdr, struct sockaddr_ll). */
 const FRAME = { next: 0, seconds: 4, nanoseconds: 8, captured: 12, network: 26, kind: 58 } as const;
 /** Values of `FRAME.kind`. An `other` packet is addressed to another host. */
 const KIND = { broadcast: 1, multicast: 2, other: 3, outgoing: 4 } as const;

@@ -51,8 +51,8 @@ export class Packet {
       this.transport = at(bytes, start + 9);
       this.peer = u32(bytes, start + (isOutgoing ? 16 : 12));
       const destination = u32(bytes, start + 16);
-      // Only UDP can be multicast or broadcast. `isGroup4` alone would also match a unicast address that ends in 255,
-      // which large subnets have.
+      // Only UDP can be multicast or broadcast. Without that check, `isGroup4` would also match TCP traffic to a
+      // unicast address that ends in 255, which is valid in a large subnet.
       this.group = this.transport === UDP && (isToMany || isGroup4(destination)) ? destination : -1;
       return this.#readTransport(start + header, end, u16(bytes, start + 2) - header);
     }

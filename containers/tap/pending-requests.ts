@@ -1,10 +1,11 @@
 /**
  * FIFO of one connection's requests in flight. Matches responses to them, in order or by `stream` id in a multiplexed
- * protocol, and counts the outcomes. `weight` is the sampling weight by which counts are scaled. A request with
- * `isTimed` false, such as a long poll, has no latency, and its missing response is not an error.
+ * protocol, and counts the outcomes. Counts are scaled by the sampling `weight`. Pure.
  *
- * After a *capture gap* (packets that the tap missed), a response may have passed unseen. Requests sent before the gap
- * then count as `unclear` rather than failed. A *preparation* is a request that only prepares an SQL statement. Pure.
+ * - A request with `isTimed` false, such as a long poll, has no latency. Its missing response is not an error.
+ * - A response may pass unseen in a *capture gap* (packets that the tap missed). Requests sent before the gap
+ *   therefore count as `unclear` rather than failed.
+ * - A *preparation* is a request that only prepares an SQL statement.
  */
 import type { TapOutcome } from '../protocol/tap.ts';
 import type { DecodedResponses, DecodedRequests } from './decoders/decoder.ts';
@@ -15,8 +16,8 @@ import type { LoggedRequest, RequestLog } from './request-log.ts';
 /** Maximum number of pending entries. Large enough for Redis clients, which pipeline over one shared connection. */
 const PENDING_MAX = 256;
 /**
- * After the tap has missed packets, a request that has been pending this long is assumed to have had its response in
- * those packets.
+ * A request sent before a capture gap is evicted once it has been pending this long. Its response is assumed to have
+ * been lost in the gap.
  */
 const LATE_US = 5_000_000;
 
@@ -25,8 +26,9 @@ export type PendingRequest = {
   decoded: DecodedRequests | null;
   /** Time of the last request byte. */
   sentUs: number;
-  /** Total number of responses expected. `outstanding` is the number that have not arrived yet. */
+  /** Total number of responses expected. */
   expectedResponses: number;
+  /** Number of responses that have not arrived yet. */
   outstanding: number;
   hasResponse: boolean;
   /** A response has started but not ended. */
@@ -203,9 +205,9 @@ export class PendingRequests {
     if (latencyUs !== null && startedCount > 0) this.#flow.addLatency(latencyUs, startedCount * weight);
     const names = decoded?.commands ?? [];
     const requestCount = Math.max(names.length, logged.length);
-    // Each request in the index range `from` to `until` gets its result now. Normally there is one response per
-    // request, in order. If several requests share a response, they all get the first response's result, and later
-    // responses are skipped.
+    // The requests at indices `from` to `until` (exclusive) get their results now. Normally each request has its own
+    // response, in order. If the counts differ, all requests get the first response's result, and later responses are
+    // skipped.
     const sharesResponse = requestCount !== expectedResponses;
     const sharingCount = head.hasResponse ? 0 : requestCount;
     const from = sharesResponse ? 0 : expectedResponses - outstanding;

@@ -10,12 +10,11 @@ import { UDP, type Packet } from './packet.ts';
 import type { ReplicationStream } from './replication/replication-stream.ts';
 import { recognizeStream } from './replication/streams.ts';
 
-/**
- * Number of segments from each end that are examined to detect the protocol. `STREAM_SEGMENTS` and `CLIENT_SEGMENTS`
- * are the limits for detecting a replication stream and the client library.
- */
+/** Number of segments from each end that are examined to detect the protocol. */
 const PROTOCOL_SEGMENTS = 8;
+/** Number of segments that are examined to detect a replication stream. */
 const STREAM_SEGMENTS = 64;
+/** Number of the caller's segments that are searched for the client library's name. */
 const CLIENT_SEGMENTS = 3;
 /**
  * Minimum interval between searches for the client library's name on connections with the same peer and port. Saves
@@ -32,10 +31,7 @@ export class ProtocolDetector {
   #unrecognizedOfCallee = 0;
   #streamChecksOfCaller = 0;
   #streamChecksOfCallee = 0;
-  /**
-   * How many more of the caller's segments will be searched for the client library's name. Null before the first
-   * segment.
-   */
+  /** Number of caller segments still to be searched for the client library's name; null before the first segment. */
   #clientSearches: number | null = null;
 
   constructor(flow: FlowCounts) {

@@ -72,7 +72,7 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 
 /**
  * Returns the rules that send a fault's packets to the tap's queue. The rules match by address only, and the tap then
- * decides on each packet. For a hang, they match the opposite direction, because a hang holds back the responses.
+ * decides on each packet. A hang holds back responses, so its rules match the reverse of the fault's `direction`.
  */
 export function rulesOf({ direction, peers, effects }: TapFault): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);

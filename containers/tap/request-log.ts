@@ -17,18 +17,19 @@ const INCOMPLETE_US = 5_000_000;
  */
 const CAPACITY = 25_000;
 
-/**
- * One observed request. Times are in µs since the epoch: `startUs` is its start (including connecting), `sentUs` its
- * last byte, `responseStartUs` the first byte of the response and `endedUs` the last.
- */
+/** One observed request. Times are in µs since the epoch. */
 type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   callerPort: number;
   command: string | null;
   statement: string | null;
   trace: string | null;
+  /** When the request began, including the time to connect. */
   startUs: number;
+  /** Time of the request's last byte. */
   sentUs: number;
+  /** Time of the response's first byte. */
   responseStartUs: number | null;
+  /** Time of the response's last byte. */
   endedUs: number | null;
   outcome: TapOutcome;
   status: number | null;

@@ -14,11 +14,9 @@ const SLACK_MS = 1_500;
 
 /** Creates a checker for one run; it throws on a violation. */
 export function elasticInvariants(): (world: ElasticWorld, event: MasterEvent) => void {
-  /**
-   * Since when there have been too few active workers. Null if there are enough, or while the panel is down.
-   * `standbysShortSinceMs` is the same for standby workers.
-   */
+  /** When the shortage of active workers began. Null if there are enough, or while the panel is down. */
   let shortSinceMs: number | null = null;
+  /** When the shortage of standby workers began, or null. */
   let standbysShortSinceMs: number | null = null;
   /**
    * Number of worker promotions and deaths so far. Missing standbys must be replaced within a time limit, which starts

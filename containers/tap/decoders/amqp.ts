@@ -84,9 +84,10 @@ type Frame = Framed<Header>;
 /** A method frame. `name` is `<class id>.<method id>`, and its arguments run from `at` to `end` in `bytes`. */
 type Method = { name: string; channel: number; bytes: Uint8Array; at: number; end: number };
 /**
- * State of a channel. `call` is the id of the pending synchronous request, and `published` counts messages since
- * confirm.select. `unconfirmed` maps the delivery tags that await confirmation to request ids; it is null unless
- * publisher confirms are on.
+ * State of a channel.
+ * - `call`: the id of the pending synchronous request.
+ * - `published`: the number of messages published since confirm.select.
+ * - `unconfirmed`: request ids by the delivery tags that await confirmation; null unless publisher confirms are on.
  */
 type Channel = { call: number | null; published: number; unconfirmed: Map<number, number> | null };
 
@@ -107,8 +108,8 @@ function decoder(): Decoder {
     const methods = methodsIn(serverReader.read(bytes, start, end, length));
     if (methods.length === 0) return null;
     const settled = methods.map((method) => ({ method, streams: channels.settle(method) }));
-    // Count two more kinds of error. One is a message that the broker returns (basic.return). The other is a nack or
-    // close that matches no pending request, because that request may have been sent before the capture began.
+    // Two errors belong to no pending request: a message that the broker returns (basic.return), and an unmatched nack
+    // or close, whose request may have been sent before the capture began.
     const rejected = settled.filter(
       ({ method: { name }, streams }) =>
         name === RETURNED || (streams.length === 0 && [NACK, CHANNEL_CLOSE, CONNECTION_CLOSE].includes(name)),
@@ -237,9 +238,9 @@ function settlePublishes(channel: Channel, { name, bytes, at }: Method): { strea
 }
 
 /**
- * Recovers after the capture missed some publishes. The decoder numbers publishes by counting them, so its numbers are
- * then too low and may never match the broker's `tag`. This function completes all unconfirmed messages and continues
- * counting from `tag`. If `isError` is set, only the newest of them fails.
+ * Recovers after the capture missed some publishes. The decoder infers delivery tags by counting publishes, so its tags
+ * are now too low and may never match the broker's. Completes all unconfirmed messages, and resumes counting from the
+ * broker's `tag`. With `isError`, only the newest message fails.
  */
 function resynchronize(channel: Channel, tag: number, isError: boolean): { stream: number; isError: boolean }[] {
   if (channel.unconfirmed === null) return [];

@@ -42,16 +42,17 @@ const TRACKED_MAX = 1_000;
 const FIELDS_BYTES = 1_024;
 
 type Header = { headerBytes: number; length: number; channel: number };
-/**
- * A decoded AMQP value. `next` is the offset after it. `code` is its descriptor, a number that says what the value
- * means (0 if it has none). `scalar` is the value itself, or `'described'` for a non-empty list with a descriptor. For
- * a list, `elementsAt` is the offset of the first element, and `fields` is the number of elements.
- */
+/** A decoded AMQP value. */
 type Value = {
+  /** The offset after the value. */
   next: number;
+  /** The value itself, or `'described'` for a non-empty list with a descriptor. */
   scalar: number | string | boolean | null;
+  /** The descriptor, a number that says what the value means; 0 if there is none. */
   code: number;
+  /** For a list, the offset of its first element. */
   elementsAt: number;
+  /** For a list, the number of its elements. */
   fields: number;
 };
 type Performative = { code: number; channel: number; fields: readonly Value[]; bytes: Uint8Array; end: number };
@@ -174,9 +175,12 @@ const DESCRIBED = 0;
 const NONE = { scalar: null, code: 0, elementsAt: 0, fields: 0 };
 
 /**
- * Decodes the value at `at`; null if it is invalid or truncated. The high nibble of its type byte gives the encoding: 4
- * to 9 have a fixed width, 10 and 11 are strings, and 12 to 15 are lists, maps or arrays. From 10 on, an odd nibble
- * means a length prefix of four bytes instead of one.
+ * Decodes the value at `at`; null if it is invalid or truncated. The high nibble of its type byte gives the encoding:
+ * - 4 to 9: a fixed-width value.
+ * - 10 and 11: a string.
+ * - 12 to 15: a list, map or array.
+ *
+ * From 10 on, the length prefix has one byte for an even nibble, and four bytes for an odd one.
  */
 function valueAt(bytes: Uint8Array, at: number, end: number): Value | null {
   if (at >= end) return null;

@@ -11,9 +11,9 @@ export type DecodedRequests = {
   /** Whether the response time counts as latency; false for blocking reads and long polls. */
   isTimed: boolean;
   /**
-   * Set if only timing can show whether the segment starts a request. With `pause`, it starts a request if it follows
-   * an idle period (used for streaming calls). With `response`, it also does so if it follows a response (used for
-   * encrypted content).
+   * Set if only timing can show whether the segment starts a request.
+   * - `pause`: it does if it follows an idle period. Used for streaming calls.
+   * - `response`: it does if it follows an idle period or a response. Used for encrypted content.
    */
   startsAfter?: 'pause' | 'response';
   /** The id of each request, for protocols whose responses may arrive out of order. */

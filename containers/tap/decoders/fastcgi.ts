@@ -94,8 +94,8 @@ function requestOf(params: ReadonlyMap<string, string>): DecodedRequests {
 }
 
 /**
- * Derives a response's outcome from its first record. If that is already the end-of-request record, the server rejected
- * the request.
+ * Derives a response's outcome from its first record. A response that starts with END_REQUEST means that the server
+ * rejected the request.
  */
 function responseOf(record: Framed<Header>): DecodedResponses {
   if (record.type === END_REQUEST || record.contentBytes === 0) return { errors: 1, count: 1, isExact: true };

@@ -85,8 +85,8 @@ export class HeaderTable {
   read(bytes: Uint8Array, { startsResponse, isLast }: BlockPosition): HeaderOutcome {
     const outcome: HeaderOutcome = { status: null, grpcStatus: null, isCertain: true };
     const block = new Block(bytes);
-    // A first byte of 0x80 or more is a table index. A response starts with `:status`, so the index should point to a
-    // `:status` entry. If it does not, the decoded status is only a guess.
+    // A response starts with `:status`. If that field is a dynamic table index (the first byte is 0x80 plus the index),
+    // it should point to a `:status` entry. Otherwise the decoded status is only a guess.
     const startsWithDynamicIndex = block.first >= 0x80 + DYNAMIC_FROM;
     const isGuess = startsResponse && startsWithDynamicIndex && !this.#align(block.peek(7));
     // Whether the block may contain a `grpc-status` that the decoder cannot recognize, because its table entry has

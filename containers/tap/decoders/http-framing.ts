@@ -12,10 +12,13 @@ const CRLF = '\r\n';
 const BLANK_LINE = '\r\n\r\n';
 
 /**
- * What the parser expects next. `head` is the status line and headers. A chunked body goes on through `chunk-size` and
- * `trailers`, then back to `head`. `unknown` means that the body's length was not captured, or that the body lasts
- * until the connection closes. `lost-chunks` means that a chunk size was not captured. Only `restart` resumes parsing
- * from `unknown` or `lost-chunks`.
+ * What the parser expects next.
+ * - `head`: the status line and headers.
+ * - `chunk-size`, then `trailers`: the parts of a chunked body, after which the state returns to `head`.
+ * - `lost-chunks`: a chunk size was not captured.
+ * - `unknown`: the body's length was not captured, or the body lasts until the connection closes.
+ *
+ * Only `restart` resumes parsing from the last two states.
  */
 type State = 'head' | 'chunk-size' | 'trailers' | 'lost-chunks' | 'unknown';
 

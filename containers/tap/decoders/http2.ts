@@ -46,15 +46,15 @@ type Header = { type: number; flags: number; stream: number; headerBytes: number
 type Frame = Framed<Header>;
 /** A reassembled header block. `isLast` means that it ends its stream. */
 type Block = { stream: number; isLast: boolean; isTruncated: boolean; bytes: Uint8Array };
-/**
- * A decoded header block from the server: a response's headers (`startsResponse`) or its trailers. `isCertain` is false
- * if the decoder may have missed a failure. `isOpen` means that the response continues.
- */
+/** A decoded header block from the server. */
 type StreamResponse = {
   stream: number;
+  /** True for a response's headers, false for its trailers. */
   startsResponse: boolean;
+  /** False if the decoder may have missed a failure. */
   isCertain: boolean;
   isError: boolean;
+  /** Whether the response continues after this block. */
   isOpen: boolean;
   status: number | null;
   command: string | null;
@@ -117,9 +117,8 @@ function decoder(): Decoder {
 }
 
 /**
- * Classifies a client segment that neither opens nor resets a stream. Returns null if its DATA frames continue a
- * request's body, which is always assumed for long frames (`isLongBody`). Otherwise they may be a new message in a
- * streaming call.
+ * Classifies a client segment that neither opens nor resets a stream. Its DATA frames either continue a request's body
+ * (null) or may be a new message in a streaming call. With `isLongBody`, they are always taken for a body.
  */
 function requestInData(
   frames: readonly Frame[],

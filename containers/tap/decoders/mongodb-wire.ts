@@ -6,12 +6,11 @@ import { decompressSnappy } from './snappy.ts';
 
 export const HEADER_BYTES = 16;
 const MESSAGE_BYTES_MAX = 2 ** 26;
-/**
- * The opcodes OP_MSG, OP_COMPRESSED and OP_QUERY (the legacy handshake). `OPCODES` also includes OP_REPLY, which is 1.
- */
+/** The opcodes OP_MSG, OP_COMPRESSED and OP_QUERY (the legacy handshake). */
 export const MESSAGE = 2_013;
 export const COMPRESSED = 2_012;
 export const QUERY = 2_004;
+/** All accepted opcodes; 1 is OP_REPLY. */
 const OPCODES = new Set([MESSAGE, COMPRESSED, QUERY, 1]);
 /** The OP_MSG flag moreToCome. In a request, it means that no response is expected. */
 export const MORE_TO_COME = 0x2;

@@ -121,9 +121,7 @@ function decoder(): Decoder {
   };
 }
 
-/**
- * A decoded command. `isPreparation` marks a PREPARE. A PREPARE is not counted if the same segment has other commands.
- */
+/** A decoded command. `isPreparation` marks a PREPARE, which is not counted if its segment also has other commands. */
 type Command = { name: string; query: Query | null; isPreparation: boolean };
 
 const commandOf = (query: Query | null, name = query?.name ?? 'EXECUTE'): Command => ({

@@ -1,7 +1,8 @@
 /**
- * Decodes PostgreSQL protocol 3. Message header: type (1 byte) and length (4). The types used here are, from the
- * client, `Q` Query, `P` Parse, `B` Bind, `E` Execute, `S` Sync, `H` Flush, `p` password and `X` Terminate; from the
- * server, `E` ErrorResponse and `Z` ReadyForQuery. Pure.
+ * Decodes PostgreSQL protocol 3. Message header: type (1 byte) and length (4). Pure.
+ *
+ * Client types: `Q` Query, `P` Parse, `B` Bind, `E` Execute, `S` Sync, `H` Flush, `p` password, `X` Terminate.
+ * Server types: `E` ErrorResponse, `Z` ReadyForQuery.
  */
 import { textAt, type DecodedResponses, type Decoder, type Protocol, type DecodedRequests } from './decoder.ts';
 import { FrameReader, type Framed } from './frames.ts';
@@ -121,8 +122,8 @@ class Queries {
   /** The statement that the next Execute will run; null if it was prepared before the capture. */
   #bound: Query | null = null;
   /**
-   * State of the current batch. A batch consists of the messages up to the next Sync (`S`) or Flush (`H`), and gets one
-   * response. The state is `parsed` from the batch's first query message, and `executed` from its first Execute.
+   * State of the current batch: the messages up to the next Sync (`S`) or Flush (`H`), which share one response. The
+   * batch's first Parse or Bind makes it `parsed`, and its first Execute makes it `executed`.
    */
   #batch: 'none' | 'parsed' | 'executed' = 'none';
 

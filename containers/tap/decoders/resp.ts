@@ -25,13 +25,15 @@ const SIZE_UNITS = Array.from({ length: 256 }, (_, byte) => {
   // These types have no size: simple string, error, integer, null, boolean, double and big number.
   return '+-:_#,('.includes(first) ? 'nothing' : undefined;
 });
-/** Non-digits allowed in a size: the line ending, and the minus sign of a null. */
 const MINUS = byteOf('-');
+/** Non-digits allowed in a size: the line ending, and the minus sign of a null such as `$-1`. */
 const IN_SIZES = new Set([MINUS, byteOf('\r')]);
 
 /**
- * The RESP values that start in a segment, with their offsets in `starts`. `extrapolation` is the segment's length
- * divided by its parsed length. If the segment was not captured in full, `count` is an estimate scaled by that factor.
+ * The RESP values that start in a segment.
+ * - `starts`: their offsets.
+ * - `extrapolation`: the segment's length divided by its parsed length.
+ * - `count`: their number; an estimate scaled by `extrapolation` if the segment was only partly captured.
  */
 type Values = { bytes: Uint8Array; end: number; starts: readonly number[]; count: number; extrapolation: number };
 

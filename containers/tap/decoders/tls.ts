@@ -35,9 +35,10 @@ function decoder(): Decoder {
   const clientReader = new FrameReader<Header>({ headerAt });
   const serverReader = new FrameReader<Header>({ headerAt });
   /**
-   * The stage of the connection. `handshake` begins with a ClientHello. `established` (TLS 1.3 only) lasts from the
-   * handshake to the first response; the server may send session tickets then. In `open`, every data record is a
-   * request or a response. A capture that begins mid-connection starts in `open`.
+   * The stage of the connection. A capture that begins mid-connection starts in `open`.
+   * - `handshake`: begins with a ClientHello.
+   * - `established` (TLS 1.3 only): from the handshake to the first response. The server may send session tickets.
+   * - `open`: every data record is a request or a response.
    */
   let stage: 'handshake' | 'established' | 'open' = 'open';
   /** Whether the handshake is encrypted (TLS 1.3), so that the client's first data record is its Finished message. */

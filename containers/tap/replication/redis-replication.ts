@@ -19,8 +19,8 @@ export const redisReplication: ReplicationStream = {
 function reader(): StreamReader {
   const values = new ValueReader();
   /**
-   * False until the first command. The snapshot that precedes the commands is not valid RESP, so the parser is reset
-   * for each segment until then.
+   * Whether the first command has arrived. Until then, the parser is reset for each segment, because the stream starts
+   * with a snapshot that is not valid RESP.
    */
   let hasCommands = false;
   return {

@@ -13,8 +13,8 @@ export type StreamEvents = {
   /** Whether the segment contains a periodic heartbeat message. */
   hasHeartbeat?: boolean;
   /**
-   * Set only for Raft streams. If true, the segment counts as a health check instead of replication. It is false only
-   * if the segment holds something that only a leader sends.
+   * Whether the segment counts as a health check instead of replication. Only Raft streams set this: it is true unless
+   * the segment holds something that only a leader sends.
    */
   isMonitoring?: boolean;
 };
