@@ -29,7 +29,7 @@ export class NodeProcesses {
     return started;
   }
 
-  /** kill -9, also for those that are paused. */
+  /** Sends SIGKILL to all processes, including paused ones. */
   async end(): Promise<void> {
     this.#hasEnded = true;
     for (const { child } of this.#nodes) {

@@ -27,14 +27,14 @@ export default async function setUp(): Promise<(() => Promise<void>) | undefined
   return () => rm(folder, { recursive: true, force: true });
 }
 
-/** Folder of the built programs. Throws outside a run of tests. */
+/** Folder of the built programs. Throws outside a test run. */
 export function programsFolder(): string {
   const folder = process.env[FOLDER];
   if (folder === undefined) throw new Error('the set-up of the tests has not written the programs');
   return folder;
 }
 
-/** The file that starts a node of this role; its source where no tests run. */
+/** The entry file for a node of this role. Outside a test run, this is the source file. */
 export function programOf(role: string): string {
   const folder = process.env[FOLDER];
   return folder === undefined ? path.join(import.meta.dirname, role, 'main.ts') : path.join(folder, `${role}.mjs`);

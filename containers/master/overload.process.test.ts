@@ -22,7 +22,7 @@ afterEach(async () => {
   await cluster.close();
 });
 
-/** A worker in this process, which fails half of what it is given. Resolves when it has joined. */
+/** An in-process worker that fails half of its tasks. Resolves when it has joined. */
 function startFlaky(node: string, onOrder: () => void): Promise<void> {
   const { next: random } = createRandom(node);
   const incarnation = systemClock.nowMs();
@@ -64,7 +64,7 @@ function startFlaky(node: string, onOrder: () => void): Promise<void> {
   });
 }
 
-test('with every other execution failing there are at most a quarter more of them than requests', async () => {
+test("when half of all executions fail, retries add at most 25 percent more executions", async () => {
   await cluster.startMaster();
   let executions = 0;
   const count = (): void => {
@@ -84,7 +84,7 @@ test('with every other execution failing there are at most a quarter more of the
   expect(done).toBeGreaterThan(0.5 * requests);
 });
 
-test('a request that cannot meet its deadline is refused with Retry-After, and accepted after the backlog', async () => {
+test("a request that cannot meet its deadline is rejected with Retry-After, and accepted after the backlog", async () => {
   await cluster.startMaster();
   await cluster.request('/control/detector', TOLERANT_DETECTOR);
   await cluster.startWorker('worker-1', 1);

@@ -14,7 +14,7 @@ import type { MonitoredNode } from './membership.ts';
 
 const PHI: DetectorParameters = { heartbeatIntervalMs: 1_000, ...PHI_DEFAULTS };
 
-/** One heartbeat every second until `beatsUntilMs`, then silence; the time of the first probe, ms, or null. */
+/** Sends one heartbeat a second until `beatsUntilMs`. Returns the time of the first probe in ms, or null. */
 function firstProbe(
   member: MonitoredNode,
   phi: DetectorParameters,
@@ -32,13 +32,13 @@ function firstProbe(
 const member = (health: MonitoredNode['health'] = 'ready') =>
   createMember({ node: 'node-1', incarnation: 1, health }, 0, PHI);
 
-test('a probe waits for the threshold of its own, not for that of suspicion', () => {
+test("a probe is triggered by the dead threshold, not the suspicion threshold", () => {
   const usual = firstProbe(member(), PHI, 10_000, 60_000) ?? expect.fail('never probed');
   const late = firstProbe(member(), { ...PHI, thresholdDead: 60 }, 10_000, 60_000) ?? expect.fail('never probed');
   expect(late).toBeGreaterThan(usual + 1_000);
 });
 
-test('a failed probe convicts only while the silence still exceeds the threshold', () => {
+test("a failed probe declares a node dead only while the silence still exceeds the threshold", () => {
   const silent = member();
   const atMs = firstProbe(silent, PHI, 0, 60_000) ?? expect.fail('never probed');
   const phi = { ...PHI, thresholdDead: 60 };
@@ -51,13 +51,13 @@ test('a failed probe convicts only while the silence still exceeds the threshold
   });
 });
 
-test('a draining node is probed when it falls silent, and stays draining until the verdict', () => {
+test("a silent draining node is probed, and stays draining until the probe's result", () => {
   const leaving = member('draining');
   expect(firstProbe(leaving, PHI, 5_000, 60_000)).not.toBeNull();
   expect(leaving.health).toBe('draining');
 });
 
-test('what an incarnation may do when it says hello', () => {
+test("a hello is classified by its incarnation as outdated, known or new", () => {
   const known = createMember({ node: 'node-1', incarnation: 5, health: 'ready' }, 0, PHI);
   expect([4, 5, 6].map((incarnation) => admit(known, incarnation, 100))).toEqual(['outdated', 'known', 'new']);
   expect(applyExit(known, 4, 100, PHI)).toBeNull();
@@ -65,7 +65,7 @@ test('what an incarnation may do when it says hello', () => {
   expect([5, 6].map((incarnation) => admit(known, incarnation, 100))).toEqual(['outdated', 'new']);
 });
 
-test('time in which the monitor stood still is no silence of its nodes', () => {
+test("a pause of the monitor does not count as silence of its nodes", () => {
   const node = member();
   const membership = { members: new Map([[node.node, node]]), lastTickMs: 0 };
   expect(detectLocalPause(membership, { isTick: false, tickIntervalMs: 250 }, 3_600_000)).toBe(3_599_750);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Fault } from './faults.ts';
 import { replayOf, type SimRunOptions, type RunResult, type SimScenario } from './scenario.ts';
 
-/** The nightly job searches thousands: `npm run soak -- simulation`. */
+/** The nightly job runs thousands of seeds: `npm run soak -- simulation`. */
 const SEEDS = 20;
 const REPEATED_SEEDS = 5;
 
@@ -50,7 +50,7 @@ export function scenarioCases(
       expect(hashes.size).toBe(REPEATED_SEEDS);
     });
 
-    test('every broken variant is among those tested', () => {
+    test("every sabotage is tested", () => {
       expect(expected.mutants.map(({ sabotage }) => sabotage).toSorted()).toEqual(
         Object.keys(scenario.sabotages).toSorted(),
       );
@@ -60,7 +60,7 @@ export function scenarioCases(
       for (let seed = 1; seed <= seedsMax; seed += 1) {
         const { violation } = scenario.run({ ...options(seed), sabotage, faults });
         if (violation === null) continue;
-        // The schedule alone does no harm.
+        // Without the sabotage, the same schedule must pass.
         expect(honestRun(seed, faults).violation).toBeNull();
         return;
       }

@@ -29,7 +29,7 @@ scenarioCases(storeScenario, {
     { sabotage: 'accepts-old-epochs', faults: null, seedsMax: 60 },
     { sabotage: 'announce-before-sync', faults: null, seedsMax: 5 },
     {
-      // The old members and a client are partitioned just as the joiner is about to be added.
+      // The old members and a client are partitioned just before the joining replica is added.
       sabotage: 'confirm-skips-joiner',
       faults: [
         kill('datanode-4', 600, 1_500),
@@ -44,7 +44,7 @@ scenarioCases(storeScenario, {
       seedsMax: 60,
     },
     {
-      // While the headnode's slow disk persists the view with the joiner, the joiner is unreachable.
+      // The joining replica is unreachable while the headnode's slow disk persists the view that adds it.
       sabotage: 'joiner-leaves',
       faults: [
         kill('datanode-4', 600, 1_500),
@@ -92,7 +92,7 @@ test.each<{ name: string; seed: number; faults: readonly Fault[] }>([
       { atMs: 2_171.9, forMs: 569, kind: 'second-dial', dialler: 'datanode-4', to: 'datanode-5' },
     ],
   },
-])('pinned: $name', ({ seed, faults }) => {
+])("regression: $name", ({ seed, faults }) => {
   const { violation } = storeScenario.run({ seed, seconds: 6, sabotage: null, faults, trace: null });
   expect(violation?.message).toBeUndefined();
 });

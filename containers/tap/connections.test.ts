@@ -12,7 +12,7 @@ const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 const OUT = { isOutgoing: true };
 const timed = ({ latency }: TapFlow) => latency.reduce((sum, [, count]) => sum + count, 0);
 
-test('who gets no answer is refused once, however often it asks and is reported', () => {
+test("an unanswered connection attempt counts as refused once, despite retransmissions and reports", () => {
   const wire = new Wire();
   const refused: number[] = [];
   for (const pauseMs of [1_000, 2_000, 4_000, 8_000]) {
@@ -23,7 +23,7 @@ test('who gets no answer is refused once, however often it asks and is reported'
   expect(refused).toEqual([1]);
 });
 
-test('who has to ask twice for a connection has one', () => {
+test("a connection that opens after a retransmitted SYN is not counted as refused", () => {
   const wire = new Wire();
   wire.send({ ...ALICE, flags: SYN, sequence: 7 });
   wire.nowMs += 1_000;
@@ -34,7 +34,7 @@ test('who has to ask twice for a connection has one', () => {
   expect(wire.take()).toMatchObject([{ opened: 1, refused: 0, requests: 1 }]);
 });
 
-test('the last bytes of either end may come with its farewell', () => {
+test("a FIN may carry the last data of either end", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: GET, flags: ACK | FIN });
@@ -50,7 +50,7 @@ test.each([
   { waitedMs: 1, expected: [0, 1] },
   { waitedMs: 1_000, expected: [1] },
 ])(
-  'a caller that closes after $waitedMs ms has failed, though the paused callee does not close',
+  "a caller that closes after $waitedMs ms counts as an error, even if the paused callee never closes",
   ({ waitedMs, expected }) => {
     const wire = new Wire();
     wire.open(ALICE);
@@ -65,7 +65,7 @@ test.each([
   },
 );
 
-test('a reset is a failure where somebody waits, or the callee did it', () => {
+test("a reset is a failure if a request is pending or the callee sent it", () => {
   const failuresOf = (end: (wire: Wire) => void) => {
     const wire = new Wire();
     wire.open(ALICE);
@@ -81,7 +81,7 @@ test('a reset is a failure where somebody waits, or the callee did it', () => {
   }
 });
 
-test('a protocol with the words of HTTP is not HTTP', () => {
+test("a protocol that only uses HTTP's method names is not HTTP", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.exchange(ALICE, 'GET key\n', 'value\n', 5);
@@ -92,7 +92,7 @@ test('a protocol with the words of HTTP is not HTTP', () => {
   expect(flow && timed(flow)).toBe(1);
 });
 
-test('a connection may change over to HTTP/2, as clients in Java propose', () => {
+test("a connection can upgrade to HTTP/2 (h2c), as Java clients request", () => {
   const wire = new Wire();
   const upgrade = 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: h2c\r\n\r\n';
   wire.open(ALICE);
@@ -103,7 +103,7 @@ test('a connection may change over to HTTP/2, as clients in Java propose', () =>
   expect(wire.take()).toMatchObject([{ protocol: 'http2', requests: 3, errors: 2 }]);
 });
 
-test('HTTP/2: an upload is one request, however slowly it is sent; messages on an answered stream are more', () => {
+test("HTTP/2: a slow upload is one request, but each message after the response is another", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: frame2(1, 4, 1, '\x83') });
@@ -121,7 +121,7 @@ test('HTTP/2: an upload is one request, however slowly it is sent; messages on a
   expect(wire.take()).toMatchObject([{ requests: 2 }]);
 });
 
-test('HTTP/2: after a long pause it is still known what numbers mean', () => {
+test("HTTP/2: the dynamic header table survives a long idle period", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.exchange(ALICE, frame2(1, 5, 1, '\x82'), frame2(1, 4, 1, '\x48\x03503'), 1);
@@ -132,7 +132,7 @@ test('HTTP/2: after a long pause it is still known what numbers mean', () => {
   expect(wire.take()).toMatchObject([{ requests: 1, errors: 1, unclear: 0 }]);
 });
 
-test('an address that ends with 255 may be that of a container', () => {
+test("an address that ends in 255 may be a container's unicast address", () => {
   const wire = new Wire();
   const callee = { peer: '172.18.0.255', peerPort: 80, localPort: 50_000, ...OUT };
   wire.send({ ...callee, flags: SYN });
@@ -140,7 +140,7 @@ test('an address that ends with 255 may be that of a container', () => {
   expect(wire.take()).toMatchObject([{ peer: '172.18.0.255', group: null }]);
 });
 
-test('a database is not forgotten for thousands of others that are called once', () => {
+test("a database's flow is not evicted by thousands of peers that are called once", () => {
   const wire = new Wire();
   const database = { peer: '10.0.0.9', peerPort: 5432, localPort: 50_000 };
   wire.send({ ...database, ...OUT, flags: SYN });
@@ -155,7 +155,7 @@ test('a database is not forgotten for thousands of others that are called once',
   expect(wire.take()).toContainEqual(expect.objectContaining({ peer: '10.0.0.9', requests: 1 }));
 });
 
-test('TLS: neither handshakes nor farewells are requests', () => {
+test("TLS: handshakes and close_notify alerts are not requests", () => {
   const wire = new Wire();
   const records = (...sizes: (readonly [kind: number, bytes: number])[]) =>
     sizes
@@ -172,7 +172,7 @@ test('TLS: neither handshakes nor farewells are requests', () => {
   expect(flow && timed(flow)).toBe(3);
 });
 
-test('TLS: a server that closes abruptly after a farewell has not failed', () => {
+test("TLS: a server's reset after close_notify is not a failure", () => {
   const resetsAfter = (text: string) => {
     const wire = new Wire();
     wire.open(ALICE);
@@ -187,11 +187,11 @@ test('TLS: a server that closes abruptly after a farewell has not failed', () =>
 
 /** In TLS 1.3, session tickets look like responses. */
 test.each([
-  ['in one piece', [[200, 200], [113]], 30],
+  ['in one segment', [[200, 200], [113]], 30],
   ['one by one', [[200], [200], [113]], 30],
-  ['alone', [[200], [113]], 30],
-  ['before, so that this is the answer', [[200]], 10],
-])('TLS: the first request is timed, be there tickets %s', (_, responses, tookMs) => {
+  ['as a single record', [[200], [113]], 30],
+  ['not at all', [[200]], 10],
+])("TLS: the first request is timed when session tickets arrive %s", (_, responses, tookMs) => {
   const wire = new Wire();
   const data = (sizes: readonly number[]) =>
     sizes.map((size) => `\x17\x03\x03\0${String.fromCharCode(size)}${'x'.repeat(size)}`).join('');
@@ -210,7 +210,7 @@ test.each([
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(tookMs * 1_000, -3);
 });
 
-test('who only listens to a broker is seen by what comes, though the connection was open before', () => {
+test("a subscriber's protocol is detected from pushed messages, even in mid-connection", () => {
   const wire = new Wire();
   wire.traffic.setSockets({ listeners: [{ transport: 'tcp', port: ALICE.localPort }], connections: [] });
   for (let count = 0; count < 20; count += 1) {
@@ -222,10 +222,10 @@ test('who only listens to a broker is seen by what comes, though the connection 
 });
 
 test.each([
-  ['a proxy passes on what it is asked', { asked: true, noise: 0 }, 'relayed'],
-  ['a node says that it is alive', { asked: false, noise: 0 }, { intervalMs: 1_000 }],
-  ['a busy node says that it is alive', { asked: false, noise: 40 }, { intervalMs: 1_000 }],
-])('%s at a steady pace', (_, { asked, noise }, beat) => {
+  ['a proxy forwards requests', { asked: true, noise: 0 }, 'relayed'],
+  ['a node sends heartbeats', { asked: false, noise: 0 }, { intervalMs: 1_000 }],
+  ['a busy node sends heartbeats', { asked: false, noise: 40 }, { intervalMs: 1_000 }],
+])("%s at a regular interval", (_, { asked, noise }, beat) => {
   const wire = new Wire();
   const callee = { peer: '10.0.0.9', peerPort: 80, localPort: 50_000 };
   wire.open(ALICE);
@@ -295,7 +295,7 @@ test('counts do not depend on when they are reported', () => {
   );
 });
 
-test('no answer counts twice', () => {
+test("no response is counted twice", () => {
   fc.assert(
     fc.property(steps, (conversation) => {
       const { requests, timed: expectedResponses } = totals(conversation, false);

@@ -20,7 +20,7 @@ function faulty(effects: MessageEffect[], scope: Partial<TapFault> = {}) {
   return { faults, decide };
 }
 
-test('a delay holds messages of one caller, not its handshakes, nor anybody else', () => {
+test("a delay affects one caller's messages, but not its handshakes or other callers", () => {
   const { decide } = faulty([{ kind: 'delay', delayMs: 200, jitterMs: 50 }]);
   expect(decide({ ...ALICE, flags: SYN })).toMatchObject({ action: 'pass', delayMs: 0 });
   expect(decide({ ...ALICE, text: 'hello' })).toMatchObject({
@@ -32,7 +32,7 @@ test('a delay holds messages of one caller, not its handshakes, nor anybody else
   expect(decide({ ...ALICE, text: 'answer', isOutgoing: true }).delayMs).toBe(0);
 });
 
-test('a delay follows the data on connections that the receiver opened, unless it is for requests only', () => {
+test("a delay also applies on connections that the receiver opened, unless it is limited to requests", () => {
   const effects: MessageEffect[] = [{ kind: 'delay', delayMs: 200, jitterMs: 0 }];
   const pushed = { ...ALICE, text: 'replicated write', isOutgoing: true };
   const { decide } = faulty(effects, { direction: 'out' });
@@ -40,7 +40,7 @@ test('a delay follows the data on connections that the receiver opened, unless i
   expect(faulty(effects, { direction: 'out', openedBy: 'sender' }).decide(pushed).delayMs).toBe(0);
 });
 
-test('a one-way cut drops what the sender says, and passes what the other direction needs', () => {
+test("a one-way cut drops the sender's packets, except the ACKs that the other direction needs", () => {
   const { decide } = faulty([{ kind: 'loss', share: 1 }], { passesAcks: true });
   for (const lost of [{ text: 'data' }, { flags: SYN }, { flags: FIN | ACK }, { flags: RST | ACK }])
     expect(decide({ ...ALICE, ...lost }).action).toBe('drop');
@@ -49,14 +49,14 @@ test('a one-way cut drops what the sender says, and passes what the other direct
   expect(faulty([{ kind: 'loss', share: 1 }]).decide({ ...ALICE, flags: ACK }).action).toBe('drop');
 });
 
-test('jitter lets no message of a connection overtake another', () => {
+test("jitter does not reorder a connection's messages", () => {
   const { decide } = faulty([{ kind: 'delay', delayMs: 100, jitterMs: 100 }]);
   expect(decide({ ...ALICE, text: 'first' }, 0, 1).delayMs).toBe(200);
   expect(decide({ ...ALICE, text: 'second' }, 10, 0).delayMs).toBe(190);
   expect(decide({ ...ALICE, peerPort: 40_001, text: 'other' }, 10, 0.1).delayMs).toBeCloseTo(20);
 });
 
-test('loss is a share of the packets', () => {
+test("loss drops a fraction of the packets", () => {
   const { faults, decide } = faulty([{ kind: 'loss', share: 0.3 }]);
   expect(decide({ ...ALICE, text: 'a' }, 0, 0.29).action).toBe('drop');
   expect(decide({ ...ALICE, text: 'a' }, 0, 0.3).action).toBe('pass');
@@ -71,7 +71,7 @@ test('a fault ends when it is healed', () => {
   expect(faults.list).toEqual([]);
 });
 
-test('says how long messages were held, by each of several faults', () => {
+test("each of several faults reports its own mean delay", () => {
   const { faults, decide } = faulty([{ kind: 'delay', delayMs: 200, jitterMs: 0 }]);
   const held = (moreMs: number) => {
     const { delayMs, delays } = decide({ ...ALICE, text: 'hello' });
@@ -86,7 +86,7 @@ test('says how long messages were held, by each of several faults', () => {
   expect(faults.states).toMatchObject([{ meanDelayMs: 202 }, { meanDelayMs: 302 }]);
 });
 
-test('a connection that hangs opens, takes requests, and answers nothing', () => {
+test("a hanging connection opens and accepts requests, but its responses are held", () => {
   const { faults, decide } = faulty([{ kind: 'hang', share: 1 }]);
   expect(decide({ ...ALICE, flags: SYN }).action).toBe('pass');
   expect(decide({ ...ALICE, flags: SYN | ACK, isOutgoing: true }).action).toBe('pass');
@@ -98,7 +98,7 @@ test('a connection that hangs opens, takes requests, and answers nothing', () =>
   expect(faults.states[0]).toMatchObject({ connections: { of: 1, affected: 1 } });
 });
 
-test('a refused connection: the caller is told, the callee hears of its end', () => {
+test("a refusal rejects the caller's packets, but passes resets and the callee's packets", () => {
   const { decide } = faulty([{ kind: 'refusal', share: 1 }]);
   expect(decide({ ...ALICE, flags: SYN }).action).toBe('refuse');
   expect(decide({ ...ALICE, text: 'on an open one' }).action).toBe('refuse');
@@ -106,7 +106,7 @@ test('a refused connection: the caller is told, the callee hears of its end', ()
   expect(decide({ ...ALICE, text: 'answer', isOutgoing: true }).action).toBe('pass');
 });
 
-test('a share of the connections is refused, each for good', () => {
+test("a fraction of the connections is refused, decided once per connection", () => {
   const { faults, decide } = faulty([{ kind: 'refusal', share: 0.5 }]);
   expect(decide({ ...ALICE, peerPort: 1, flags: SYN }, 0, 0.4).action).toBe('refuse');
   expect(decide({ ...ALICE, peerPort: 2, flags: SYN }, 0, 0.6).action).toBe('pass');

@@ -7,7 +7,7 @@ const GET = 'GET /users/17?full=1 HTTP/1.1\r\nHost: api\r\n\r\n';
 const ALIVE = 'POST /nodes/17/heartbeat HTTP/1.1\r\n\r\n';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 
-test('messages at a steady pace are heartbeats, others are not', () => {
+test("messages at a regular interval are heartbeats, and others are not", () => {
   const wire = new Wire();
   const node = { peer: '10.0.0.4', peerPort: 45_000, localPort: 9000 };
   wire.open(ALICE);
@@ -24,7 +24,7 @@ test('messages at a steady pace are heartbeats, others are not', () => {
   expect(wire.take().find(({ port }) => port === 9000)?.beat).toBeNull();
 });
 
-test('calls of gRPC can be heartbeats, and so can messages of a call that stays open', () => {
+test("gRPC calls can be heartbeats, and so can messages in a streaming call", () => {
   const wire = new Wire();
   const [ping, pong] = [frame2(6, 0, 0, '12345678'), frame2(6, 1, 0, '12345678')];
   wire.open(ALICE);
@@ -43,7 +43,7 @@ test('calls of gRPC can be heartbeats, and so can messages of a call that stays 
   for (const flow of [calls, messages]) expect(flow).toMatchObject({ protocol: 'http2', beat });
 });
 
-test('heartbeats that were away are heartbeats again with the first that comes', () => {
+test("heartbeats that resume after an outage are recognized from the first message", () => {
   const wire = new Wire();
   const beganMs = wire.nowMs;
   wire.open(ALICE);
@@ -56,7 +56,7 @@ test('heartbeats that were away are heartbeats again with the first that comes',
   }
 });
 
-test('requests that come at a steady pace for a while, and then faster, are no heartbeats that stopped', () => {
+test("regular requests that speed up are ordinary traffic, not stopped heartbeats", () => {
   const wire = new Wire();
   const ask = (times: number, everyMs: number) => {
     for (let count = 0; count < times; count += 1) {
@@ -85,24 +85,24 @@ const beatAfter = (atS: readonly number[], say: (wire: Wire, index: number) => v
 const every = (seconds: number, count: number) => Array.from({ length: count }, (_, index) => index * seconds);
 
 test.each<[string, readonly number[], string]>([
-  ['a client that asks in a loop', every(1, 60), 'GET /items HTTP/1.1\r\n\r\n'],
+  ['a polling client', every(1, 60), 'GET /items HTTP/1.1\r\n\r\n'],
   ['a client that stores ten messages', every(2, 10), 'POST /message HTTP/1.1\r\n\r\n{"text":"17"}'],
-  ['a leader that passes writes on', every(1.2, 25), 'POST /replicate HTTP/1.1\r\n\r\n{"key":"a"}'],
-  ['a client with a protocol of its own', every(2, 10), '{"op":"put","key":"a17"}'],
-])('%s sends no heartbeats, however steady', (_, atS, text) => {
+  ['a leader that replicates writes', every(1.2, 25), 'POST /replicate HTTP/1.1\r\n\r\n{"key":"a"}'],
+  ['a client with a custom protocol', every(2, 10), '{"op":"put","key":"a17"}'],
+])("%s sends no heartbeats, however regular its requests", (_, atS, text) => {
   expect(beatAfter(atS, (wire) => wire.exchange(ALICE, text, OK, 5))).toBeNull();
 });
 
 test.each([
   ['over HTTP', 'PUT /raft/append_entries HTTP/1.1\r\n\r\n{"term":3,"entries":[]}'],
-  ['in a protocol of its own', '{"type":"heartbeat","node":"data1","load":0.7}\n'],
+  ['in a custom protocol', '{"type":"heartbeat","node":"data1","load":0.7}\n'],
   ['in Spanish', 'LATIDO nodo3'],
-])('a node says that it is alive %s', (_, text) => {
+])("a heartbeat is recognized %s", (_, text) => {
   const beat = beatAfter(every(3, 6), (wire) => wire.send({ ...ALICE, text }));
   expect(beat).toMatchObject({ from: 'caller', intervalMs: 3_000 });
 });
 
-test('datagrams at a steady pace are heartbeats without a word of it, and a pause does not change their pace', () => {
+test("regular datagrams are heartbeats without a keyword, and a pause does not change their interval", () => {
   const node = { peer: '10.0.0.4', peerPort: 45_000, localPort: 9000 };
   const send = (wire: Wire) => wire.datagram(node, '\x82\xa1t\x03\xa1n\x01');
   expect(beatAfter([0, 3, 4, 9, 11, 12, 17, 18], send)).toBeNull();
@@ -110,7 +110,7 @@ test('datagrams at a steady pace are heartbeats without a word of it, and a paus
   expect(beatAfter([...every(5, 7), 50, 51, 55, 60], send)).toMatchObject({ intervalMs: 5_000 });
 });
 
-test('a file that is sent part by part is no heartbeat, be its requests short at first', () => {
+test("regular file chunks are not heartbeats, even if each request's first segment is short", () => {
   const wire = new Wire();
   wire.open(ALICE);
   for (let count = 0; count < 8; count += 1) {
@@ -121,7 +121,7 @@ test('a file that is sent part by part is no heartbeat, be its requests short at
   expect(wire.take()[0]).toMatchObject({ requests: 8, beat: null });
 });
 
-test('a loop through many kinds of requests is steady, and no heartbeat', () => {
+test("a regular loop through many kinds of request is not a heartbeat", () => {
   const wire = new Wire();
   wire.open(ALICE);
   for (let count = 0; count < 60; count += 1) {

@@ -49,7 +49,7 @@ export function packetBytes(segment: Segment): Uint8Array {
   return bytes;
 }
 
-/** A frame of HTTP/2. */
+/** An HTTP/2 frame. */
 export const frame2 = (type: number, flags: number, stream: number, content: string): string =>
   `${String.fromCharCode(0, content.length >> 8, content.length & 255, type, flags, 0, 0, 0, stream)}${content}`;
 

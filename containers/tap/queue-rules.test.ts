@@ -15,7 +15,7 @@ const fault = (effect: MessageEffect, change: Partial<TapFault> = {}): TapFault 
   ...change,
 });
 
-test('only packets that a fault needs pass by the tap', () => {
+test("only the packets that a fault affects are queued to the tap", () => {
   const peer = '10.0.0.2';
   expect(rulesOf(fault(DELAY))).toEqual([{ hook: 'input', peer }]);
   expect(rulesOf(fault(DELAY, { direction: 'out' }))).toEqual([{ hook: 'output', peer }]);
@@ -63,7 +63,7 @@ test.each([
   expect(supportedTable(TABLE.queue, kernel)).toEqual(found);
 });
 
-test('rules are counted by the tap that they belong to', () => {
+test("the tap's own rules are counted separately from those of other taps", () => {
   const foreign = encode({ type: [10, 6], flags: 0, family: 2, resource: 0, attributes: [text(1, 'nat')] });
   const other = batchOf({ ...TABLE, queue: 7_413 });
   expect(countRules(Buffer.concat([batchOf(TABLE), foreign, other, other]), TABLE.queue)).toEqual({
@@ -75,11 +75,11 @@ test('rules are counted by the tap that they belong to', () => {
 test.each([
   ['10.0.0.2', '0a000002'],
   ['fd00:12:0:0:0:0:a:1', 'fd0000120000000000000000000a0001'],
-])('the address %s', (address, hex) => {
+])("encodes the address %s", (address, hex) => {
   expect(Buffer.from(addressBytes(address)).toString('hex')).toBe(hex);
 });
 
-test('attributes are read back, and answers tell errors', () => {
+test("netlink attributes survive a round trip, and error responses yield their errno", () => {
   const message = encode({ type: [3, 0], flags: 0, family: 0, resource: 1, attributes: [text(5, 'abc'), u32(6, 7)] });
   const found = attributesIn(message, message.length);
   const [start = 0, end = 0] = found.get(5) ?? [];

@@ -130,7 +130,7 @@ const CONVERSATIONS: Record<string, ReturnType<typeof countsOf>> = {
   },
 };
 
-test.each(Object.entries(CONVERSATIONS))('%s is counted as it was', (name, figures) => {
+test.each(Object.entries(CONVERSATIONS))("the counts of %s match the recording", (name, figures) => {
   expect(countsOf(recorded(name))).toEqual(figures);
 });
 
@@ -162,7 +162,7 @@ function recut(segments: readonly Segment[], lengths: Iterator<number>): Segment
   });
 }
 
-test.each(Object.entries(CONVERSATIONS))('%s is counted alike however its segments are cut', (name, figures) => {
+test.each(Object.entries(CONVERSATIONS))("the counts of %s do not depend on how its segments are split", (name, figures) => {
   const segments = recorded(name);
   fc.assert(
     fc.property(fc.infiniteStream(fc.integer({ min: 9, max: 2_000 })), (lengths) => {

@@ -8,7 +8,7 @@ const BOB = { peer: '10.0.0.3', peerPort: 40_000, localPort: 8080 };
 const GET = 'GET /users/17?full=1 HTTP/1.1\r\nHost: api\r\n\r\n';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 
-test('callers are told apart, and answers are timed', () => {
+test("callers are counted separately, and responses are timed", () => {
   const wire = new Wire();
   for (const ends of [ALICE, BOB]) wire.open(ends);
   wire.exchange(ALICE, GET, OK, 5);
@@ -30,7 +30,7 @@ test('callers are told apart, and answers are timed', () => {
   expect(wire.take()).toEqual([]);
 });
 
-test('time counts from the last byte of a request to the first of its answer', () => {
+test("latency runs from a request's last byte to its response's first byte", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: 'PUT /file HTTP/1.1\r\n\r\nfirst half' });
@@ -43,7 +43,7 @@ test('time counts from the last byte of a request to the first of its answer', (
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(7_000, -3);
 });
 
-test('several requests at once have their own answers, however these are put together', () => {
+test("pipelined requests are matched to their responses, however those are coalesced", () => {
   const wire = new Wire();
   const set = '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n';
   wire.open(ALICE);
@@ -60,7 +60,7 @@ test('several requests at once have their own answers, however these are put tog
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(2_000, -3);
 });
 
-test('an answer of which no copy came does not make all later ones look slow', () => {
+test("a response that the capture missed does not inflate later latencies", () => {
   const wire = new Wire();
   wire.open(ALICE);
   const ask = '*1\r\n$4\r\nPING\r\n';
@@ -92,7 +92,7 @@ test('messages of a WebSocket are counted', () => {
   expect(wire.take()[0]).toMatchObject({ protocol: 'http', requests: 4, errors: 0 });
 });
 
-test('HTTP/2: each request is timed by itself, whichever answer comes first', () => {
+test("HTTP/2: each request is timed separately, in whatever order the responses arrive", () => {
   const wire = new Wire();
   const ask = (stream: number) => wire.send({ ...ALICE, text: frame2(1, 5, stream, '\x82') });
   const answer = (stream: number, status: string) => {
@@ -112,7 +112,7 @@ test('HTTP/2: each request is timed by itself, whichever answer comes first', ()
   expect([quick, slow]).toEqual([expect.closeTo(10_000, -3), expect.closeTo(100_000, -4)]);
 });
 
-test('PostgreSQL: what was asked together is answered together, be the answer long', () => {
+test("PostgreSQL: a batch of queries shares one response, even a long one", () => {
   const wire = new Wire();
   const message = (kind: string, content = '') => `${kind}\0\0\0${String.fromCharCode(content.length + 4)}${content}`;
   const batch = (message('B', '\0s\0') + message('E', '\0\0\0\0\0')).repeat(3) + message('S');
@@ -128,7 +128,7 @@ test('PostgreSQL: what was asked together is answered together, be the answer lo
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(2_000, -3);
 });
 
-test('a connection that changes over to TLS is TLS, and a refused log-in is an error', () => {
+test("a connection that upgrades to TLS is reported as TLS, and a failed login is an error", () => {
   const wire = new Wire();
   const wish = '\0\0\0\x08\x04\xd2\x16\x2f';
   const hello = '\x16\x03\x01\0\x05\x01\0\0\x01\0';
@@ -144,7 +144,7 @@ test('a connection that changes over to TLS is TLS, and a refused log-in is an e
   ]);
 });
 
-test('what is sent again is counted once, also where sequence numbers start over', () => {
+test("a retransmission is counted once, even when sequence numbers wrap around", () => {
   const wire = new Wire();
   wire.open(ALICE);
   const sequence = 2 ** 32 - 10;
@@ -155,7 +155,7 @@ test('what is sent again is counted once, also where sequence numbers start over
   expect(wire.take()[0]).toMatchObject({ requests: 2, requestBytes: 2 * GET.length });
 });
 
-test('requests that are sent again together with newer ones are counted once', () => {
+test("requests retransmitted together with newer ones are counted once", () => {
   const wire = new Wire();
   const get = (key: string) => `*2\r\n$3\r\nGET\r\n$1\r\n${key}\r\n`;
   const text = get('a') + get('b').repeat(10);
@@ -185,7 +185,7 @@ test('refused, unanswered and reset connections are counted', () => {
   expect(wire.take()[0]).toMatchObject({ opened: 1, reset: 0, requests: 1, errors: 1 });
 });
 
-test('a connection that was closed by both ends was not reset', () => {
+test("a connection closed by both ends is not counted as reset", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.exchange(ALICE, GET, OK, 1);
@@ -195,7 +195,7 @@ test('a connection that was closed by both ends was not reset', () => {
   expect(wire.take()[0]).toMatchObject({ opened: 1, reset: 0, errors: 0 });
 });
 
-test('calls of the container itself have the other direction', () => {
+test("the container's own calls are outbound", () => {
   const wire = new Wire();
   const database = { peer: '10.0.0.9', peerPort: 5432, localPort: 51_000 };
   wire.send({ ...database, flags: SYN, isOutgoing: true });
@@ -213,7 +213,7 @@ test('calls of the container itself have the other direction', () => {
   });
 });
 
-test('a connection that was open before is joined in the middle, with the direction of its port', () => {
+test("a connection that predates the capture is decoded mid-stream, and its port gives the direction", () => {
   const wire = new Wire();
   wire.traffic.setSockets({
     listeners: [{ transport: 'tcp', port: 8080 }],
@@ -225,7 +225,7 @@ test('a connection that was open before is joined in the middle, with the direct
   expect(wire.take()[0]).toMatchObject({ direction: 'in', open: 3, requests: 1, protocol: 'http' });
 });
 
-test('a host name that has an address of either kind is no failure, nor is the name of an address', () => {
+test("a lookup fails only if both A and AAAA fail, and reverse lookups are ignored", () => {
   const wire = new Wire();
   const server = { peer: '10.0.0.9', peerPort: 53, localPort: 40_000 };
   const [address, address6, pointer] = ['\x01', '\x1c', '\x0c'];
@@ -244,7 +244,7 @@ test('a host name that has an address of either kind is no failure, nor is the n
   expect(wire.traffic.lookups.take(wire.nowMs * 1_000)).toEqual([]);
 });
 
-test('in a sample one connection stands for several, and a pause of it is no latency', () => {
+test("sampling scales the counts, and a gap between windows does not count as latency", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.weight = 4;
@@ -279,7 +279,7 @@ test('datagrams and multicast are flows, with their direction', () => {
   expect(toMany).toMatchObject({ direction: 'in', peer: '10.0.0.4', port: 9999, group: '239.1.2.3' });
 });
 
-test('messages that the accepting side sends by itself are counted, after a log-in or without one', () => {
+test("messages that the callee pushes are counted, with or without a login", () => {
   for (const isGreeted of [true, false]) {
     const wire = new Wire();
     wire.open(ALICE);
@@ -294,7 +294,7 @@ test('messages that the accepting side sends by itself are counted, after a log-
   }
 });
 
-test.each([false, true])('a fast stream of messages that nobody answers is counted, isOutgoing: %s', (isOutgoing) => {
+test.each([false, true])("a fast one-way stream of messages is counted, isOutgoing: %s", (isOutgoing) => {
   const wire = new Wire();
   wire.open(ALICE);
   for (let count = 0; count < 100; count += 1) {
@@ -304,7 +304,7 @@ test.each([false, true])('a fast stream of messages that nobody answers is count
   expect(wire.take()[0]?.requests).toBeGreaterThanOrEqual(95);
 });
 
-test('a file in an unknown protocol is one message, however its parts come', () => {
+test("a file in an unknown protocol is one message, however it is segmented", () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: 'GET file' });
@@ -315,7 +315,7 @@ test('a file in an unknown protocol is one message, however its parts come', () 
   expect(wire.take()).toMatchObject([{ requests: 1, pushed: 0 }]);
 });
 
-test('requests without an answer are in flight, open connections are not', () => {
+test("unanswered requests are in flight, but idle connections are not", () => {
   const wire = new Wire();
   for (const ends of [ALICE, BOB]) wire.open(ends);
   wire.exchange(ALICE, GET, OK, 1);
@@ -323,7 +323,7 @@ test('requests without an answer are in flight, open connections are not', () =>
   expect(wire.take().map(({ waiting }) => waiting)).toEqual([0, 1]);
 });
 
-test('takes 12,000 connections without keeping them all', () => {
+test("handles 12,000 connection attempts with a bounded number of flows", () => {
   const wire = new Wire();
   for (let index = 0; index < 12_000; index += 1) {
     const ends = {

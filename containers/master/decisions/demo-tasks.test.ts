@@ -4,7 +4,7 @@ import { pageOf } from '../api/task-list-routes.ts';
 import { MasterRig } from '../master.testing.ts';
 import type { TaskSpec } from '../queue/task-row.ts';
 
-/** Runs one synchronous task to its end, and returns the traces that it leaves in the master. */
+/** Runs one synchronous task to completion, and returns what the master has recorded about it. */
 function run(spec: Partial<TaskSpec>, outcome: object = { ok: true, result: 'x' }) {
   const rig = new MasterRig(() => 0.5);
   rig.boot();

@@ -12,7 +12,7 @@ class ElasticRig extends MasterRig {
     this.boot();
   }
 
-  /** A worker's process starts; `warm` also runs its warm-up. */
+  /** Starts a worker's process; with `warm`, the worker also completes its warm-up. */
   start(number: number, { warm = true, standby = null as boolean | null } = {}): void {
     const node = `worker-${number}`;
     this.join(node, { link: number, incarnation: number, info: { standby } });
@@ -68,7 +68,7 @@ class ElasticRig extends MasterRig {
 }
 
 describe('standby', () => {
-  test('a new worker is warmed up, stands by and gets no work; the first one is promoted', () => {
+  test("the first worker is promoted; the next warms up, becomes a standby and gets no tasks", () => {
     const rig = new ElasticRig();
     rig.start(1, { warm: false });
     expect(rig.healths()).toEqual({ 'worker-1': 'ready' });
@@ -82,7 +82,7 @@ describe('standby', () => {
     expect(rig.takeOrders()).toMatchObject([{ link: 1 }]);
   });
 
-  test('one whose warm-up is not heard of is told again to stand by', () => {
+  test("the stand-by message is resent if a worker does not report its warm-up", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2, { warm: false });
@@ -93,7 +93,7 @@ describe('standby', () => {
     expect(rig.take('send')).toEqual([{ kind: 'send', link: 2, message: { t: 'stand-by' } }]);
   });
 
-  test('when the active one dies, it takes over at once, with the tasks of the dead', () => {
+  test("the standby takes over a dead worker's tasks at once", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -104,7 +104,7 @@ describe('standby', () => {
     expect(rig.takeOrders()).toMatchObject([{ link: 2 }]);
   });
 
-  test('who is trusted again after a suspicion becomes the standby, nobody is removed', () => {
+  test("when a suspect worker recovers, one worker becomes the standby and none is removed", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -116,7 +116,7 @@ describe('standby', () => {
     expect(Object.values(rig.healths()).sort()).toEqual(['ready', 'standby']);
   });
 
-  test('a suspect standby that is heard again is a standby, not ready', () => {
+  test("a suspect standby that recovers is a standby again, not ready", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -130,8 +130,8 @@ describe('standby', () => {
   });
 });
 
-describe('growing and shrinking', () => {
-  test('a jump of the load promotes the standby in the step of a request, and asks for more', () => {
+describe("scaling up and down", () => {
+  test("a load spike promotes the standby and raises the desired worker count", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -142,7 +142,7 @@ describe('growing and shrinking', () => {
     expect(rig.state.scaling.memory.desired).toBeGreaterThan(3);
   });
 
-  test('the first answer of the promoted one says how long it took', () => {
+  test("a promoted worker's first response reports the takeover time", () => {
     const rig = new ElasticRig();
     const told: object[] = [];
     rig.onEffect = (effect) => {
@@ -161,7 +161,7 @@ describe('growing and shrinking', () => {
     expect(second?.answeredMs).toBeGreaterThanOrEqual(100);
   });
 
-  test('when the load has fallen for long enough, workers are drained one by one, down to the minimum and the standby', () => {
+  test("after a sustained drop in load, workers are drained down to the minimum plus the standby", () => {
     const rig = new ElasticRig({ shrinkAfterMs: 10_000 });
     for (let number = 1; number <= 5; number++) rig.start(number);
     rig.load(30, 12, 100);
@@ -174,7 +174,7 @@ describe('growing and shrinking', () => {
     expect(left.filter((health) => health === 'left')).toHaveLength(3);
   });
 
-  test('a service that is slower than the threshold makes nothing grow, is said, and holds nobody back from going', () => {
+  test("a service time above the threshold is reported as unachievable, and neither scales up nor blocks scale-down", () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, thresholdMs: 300 });
     const verdicts = new Set<string>();
     rig.onEffect = (effect) => {
@@ -191,7 +191,7 @@ describe('growing and shrinking', () => {
     expect(rig.state.scaling.verdict).toBe('enough');
   });
 
-  test('without a panel nobody is drained: nobody could start another', () => {
+  test("no worker is drained while the panel is disconnected, because none could be started again", () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, minimum: 3 });
     for (let number = 1; number <= 4; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { minimum: 1 } });
@@ -207,7 +207,7 @@ describe('growing and shrinking', () => {
     expect(Object.values(rig.healths()).filter((health) => health === 'left')).toHaveLength(1);
   });
 
-  test('workers stay while accepted tasks wait; afterwards they go', () => {
+  test("scale-down waits until the queue of accepted tasks is empty", () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, minimum: 3, maximum: 3, standby: 0 });
     for (let number = 1; number <= 3; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 99, change: { minimum: 1 } });
@@ -229,7 +229,7 @@ describe('growing and shrinking', () => {
     expect(rig.state.scaling.memory.desired).toBe(1);
   });
 
-  test('a draining worker keeps a task for as long as tasks may take', () => {
+  test("a draining worker keeps the lease of a long task", () => {
     const rig = new ElasticRig({ minimum: 2, standby: 0 });
     rig.start(1);
     rig.start(2);
@@ -240,7 +240,7 @@ describe('growing and shrinking', () => {
     expect(rig.state.queue.leasedCount).toBe(2);
   });
 
-  test('a worker with work is not let go before it is done, and its death gives the work back', () => {
+  test("a draining worker stays until its task is done, and the task is requeued if it dies", () => {
     const rig = new ElasticRig({ minimum: 2, standby: 0 });
     rig.start(1);
     rig.start(2);
@@ -259,14 +259,14 @@ describe('growing and shrinking', () => {
 });
 
 describe('settings', () => {
-  test('a minimum above the maximum is refused, and nothing changes', () => {
+  test("a minimum above the maximum is rejected, and nothing changes", () => {
     const rig = new ElasticRig();
     rig.feed({ kind: 'set-autoscaler', request: 7, change: { minimum: 9, maximum: 3 } });
     expect(rig.responses.get(7)).toMatchObject({ kind: 'refused', code: 'bad-request' });
     expect(rig.state.settings.autoscaler).toMatchObject({ minimum: 1, maximum: 6 });
   });
 
-  test('bounds hold at once', () => {
+  test("new bounds apply immediately", () => {
     const rig = new ElasticRig({ minimum: 3 });
     for (let number = 1; number <= 4; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { minimum: 1, maximum: 2 } });
@@ -275,7 +275,7 @@ describe('settings', () => {
     expect(rig.state.scaling.memory.desired).toBe(2);
   });
 
-  test('switched off, standbys become workers like others', () => {
+  test("disabling the autoscaler promotes the standbys", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -283,7 +283,7 @@ describe('settings', () => {
     expect(rig.healths()).toEqual({ 'worker-1': 'ready', 'worker-2': 'ready' });
   });
 
-  test('switched off, a standby that is away at that moment gets work when it is back', () => {
+  test("a standby that was disconnected when the autoscaler was disabled becomes ready on reconnecting", () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -295,7 +295,7 @@ describe('settings', () => {
     expect(rig.healths()).toEqual({ 'worker-1': 'ready', 'worker-2': 'ready' });
   });
 
-  test('survive a restart, and workers come back as what they were', () => {
+  test("survive a restart, and workers rejoin in their previous roles", () => {
     const rig = new ElasticRig({ enabled: false });
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { enabled: true, thresholdMs: 250, minimum: 2 } });
     rig.crash();
@@ -309,7 +309,7 @@ describe('settings', () => {
     expect(rig.state.scaling.memory.desired).toBe(3);
   });
 
-  test('saying what is so already changes nothing and is not written', () => {
+  test("an empty change emits no event and is not logged", () => {
     const rig = new ElasticRig();
     const { length } = rig.durable;
     rig.performed = [];
@@ -320,7 +320,7 @@ describe('settings', () => {
   });
 });
 
-test('by default memory says how many workers there may be, and a small machine may have three', () => {
+test("the default maximum number of workers depends on memory, and is at least three", () => {
   const GIBIBYTE = 1024 ** 3;
   expect([0, 4, 16].map((gibibytes) => autoscalerDefaults(gibibytes * GIBIBYTE).maximum)).toEqual([3, 16, 64]);
 });

@@ -28,7 +28,7 @@ const leased = (atMs: number, worker: string, n: number): TaskHistoryEvent => ({
   token: [1, n],
 });
 
-test('a task waits, is at a worker, is worked on: one connected tree', () => {
+test("the request, queue, attempt and execute spans form one tree", () => {
   const { spans, durationMs, outcome } = taskTrace(finished([leased(110, 'worker-1', 1)]), 'master', 'chance');
   expect([durationMs, outcome]).toEqual([50, 'ok']);
   expect(spans.map(({ name, node, startMs, endMs }) => [name, node, startMs, endMs])).toEqual([
@@ -42,13 +42,13 @@ test('a task waits, is at a worker, is worked on: one connected tree', () => {
   expect(spans.filter(({ parent }) => parent === null || !ids.has(parent))).toEqual([spans[0]]);
 });
 
-test('where the worker said when it began, that is shown', () => {
+test("the execute span uses the start time that the worker reported", () => {
   const { spans } = taskTrace(finished([leased(110, 'worker-1', 1)], { startedAtMs: 112 }), 'master', 'chance');
   expect(spans[3]).toMatchObject({ startMs: 112, endMs: 132 });
   expect(spans[3]).not.toHaveProperty('centred');
 });
 
-test('every attempt has its own span, and one that was lost says why', () => {
+test("each attempt has its own span, and a lost attempt notes the reason", () => {
   const history: TaskHistoryEvent[] = [
     leased(110, 'worker-1', 1),
     { what: 'retried', atMs: 120, reason: 'its worker died', notBeforeMs: 125 },
@@ -65,7 +65,7 @@ test('every attempt has its own span, and one that was lost says why', () => {
   ]);
 });
 
-test('the trace of the client is gone on with, and kept if the client keeps it', () => {
+test("the client's trace is continued, and retained if the client sampled it", () => {
   const spec = { ...SPEC, traceparent: `00-${TRACE}-00f067aa0ba902b7-01` };
   const { trace, spans } = taskTrace(finished([], {}, spec), 'master', 'asked');
   expect(trace).toBe(TRACE);
@@ -75,7 +75,7 @@ test('the trace of the client is gone on with, and kept if the client keeps it',
   expect(isTraceRequested(SPEC)).toBe(false);
 });
 
-test('a task that failed is an error with its reason', () => {
+test("a failed task's trace is an error and notes the reason", () => {
   const failed = finished([leased(110, 'worker-1', 1)], { outcome: 'error', serviceMs: 1 });
   const { outcome, spans } = taskTrace(
     { ...failed, row: { ...failed.row, error: 'division by zero' } },

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { MasterRig } from '../master.testing.ts';
 import { WorkerQueues } from './worker-queues.ts';
 
-describe('lines', () => {
-  test('keep order, forget what is removed, and give all back', () => {
+describe("worker queues", () => {
+  test("keep their order, drop removed tasks, and return all tasks on recall", () => {
     const lines = new WorkerQueues();
     for (const task of ['1', '2', '3', '4']) lines.add('a', task, 'back');
     lines.add('a', '0', 'front');
@@ -32,8 +32,8 @@ function answerOne(rig: MasterRig, order: ReturnType<MasterRig['takeOrders']>[nu
   rig.feed({ kind: 'results', link, node: `worker-${link}`, reply: 1, results: [result] });
 }
 
-describe('a policy that chooses before there is room', () => {
-  test('binds a request to its worker, whose line is worked off in order', () => {
+describe("a policy that assigns tasks to busy workers", () => {
+  test("queues a request at its worker, which serves its queue in order", () => {
     const rig = ready('round-robin');
     for (let n = 1; n <= 6; n++) rig.submit(n, {}, { wait: true });
     const orders = rig.takeOrders();
@@ -48,7 +48,7 @@ describe('a policy that chooses before there is room', () => {
     expect(rig.state.queue.workerQueues.waitingAt('worker-2')).toBe(2);
   });
 
-  test('what waits for a worker that is lost goes to the others, and nothing is lost over a change of policy', () => {
+  test("moves a lost worker's queue to the others, and loses no task when the policy changes", () => {
     const rig = ready('round-robin');
     for (let n = 1; n <= 6; n++) rig.submit(n, {}, { wait: true });
     const [first] = rig.takeOrders();
@@ -67,7 +67,7 @@ describe('a policy that chooses before there is room', () => {
     expect(rig.state.queue.readyCount.sync).toBe(0);
   });
 
-  test('a client that goes away leaves its line, and the durable lane keeps its turns', () => {
+  test("dequeues a disconnected client's request, and does not starve the durable lane", () => {
     const rig = ready('round-robin');
     rig.feed({ kind: 'drain', node: 'worker-2' });
     for (let n = 1; n <= 9; n++) rig.submit(n, {}, { wait: true });
@@ -81,7 +81,7 @@ describe('a policy that chooses before there is room', () => {
     expect(seen).toEqual(['t1', 't2', 't4', 't5', 'd1', 't6', 't7', 't8', 't9']);
   });
 
-  test('the policy outlives a crash, with and without a snapshot', () => {
+  test("survives a crash", () => {
     const rig = ready('round-robin');
     rig.crash();
     expect(rig.state.settings.balancer.policy).toBe('round-robin');
@@ -90,7 +90,7 @@ describe('a policy that chooses before there is room', () => {
   });
 });
 
-test('a finished request tells why it went where it went', () => {
+test("a finished request explains the choice of its worker", () => {
   const rig = ready('pull');
   rig.submit(1, {}, { wait: true });
   answerOne(rig, rig.takeOrders()[0]);

@@ -33,8 +33,8 @@ class Rig {
 
 const seeds = fc.integer({ min: 1, max: 10_000 });
 
-describe('processors that are shared', () => {
-  test('are seen within ten seconds: three of them, and twelve workers that all are busy', () => {
+describe("CPU contention", () => {
+  test("is detected within ten seconds when twelve busy workers share three cores", () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const rig = new Rig(seed);
@@ -45,20 +45,20 @@ describe('processors that are shared', () => {
     );
   });
 
-  test('are not seen where none are: equal service at every load', () => {
+  test("is not detected when service time is the same at every load", () => {
     const rig = new Rig(1);
     for (const concurrency of [1, 2, 3, 5, 8, 12, 18, 30])
       expect(rig.run({ concurrency, meanMs: 100, seconds: 20 })).toBeNull();
   });
 
-  test('too few tasks prove nothing', () => {
+  test("is not detected from too few tasks", () => {
     const rig = new Rig(1);
     rig.run({ concurrency: 3, meanMs: 100, seconds: 20 });
     expect(rig.run({ concurrency: 12, meanMs: 400, seconds: 0.5 })).toBeNull();
   });
 });
 
-describe('after a while growth is tried again', () => {
+describe("a later attempt to scale up", () => {
   function bounded(): Rig {
     const rig = new Rig(7);
     rig.run({ concurrency: 4, meanMs: 100, seconds: 20 });
@@ -68,7 +68,7 @@ describe('after a while growth is tried again', () => {
     return rig;
   }
 
-  test('and taken back when service takes so much longer; the next time is twice as far off', () => {
+  test("is rolled back if service time rises in proportion, and the wait before the next attempt doubles", () => {
     const rig = bounded();
     expect(rig.run({ concurrency: 18, meanMs: 450, seconds: 60 })).toBe(12);
     expect(rig.contention.ceiling?.lastsMs).toBe(120_000);
@@ -76,7 +76,7 @@ describe('after a while growth is tried again', () => {
     expect(rig.run({ concurrency: 12, meanMs: 300, seconds: 20 })).toBe(18);
   });
 
-  test('and kept when it does not: the tasks had become heavier, that was all', () => {
+  test("is kept if service time does not rise, because the tasks had only become heavier", () => {
     const rig = bounded();
     expect(rig.run({ concurrency: 18, meanMs: 300, seconds: 65 })).toBeNull();
     expect(rig.contention).toEqual(NO_CONTENTION);

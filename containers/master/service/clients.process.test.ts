@@ -1,4 +1,4 @@
-/** Reports of a real master about programs that only send requests, and about invalid requests. */
+/** Tests what a real master reports about programs that only send requests, and about invalid requests. */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -52,7 +52,7 @@ async function told(isSo: (step: ExternalStep) => boolean): Promise<ExternalStep
 const send = (path: string, body: string, headers: Record<string, string> = {}, method = 'POST') =>
   fetch(`${cluster.url}${path}`, { method, headers, ...(method === 'POST' && { body }) });
 
-test('a client of the calculator, by what it says it is: submitted, fetched, refused, failed', async () => {
+test("a calculator client is identified by its user agent, and its successes and failures are reported", async () => {
   const headers = { 'User-Agent': 'python-requests/2.28.1 (of a test)' };
   const peer = '127.0.0.1 python-requests/2.28.1';
   const submitted = await send('/submit-task', '{"payload":"6 * 7"}', headers);
@@ -74,7 +74,7 @@ test('a client of the calculator, by what it says it is: submitted, fetched, ref
   expect(await told(({ code }) => code === 'not-found')).toMatchObject({ peer, step: 'outcome', ok: false });
 });
 
-test('load tests and the panel are nobody’s program', async () => {
+test("load tests and the panel are not reported as external programs", async () => {
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'load/1', [LOAD_HEADER]: '1' });
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'orrery' });
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'last/1' });
@@ -96,7 +96,7 @@ test.each([
   ['/compute', '{}', 404, 'calculator', 'submit', /^POST \/compute does not exist/],
   ['/send_command', '{}', 405, 'pulling', 'command', /^POST \/send_command instead of GET \/send_command$/],
 ])(
-  '%s %s is refused with %i, and told as a step of its protocol',
+  "%s %s is rejected with %i, and reported as a step of its protocol",
   async (path, body, status, external, step, reason) => {
     const agent = `shape${path.replaceAll('/', '-')}`;
     expect((await send(path, body, { 'User-Agent': agent })).status).toBe(status);
@@ -105,7 +105,7 @@ test.each([
   },
 );
 
-test('a line client that ends one line, forgets the next line end, then quits', async () => {
+test("a line client's unterminated line, complete line and quit are reported", async () => {
   const socket = connect(cluster.linesPort, '127.0.0.1');
   await once(socket, 'connect');
   const line = (step: ExternalStep): boolean => step.external === 'lines' && step.step === 'line';

@@ -14,7 +14,7 @@ const big = (value: number) => String.fromCharCode(value >>> 24, (value >> 16) &
 const little = (value: number) => Buffer.from(big(value), 'latin1').reverse().toString('latin1');
 const sized = (text: string) => big(text.length + 4) + text;
 
-/** A request of each protocol; no two are alike. */
+/** Builds a request of each protocol; each index gives a different request. */
 const REQUESTS: Record<DecodedProtocol, (index: number) => string> = {
   http: (index) => `GET /items/a${index} HTTP/1.1\r\nContent-Length: 3\r\n\r\nabc`,
   http2: (index) => `\0\0\x0a\x01\x05${big(index * 2 + 1)}\x82\x44\x07/${`a${index}`.padEnd(6, 'x')}`,
@@ -57,7 +57,7 @@ function feed(decoder: Decoder, content: Uint8Array, isCaller: boolean, missing:
   if (!isCaller) decoder.unsolicited?.(content, 0, content.length, length);
 }
 
-/** Packets of one end: cut, joined, changed, or captured in part. */
+/** Packets from one end: truncated, joined, corrupted or partly captured. */
 const step = fc.record({
   sample: fc.nat(samples.length - 1),
   next: fc.nat(samples.length - 1),
@@ -74,7 +74,7 @@ test.each(names.filter((name) => name !== 'dns'))('%s is recognized by a request
   expect(recognize(request, 0, request.length)).toBe(name);
 });
 
-test('packets may be cut, joined, changed or missing', () => {
+test("decoders tolerate packets that are truncated, joined, corrupted or missing", () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 30 }), (steps) => {
       const decoders = names.map((name) => PROTOCOLS[name].decoder());
@@ -97,7 +97,7 @@ test('packets may be cut, joined, changed or missing', () => {
   );
 });
 
-test('lists within lists, as deep as a packet allows', () => {
+test("Redis: arrays nested as deeply as a packet allows are one response", () => {
   const { response } = PROTOCOLS.redis.decoder();
   const deep = bytes('*1\r\n'.repeat(16_000));
   expect(response(deep, 0, deep.length)).toMatchObject({ count: 1 });
@@ -113,7 +113,7 @@ const REQUESTS_MADE = 10_000;
 /** Keeping an entry per request would exceed this. */
 const KEPT_BYTES_MAX = 1_000_000;
 
-test.each(names)('%s: requests that nobody answers are forgotten', (name) => {
+test.each(names)("%s: unanswered requests do not leak memory", (name) => {
   const decoder = PROTOCOLS[name].decoder();
   const before = usedBytes();
   for (let index = 1; index <= REQUESTS_MADE; index += 1) feed(decoder, bytes(REQUESTS[name](index)), true, 0);

@@ -28,7 +28,7 @@ const compact: typeof classic = {
 type Types = typeof classic;
 type Layout = [apiKey: number, version: number, types: Types, content: (types: Types, code: number) => string];
 
-/** Two topics with two partitions each, of which the last has the code. */
+/** Two topics with two partitions each. Only the last partition has the error `code`. */
 function topics(types: Types, id: string, code: number, partition: (code: number) => string): string {
   const partitions = (last: number) => types.array([OK, last].map((one) => partition(one)));
   return types.array([types.struct(id, partitions(OK)), types.struct(id, partitions(code))]);
@@ -106,7 +106,7 @@ test.each<Layout>([
   [14, 3, classic, codeOnly],
   [14, 5, compact, codeOnly],
   [68, 0, compact, codeOnly],
-])('call %i, version %i: what is refused has failed', (apiKey, version, types, content) => {
+])("API key %i, version %i: an error code is a failure, unless it is benign", (apiKey, version, types, content) => {
   const { request, response } = kafka.decoder();
   const isError = (code: number): boolean | undefined => {
     // No transactional id; acks=all.

@@ -11,7 +11,7 @@ import { endsOf, recorded, replay } from '../recorded.testing.ts';
 const every = (from: string, intervalMs: number) => ({ from, intervalMs: expect.closeTo(intervalMs, -2) });
 
 test.each([
-  // `changes`: from the start of the connection, and from `attachMs` on.
+  // `changes`: the expected counts when captured from the start of the connection, and from `attachMs` on.
   { name: 'redis-replica', attachMs: 5_000, change: 'replicate INCR', changes: [20, 20], beat: every('caller', 1_000) },
   // Ten inserts and one record of running transactions.
   { name: 'postgres-standby', attachMs: 4_000, change: 'WAL data', changes: [11, 11], beat: every('caller', 1_000) },
@@ -69,7 +69,7 @@ test("MongoDB's compressed commands have names, and a link without oplog traffic
 });
 
 test.each([100, 400])(
-  'MongoDB heartbeats every %i ms, as in an election, do not make those every 2 s late',
+  "MongoDB heartbeats every %i ms, as in an election, do not make the normal 2 s heartbeats look late",
   (fastMs) => {
     const exchange = recorded('mongodb-secondary')
       .filter(([connection]) => connection === 13)
@@ -86,7 +86,7 @@ test.each([100, 400])(
   },
 );
 
-test("a standby's acknowledgements of steady writes are no heartbeats", () => {
+test("a standby's acknowledgements of regular writes are not heartbeats", () => {
   const segments = recorded('postgres-standby');
   const first = segments.findIndex(([, from, atMs]) => from === 'callee' && atMs > 4_000);
   const [data = '', acknowledgement = ''] = segments.slice(first).map(([, , , text]) => text);
