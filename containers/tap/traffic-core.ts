@@ -39,7 +39,7 @@ export class Traffic {
   /** Connections that were half-closed while a request was pending, with the time of the FIN. */
   #halfClosed = new Map<Connection, number>();
   #listeningPorts = new Set<number>();
-  /** Number of the current capture window. A connection last seen in an earlier one may have missed packets. */
+  /** Incremented whenever sampling resumes the capture. A connection last seen before that may have missed packets. */
   #captureWindow = 0;
   readonly log = new RequestLog();
   readonly #shared = { relaying: new Relaying(), log: this.log };
@@ -77,8 +77,8 @@ export class Traffic {
   add(packet: Packet, weight: number): void {
     const { transport, flags } = packet;
     this.lookups.observe(packet);
-    // Skip loopback packets. The only captured ones are Docker's DNS responses, which appear twice. `lookups` has
-    // already handled them.
+    // Skip loopback packets, which `lookups` has already handled. The only ones captured are Docker's DNS responses,
+    // and each of them appears twice.
     if (packet.peer >>> 24 === LOOPBACK_NET) return;
     const port = portKey(packet);
     // Ignore multicast and broadcast packets to a port that this container does not listen on. Such packets reach every

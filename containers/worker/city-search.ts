@@ -1,7 +1,7 @@
 /**
  * Finds a city by any of its names. Open-Meteo searches only the main names (mostly English) plus the names in one
  * language. For example, `Warszawa` finds the Polish capital only with `language=pl`. In English, it finds a village in
- * Ohio. A query may narrow the `city` by a `hint` (a country or region) or by coordinates (`near`).
+ * Ohio.
  */
 import { choosePlace, matchesHint, placeSlug, type GeoPlace, type PlaceQuery } from '../algorithms/place-names.ts';
 
@@ -41,9 +41,9 @@ export const languagesOf = (name: string): readonly string[] =>
   SCRIPTS.find(([script]) => script.test(name))?.[1] ?? LATIN;
 
 /**
- * Searches for a city in English and, if necessary, in other languages. `found` holds the candidates with their English
- * names, best match first. `selection` is the query for choosing among them. Rethrows a failed search's error if nothing
- * matches.
+ * Searches for a city in English and, if necessary, in other languages. Returns the arguments for `choosePlace`: the
+ * candidates with their English names, best match first (`found`), and the query to apply to them (`selection`). If
+ * nothing matches and a search failed, throws that search's error.
  */
 export async function findCity(
   { search, nameOf }: CitySearch,

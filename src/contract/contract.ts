@@ -60,10 +60,12 @@ export type { RecordRead } from './cluster-methods.ts';
 export { clusterOptions, type ClusterOptions, type ClusterRequest, type KeptCluster } from './cluster-schema.ts';
 
 /**
- * A step shown as progress. A cluster start goes through the steps from `engine` to `nodes`, in order. `waking` means
- * that the engine is installed but not responding yet. `check` looks for the node image; `strip`, `base` and `pull`
- * prepare, build or pull its base image; `image` builds it, `copy` sends it to other hosts, and `ready` means that it
- * is available. Opening a Compose project uses `opening` and `compose`.
+ * A step shown as progress. Opening a Compose project uses `opening` and `compose`. A cluster start uses the others:
+ * - `engine`: detecting the engine; `waking`: it is installed but not responding yet
+ * - `check`: looking for the node image
+ * - `strip`, `base`, `pull`: preparing, building or pulling the base image
+ * - `image`: building the node image; `copy`: sending it to other hosts; `ready`: it is available
+ * - `nodes`: starting the nodes
  */
 export type ProgressStep =
   | 'engine'

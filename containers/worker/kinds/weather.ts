@@ -1,8 +1,7 @@
 /**
  * The `weather` task geocodes a place and fetches its current weather. The result is a WeatherReading as JSON. Errors
  * start with their code (`unknown-city: …`). The queue does not retry them, because the master decides centrally when
- * to call the weather service again. A query's `hint` is the country or region that narrows the search. The `demo`
- * source generates its data without a network.
+ * to call the weather service again. The `demo` source generates its data without a network.
  */
 import { findDemoCities } from '../../algorithms/demo-cities.ts';
 import { demoWeather } from '../../algorithms/demo-weather.ts';

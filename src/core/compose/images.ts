@@ -64,8 +64,8 @@ export function readConfig(output: readonly string[]): ComposeConfig {
 }
 
 /**
- * Returns the dependencies with the condition `service_started`. With the other conditions (healthy, completed),
- * Compose already waits long enough for packet capture to attach.
+ * Returns the dependencies with the condition `service_started`. Orrery starts them first, so that packet capture is
+ * attached before they are called. With the other conditions (healthy, completed), Compose already waits long enough.
  */
 function needsIn(needs: ServiceConfig['depends_on'] = []): string[] {
   if (Array.isArray(needs)) return needs;

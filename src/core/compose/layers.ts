@@ -1,7 +1,7 @@
 /**
- * Arranges a project's services in layers, with callers before the services that they call. It uses both traffic and
- * service names. Services with similar names form a family and share a layer. That layer is the length of the longest
- * call path to the family. A tier is the position that a name suggests (see `TIERS`).
+ * Arranges a project's services in layers, with callers before the services that they call. Services with similar names
+ * form a family and share a layer. A family's layer is the length of the longest call path to it. Where traffic gives
+ * no order, the service's name decides (see `TIERS`).
  */
 
 /**

@@ -23,8 +23,8 @@ export type TappedNodes = { addressesOf(node: string): readonly string[]; isTapp
 type FaultComponent = Pick<TapFault, 'effects' | 'openedBy' | 'passesAcks'> & { name: string; at: keyof Direction };
 
 /**
- * Returns the tap rules that implement a fault, as `held`. A node can apply a rule only if it has a tap and its peer's
- * addresses are known. `untapped` lists the directions for which neither node can apply the rule.
+ * Returns the tap rules that implement a fault (`held`), and the directions for which neither node can apply a rule
+ * (`untapped`). A node can apply a rule only if it has a tap and its peer's addresses are known.
  */
 export function tapRulesOf(
   id: string,

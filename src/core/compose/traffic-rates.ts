@@ -78,8 +78,8 @@ export const withSlice = (history: History, slice: Slice): History => ({
 const isSteady = ({ startMs, endMs }: Burst): boolean => endMs - startMs >= WINDOW_MS;
 
 /**
- * Adds a slice to the last burst, or begins a new burst after a pause. A burst that lasts long enough is steady
- * traffic, which the sliding window measures instead. Its slices and all other bursts are then dropped.
+ * Adds a slice to the last burst, or begins a new burst after a pause. Once a burst becomes steady traffic, the sliding
+ * window measures it, so its slices and all other bursts are dropped.
  */
 function burstsAfter(bursts: readonly Burst[], slice: Slice): readonly Burst[] {
   const { atMs, requests, failed, latency } = slice;

@@ -1,7 +1,7 @@
 /**
  * Aggregates the reports of the taps (the packet capture sidecar of each container) into a project's connections. A
- * report lists flows: the traffic with one `peer` address on one server port, with `direction` `in` if the reporting
- * node is the callee. If both ends of a connection have a tap, both report it, and only the callee's report is counted.
+ * report lists flows. A flow is the traffic with one peer address on one server port. If both ends of a connection have
+ * a tap, both report it, and only the callee's report is counted.
  */
 import type { Buckets } from '#algorithms/histogram.ts';
 import { heartbeatsAfter, heartbeatsAt, type Heartbeats, type ObservedHeartbeats } from './heartbeats.ts';
@@ -71,8 +71,8 @@ type Tracked = {
   isRelayed: boolean;
   /**
    * Set only if the caller connects through a published port, as a container on the host's network does. The callee
-   * sees such calls as coming from outside the project. This is the number of outside requests that the callee had
-   * already counted when this connection first appeared.
+   * counts such calls as external. The value is the callee's count of external requests when this connection first
+   * appeared.
    */
   outsideBefore: number | null;
 };
@@ -245,8 +245,8 @@ export function withoutMisattributed(
 ): Traffic {
   const isMistaken = ({ from, to, flow, requests, failed, firstMs }: Tracked): boolean => {
     if (flow.peer !== address) return false;
-    // Calls to the address count as misattributed if all of them failed. Calls from the address do if they began after
-    // the new container started.
+    // Outbound calls to the address are misattributed if all of them failed. Inbound calls from the address are
+    // misattributed if they began after the new container started.
     if (flow.direction === 'out') return to === former && requests === failed;
     return from === former && firstMs >= startedAtMs;
   };

@@ -1,7 +1,6 @@
 /**
- * Live diagnosis of a student's program. From the protocol steps that master and headnode report, it derives which
- * steps succeeded, failed or are still pending. In a reported step, `external` is the protocol that the program speaks,
- * `step` is what happened, and `ok` is whether it succeeded.
+ * Live diagnosis of a student's program. Derives from the reports of the master and headnode which protocol steps have
+ * succeeded, failed or are still pending.
  */
 import type { ExternalStep } from '#protocol/external.ts';
 
@@ -133,10 +132,7 @@ function kindOf({ step }: ExternalStep): ProgramKind | null {
   return step === 'is-datanode' || step === 'joined' || step === 'heartbeat' ? 'datanode' : null;
 }
 
-/**
- * Returns how many checks, counted from the first, must have passed for this step to happen. They need not have been
- * observed.
- */
+/** Returns how many of the program's first checks this step proves to have passed, even if they were not observed. */
 function provedBy({ external, step, node }: ExternalStep, checks: readonly ProtocolCheck[]): number {
   // Health checks continue after registration. If the worker already has a node name, it must have registered.
   if (external === 'webhook' && step === 'health' && node !== null) return CHECKS.webhook.indexOf('task-sent');

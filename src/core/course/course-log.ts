@@ -1,7 +1,4 @@
-/**
- * Formats the protocol steps of students' programs as the log file that the courses require. In a step, `external` is
- * the protocol that the program speaks, `peer` its name or address, and `node` its name in the cluster, if any.
- */
+/** Formats the protocol steps of students' programs as the log file that the courses require. */
 import type { ExternalStep } from '#protocol/external.ts';
 
 export const COURSE_LOG_FILE = 'course.log';

@@ -81,8 +81,8 @@ export const hasFailedOver = (observed: Observations): boolean =>
   acknowledgedDuringFault(observed).some(({ node }) => node !== null && node !== observed.leader);
 
 /**
- * Estimates when the fault took effect, which on a busy machine is well after it was requested. Finds the time at which
- * the old leader last acknowledged a write from each client, and returns the earliest of these times.
+ * Estimates when the fault took effect, which on a busy machine is well after it was requested. The estimate is the
+ * earliest time at which the old leader stopped acknowledging a client's writes.
  */
 function effectiveStartMs({ leader, writes, times }: Observations): number {
   const lastResponses = FAILOVER_CLIENTS.flatMap((client) => {

@@ -1,7 +1,7 @@
 /**
  * Groups identified servers into replicated stores. Two servers belong together if they have the same cluster id, if
  * one lists the other among its `peers`, if they are Redis replicas of the same primary, or if a Sentinel monitors them
- * together. Only a Sentinel's identity has `monitored`.
+ * together.
  */
 import type { ServerIdentity, StoreSystem } from '#protocol/store-client.ts';
 import type { Detection, ReplicatedStore, StoreEndpoint } from './store.ts';

@@ -19,8 +19,8 @@ export function roleProblem(members: readonly MemberStatus[], term: string): str
 
 /**
  * Returns the members that may still replicate from the node `killed`. They would discard their data if that node
- * restarted empty. A member whose source is unknown is included too. Its source may be `killed`, because a stopped
- * container's name no longer resolves.
+ * restarted empty. Members with an unknown `upstream` are included: a stopped container's name no longer resolves, so
+ * their upstream may be `killed`.
  */
 export const followersOf = (members: readonly MemberStatus[], killed: string): string[] =>
   members.flatMap(({ node, role, upstream }) =>

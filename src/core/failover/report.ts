@@ -113,9 +113,11 @@ export type FailoverReport = {
 
 export type FailoverProgress = {
   /**
-   * The current step. The steps run in the order listed. `waiting` lasts until the cluster is healthy, and `writing` is
-   * the period before the fault. During `holding`, the fault stays active until a new leader accepts writes. `reading`
-   * reads all values back at the end.
+   * The current step. The steps run in the order listed.
+   * - `waiting`: until the cluster is healthy
+   * - `writing`: the period before the fault
+   * - `holding`: the fault stays active until a new leader accepts writes
+   * - `reading`: all values are read back
    */
   step: 'detecting' | 'waiting' | 'writing' | 'holding' | 'recovering' | 'reading' | 'cleaning';
   /** The current trial's fault and the leader that it hits. Both are null between trials. */

@@ -1,6 +1,6 @@
 /**
- * Builds the sequence diagram of a failover trial from its recorded writes, faults and roles. A lane is the line of one
- * client or member, a step is an arrow or a note, and a span marks a period on lanes, such as a fault or a leadership.
+ * Builds the sequence diagram of a failover trial from its recorded writes, faults and roles. Each client and member
+ * has a lane (a lifeline). Steps are arrows or notes. Spans mark periods, such as a fault or a leadership.
  */
 import { formatCount, formatMs } from '../format.ts';
 import { foldRuns, type Run } from '../sequence/fold.ts';

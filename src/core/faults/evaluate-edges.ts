@@ -44,8 +44,8 @@ export function roundTrips(edges: readonly FaultEdge[], pings: PingsByEdge): Mea
 
 /**
  * Whether a measured delay confirms the requested one. Returns false if it is below `leastMs`, the smallest plausible
- * measurement. With high jitter, `leastMs` can be zero or negative, so even no delay would reach it. A measurement
- * below a quarter of the requested delay therefore proves nothing, and gives null.
+ * measurement. Otherwise, returns null (no evidence) if it is below a quarter of the requested delay. That check is
+ * needed because high jitter can make `leastMs` zero or negative, so that a delay of 0 would pass.
  */
 export function confirmsDelay(foundMs: number | null, requestedMs: number, leastMs: number): boolean | null {
   if (foundMs === null) return null;

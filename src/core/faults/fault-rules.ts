@@ -1,8 +1,8 @@
 /**
- * Translates a network fault into rules for the nodes' fault injection shims. It determines the affected edges, and
- * which node applies each rule. Exactly one node handles each edge, so that 10% loss stays 10% and frames are counted
- * once. That node is the headnode or master if the edge ends there, and otherwise the node named first. Rules apply to
- * both outbound and inbound frames, so the choice of node does not affect delivery.
+ * Translates a network fault into rules for the nodes' fault injection shims. Exactly one node applies the rule for
+ * each edge, so that 10% loss stays 10% and frames are counted once. That node is the headnode or master if either is
+ * on the edge, and otherwise the node that the fault names first. Rules apply to both outbound and inbound frames, so
+ * the choice of node does not affect delivery.
  */
 import type { FaultRequest } from '#protocol/faults.ts';
 import { effectsOfLink, type MessageEffect } from '#protocol/message-effects.ts';

@@ -19,8 +19,9 @@ type Declaration<Spec extends { kind: string }> = Pick<FaultKind<Spec>, 'describ
   injectedBy: FaultKind<Spec>['reference'][number]['injectedBy'];
   /** The fault's description, with a `{nodes}` placeholder. */
   text: Text;
-  /** Help text for the `nodes` field of the scenario step. `argument` is the help text on the command line. */
+  /** Help text for the `nodes` field of the scenario step. */
   nodesHelp: string;
+  /** Help text for the `<node...>` argument on the command line. */
   argument?: string;
   /** Help text of the `orrery fault` subcommand. */
   summary: string;

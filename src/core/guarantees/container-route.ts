@@ -16,10 +16,10 @@ export type ContainerRoute = { node: string; port: number; login: Login; basePat
 const DEFAULT_PORTS = { http: null, redis: 6379, postgres: 5432, mongodb: 27017 };
 
 /**
- * Returns the route for a target that is a role (such as `leader`), a database or an unpublished port. Returns null if
- * the target is called from the host instead. A client that passes `connectedTo` stays with that node for as long as
- * the node claims to be the leader. This mimics a client on the old leader's side of a partition. Throws
- * `role-unresolved` or `bad-usage`.
+ * Decides to which container a request is sent from inside the project's network. This applies if the target is a role
+ * (such as `leader`), a database or an unpublished port. Other targets are called from the host, and the result is
+ * null. `connectedTo` is the client's current node. The client stays with it as long as it claims to be the leader,
+ * like a client on the old leader's side of a partition. Throws `role-unresolved` or `bad-usage`.
  */
 export function containerRouteOf(
   snapshot: StoresSnapshot,
@@ -62,8 +62,7 @@ function memberOf(
 
 /**
  * Finds the container that an address names, by service name or by a port published on localhost. Returns null if the
- * address is to be called from the host. A published port has two numbers: `container` inside the container, and `host`
- * on this machine.
+ * address is to be called from the host.
  */
 function serviceOf({ nodes }: StoresSnapshot, address: TargetAddress, protocol: GuaranteeProtocol): Destination | null {
   const port = address.port ?? DEFAULT_PORTS[protocol];

@@ -75,8 +75,8 @@ export class CounterCheck implements KeyCheck {
   }
 
   /**
-   * Checks the counter's total growth since the first read. Comparing recent reads proves nothing about a slow
-   * increment that overlaps them all. Only the total can show that it was lost or applied twice.
+   * Checks the counter's total growth since the first read. A slow increment can overlap all retained reads, so
+   * comparing those reads cannot show that it was lost or applied twice. Only the total can.
    */
   #compareTotal(first: GuaranteeOperation, read: GuaranteeOperation): Contradiction | null {
     const growth = counterValueOf(read) - counterValueOf(first);

@@ -67,10 +67,7 @@ type GuaranteeEvidence = GuaranteeCoverage & {
   violations: number;
   /** Whether any read returned a value that this test wrote. */
   hasReadOwnWrite: boolean;
-  /**
-   * Responses to quote in the report, as hints for the user: that of the last successful read, and that of the last
-   * failed request.
-   */
+  /** The responses to the last successful read and to the last failed request. The report quotes them as hints. */
   lastRead: string | null;
   lastFailure: string | null;
   /** The reason why part of the run was not checked; null if all of it was. */

@@ -1,9 +1,10 @@
 /**
  * Runs the workload of one guarantee: chooses each client's next request and checks the responses. The caller does the
- * I/O and supplies the time. Every key starts with a read of its initial value. After `finish`, every written key gets
- * a final read, because a rollback can lose a write at any time. This includes retired keys, which the workload has
- * stopped using. A violation stops the checks of that key only. The workload continues on a new key, so that all losses
- * can be counted.
+ * I/O and supplies the time.
+ * - Every key starts with a read of its initial value.
+ * - A violation stops the checks of that key only. The workload continues on a new key, so that all losses are counted.
+ * - After `finish`, every written key gets a final read, because a rollback can lose a write at any time. This includes
+ *   retired keys, which the workload has stopped using.
  */
 import type { SeededRandom } from '#algorithms/seeded-random.ts';
 import { CounterCheck } from './counter-check.ts';
@@ -40,12 +41,12 @@ const WRITE_RATIO = 0.4;
  */
 const LIMITS = { retiredKeys: 5_000, detailedKeys: 100, searchSteps: 200_000 };
 export type WatchLimits = typeof LIMITS;
-/** Written values are remembered until a read returns one of them. This is the maximum number to remember. */
+/** Maximum number of written values that are remembered for setting `#hasReadOwnWrite`. */
 const UNSEEN_VALUES_MAX = 10_000;
 
 /**
- * After a violation, the test normally continues on a new key. If it cannot, it stops writing to the old key after this
- * many writes, so that the data under that key does not grow without bound.
+ * Maximum number of writes to a key after its violation, so that its data does not grow without bound. Applies only if
+ * the test cannot continue on a new key.
  */
 const WRITES_AFTER_VIOLATION_MAX = 1_000;
 

@@ -9,7 +9,7 @@ export type GuaranteeOutcome =
 
 export type GuaranteeOperation = {
   readonly client: string;
-  /** The value that was written, added or counted; null for a read or a dequeue. */
+  /** The value that was written or added (also set for an increment); null for a read or a dequeue. */
   readonly written: string | null;
   readonly startedMs: number;
   readonly call: string;

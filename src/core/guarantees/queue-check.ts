@@ -12,8 +12,9 @@ const ROUND_MAX = 50;
 const REMEMBERED_MAX = 10_000;
 
 /**
- * An element of the queue. `added` is its enqueue. `taken` is the dequeue that returned it, or null if it has not
- * been dequeued. It is `lost` if a dequeue without a response presumably consumed the element, which is no violation.
+ * An element of the queue. `added` is its enqueue. `taken` is the dequeue that returned it, or null if it has not been
+ * dequeued. `taken` is `lost` if a dequeue that got no response presumably consumed the element; that is not a
+ * violation.
  */
 type Element = { added: GuaranteeOperation; taken: GuaranteeOperation | 'lost' | null };
 

@@ -17,8 +17,8 @@ export type FilledRequest = { text: string; command: StoreCommand };
 export type ParsedResponse = { outcome: GuaranteeOutcome; note: string | null; target?: string };
 
 /**
- * What a request does. A write has the role `write`. A read has its guarantee's kind, such as `set`, which determines
- * how many values it may return.
+ * What a request does: `write` for any write, or the guarantee's kind (such as `set`) for a read. The kind determines
+ * how many values the read may return.
  */
 export type RequestRole = ServiceGuarantee['kind'] | 'write';
 

@@ -9,8 +9,8 @@ import type { Contradiction, KeyCheck, KeyCheckOptions, GuaranteeOperation } fro
 /** A key that only this test writes is replaced by a new key after this many elements. */
 const ELEMENTS_MAX = 100;
 /**
- * Slows down additions to a shared set, because every read returns the whole, growing set. Each time the set grows by
- * this many elements, the test does one more read between two additions.
+ * Slows down additions to a set on a shared key, because every read returns the whole, growing set. For example, at 400
+ * elements the test does at least two reads between additions.
  */
 const ELEMENTS_PER_EXTRA_READ = 200;
 
@@ -59,8 +59,8 @@ export class SetCheck implements KeyCheck {
   isSettled = (): boolean => this.#isSettled;
 
   /**
-   * Frees memory. Elements that a read has returned all share one record, which refers to the last read. Elements whose
-   * addition was rejected are forgotten.
+   * Frees memory. Replaces the entries of all elements that have been read with one shared entry, which refers to the
+   * last read. Forgets elements whose addition was rejected.
    */
   compact(): void {
     if (this.#lastRead === null) return;

@@ -1,7 +1,4 @@
-/**
- * Finds the service and port of the project that a request is for. A published port has two numbers: `container` inside
- * the container, and `host` on this machine.
- */
+/** Finds the service and port of the project that a request is for. */
 import { isOwnHost } from '#protocol/own-addresses.ts';
 import type { NodeSnapshot } from '../state/cluster-snapshot.ts';
 import { splitAddress, type RequestSpec } from './request-spec.ts';

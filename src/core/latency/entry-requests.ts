@@ -7,10 +7,9 @@ import { OUTSIDE, type Connection } from '../compose/traffic.ts';
 type Link = Pick<Connection, 'from' | 'to' | 'protocol' | 'purpose'>;
 
 /**
- * Returns the latency histograms of entry calls, named `from→to`. An entry call comes from outside the project, or from
- * a service that nothing calls. Some of these are background work, such as a consumer that polls a queue. They are
- * recognised by going from a service straight to a backend, or by not using HTTP. Background work is used only if there
- * are no other entry calls.
+ * Returns the latency histograms of entry calls: calls from outside the project, or from a service that nothing calls.
+ * Background work, such as a consumer that polls a queue, is left out unless there are no other entry calls. A call
+ * counts as background work if it does not use HTTP, or if it goes from a service straight to a backend.
  */
 export function entryLatencies<Batch extends { node: string }>(
   connections: readonly Link[],

@@ -8,8 +8,8 @@ import { mergeAll, populationOf, quantileMs, type Counts } from '../load/latency
 import { heatRowOfBucket } from '../load/load-series.ts';
 
 /**
- * Identifies a histogram. `node` is the node on which the time was spent. The values `master`, `headnode` and `project`
- * stand for end-to-end latency. `kind` is the task kind, or empty.
+ * Identifies a histogram. `node` is the node on which the time was spent, or `master`, `headnode` or `project` for
+ * end-to-end latency. `kind` is the task kind, or empty.
  */
 export type LatencyKey = { series: LatencySeries; kind: string; node: string };
 export type LatencyRow = LatencyKey & { startMs: number; counts: Counts };

@@ -26,9 +26,8 @@ export function rateAt({ rate, shape }: OpenLoad, tMs: number, durationMs: numbe
 }
 
 /**
- * Random arrivals are drawn at an upper bound of the rate, and the excess is discarded (thinning). These are the
- * numbers of intervals, each with its own bound, per ramp and per sine period. More intervals mean fewer discarded
- * arrivals.
+ * How many intervals a ramp and a sine period are split into. In each interval, arrivals are drawn at its peak rate,
+ * and the excess is discarded (thinning). More intervals mean fewer discarded arrivals.
  */
 const PIECES_RAMP = 50;
 const PIECES_PERIOD = 16;

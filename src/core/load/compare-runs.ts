@@ -24,7 +24,7 @@ type Comparison = {
    * differ. To show that two systems differ, run each several times, taking turns.
    */
   units: 'runs' | 'blocks';
-  /** The numbers of units in the first and second set. */
+  /** The numbers of samples (runs or blocks) in the first and second set. */
   first: number;
   second: number;
   /** Number of runs that were left out because they are invalid or incomplete. */

@@ -87,8 +87,8 @@ export function evaluateThreshold(
 }
 
 /**
- * Counts the `count` fastest responses as failures. It is unknown which responses were redirects, so this assumes the
- * worst case.
+ * Reclassifies the `count` fastest responses as failures. Used for redirects: their latencies are unknown, so the worst
+ * case is assumed.
  */
 function failFastest({ counts, succeeded, failed }: Population, count: number): Population {
   const moved = Math.min(count, succeeded);

@@ -47,10 +47,7 @@ export class InFlightRequests {
   #count = 0;
   /** Run time up to which the in-flight count has been integrated. */
   #integratedToMs: number;
-  /**
-   * One closed-loop client is simulated, which waits for one request at a time. This is the slot of that request; −1 if
-   * the client is idle.
-   */
+  /** Slot of the request that the simulated closed-loop client is waiting for; −1 if that client is idle. */
   #closedLoopSlot = -1;
 
   constructor(options: { max: number; recorder: SecondRecorder; clock: RunClock; nowMs: number }) {

@@ -16,8 +16,8 @@ export type LoadSecond = {
   /** Requests due in this second that failed or were not sent. */
   failed: number;
   /**
-   * Error counts by kind. An error is counted in the second in which it occurred. An error of a warm-up request is
-   * counted in the second in which the request was due.
+   * Error counts by kind. An error counts in the second in which it occurred. For a warm-up request, it counts in the
+   * second in which the request was due instead.
    */
   errors: Record<string, number>;
   /**

@@ -17,7 +17,7 @@ export type LoadPoint = {
   inFlight: number;
   ready: number | null;
   /**
-   * Latency from the scheduled time, with one value per requested quantile. `service` is the same from the send time.
+   * One latency per requested quantile. `intended` is measured from the scheduled time, `service` from the send time.
    */
   intended: (number | null)[];
   service: (number | null)[];
@@ -99,7 +99,7 @@ export function pointOf(group: readonly LoadSecond[], quantiles: readonly number
 /** One heat map column: request counts per logarithmic latency band. */
 export type HeatColumn = { second: number; cells: number[] };
 
-/** The heat map's logarithmic scale: rows per doubling of latency, and the number of doublings above 0.128 ms. */
+/** The heat map's logarithmic scale starts at 0.128 ms. An octave is a doubling of latency, and has this many rows. */
 const HEAT_PER_OCTAVE = 3;
 const HEAT_OCTAVES = 18;
 export const HEAT_ROWS = HEAT_PER_OCTAVE * HEAT_OCTAVES;

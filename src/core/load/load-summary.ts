@@ -273,8 +273,8 @@ const VERDICT_HOLDS_DESPITE: Partial<Record<LoadVerdict, IsHarmless>> = {
   // If the run was stopped or paused, or its target was closed, it is inconclusive with or without generator lag.
   inconclusive: ({ rule }, _, reasons) =>
     rule !== 'not-sent' && reasons.some((item) => item === 'stopped' || item === 'target-closed' || item === 'paused'),
-  // Unsent requests are the target's fault here: it hung until the in-flight limit was reached. Lag that is shorter
-  // than the timeout cannot have caused the failures.
+  // If all requests failed, unsent requests are caused by the target: it hung until the in-flight limit was reached.
+  // Generator lag below the request timeout cannot have caused the failures.
   'all-failed': ({ rule, value }, { timeoutMs }) => rule === 'not-sent' || value < timeoutMs,
 };
 

@@ -1,7 +1,7 @@
 /**
- * The `link` fault: delays, drops or otherwise disturbs the traffic between chosen nodes. Besides a delay, it has one
- * effect per `ShareKind`, such as loss, that hits a fraction of the traffic. The fraction is `lossShare: 0.1` in a
- * spec, and `loss: 10%` in a scenario step.
+ * The `link` fault: delays, drops or otherwise disturbs the traffic between chosen nodes. Every effect except the delay
+ * hits only a fraction of the traffic (see `ShareKind`). For example, 10% loss is `lossShare: 0.1` in a spec, and
+ * `loss: 10%` in a scenario step.
  */
 import { z } from 'zod';
 import {
@@ -31,8 +31,8 @@ const schema = z.strictObject({
   delayMs: delayMs.exactOptional(),
   jitterMs: delayMs.exactOptional(),
   /**
-   * What a delay applies to in a Compose project. Default: the data that `from` sends, so a round trip grows by one
-   * delay. `both`: the data in both directions. `requests`: only what the client of a connection sends.
+   * Which data is delayed in a Compose project. By default, it is the data that `from` sends, so a round trip is
+   * delayed once. `both` delays both directions. `requests` delays only what the client of a connection sends.
    */
   delayOn: delayOn.exactOptional(),
   ...ratioFields,
