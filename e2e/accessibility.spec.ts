@@ -4,8 +4,8 @@ import { PAGE_NAMES } from './pages/orrery-window.ts';
 import { expectAccessible, PART } from './support/accessible.ts';
 import { expectAllTexts } from './support/texts.ts';
 
-test('every page is clean in both themes, and no text is missing', async ({ window, shared: { api } }) => {
-  // Twelve pages, each examined in two themes.
+test('every page passes the accessibility checks in both themes and has no missing text', async ({ window, shared: { api } }) => {
+  // Checks twelve pages in two themes each.
   test.slow();
   const { page, calculator, record } = window;
   await api.put('axe', 'clean');
@@ -19,7 +19,7 @@ test('every page is clean in both themes, and no text is missing', async ({ wind
   }
 });
 
-test('everything that opens is clean in both themes', async ({ window }) => {
+test('the inspector, tables and dialogs pass the accessibility checks in both themes', async ({ window }) => {
   const { page, topology, inspector, timeline, calculator } = window;
   await calculator.calculate('1 + 2', '3');
   await topology.select('worker-1');
@@ -45,7 +45,7 @@ test('everything that opens is clean in both themes', async ({ window }) => {
   await expectAccessible(page, 'the stop dialog', PART.dialog);
 });
 
-test('with reduced motion nothing moves; without, heartbeats and requests do', async ({ window, shared: { api } }) => {
+test('the graph is animated unless reduced motion is set', async ({ window, shared: { api } }) => {
   const { page } = window;
   /** Whether anything is drawn over the graph in the next frames while tasks complete. */
   const moves = async (): Promise<boolean> => {

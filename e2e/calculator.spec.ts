@@ -6,7 +6,7 @@ import { DURATION } from './pages/quick-actions.ts';
 
 const run = promisify(execFile);
 
-test('4 * (2 + 3) is 20, computed by a worker of the cluster, and the copied curl says the same @curl', async ({
+test('a worker computes 4 * (2 + 3), and the copied curl command returns the same result @curl', async ({
   window,
   shared: { api, report },
 }) => {
@@ -26,11 +26,11 @@ test('4 * (2 + 3) is 20, computed by a worker of the cluster, and the copied cur
   await calculator.copyCurl.click();
   await expect(window.notice('Copied')).toBeVisible();
   const line = await window.clipboard();
-  const { stdout } = await test.step('run the copied line in a shell', () => run('sh', ['-c', line]));
+  const { stdout } = await test.step('run the copied command in a shell', () => run('sh', ['-c', line]));
   expect(stdout).toMatch(/^HTTP\/1\.1 200 /);
   expect(JSON.parse(stdout.slice(stdout.indexOf('\r\n\r\n')))).toMatchObject({ result: '20', status: 'done' });
 
-  await test.step('what is no expression is refused in words', async () => {
+  await test.step('an invalid expression shows an error message', async () => {
     for (const expression of ['banana', '4 * (2 +']) {
       await calculator.send(expression);
       await expect(calculator.answer).toContainText('This is not an expression: ');
@@ -41,7 +41,7 @@ test('4 * (2 + 3) is 20, computed by a worker of the cluster, and the copied cur
   });
 });
 
-test('the tasks page lists what was computed, with its worker', async ({ window, shared: { api } }) => {
+test('the Tasks page lists a finished task with its worker', async ({ window, shared: { api } }) => {
   const { assigned_to: worker } = await api.calculate('6 * 7 - 40 + 1234');
   await window.open('Tasks');
   const row = window.page.getByRole('table', { name: 'Recent tasks' }).getByRole('row').nth(1);

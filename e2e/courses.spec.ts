@@ -15,7 +15,7 @@ async function post(url: string, body: unknown): Promise<Response> {
   return fetch(url, { method: 'POST', headers, body: JSON.stringify(body) });
 }
 
-test('a preset is started, a program joins it, and each of its steps is ticked or crossed', async ({
+test('a program joins a preset, and each of its protocol steps is marked as passed or failed', async ({
   own,
   openWindow,
 }) => {
@@ -27,7 +27,7 @@ test('a preset is started, a program joins it, and each of its steps is ticked o
   await window.open('Courses');
   const courses = new CoursesPage(page);
 
-  await test.step('start Fruit salad: it answers at its fixed ports', async () => {
+  await test.step('the Fruit salad preset publishes its fixed ports', async () => {
     await page.getByRole('button', { name: 'Start Fruit salad' }).click();
     await window.expectRunning(4);
     await expect(courses.card('Fruit salad').getByTestId('addresses-salad')).toHaveAttribute('data-open', 'true');
@@ -35,21 +35,21 @@ test('a preset is started, a program joins it, and each of its steps is ticked o
     await expect(courses.card('Calculator').getByTestId('addresses-calculator')).toHaveAttribute('data-open', 'false');
   });
 
-  await test.step('its workers prepare fruit from the start; here they leave it all to programs', async () => {
+  await test.step('built-in workers prepare fruit by default; turn that off', async () => {
     const native = courses.card('Fruit salad').getByRole('switch');
     await expect(native).toBeChecked();
     await native.click();
     await expect(native).not.toBeChecked();
   });
 
-  await test.step('the example has the address as it is now', async () => {
+  await test.step('the example uses the current address', async () => {
     await courses.tab('Connect your program');
     await courses.choose('Pull worker', 'JavaScript');
     await expect(courses.address).toContainText('http://127.0.0.1:8000');
     await expect(courses.example).toContainText("const MASTER = 'http://127.0.0.1:8000'");
   });
 
-  await test.step('a pulling worker: asks in vain, gets a task, reports another fruit, then its own', async () => {
+  await test.step('a pulling worker polls, gets a task, and reports the wrong fruit, then the right one', async () => {
     expect((await post('http://127.0.0.1:8000/send_task', { nom_worker: 'ana' })).status).toBe(202);
     await courses.expectChecks('ana', { ask: 'done', 'task-sent': 'waiting', result: 'waiting' });
     expect((await post('http://127.0.0.1:8001/create_task/', [{ fruit: 'mango' }])).status).toBe(200);
@@ -65,7 +65,7 @@ test('a preset is started, a program joins it, and each of its steps is ticked o
     await courses.expectChecks('ana', { result: 'done' });
   });
 
-  await test.step('requests of another shape, and to a path that is not quite it, are crossed with what was received', async () => {
+  await test.step('a malformed body or a misspelt path fails its check and shows what was received', async () => {
     expect((await post('http://127.0.0.1:8000/send_task', { worker: 'eva' })).status).toBe(422);
     await courses.expectChecks(' node', { ask: 'failed' });
     await expect(courses.program(' node').first()).toContainText('nom_worker');
@@ -86,7 +86,7 @@ test('a preset is started, a program joins it, and each of its steps is ticked o
     await guide.close();
   });
 
-  await test.step('its ports are unpublished again', async () => {
+  await test.step('unpublish the preset’s ports', async () => {
     await page.getByRole('button', { name: 'Unpublish ports of Fruit salad' }).click();
     await expect(courses.card('Fruit salad').getByTestId('addresses-salad')).toHaveAttribute('data-open', 'false');
   });

@@ -1,7 +1,7 @@
 /** Demo traffic: on for a new user, remembered when paused, and without a trace in the cluster's data. */
 import { expect, navigate, test } from './fixtures.ts';
 
-test('a new user sees demo traffic, which stores nothing and gives way to a load test', async ({ own, openWindow }) => {
+test('a new user sees demo traffic, which stores nothing and pauses during a load test', async ({ own, openWindow }) => {
   const { panel, api } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   const { page } = window;
@@ -9,7 +9,7 @@ test('a new user sees demo traffic, which stores nothing and gives way to a load
   const tasksDone = async () => (await api.metrics('master'))['orrery_tasks_done_total'] ?? 0;
 
   await test.step('it starts with the first visit', async () => {
-    // The fixtures present a user who has seen the tour. On the desktop they have paused the traffic by now.
+    // The fixtures mark the tour as seen. On the desktop, they have also paused the demo traffic by now.
     await expect(control).toHaveAttribute('data-running', 'false');
     if (panel.application === null) {
       await page.addInitScript(() => localStorage.removeItem('orrery.tour'));
@@ -30,7 +30,7 @@ test('a new user sees demo traffic, which stores nothing and gives way to a load
     await expect(control).toHaveAttribute('data-running', 'true');
   });
 
-  await test.step('a pause outlasts a restart', async () => {
+  await test.step('a pause persists across a restart', async () => {
     await page.getByRole('button', { name: 'Pause demo traffic' }).click();
     await expect(control).toHaveText('Demo traffic paused');
     await window.stop(null);

@@ -15,7 +15,7 @@ function applicationOf({ application }: Panel): ElectronApplication {
   return application;
 }
 
-/** Starts the application again on the same data folder, as a click on a link does; resolves when it has ended. */
+/** Starts a second instance on the same data folder, as a click on a deep link does. Resolves when it exits. */
 async function startAgain(hostKind: HostKind, panel: Panel, ...args: string[]): Promise<void> {
   const program =
     hostKind === 'electron-stub'
@@ -29,7 +29,7 @@ async function startAgain(hostKind: HostKind, panel: Panel, ...args: string[]): 
   await once(again, 'exit');
 }
 
-/** Answers later message boxes with the named button, or as Enter does; returns their questions. */
+/** Makes later message boxes choose `button` (`Enter` means the default one). Returns a getter for their messages. */
 async function answer(application: ElectronApplication, button: string): Promise<() => Promise<string[]>> {
   await application.evaluate(({ dialog }, name) => {
     const asked: string[] = [];
@@ -62,7 +62,7 @@ async function endSave(application: ElectronApplication, address: string, state:
   );
 }
 
-test('a link and a recording open in the window that is there, and a save that is cancelled is no success', async ({
+test('links and recordings open in the existing window, and a cancelled save is reported as not saved', async ({
   own,
   openWindow,
   hostKind,
@@ -72,7 +72,7 @@ test('a link and a recording open in the window that is there, and a save that i
   const window = await openWindow(panel);
   await window.expectRunning(4);
 
-  await test.step('a second start hands its link over', async () => {
+  await test.step('a second instance forwards its link', async () => {
     await startAgain(hostKind, panel, 'orrery://page/tasks');
     await expect(window.page.getByRole('main', { name: 'Tasks' })).toBeVisible();
     await startAgain(hostKind, panel, '--', 'orrery://node/worker-1', 'orrery://page/tasks?kill=all');
@@ -80,7 +80,7 @@ test('a link and a recording open in the window that is there, and a save that i
     await expect(window.inspector.panel.getByRole('heading', { name: 'worker-1' })).toBeVisible();
   });
 
-  await test.step('a recording that is opened plays in the same window', async () => {
+  await test.step('an opened recording plays in the same window', async () => {
     await startAgain(
       hostKind,
       panel,
@@ -92,7 +92,7 @@ test('a link and a recording open in the window that is there, and a save that i
     await window.expectRunning(4);
   });
 
-  await test.step('the dialog of a save is cancelled', async () => {
+  await test.step('cancel the save dialog', async () => {
     await window.open('Records');
     await window.records.press('Export');
     const dialog = window.page.getByRole('dialog', { name: 'Export records' });
@@ -108,7 +108,7 @@ test('a link and a recording open in the window that is there, and a save that i
   });
 });
 
-test('the last window asks what becomes of the cluster; Enter keeps it for the next start', async ({
+test('quitting asks for confirmation, and Enter keeps the cluster for the next start', async ({
   own,
   openWindow,
 }) => {
@@ -117,21 +117,21 @@ test('the last window asks what becomes of the cluster; Enter keeps it for the n
   const window = await openWindow(panel);
   await window.expectRunning(4);
 
-  await test.step('the guide opens from the menu, and is no last window', async () => {
+  await test.step('the guide opens from the menu in its own window', async () => {
     const opened = application.waitForEvent('window');
     await application.evaluate(({ Menu }) => Menu.getApplicationMenu()?.getMenuItemById('guide')?.click());
     const guide = await opened;
     await expect(guide.getByRole('heading', { name: 'Guides' })).toBeVisible();
   });
 
-  await test.step('who cancels goes on', async () => {
+  await test.step('Cancel keeps the cluster running', async () => {
     const asked = await answer(application, 'Cancel');
     await application.evaluate(({ app }) => app.quit());
     await expect.poll(asked).toEqual(['Quit Orrery?']);
     await window.calculator.calculate('2 * 4', '8');
   });
 
-  await test.step('Enter keeps its data under a name; its containers are gone', async () => {
+  await test.step('Enter keeps the data under a name and removes the containers', async () => {
     await answer(application, 'Enter');
     const ended = panel.ended();
     await application.evaluate(({ app }) => app.quit()).catch(() => {});
@@ -144,7 +144,7 @@ test('the last window asks what becomes of the cluster; Enter keeps it for the n
     });
   });
 
-  await test.step('the next start brings it back', async () => {
+  await test.step('the next start restores the cluster', async () => {
     const next = await own.start();
     expect(next.report.cluster).toBe(report.cluster);
     expect(next.report.nodes).toHaveLength(report.nodes.length);
@@ -153,7 +153,7 @@ test('the last window asks what becomes of the cluster; Enter keeps it for the n
   });
 });
 
-test('after a log-out, the next start has the records of a cluster that had no name', async ({ own, openWindow }) => {
+test('an unnamed cluster keeps its records after a logout (SIGTERM)', async ({ own, openWindow }) => {
   const { panel, report } = await own.start({ args: SMALL });
   const window = await openWindow(panel);
   await window.record.put('greeting', 'hello');

@@ -16,7 +16,7 @@ async function counted(api: ClusterApi): Promise<Record<string, number>> {
   return edges;
 }
 
-test('after tasks from inside and outside the window, every edge shows what was counted', async ({
+test('edges show the monitors’ request counts for requests from the window and the API', async ({
   window,
   shared: { api },
 }) => {
@@ -31,14 +31,14 @@ test('after tasks from inside and outside the window, every edge shows what was 
   const after = await counted(api);
   expect(after['client-master']).toBe((before['client-master'] ?? NaN) + 13);
   expect(after['client-headnode']).toBe((before['client-headnode'] ?? NaN) + 3);
-  await test.step('the picture shows these numbers', async () => {
+  await test.step('the graph shows these counts', async () => {
     await expect.poll(() => topology.edgeNumbers()).toMatchObject(after);
   });
 
   // A table draws only the rows in view.
   await window.page.setViewportSize({ ...VIEWPORT, height: 1_600 });
   await topology.showTables();
-  await test.step('the table shows them too, and they reconcile', async () => {
+  await test.step('the table shows them too, and they add up', async () => {
     const sent = async () =>
       Object.fromEntries(Object.entries(await topology.edgeRows()).map(([edge, [count]]) => [edge, count]));
     await expect.poll(sent).toMatchObject(after);

@@ -1,7 +1,7 @@
 /** Autoscaling: the number of workers, the reason for each decision, and the benefit of the standby. */
 import { expect, test } from './fixtures.ts';
 
-test('switched on, the autoscaler keeps a standby, promotes it under load and says why', async ({
+test('the autoscaler keeps a standby, promotes it under load and logs the reason', async ({
   own,
   openWindow,
 }) => {
@@ -12,7 +12,7 @@ test('switched on, the autoscaler keeps a standby, promotes it under load and sa
   const workers = page.getByRole('region', { name: 'Load distribution' }).getByRole('row');
   await expect(workers.filter({ hasText: 'worker-1' })).toContainText('ready');
 
-  await test.step('a bound that cannot be is refused where it is typed', async () => {
+  await test.step('a minimum above the maximum shows a validation error', async () => {
     await page.getByLabel('Minimum workers').fill('9');
     await page.getByLabel('Maximum workers').fill('4');
     await expect(page.getByText('The minimum exceeds the maximum').first()).toBeVisible();
@@ -37,7 +37,7 @@ test('switched on, the autoscaler keeps a standby, promotes it under load and sa
   } finally {
     clearInterval(load);
   }
-  await test.step('when the load is over, workers go again', async () => {
+  await test.step('the autoscaler scales down after the load ends', async () => {
     await expect(page.getByRole('table', { name: 'Decisions' })).toContainText('fewer workers have been enough');
   });
 });

@@ -6,7 +6,7 @@ import { containersOf, docker } from './support/docker.ts';
 
 const ENGINE = '/var/run/docker.sock';
 
-test('the window says so, keeps the picture, and goes on when Docker is back @docker', async ({ own, openWindow }) => {
+test('the window reports a Docker outage, keeps the graph, and recovers afterwards @docker', async ({ own, openWindow }) => {
   const socket = new CutSocket(path.join(own.home, 'docker.sock'), ENGINE);
   await socket.restore();
   try {
@@ -21,11 +21,11 @@ test('the window says so, keeps the picture, and goes on when Docker is back @do
     await socket.cut();
     await expect(alert).toBeVisible();
     expect(await topology.names()).toEqual(names);
-    await test.step('what needs no engine still works', () => calculator.calculate('8 * 8', '64'));
+    await test.step('requests to the cluster still work', () => calculator.calculate('8 * 8', '64'));
     await topology.select('worker-1');
     await inspector.open('Faults');
     await expect(inspector.action('Kill')).toBeDisabled();
-    await test.step('a container ends unseen', async () => {
+    await test.step('a container exits during the outage', async () => {
       const found = (await containersOf(report.cluster)).find(({ node }) => node === 'worker-2');
       await docker('kill', found?.id ?? '');
     });

@@ -48,7 +48,7 @@ test('an isolated Redis primary loses writes, which the diagram shows @docker @r
     await expectReadableLabels(page, 'the failover diagram', PART.dialog);
     await page.keyboard.press('Escape');
 
-    await test.step('a second test is stopped during its fault, which is healed', async () => {
+    await test.step('stopping a second test during its fault heals the fault', async () => {
       await page.getByRole('button', { name: 'Test failover' }).click();
       await page.getByRole('button', { name: 'Test and accept data loss' }).click();
       await expect(page.getByTestId('fault-bar')).toBeVisible();

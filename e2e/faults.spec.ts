@@ -14,8 +14,8 @@ async function addedDelay(home: string): Promise<Measure | undefined> {
   return fault?.measured.flatMap(({ measures }) => measures).findLast(({ quantity }) => quantity === 'added-ms');
 }
 
-test('the first minute, then a delay from the menu, all healed and proved clean', async ({ own, openWindow }) => {
-  // Too small for a repair, so that the tour has to add datanodes and wait for them.
+test('run the tour, inject a delay from the menu, then heal and verify all faults', async ({ own, openWindow }) => {
+  // The cluster is too small for a repair, so the tour has to add datanodes and wait for them.
   const { panel, api } = await own.start({ args: ['--workers', '1', '--datanodes', '2'] });
   const window = await openWindow(panel);
   const { page, topology, inspector, timeline } = window;
@@ -28,7 +28,7 @@ test('the first minute, then a delay from the menu, all healed and proved clean'
   await inspector.open('Overview');
   await inspector.close();
 
-  await test.step('the first minute is played, by what happens and not by the clock', async () => {
+  await test.step('the tour advances on events, not on a timer', async () => {
     await page.keyboard.press('Control+k');
     await window.palette.fill('Replay the tour');
     await page.keyboard.press('Enter');
@@ -49,11 +49,11 @@ test('the first minute, then a delay from the menu, all healed and proved clean'
     await expect.poll(async () => (await api.records()).records, { message: 'sample records' }).toEqual([]);
     await tour.getByRole('button', { name: 'Close the tour' }).click();
     await expect(tour).toBeHidden();
-    // A worker and a datanode: the second click of each step did nothing.
+    // Only one worker and one datanode are down, so the second click of each double-click did nothing.
     await expect(page.getByTestId('nodes-down')).toHaveText('2 down');
   });
 
-  await test.step('a fault is on where it acts, in the bar with its time, and measured', async () => {
+  await test.step('a fault is marked on its edge, listed in the fault bar and measured', async () => {
     await window.open('Topology');
     // The tour killed the worker that was busiest.
     const ready = topology.picture.getByRole('button', { name: /^worker-\d+, Worker, ready$/ }).first();
@@ -65,7 +65,7 @@ test('the first minute, then a delay from the menu, all healed and proved clean'
     await page.getByTestId('fault-bar').getByRole('button', { name: '1 fault' }).click();
     const list = page.getByRole('list', { name: 'Active faults' }).first();
     await expect(list).toContainText(/requested \+400 ms, measured \+\d/);
-    // The value depends on the machine's load: it must be judged sufficient, and be shown as it was measured.
+    // The measured delay depends on the machine's load. Check only that it is accepted and displayed as measured.
     const added = await addedDelay(own.home);
     expect(added).toMatchObject({ asked: 400, ok: true });
     const ms = added?.found ?? NaN;
@@ -83,7 +83,7 @@ test('the first minute, then a delay from the menu, all healed and proved clean'
     }).toPass();
   });
 
-  await test.step('Heal all ends it, and every node and edge proves so', async () => {
+  await test.step('Heal all ends the fault and verifies that no effect remains', async () => {
     await timeline.open();
     await page.getByRole('button', { name: 'Heal all' }).click();
     await expect(page.getByTestId('fault-bar')).toBeHidden();

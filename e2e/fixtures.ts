@@ -1,6 +1,6 @@
 /**
- * Fixtures of the end-to-end tests: a panel with a real cluster, shared by the tests of a worker; separate panels for
- * tests that stop or break theirs; and a window on either.
+ * Fixtures for the end-to-end tests. The tests of one Playwright worker share a panel with a real cluster. Tests that
+ * stop or break their cluster get their own panels. A window can be opened on either.
  */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -33,7 +33,7 @@ type Window = {
   isLast: boolean;
 };
 
-/** Marks the first-run tour as seen, which also keeps demo traffic off. Their tests start them explicitly. */
+/** Marks the first-run tour as seen, which also keeps demo traffic off. Tests that need either start it explicitly. */
 const markTourSeen = () => {
   // A desktop window's initial blank page and the browser's error page have no storage.
   if (location.origin !== 'null') localStorage.setItem('orrery.tour', 'seen');
@@ -69,7 +69,7 @@ async function openAnother(application: ElectronApplication): Promise<Page> {
 
 /** Dismisses the tour in an open window, where it may already have started. */
 async function skipTour(page: Page): Promise<void> {
-  // A window begins with an empty page, of which nothing stays.
+  // Wait until the window has left its initial blank page, whose storage does not persist.
   await page.waitForURL((url) => url.protocol !== 'about:');
   await page.evaluate(markTourSeen);
   const tour = page.getByTestId('tour');
@@ -138,7 +138,7 @@ export type OwnPanels = {
 type Tab = {
   page: Page;
   complaints: string[];
-  /** Replaces the tab: a test's routes last as long as the tab. */
+  /** Replaces the tab, to discard the routes that a test has installed on it. */
   renew(): Promise<void>;
 };
 type TestFixtures = {
@@ -156,7 +156,7 @@ type WorkerFixtures = {
   tab: Tab | null;
 };
 
-/** Clusters of this worker, running or ended. */
+/** The clusters that this Playwright worker has started, including stopped ones. */
 const reports: ClusterReport[] = [];
 
 async function running(panel: Panel): Promise<RunningCluster> {
@@ -165,7 +165,7 @@ async function running(panel: Panel): Promise<RunningCluster> {
   return { panel, report, api: new ClusterApi(report) };
 }
 
-/** Nine nodes with master and headnode, as `expectRunning` expects, on any machine. */
+/** A fixed size on every machine: nine nodes including master and headnode, which is the default of `expectRunning`. */
 const SHARED_SIZE = ['--workers', '3', '--datanodes', '4'];
 
 /** Attaches the nodes' logs to a failed test. */

@@ -1,7 +1,7 @@
 /** The guide works offline. */
 import { expect, test } from './fixtures.ts';
 
-test('the guide opens beside the lab, with its pictures, and its links lead on', async ({ window }) => {
+test('the guide opens in its own window with working images, links and search', async ({ window }) => {
   const opened = window.page.context().waitForEvent('page');
   await window.page.getByRole('link', { name: 'Guide' }).click();
   const guide = await opened;

@@ -24,7 +24,7 @@ test.beforeEach(async ({ window }) => {
   await window.expectRunning();
 });
 
-test('Tab goes through the window in its order, and everything it reaches has a name', async ({ window }) => {
+test('Tab visits the regions in order, and every stop has an accessible name', async ({ window }) => {
   const { page } = window;
   const regions: string[] = [];
   const focus = page.locator(':focus');
@@ -39,7 +39,7 @@ test('Tab goes through the window in its order, and everything it reaches has a 
   expect(regions).toEqual(['Pages', 'Cluster', 'Topology', 'Timeline']);
 });
 
-test('pages, palette and nodes by keys alone', async ({ window }) => {
+test('pages, the palette and nodes work with the keyboard alone', async ({ window }) => {
   const { page, topology, inspector, palette, calculator } = window;
   await page.keyboard.press('Tab');
   await expect(page.getByRole('button', { name: 'Skip to the page' })).toBeFocused();
@@ -49,7 +49,7 @@ test('pages, palette and nodes by keys alone', async ({ window }) => {
   await page.keyboard.press('Enter');
   await expect(page.getByRole('main', { name: 'Heartbeats' })).toBeVisible();
 
-  await test.step('the palette opens, finds, and closes', async () => {
+  await test.step('the palette opens, searches and closes', async () => {
     await page.keyboard.press('Control+k');
     await expect(palette).toBeFocused();
     await page.keyboard.press('Escape');
@@ -62,7 +62,7 @@ test('pages, palette and nodes by keys alone', async ({ window }) => {
     await expect(palette).toBeHidden();
   });
 
-  await test.step('it opens while an expression is being typed, too', async () => {
+  await test.step('the palette also opens while typing an expression', async () => {
     await calculator.form.getByRole('textbox', { name: 'Expression' }).focus();
     await page.keyboard.press('Control+k');
     await expect(palette).toBeFocused();
@@ -70,7 +70,7 @@ test('pages, palette and nodes by keys alone', async ({ window }) => {
     await expect(palette).toBeHidden();
   });
 
-  await test.step('a worker is found in the picture, killed and brought back', async () => {
+  await test.step('select, kill and respawn a worker in the graph', async () => {
     await topology.picture.focus();
     await page.keyboard.press('ArrowDown');
     await expect(topology.node('master')).toBeFocused();
@@ -113,7 +113,7 @@ test('keys typed while the palette or a dialog opens do not act on the selected 
   await expect(palette).toHaveValue(`kill ${other}`);
   await page.keyboard.press('Enter');
 
-  // A kill of the selected node would have been requested before this one.
+  // If the keys had killed the selected node, that kill would have been requested before this one.
   await topology.expectState(other, 'dead');
   await expect(palette).toBeHidden();
   await topology.node(other).press('Enter');

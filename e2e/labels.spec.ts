@@ -10,7 +10,7 @@ const SIZES = [
   { width: 1440, height: 900 },
 ];
 
-/** Visits every page that the rail links to, at both sizes. */
+/** Visits every page in the navigation rail, at both window sizes. */
 async function expectAllPagesReadable(page: Page): Promise<void> {
   await watchCanvasText(page);
   const links = await page.getByRole('navigation', { name: 'Pages' }).locator('a[href^="#/"]').all();
@@ -28,7 +28,7 @@ async function expectAllPagesReadable(page: Page): Promise<void> {
   await expect(page.getByTestId('fault-bar'), 'the fault is still active').toBeVisible();
 }
 
-test('the check finds each kind of defect, and accepts what is deliberate', async ({ window: { page } }) => {
+test('the check finds each kind of defect, and accepts deliberate overlaps and clipping', async ({ window: { page } }) => {
   await watchCanvasText(page);
   const defectsOf = async (html: string, draw: [text: string, x: number][] = []): Promise<string[]> => {
     await page.evaluate(

@@ -8,7 +8,7 @@ const PAGES = {
   es: 'Topología Latidos Latencia Logs Carga Escalado Tareas Registros Clima Escenarios Cursos Ajustes',
 };
 
-test('English, French and Spanish at once, and the choice is kept', async ({
+test('switching between English, French and Spanish applies at once and persists', async ({
   window: { page, settings },
   openWindow,
   shared: { panel },
@@ -21,7 +21,7 @@ test('English, French and Spanish at once, and the choice is kept', async ({
     await expect(page.locator('#language'), 'the keyboard stays where it was').toBeFocused();
   }
 
-  await test.step('a browser that knows nothing gets the language from the panel', async () => {
+  await test.step('a browser without stored settings gets the language from the panel', async () => {
     await page.evaluate(() => localStorage.removeItem('orrery.settings'));
     const next = await openWindow(panel);
     await expect(next.page.locator('html')).toHaveAttribute('lang', 'fr');

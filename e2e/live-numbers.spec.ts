@@ -4,7 +4,7 @@ import { DURATION } from './pages/quick-actions.ts';
 
 const SERIES = 'sync tasks';
 
-test('the latency chart is live, and its table says the same in numbers', async ({ window, shared: { api } }) => {
+test('the latency chart’s table updates live with counts and percentiles', async ({ window, shared: { api } }) => {
   const { latency } = window;
   await api.calculate('1 + 1');
   await window.open('Latency');
@@ -20,7 +20,7 @@ test('the latency chart is live, and its table says the same in numbers', async 
   for (const value of [p50, p95, p99]) expect(value).toMatch(DURATION);
 });
 
-test('every member was heard within the last seconds, and is heard again', async ({ window, shared: { report } }) => {
+test('every member has a recent heartbeat and keeps sending more', async ({ window, shared: { report } }) => {
   const { heartbeats } = window;
   await window.open('Heartbeats');
   const members = report.nodes.filter(({ role }) => role === 'worker' || role === 'datanode').map(({ id }) => id);
@@ -29,7 +29,7 @@ test('every member was heard within the last seconds, and is heard again', async
     await expect(heartbeats.age(node)).toHaveText(/^[0-2]\.\d s ago$/);
     await expect(heartbeats.row(node).getByRole('meter').first()).toHaveAttribute('aria-valuenow', /^\d/);
   }
-  await test.step('the age grows and starts again at every beat', async () => {
+  await test.step('the age grows and resets at each heartbeat', async () => {
     const ages = await heartbeats.age('worker-1').evaluate(
       (cell) =>
         new Promise<number[]>((resolve) => {

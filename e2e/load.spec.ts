@@ -1,7 +1,7 @@
 /** Running a load test and navigating from its results. */
 import { expect, test } from './fixtures.ts';
 
-test('a run is set up, goes on when the page is left, and is kept; what it wrote is gone @quick', async ({
+test('a load test keeps running on other pages, is saved, and deletes its records @quick', async ({
   window,
   shared,
 }) => {
@@ -42,7 +42,7 @@ test('a run is set up, goes on when the page is left, and is kept; what it wrote
   await expect(page.getByRole('list', { name: 'Runs' }).getByRole('button', { name: /^writes/ })).toHaveCount(2);
 });
 
-test('what a naive tester misses is a scenario of its own', async ({ window }) => {
+test('the Coordinated omission button opens its scenario', async ({ window }) => {
   await window.open('Load');
   await window.page.getByRole('button', { name: 'Coordinated omission' }).click();
   await expect(window.page.getByRole('radio', { name: 'A few milliseconds' })).toBeVisible();

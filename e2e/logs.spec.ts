@@ -1,7 +1,7 @@
 /** Viewing a node's logs. */
 import { expect, test } from './fixtures.ts';
 
-test('an open log follows: the master tells of a worker that joins and of its end', async ({ window }) => {
+test('the master’s log streams a worker joining and leaving', async ({ window }) => {
   const { topology, inspector } = window;
   await topology.select('master');
   await inspector.open('Logs');

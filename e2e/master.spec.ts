@@ -1,7 +1,7 @@
 /** Failure of the master. */
 import { expect, test } from './fixtures.ts';
 
-test('a killed master comes back by itself with its tasks; held down, it stays down until it is let', async ({
+test('a killed master restarts with its tasks, unless it is held down', async ({
   own,
   openWindow,
 }) => {
@@ -11,17 +11,17 @@ test('a killed master comes back by itself with its tasks; held down, it stays d
   await calculator.calculate('5 * 5', '25');
   const { incarnation } = await api.health('master');
 
-  await test.step('killed, it comes back', async () => {
+  await test.step('it restarts after a kill', async () => {
     await topology.select('master');
     const states = await topology.watchStates();
     await inspector.act('Kill');
-    // It may start again before its death is drawn.
+    // The master may restart before the graph shows it as dead.
     await expect.poll(async () => (await states())['master']).toContain('starting');
     await topology.expectState('master', 'ready');
     expect((await api.health('master')).incarnation).toBeGreaterThan(incarnation);
     expect((await api.tasks()).map(({ payload }) => payload)).toContain('5 * 5');
   });
-  await test.step('its edges count from its new start', async () => {
+  await test.step('its edge counts reset at the restart', async () => {
     const shown = async (): Promise<{ accepted: number; given: number }> => {
       const numbers = await topology.edgeNumbers();
       const given = Object.entries(numbers).filter(([edge]) => edge.startsWith('master-worker-'));
@@ -32,7 +32,7 @@ test('a killed master comes back by itself with its tasks; held down, it stays d
     await calculator.calculate('6 * 6', '36');
     await expect.poll(shown).toEqual({ accepted: accepted + 1, given: accepted + 1 });
   });
-  await test.step('held down, it stays down', async () => {
+  await test.step('it stays down while held down', async () => {
     await inspector.act('Keep down');
     await expect(inspector.action('Allow restart')).toBeVisible();
     await inspector.act('Kill');
@@ -44,7 +44,7 @@ test('a killed master comes back by itself with its tasks; held down, it stays d
     await topology.expectState('master', 'dead');
     await expect.poll(() => panel.runningNodes(report)).not.toContain('master');
   });
-  await test.step('let go, it restarts', async () => {
+  await test.step('it restarts once that is allowed', async () => {
     await inspector.act('Allow restart');
     await topology.expectState('master', 'ready');
     await calculator.calculate('7 * 7', '49');

@@ -4,7 +4,7 @@ import { expect, navigate, test } from './fixtures.ts';
 
 test.afterEach(({ tab }) => tab?.renew());
 
-test('what the browser dropped is asked for again: the page, its script, and the answer that lets it in', async ({
+test('aborted requests for the page, its script and the session key are retried', async ({
   window,
   shared,
 }) => {
@@ -30,7 +30,7 @@ test('what the browser dropped is asked for again: the page, its script, and the
   expect(asked.length).toBeGreaterThan(5);
 });
 
-test('a page that cannot show what it got leaves the others in order; a restarted panel says how to get back in', async ({
+test('a render error affects only its page, and a restarted panel explains how to sign in again', async ({
   window,
   shared,
   tab,
@@ -58,7 +58,7 @@ test('a page that cannot show what it got leaves the others in order; a restarte
   await expect(window.notice('This view failed to render')).toBeHidden();
   expect(tab?.complaints.splice(0)).toEqual([expect.stringContaining('TypeError')]);
 
-  await test.step('a new panel has no memory of the browsers that the old one let in', async () => {
+  await test.step('a restarted panel does not recognise earlier browser sessions', async () => {
     await page.context().clearCookies();
     await drops.at(-1)?.();
     await expect(window.notice('Orrery was restarted.')).toContainText('orrery link');

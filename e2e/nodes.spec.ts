@@ -49,7 +49,7 @@ for (const role of ['worker', 'datanode'] as const) {
   });
 }
 
-test('several at once: spawned together, killed, respawned and removed as a selection', async ({
+test('several nodes are spawned, killed, respawned and removed together', async ({
   window,
   shared: { panel, report },
 }) => {

@@ -3,7 +3,7 @@ import { expect, test } from './fixtures.ts';
 import { ClusterApi } from './support/cluster-api.ts';
 import { containersOf, docker } from './support/docker.ts';
 
-test('a window that is opened again shows the past', async ({ window, openWindow, shared: { panel } }) => {
+test('a reopened window shows earlier events and node states', async ({ window, openWindow, shared: { panel } }) => {
   await window.calculator.calculate('11 * 11', '121');
   const [node = ''] = await window.topology.spawn('worker');
   await window.topology.expectState(node, 'ready');
@@ -25,7 +25,7 @@ test('a window that is opened again shows the past', async ({ window, openWindow
   await expect(next.topology.node(node)).toBeHidden();
 });
 
-test('a cluster comes alive in the window as Docker runs it; a crashed panel, started again, takes over the very containers @docker', async ({
+test('the window matches Docker, and a panel restarted after a crash adopts the same containers @docker', async ({
   own,
   openWindow,
 }) => {
@@ -37,7 +37,7 @@ test('a cluster comes alive in the window as Docker runs it; a crashed panel, st
   const before = await containersOf(report.cluster);
   expect(before.map(({ node }) => node)).toEqual(['datanode-1', 'headnode', 'master', 'worker-1']);
   expect(await window.topology.names()).toEqual(before.map(({ node }) => node));
-  await test.step('every node is ready, and its log is what Docker has', async () => {
+  await test.step('every node is ready, and its log matches Docker’s', async () => {
     for (const { node, running } of before) {
       expect(running, node).toBe(true);
       await window.topology.expectState(node, 'ready');

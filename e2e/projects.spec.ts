@@ -20,7 +20,7 @@ services:
       require("http").createServer(async (_, answer) => answer.end(await ask())).listen(8000)']
 `;
 
-test('a Compose project is opened from the window, broken, healed and closed, and nothing is left @docker @quick', async ({
+test('a Compose project is opened, broken, healed and closed with nothing left behind @docker @quick', async ({
   own,
   openWindow,
 }) => {
@@ -35,7 +35,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
   const window = await openWindow(panel);
   const { page, topology, inspector, palette } = window;
 
-  await test.step('it is opened by its folder', async () => {
+  await test.step('open the project by its folder', async () => {
     await page.keyboard.press('Control+k');
     await palette.fill('Open a Compose project');
     await page.keyboard.press('Enter');
@@ -45,7 +45,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
     for (const service of ['web', 'store']) await expect(topology.node(service)).toHaveAccessibleName(/ready/);
   });
 
-  await test.step('a service is killed and started again', async () => {
+  await test.step('kill and restart a service', async () => {
     await topology.select('store');
     await inspector.act('Kill');
     await expect(topology.node('store')).toHaveAccessibleName(/dead/);
@@ -53,7 +53,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
     await expect(topology.node('store')).toHaveAccessibleName(/ready/);
   });
 
-  await test.step('one request is sent, and followed through the services', async () => {
+  await test.step('trace one request through the services', async () => {
     await window.open('Latency');
     await page.getByRole('button', { name: 'Trace a request' }).click();
     const dialog = page.getByRole('dialog', { name: 'Trace a request' });
@@ -67,7 +67,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
     await window.open('Topology');
   });
 
-  await test.step('one connection is slowed, and healed', async () => {
+  await test.step('delay one connection and heal it', async () => {
     // The default 30 s could expire before "Heal all" on a slow machine.
     await topology.select('store');
     await inspector.chooseFaultDuration('60 min');
@@ -78,7 +78,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
     await expect(page.getByTestId('fault-bar')).toBeHidden();
   });
 
-  await test.step('its connections are tested until that is stopped', async () => {
+  await test.step('start and stop a resilience run', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
     await requests.fill('GTE web:8000/shop');
@@ -93,7 +93,7 @@ test('a Compose project is opened from the window, broken, healed and closed, an
     await expect(page.getByRole('button', { name: 'Test all connections' })).toBeVisible();
   });
 
-  await test.step('closed, it is taken down again', async () => {
+  await test.step('close the project and take it down', async () => {
     await page.getByRole('button', { name: 'Close project' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Take it down' }).click();
     await expect(page.getByText(`${name} was taken down`)).toBeVisible();

@@ -52,7 +52,7 @@ async function killDatanode(window: OrreryWindow): Promise<void> {
 async function delayConnection({ page }: OrreryWindow): Promise<void> {
   const edge = page.getByTestId('edge-api-store');
   await expect(edge).toHaveAttribute('data-flowing', 'true');
-  // Not a click at coordinates: the graph is laid out again whenever another connection is first seen.
+  // Avoid clicking at coordinates: the graph is laid out again whenever a new connection appears.
   await edge.evaluate((line) => {
     const { x: clientX, y: clientY } = line.getBoundingClientRect();
     line.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true, cancelable: true, button: 2, clientX, clientY }));
@@ -81,7 +81,7 @@ test("the README's things to try work in order @docker @slow", async ({ own, ope
   // The resilience run alone takes several minutes.
   test.setTimeout(STAGE_TIMEOUT_MS);
   expect(STEPS).toHaveLength(4);
-  // Its own project name, so that a shop that the developer has running is left alone.
+  // Use a unique project name, so that the test does not affect a shop that the developer is running.
   const project = path.basename(own.home).toLowerCase();
   const env = { ORRERY_HOME: own.home, COMPOSE_PROJECT_NAME: project };
   const ofProject = ['--filter', `label=com.docker.compose.project=${project}`];

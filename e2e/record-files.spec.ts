@@ -1,7 +1,7 @@
 /** Record import and export. Browser only: the desktop app uses the system's save dialog. */
 import { expect, test } from './fixtures.ts';
 
-test('a file with one bad row: the others are written, and an export gives back what was written', async ({
+test('an import skips only the invalid row, and an export returns the imported records', async ({
   window,
   shared: { api },
 }) => {

@@ -1,7 +1,7 @@
 /** Exploring the recording without a container engine. */
 import { expect, test } from './fixtures.ts';
 
-test('the recording that comes along plays without an engine, is moved at will, changes nothing, and is closed again', async ({
+test('the bundled recording plays without an engine, is seekable and read-only, and can be closed', async ({
   own,
   openWindow,
 }) => {
@@ -15,14 +15,14 @@ test('the recording that comes along plays without an engine, is moved at will, 
   await expect(bar).toContainText('first-look: replay (read-only).');
   await topology.expectState('worker-1', 'ready');
 
-  await test.step('at its end, and back at its beginning', async () => {
+  await test.step('seek to the end and back to the start', async () => {
     await position.press('End');
     await topology.expectState('worker-2', 'dead');
     await expect(topology.node('worker-5')).toBeVisible();
     await position.press('Home');
     await expect(topology.node('worker-5')).toBeHidden();
   });
-  await test.step('nothing can be asked of it or done to it', async () => {
+  await test.step('requests and node actions are disabled', async () => {
     await expect(calculator.form.getByRole('button', { name: 'Calculate' })).toBeDisabled();
     await topology.select('worker-1');
     await expect(window.inspector.panel.getByRole('button', { name: 'Kill' })).toBeDisabled();

@@ -5,7 +5,7 @@ import { expect, test } from './fixtures.ts';
 
 const run = promisify(execFile);
 
-test('a record is read back after one of its datanodes was killed, and is whole again after the respawn @quick', async ({
+test('a record stays readable when a datanode is killed, and regains its replica after the respawn @quick', async ({
   window,
   shared: { api },
 }) => {
@@ -23,7 +23,7 @@ test('a record is read back after one of its datanodes was killed, and is whole 
   await expect(record.replicas).toHaveCount(2);
   expect(await record.replicas.allInnerTexts()).not.toContain(primary);
 
-  await test.step('written while one of three is dead', () => record.put('greeting', 'still here'));
+  await test.step('write while one of three replicas is down', () => record.put('greeting', 'still here'));
   await inspector.act('Respawn');
   await topology.expectState(primary, 'ready');
   await expect(async () => {
@@ -32,7 +32,7 @@ test('a record is read back after one of its datanodes was killed, and is whole 
   }).toPass();
 });
 
-test('the records page lists what is stored, on which datanodes, and deletes it', async ({
+test('the Records page lists a record with its replicas, and deletes it', async ({
   window,
   shared: { api },
 }) => {
@@ -50,7 +50,7 @@ test('the records page lists what is stored, on which datanodes, and deletes it'
   expect((await api.records()).records.map(({ key }) => key)).not.toContain('fruit/apple');
 });
 
-test('going to a key stays within the prefix that is typed', async ({ window, shared: { api } }) => {
+test('Go to key stays within the typed prefix', async ({ window, shared: { api } }) => {
   for (const key of ['go/apple', 'go/berry', 'went/cherry']) await api.put(key, 'sweet');
   await window.open('Records');
   const type = (name: string, text: string) => window.page.getByRole('textbox', { name, exact: true }).fill(text);
@@ -67,7 +67,7 @@ test('going to a key stays within the prefix that is typed', async ({ window, sh
   await expect(window.records.row('went/cherry')).toBeHidden();
 });
 
-test('a bad key is refused in words; the copied curl of a read gives the record in a shell @curl', async ({
+test('an invalid key shows an error, and the copied curl command reads the record @curl', async ({
   window,
 }) => {
   const { record } = window;
@@ -87,7 +87,7 @@ test('a bad key is refused in words; the copied curl of a read gives the record 
   expect(stdout.slice(stdout.indexOf('\r\n\r\n') + 4)).toBe('quotes \' and " too');
 });
 
-test('a record is read, written on condition, verified, deleted and brought back', async ({
+test('a record is read, conditionally written, verified, deleted and restored', async ({
   window,
   shared: { api },
 }) => {
@@ -98,7 +98,7 @@ test('a record is read, written on condition, verified, deleted and brought back
   await expect(records.row('desk/lamp')).toBeVisible();
   await expect(records.value).toHaveText('{"on":true}');
 
-  await test.step('somebody else writes in between: refused in words, nothing is overwritten', async () => {
+  await test.step('a concurrent write causes a version conflict, and nothing is overwritten', async () => {
     await window.page.getByRole('button', { name: 'Edit', exact: true }).click();
     await api.put('desk/lamp', '{"on":false}');
     await records.write();
@@ -124,7 +124,7 @@ test('a record is read, written on condition, verified, deleted and brought back
   expect(await api.get('desk/lamp')).toMatchObject({ value: 'dimmed', version: '"5"' });
 });
 
-test('a datanode dies: its shards are short, then whole again, and the chain says why', async ({ window }) => {
+test('a dead datanode’s shards become under-replicated and are repaired, with each step explained', async ({ window }) => {
   const { records, inspector, topology } = window;
   await window.open('Records');
   await records.showShards();

@@ -15,7 +15,7 @@ lesson:
   en: { name: My own lesson, predict: Is it noticed?, choices: ['No', 'Yes'], explain: Its heartbeats are missing. }
 `;
 
-test('records the running system; then a scenario is predicted, run and explained', async ({ own, openWindow }) => {
+test('the running system is saved as a scenario; a scenario is predicted, run and explained', async ({ own, openWindow }) => {
   const { panel } = await own.start({ args: ['--workers', '2', '--datanodes', '1'] });
   const window = await openWindow(panel);
   const { page } = window;
@@ -80,7 +80,7 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
   await expect(slide.getByText('Its heartbeats are missing.')).toBeVisible();
 });
 
-test('a lesson is recorded in the window, and holds what happened', async ({ window }) => {
+test('a lesson recorded in the window contains the user’s request', async ({ window }) => {
   const { page, calculator } = window;
   await window.open('Scenarios');
   await page.getByRole('button', { name: 'Record a lesson' }).click();

@@ -40,7 +40,7 @@ test('the built-in cluster', async ({ own, openWindow }) => {
   await page.getByRole('button', { name: 'Paris', exact: true }).click();
   await expect(window.timeline.region).toContainText(/[1-9][\d.]*\/s/);
 
-  await test.step('a run with a worker killed in the middle, then an order of fruit', async () => {
+  await test.step('run a load test, kill a worker midway, then order fruit', async () => {
     await window.open('Load');
     const form = page.getByRole('form', { name: 'Setup' });
     await form.getByText('More settings').click();

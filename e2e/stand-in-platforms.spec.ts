@@ -20,7 +20,7 @@ test('the window appears, a failed notification is replaced, and dialogs remembe
   const { page } = await openWindow(panel);
   const noted = () => application.evaluate(() => Reflect.get(globalThis, 'noted') as unknown[]);
 
-  await test.step('without ready-to-show', async () => {
+  await test.step('the window appears without ready-to-show', async () => {
     await expect
       .poll(() => application.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.isVisible()))
       .toBe(true);
@@ -55,7 +55,7 @@ test('the window appears, a failed notification is replaced, and dialogs remembe
   });
 });
 
-test("the package's command line works under the rules of Electron on Windows", async ({ own }) => {
+test('the package’s command line works with Electron’s argument rules on Windows', async ({ own }) => {
   const env = { ...process.env, ORRERY_HOME: own.home, ELECTRON_STUB_WINDOWS: '1', DISPLAY: '', WAYLAND_DISPLAY: '' };
   const orrery = (...args: string[]) =>
     spawnSync(path.join(STAND_IN, 'electron'), [ROOT, ...args], { env, encoding: 'utf8' });
@@ -63,7 +63,7 @@ test("the package's command line works under the rules of Electron on Windows", 
   expect(orrery(...withUrl)).toMatchObject({ status: 255, stdout: '' });
   expect(orrery('--', ...withUrl)).toMatchObject({ status: 1, stderr: expect.stringContaining('panel-absent') });
 
-  await test.step('without standard input, a deletion does not take silence for consent', () => {
+  await test.step('without stdin, a deletion requires --yes', () => {
     const file = path.join(own.home, 'clusters', 'c0ffee00.json');
     const desired = { nodes: [], next: { worker: 1, datanode: 1 } };
     const identity = { cluster: 'c0ffee00', run: 'r', name: 'lab', secret: 's'.repeat(16), engine: 'process' };

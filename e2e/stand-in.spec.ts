@@ -33,7 +33,7 @@ const test = base.extend<{ launch(change?: (preload: string) => string): Promise
   },
 });
 
-test('a preload that loads a module of Node is not run, and the page has no bridge', async ({ launch }) => {
+test('a preload that requires a Node module fails, and the page has no bridge', async ({ launch }) => {
   const application = await launch((preload) => `require('node:fs');\n${preload}`);
   const page = await application.firstWindow();
   const said = async () => (await page.consoleMessages()).map((message) => message.text()).join();
@@ -45,7 +45,7 @@ test('a preload that loads a module of Node is not run, and the page has no brid
   expect(await page.evaluate(() => 'orrery' in globalThis)).toBe(false);
 });
 
-test('a page has the bridge and nothing of Node or Electron, goes nowhere else and opens no window', async ({
+test('a page sees the bridge but not Node or Electron, and cannot navigate away or open windows', async ({
   launch,
 }) => {
   const application = await launch();
@@ -58,12 +58,12 @@ test('a page has the bridge and nothing of Node or Electron, goes nowhere else a
   ]);
   expect(known).toEqual([['connect', 'pathOf'], false, false, false, false]);
 
-  await test.step('a part of Electron that it does not imitate throws', async () => {
+  await test.step('an unimplemented Electron API throws', async () => {
     const asked = application.evaluate(({ app }) => app.getGPUFeatureStatus());
     await expect(asked).rejects.toThrow('does not imitate app.getGPUFeatureStatus');
   });
 
-  await test.step('of all that the page opens only a web address is offered to the browser', async () => {
+  await test.step('only a web URL passed to window.open is offered to the browser', async () => {
     await application.evaluate(({ dialog }) => {
       const asked: string[] = [];
       Reflect.set(globalThis, 'asked', asked);

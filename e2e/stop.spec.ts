@@ -3,7 +3,7 @@ import { expect, test } from './fixtures.ts';
 import { leftoversOf, NOTHING } from './support/docker.ts';
 import { expectNothingLeft, nodesLeft } from './support/panel.ts';
 
-test('stopped in the window, nothing is left, and a new cluster starts from there', async ({ own, openWindow }) => {
+test('stopping in the window leaves nothing behind, and a new cluster can be started', async ({ own, openWindow }) => {
   const { panel, report } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   await window.expectRunning(4);
@@ -22,7 +22,7 @@ test('stopped in the window, nothing is left, and a new cluster starts from ther
   await expectNothingLeft(panel, report);
 });
 
-test('a cluster that is kept under a name has its records again at the next start', async ({ own, openWindow }) => {
+test('a cluster kept under a name has its records at the next start', async ({ own, openWindow }) => {
   const { panel, report } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   await window.record.put('kept', 'for the next start');

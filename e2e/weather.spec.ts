@@ -6,7 +6,7 @@ import { ENGINE } from './support/hosts.ts';
 import { WeatherPage } from './pages/weather-page.ts';
 import { expectAccessible } from './support/accessible.ts';
 
-test('a city is looked up by a worker and stored on datanodes; the window shows the way', async ({
+test('a worker looks up a city, datanodes store it, and the window shows the trace', async ({
   window,
   shared: { api },
 }) => {
@@ -27,14 +27,14 @@ test('a city is looked up by a worker and stored on datanodes; the window shows 
   const celsius = Number((await weather.temperature.innerText()).replace('−', '-').replace(' °C', ''));
   expect(JSON.parse(value)).toMatchObject({ city: 'Reykjavík', source: 'demo', temperature_c: celsius });
 
-  await test.step('in the other unit', async () => {
+  await test.step('switch the temperature unit', async () => {
     await weather.choose('°F');
     const fahrenheit = (celsius * 1.8 + 32).toFixed(1).replace('-', '−');
     await expect(weather.temperature).toHaveText(`${fahrenheit} °F`);
     await weather.choose('°C');
   });
 
-  await test.step('the same again comes from the cache, and its age shows', async () => {
+  await test.step('a repeated lookup comes from the cache and shows its age', async () => {
     // Demo data is cached for ten seconds. On a busy machine the first entry has expired, and a lookup renews it.
     await expect(async () => {
       await weather.lookUp('REYKJAVÍK');
@@ -52,7 +52,7 @@ test('several cities are compared, on the chart, the map and in the table', asyn
   await weather.lookUp('Paris');
   await weather.expectFound('Paris');
 
-  await test.step('another place of that name', async () => {
+  await test.step('choose another place with the same name', async () => {
     await weather.current.getByRole('button', { name: 'Texas, United States' }).click();
     await expect(weather.current).toContainText('Texas, United States');
     await expect(weather.record).toContainText('weather/paris-us-texas/');
@@ -75,14 +75,14 @@ test('several cities are compared, on the chart, the map and in the table', asyn
   await expect(window.page.getByRole('img', { name: /^Stored temperatures of .*Nairobi/ })).toBeHidden();
   await expectAccessible(window.page, 'what was found');
 
-  await test.step('a city that nobody knows is refused in words', async () => {
+  await test.step('an unknown city shows an error message', async () => {
     await weather.lookUp('Nowhereville');
     await expect(weather.current.getByRole('alert')).toContainText('No city is known as Nowhereville');
     await expectAccessible(window.page, 'what was refused');
   });
 });
 
-test.describe('with a source and a database of its own @postgres', () => {
+test.describe('with a dedicated weather source and database @postgres', () => {
   const source = new FakeOpenMeteo();
   let postgres: TestPostgres;
   test.beforeAll(async () => {
@@ -96,7 +96,7 @@ test.describe('with a source and a database of its own @postgres', () => {
     await postgres.remove();
   });
 
-  test('the weather comes from the source while it can be had, and what is made up is labelled', async ({
+  test('weather comes from the source while it is available, and demo data is labelled', async ({
     own,
     openWindow,
   }) => {
@@ -117,7 +117,7 @@ test.describe('with a source and a database of its own @postgres', () => {
     const weather = new WeatherPage(window.page);
     const alert = weather.current.getByRole('alert');
 
-    await test.step('from the source, with its attribution', async () => {
+    await test.step('data from the source shows its attribution', async () => {
       await weather.lookUp('Lima');
       await weather.expectFound('Lima');
       await expect(weather.temperature).toHaveText('12.5 °C');
@@ -126,7 +126,7 @@ test.describe('with a source and a database of its own @postgres', () => {
       await expect(weather.way).toContainText('geocoding');
     });
 
-    await test.step('the source fails: the demonstration is offered', async () => {
+    await test.step('demo data is offered when the source fails', async () => {
       source.behaviour = '500';
       await weather.lookUp('Oslo');
       await expect(alert).toContainText('The weather source is not available');
@@ -135,7 +135,7 @@ test.describe('with a source and a database of its own @postgres', () => {
       await expect(weather.source).toHaveText('Demo data');
     });
 
-    await test.step('its quota is used up: which, and until when', async () => {
+    await test.step('an exhausted quota is named, with the time to retry', async () => {
       source.behaviour = '429-hour';
       await weather.choose('Open-Meteo');
       await weather.lookUp('Quito');
@@ -145,13 +145,13 @@ test.describe('with a source and a database of its own @postgres', () => {
       expect(refused.status).toBe(429);
     });
 
-    await test.step('a load test may use the demonstration only', async () => {
+    await test.step('a load test may use only demo data', async () => {
       const headers = { 'X-Orrery-Load': 'journey' };
       expect((await fetch(`${master}/weather?city=Lima`, { headers })).status).toBe(403);
       expect((await fetch(`${master}/weather?city=Lima&source=demo`, { headers })).status).toBe(200);
     });
 
-    await test.step('what is stored is mirrored, also after the database was away', async () => {
+    await test.step('records are mirrored, and catch up after a database outage', async () => {
       await expect(weather.mirrorState).toContainText('3 versions mirrored');
       await expect(weather.historyFrom).toContainText('from PostgreSQL');
       await postgres.stop();

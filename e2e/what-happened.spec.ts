@@ -39,7 +39,7 @@ test('a killed datanode is explained from its last heartbeat to the transfer of 
     await page.keyboard.press('Escape');
     await expect(opener).toBeFocused();
   });
-  await test.step('after a respawn, Events still has it, and it is saved as SVG', async () => {
+  await test.step('after a respawn, the diagram opens from Events and is saved as SVG', async () => {
     await inspector.panel.getByRole('button', { name: 'Respawn' }).click();
     await topology.expectState(node, 'ready');
     await timeline.open();

@@ -1,4 +1,4 @@
-/** For tests: a program of the course, run as its author would run it, on its own. */
+/** Runs a student's program as a standalone process, for tests. */
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
@@ -8,22 +8,22 @@ const PYTHON = '/usr/bin/python3';
 
 export type CourseProgram = {
   child: ChildProcess;
-  /** All that it printed so far, errors included. */
+  /** All output so far, including stderr. */
   lines: readonly string[];
-  /** Resolves with the first line, printed already or later, that contains the text; rejects when it ends before. */
+  /** Resolves with the first past or future line that contains the text. Rejects if the program exits first. */
   waitFor(text: string): Promise<string>;
-  /** Resolves when it has ended. */
+  /** Resolves when the program has exited. */
   ended: Promise<void>;
-  /** kill -9, with all that it started; resolves when it is gone. */
+  /** Sends SIGKILL to the program and its children; resolves when it has exited. */
   kill(): Promise<void>;
 };
 
-/** A program in Debian's Python. */
+/** Starts a program with Debian's Python. */
 export function startCourseProgram(file: string, ...args: readonly (string | number)[]): CourseProgram {
   return startProgram([PYTHON, join(import.meta.dirname, file), ...args.map(String)]);
 }
 
-/** Any program: its words, and the folder where it runs. */
+/** Starts a program from its command line, in the folder `cwd`. */
 export function startProgram([program = '', ...args]: readonly string[], cwd?: string): CourseProgram {
   const child = spawn(program, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   const lines: string[] = [];

@@ -28,7 +28,7 @@ const JAVA = '/usr/bin/javac';
 /** A JDK is large and not installed on every test machine; see docs/unverified.md. */
 const languages = PROGRAM_LANGUAGES.filter((language) => language !== 'java' || existsSync(JAVA));
 const scripts = languages.filter((language) => language !== 'curl');
-/** The port that the examples of webhook workers listen at. */
+/** The port on which the example webhook workers listen. */
 const EXAMPLE_PORT = '6000';
 const AWAIT = { timeout: WAIT_TIMEOUT_MS, interval: 100 };
 
@@ -60,11 +60,11 @@ afterEach(async () => {
 
 async function startMaster(): Promise<void> {
   master = await compute.startMaster();
-  // The course draws this time between 4 and 20 s.
+  // By default, a fruit takes a random time between 4 and 20 s.
   expect((await compute.request('/control/orders', { secondsMin: 0, secondsMax: 0 })).status).toBe(200);
 }
 
-/** Runs the example. `change` stands for what a student would change: a port, an id. */
+/** Runs the example. `change` edits its source as a student would, for example to set a port or an id. */
 async function run(
   program: Program,
   language: ProgramLanguage,
@@ -95,7 +95,7 @@ function commandOf(language: ProgramLanguage, text: string): [file: string, ...w
     case 'javascript':
       return ['program.mjs', process.execPath];
     case 'java':
-      // For a program that lives for a second: no optimizing compiler, and the small collector.
+      // Speeds up a short-lived JVM: no optimizing compiler, and a lightweight garbage collector.
       return [
         `${/public class (\w+)/.exec(text)?.[1] ?? expect.fail(text)}.java`,
         '/usr/bin/java',
@@ -126,7 +126,7 @@ const delivered = (worker: CourseProgram): Promise<void> =>
     expect(response.status, worker.lines.join('\n')).toBe(200);
   }, AWAIT);
 
-test('a pulling worker by hand, with curl, takes an order’s fruit and reports it', async () => {
+test('the curl example of a pulling worker fetches an order’s fruit and reports it', async () => {
   await order('mango');
   await delivered((await run('pulling-worker', 'curl')).started);
 });
@@ -141,7 +141,7 @@ async function dropNextResult(): Promise<void> {
 }
 
 test.each(scripts)(
-  'workers in %s get what is to do, and outlive a restart of the master with their results',
+  'workers in %s receive tasks and keep their results across a master restart',
   async (language) => {
     const port = await freePort();
     // The worker holds its task until the file `go` exists.
@@ -197,7 +197,7 @@ test.each(languages)('a socket client in %s has its messages stored', async (lan
   expect(stored.toSorted()).toEqual(language === 'curl' ? sent.slice(0, 2) : sent);
 });
 
-test('a socket datanode in each language joins, and gets a copy of a message', async () => {
+test('a socket datanode in each language joins and receives a replica of a message', async () => {
   const nodes = await Promise.all(languages.map((language) => run('socket-datanode', language)));
   await store.follow((_, seen) => {
     const members = seen.flatMap((one) => {
@@ -222,13 +222,13 @@ test('a socket datanode in each language joins, and gets a copy of a message', a
   client.destroy();
 });
 
-test.each(languages)('a client of the calculator in %s reads its result', async (language) => {
+test.each(languages)('a calculator client in %s reads its result', async (language) => {
   const { started } = await run('calculator-client', language);
   await started.ended;
   expect(started.lines.join('\n')).toMatch(/result'?"?: ?["']20["']/);
 });
 
-test.each(languages)('a line client in %s is answered line by line, and quits', async (language) => {
+test.each(languages)('a line client in %s gets one response per line and quits', async (language) => {
   // The example sends a thousand lines; lines.process.test.ts covers that volume.
   const { started } = await run('line-client', language, (text) => text.replace(/\b1000\b/, '50'));
   await started.ended;
@@ -238,7 +238,7 @@ test.each(languages)('a line client in %s is answered line by line, and quits', 
 });
 
 // Last, because the master keeps assigning tasks to a departed worker for a while.
-test('a webhook worker by hand, with curl: each call is answered with 200', async () => {
+test('the curl example of a webhook worker gets 200 for every call', async () => {
   const given: string[] = [];
   let id = '';
   const worker = createServer((request, response) => {

@@ -1,4 +1,4 @@
-/** For tests: what a process holds, its open files and its heap, looked at from outside. */
+/** Measures another process's open files and heap usage, for leak tests. */
 import { readdir } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 
@@ -6,7 +6,7 @@ export async function openFiles(pid: number): Promise<number> {
   return (await readdir(`/proc/${pid}/fd`)).length;
 }
 
-/** A free port, to be given to Node as `--inspect=127.0.0.1:<port>`. */
+/** Returns a free port for Node's `--inspect=127.0.0.1:<port>`. */
 export async function inspectPort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
@@ -15,7 +15,7 @@ export async function inspectPort(): Promise<number> {
   return port;
 }
 
-/** Heap of a process with an inspector after a full garbage collection. */
+/** Returns a process's used heap after a full garbage collection, read through its inspector port. */
 export async function usedHeapBytes(inspector: number): Promise<number> {
   const listed = await fetch(`http://127.0.0.1:${inspector}/json/list`);
   const [target] = (await listed.json()) as { webSocketDebuggerUrl: string }[];

@@ -8,7 +8,7 @@ import { inspectPort, openFiles, usedHeapBytes } from './footprint.ts';
 import { WAIT_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 
 const AWAIT = { timeout: WAIT_TIMEOUT_MS, interval: 100 };
-/** Peers in one round. */
+/** Number of peers per round. */
 const PEERS = 400;
 /**
  * Detects a leak of 2 KiB per peer (a socket holds more). The slack covers temporary state, such as datanodes
@@ -58,7 +58,7 @@ async function drip(socket: Socket, head: string): Promise<string> {
   }
 }
 
-test('slow senders are told that their time is over, and cut', async () => {
+test('slow senders get a 408 and are disconnected', async () => {
   const port = httpPort();
   const lineEnd = '\r\n';
   const head = ['POST /submit-task HTTP/1.1', 'Host: localhost', 'Content-Length: 50000'].join(lineEnd);
@@ -74,8 +74,7 @@ test('slow senders are told that their time is over, and cut', async () => {
 });
 
 /**
- * Runs the same round three times. Between the first, which is the warm-up, and the last, neither open
- * files nor the used heap may have grown.
+ * Runs the same round three times; the first is a warm-up. Fails if the number of open files or the used heap grows.
  */
 async function leavesNothing(pid: number, inspector: number, round: () => Promise<void>): Promise<void> {
   const filesBefore = await openFiles(pid);
@@ -104,7 +103,7 @@ const REQUESTS = [
   'POST /create_task/ HTTP/1.1\r\nHo',
 ];
 
-test('the master: floods, peers that vanish and peers that say goodbye and stay leave nothing behind', async () => {
+test('the master leaks nothing after floods, resets and half-closed connections', async () => {
   const port = httpPort();
   await leavesNothing(masterPid, masterInspector, async () => {
     await times(PEERS, async (n) => {
@@ -144,7 +143,7 @@ describe('the headnode’s sockets', () => {
   });
   afterAll(() => store.stop());
 
-  test('floods, silence and half-open connections leave nothing behind', async () => {
+  test('leak nothing after floods, idle peers and half-open connections', async () => {
     await leavesNothing(store.pid('headnode'), inspector, async () => {
       const silent = await times(PEERS / 4, () => dial(store.sockets));
       await times(PEERS, async (n) => {
@@ -168,7 +167,7 @@ describe('the headnode’s sockets', () => {
     });
   });
 
-  test('more than there is room for are told so', async () => {
+  test('reject connections beyond the limit with an error', async () => {
     const sockets = await times(510, () => dial(store.sockets));
     const words = await Promise.all(sockets.slice(-10).map((socket) => heard(socket)));
     expect(words.filter((word) => word === 'Error: too many connections').length).toBeGreaterThan(0);

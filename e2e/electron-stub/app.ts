@@ -53,7 +53,7 @@ class AppImitation extends EventEmitter {
     return true;
   }
 
-  /** The first process on a profile has the lock; others hand it their arguments. */
+  /** The first process on a profile gets the lock; later ones forward their arguments to it. */
   requestSingleInstanceLock(): boolean {
     const folder = this.getPath('userData');
     mkdirSync(folder, { recursive: true });

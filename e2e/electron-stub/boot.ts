@@ -18,7 +18,7 @@ Object.defineProperty(process.versions, 'electron', { value: version });
 process.execPath = path.join(import.meta.dirname, 'runtime/electron');
 process.argv.splice(0, 2, process.execPath);
 const loader = process.argv[1] === '-r' ? process.argv[2] : undefined;
-// Takes itself and everything before the application's folder out of the arguments.
+// The loader removes itself and everything before the application's folder from `process.argv`.
 if (loader !== undefined) createRequire(import.meta.url)(loader);
 else process.argv.splice(1, process.argv.findIndex((argument, index) => index > 0 && !argument.startsWith('-')) - 1);
 const folder = path.resolve(process.argv[1] ?? '.');

@@ -1,4 +1,7 @@
-/** Chromium in place of the one inside Electron, driven over the pipe of its DevTools protocol; it ends with us. */
+/**
+ * Replaces Electron's embedded Chromium with a standalone one, controlled over a DevTools pipe. It exits with this
+ * process.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import type { Readable, Writable } from 'node:stream';

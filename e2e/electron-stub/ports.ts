@@ -1,4 +1,7 @@
-/** MessageChannelMain: one end stays in the main process, the other goes to a page. Only text is imitated. */
+/**
+ * Stub of MessageChannelMain: one port stays in the main process, the other goes to a page. Supports only text
+ * messages.
+ */
 import { EventEmitter } from 'node:events';
 
 /** Delivers messages to a port that was transferred to a page. */

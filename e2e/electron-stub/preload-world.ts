@@ -3,7 +3,7 @@
  * with a `require` limited to what the sandbox allows.
  */
 
-/** Name of the preload's world, and of the function there that reaches the main process. */
+/** Names of the preload's isolated world, and of its binding for sending messages to the main process. */
 export const PRELOAD_WORLD = 'electron-preload';
 export const PRELOAD_BINDING = '__electronTell';
 
@@ -13,7 +13,10 @@ export type PreloadMessage =
   | { t: 'port'; port: number; data: unknown }
   | { t: 'open'; url: string };
 
-/** In the page's world: makes the functions of a bridge, and opens no window. Only events cross from world to world. */
+/**
+ * Runs in the page's world. Creates the context bridge's functions and intercepts attempts to open a window. The worlds
+ * communicate only through DOM events.
+ */
 export const PAGE_SCRIPT = `(() => {
   document.addEventListener('electron:expose', ({ detail }) => {
     const { name, methods } = JSON.parse(detail);
@@ -34,7 +37,10 @@ export const PAGE_SCRIPT = `(() => {
   });
 })()`;
 
-/** In the preload's world: `code` as a CommonJS module. Like Electron, in the top frame only. */
+/**
+ * Returns a script that runs `code` as a CommonJS module in the preload's world. As in Electron, it runs only in the
+ * top frame.
+ */
 export function preloadScript(code: string): string {
   return `(() => {
   if (window.top !== window) return;

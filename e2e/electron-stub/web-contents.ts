@@ -18,7 +18,9 @@ export const pages = {
   created: (_contents: Electron.WebContents): void => {},
 };
 
-/** `app://ui/x` is `http://ui.app.localhost/x` to Chromium, which knows no scheme of ours. */
+/**
+ * Maps `app://ui/x` to `http://ui.app.localhost/x`, because Chromium does not know the application's custom schemes.
+ */
 export function outward(address: string): string {
   const url = new URL(address);
   const scheme = url.protocol.slice(0, -1);
@@ -127,7 +129,7 @@ export class PageImitation extends EventEmitter {
       this.#send('Runtime.addBinding', { name: PRELOAD_BINDING, executionContextName: PRELOAD_WORLD }),
       this.#send('Page.addScriptToEvaluateOnNewDocument', { source: PAGE_SCRIPT }),
       this.#send('Page.addScriptToEvaluateOnNewDocument', {
-        // A window may have none.
+        // A window may have no preload script.
         source: preloadScript(preload === '' ? '' : readFileSync(preload, 'utf8')),
         worldName: PRELOAD_WORLD,
       }),

@@ -1,4 +1,4 @@
-/** BrowserWindow: bookkeeping of a window whose page is a page of a headless Chromium. */
+/** Stub of BrowserWindow: tracks a window's state on top of a headless Chromium page. */
 import { EventEmitter } from 'node:events';
 import { imitate } from './imitate.ts';
 import { PageImitation, pages } from './web-contents.ts';
@@ -25,7 +25,7 @@ class WindowImitation extends EventEmitter {
     this.page = new PageImitation(webPreferences.preload ?? '', { width, height });
     this.webContents = this.page.self;
     windows.add(this);
-    // As on some Wayland compositors, `ready-to-show` never comes.
+    // As on some Wayland compositors, `ready-to-show` never fires.
     this.page.on('-close', () => this.close());
   }
 

@@ -2,7 +2,7 @@
 import { writeSync } from 'node:fs';
 import { Readable } from 'node:stream';
 
-/** A letter and a later colon, without white space between them. A drive letter does not count. */
+/** Matches what Electron treats as a URL, such as `http:`. A drive letter such as `C:` does not match. */
 const URL_LIKE = /^[a-z][^\s:]+:/i;
 
 export function applyWindowsRules(args: readonly string[]): void {

@@ -49,7 +49,7 @@ const mode = (...names: string[]) => (statSync(at(...names)).mode & 0o7777).toSt
 const asar = () => at(APP, 'resources/app.asar');
 
 describe('the package', () => {
-  test('holds the application and what it needs, and nothing of the machine that built it', async () => {
+  test('contains the application and its dependencies, and no paths of the build machine', async () => {
     const files = listPackage(asar(), { isPack: false });
     expect(files).toEqual(
       expect.arrayContaining([
@@ -91,7 +91,8 @@ describe('the package', () => {
   test('includes the licences of what it ships, and of no development tool', () => {
     const text = readFileSync(at(APP, 'resources/licences.txt'), 'utf8');
     const names = [...text.matchAll(/^(\S+) \S+\nLicence: /gm)].map(([, name]) => name);
-    // Native packages; the bundles of the backend, the containers and the window; an indirect dependency; a font.
+    // Samples: native packages, dependencies of the backend, container and window bundles, an indirect dependency, a
+    // font.
     const shipped =
       'better-sqlite3 koffi dockerode electron-updater find-my-way react scheduler @fontsource-variable/inter';
     expect(names).toEqual(expect.arrayContaining(shipped.split(' ')));
@@ -99,7 +100,7 @@ describe('the package', () => {
     expect(text).toContain('GNU C library');
   });
 
-  test('can be started from the desktop, by a link and by a recording', () => {
+  test('registers a desktop entry, icons, and handlers for links and recordings', () => {
     const entry = readFileSync(at('usr/share/applications/orrery.desktop'), 'utf8');
     expect(entry).toMatch(/^Exec=\/opt\/Orrery\/orrery %U$/m);
     expect(entry).toMatch(/^Icon=orrery$/m);
@@ -113,7 +114,7 @@ describe('the package', () => {
     }
   });
 
-  test('says what it depends on, and is executable where it must be and nowhere else', () => {
+  test('declares its dependencies and has the right file modes', () => {
     const control = readFileSync(at('DEBIAN/control'), 'utf8');
     for (const needed of ['libgtk-3-0', 'libnss3', 'libgbm1', 'libdrm2', 'libasound2'])
       expect(control).toMatch(new RegExp(`^Depends: .*${needed}`, 'm'));
@@ -165,14 +166,14 @@ describe('its removal', () => {
 
   test('a purge removes kept data too', async () => {
     const volumes = ['volume ls --quiet --filter label=dev.orrery.cluster', 'volume rm --force id1 id2'];
-    // The rest of the package's script changes this machine.
+    // Run only Orrery's part of `postrm`, because the rest would modify this machine.
     const ours = path.join(ROOT, 'build/linux/after-remove.sh');
     expect(readFileSync(at('DEBIAN/postrm'), 'utf8')).toContain(readFileSync(ours, 'utf8'));
     expect(await removed('purge', true, ours)).toEqual(['version', ...volumes]);
     expect(await removed('remove', true, ours)).toEqual([]);
   });
 
-  test('an upgrade touches nothing, and a stopped Docker does not block removal', async () => {
+  test('an upgrade removes nothing, and a stopped Docker does not block removal', async () => {
     expect(await removed('upgrade')).toEqual([]);
     expect(await removed('remove', false)).toEqual(['version']);
   });

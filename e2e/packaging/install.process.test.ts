@@ -85,7 +85,7 @@ beforeAll(async () => {
     if (value !== 'null') network[`npm_config_${name.replace('-', '_')}`] = value;
   }
   npm = realpathSync((await run('sh', ['-c', 'command -v npm'])).stdout.trim());
-  // The present working tree, as a repository that the user may read.
+  // The current working tree, as a Git repository that the user can read.
   const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT });
   for (const file of stdout.split('\0').filter((name) => name !== '' && existsSync(path.join(ROOT, name))))
     cpSync(path.join(ROOT, file), path.join(repository, file));
@@ -142,7 +142,9 @@ async function expectWork({ endpoints }: Report): Promise<void> {
   expect(await (await fetch(record)).text()).toBe('hello');
 }
 
-/** With Node 24; then with the older one, as after `sudo npm install`: the user cannot write into the package. */
+/**
+ * Runs a cluster with Node 24, then with the older Node and a read-only package folder, as after `sudo npm install`.
+ */
 async function expectBoth(folder: () => string, command: string, args?: string[]): Promise<void> {
   await expectCluster('current', command, args);
   chmodSync(folder(), 0o555);
@@ -152,7 +154,7 @@ async function expectBoth(folder: () => string, command: string, args?: string[]
 
 const megabytes = async (folder: string) => Number((await run('du', ['-sm', folder])).stdout.split('\t')[0]);
 
-test('npm pack, then npm install -g: below 60 MB, and nothing stays when it is removed', async () => {
+test('npm install -g of the tarball takes under 60 MB and uninstalls cleanly', async () => {
   await asUser('older', ['install', '--global', tarball]);
   expect(await megabytes(prefix)).toBeLessThan(60);
   expect(exampleFiles(path.join(prefix, 'lib/node_modules/orrery'))).toEqual(exampleFiles(ROOT));
@@ -161,13 +163,13 @@ test('npm pack, then npm install -g: below 60 MB, and nothing stays when it is r
   expect([...readdirSync(path.join(prefix, 'bin')), ...readdirSync(path.join(prefix, 'lib/node_modules'))]).toEqual([]);
 });
 
-test('npx with that file', async () => {
+test('npx runs the tarball', async () => {
   const cached = () =>
     path.join(work, 'cache/_npx', readdirSync(path.join(work, 'cache/_npx'))[0] ?? '', 'node_modules/orrery');
   await expectBoth(cached, 'npx', ['--yes', `file:${tarball}`]);
 });
 
-test('npm install of a git address, into a project and for all: it builds itself at its first start', async () => {
+test('a local or global install from a git URL builds itself on first start', async () => {
   const project = path.join(home, 'project');
   const local = path.join(project, 'node_modules/orrery');
   const address = `git+file://${repository}`;

@@ -3,7 +3,9 @@ import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import manifest from '../../package.json' with { type: 'json' };
 
-/** The mark before Electron's fuses. Their version, their number and their default values follow it. */
+/**
+ * The marker that precedes the fuses in Electron's binary. It is followed by their version, count and default values.
+ */
 export const FUSE_SENTINEL = 'dL7pKGdnNz796PbbjQWNKmHXBZaB9tsX';
 const FUSES = '1010010111';
 

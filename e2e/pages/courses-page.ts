@@ -1,4 +1,4 @@
-/** The five course systems, and what the cluster sees of programs that join. */
+/** The Courses page: the five course systems, and the checks of programs that connect. */
 import { expect, test, type Locator, type Page } from '@playwright/test';
 
 export class CoursesPage {

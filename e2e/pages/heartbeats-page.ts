@@ -1,4 +1,4 @@
-/** The page Heartbeats. */
+/** The Heartbeats page. */
 import type { Locator, Page } from '@playwright/test';
 
 export class HeartbeatsPage {
@@ -12,7 +12,7 @@ export class HeartbeatsPage {
     return this.table.getByRole('row', { name: new RegExp(`^${node} `) });
   }
 
-  /** How old the last beat of a node is. */
+  /** The age of a node's last heartbeat. */
   age(node: string): Locator {
     return this.row(node).getByRole('cell').nth(2);
   }

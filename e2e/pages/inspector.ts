@@ -8,7 +8,7 @@ export class Inspector {
     this.panel = page.getByRole('complementary', { name: 'Selection' });
   }
 
-  /** The tab stays open for whatever is selected next. */
+  /** Opens a tab. It stays open when the selection changes. */
   open(tab: 'Overview' | 'Logs' | 'Faults'): Promise<void> {
     return test.step(`open the tab ${tab}`, () => this.panel.getByRole('tab', { name: tab }).click());
   }
@@ -34,7 +34,7 @@ export class Inspector {
     });
   }
 
-  /** The value beside a name. */
+  /** The value of the field with this label. */
   fact(name: string): Locator {
     return this.panel
       .getByRole('term')

@@ -1,4 +1,4 @@
-/** How long requests take: a chart, and its numbers in a table. */
+/** The Latency page: a chart, and a table of its values. */
 import type { Locator, Page } from '@playwright/test';
 
 export class LatencyPage {

@@ -60,7 +60,7 @@ export class OrreryWindow {
     this.palette = page.getByPlaceholder('Action, node or page');
   }
 
-  /** The link of a page in the rail. */
+  /** A page's link in the navigation rail. */
   link(name: PageName): Locator {
     return this.page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name });
   }
@@ -77,7 +77,7 @@ export class OrreryWindow {
     await expect(this.page.getByRole('navigation', { name: 'Pages' })).toBeVisible();
   }
 
-  /** Waits until the bar says that the cluster runs with all its nodes ready. */
+  /** Waits until the cluster bar shows the cluster as running with all nodes ready. */
   expectRunning(nodes = 9): Promise<void> {
     return test.step(`the bar says running, ${nodes} of ${nodes} ready`, async () => {
       // The cluster may still be starting.
@@ -86,13 +86,13 @@ export class OrreryWindow {
     });
   }
 
-  /** Closes dialogs, the events and the inspector by keys, as far as they are open. */
+  /** Presses Escape to close any open menu, dialog, event list and inspector. */
   async closeAll(): Promise<void> {
     // Each press closes the topmost of menu, dialog, events and selection.
     for (let opened = 0; opened < 4; opened++) await this.page.keyboard.press('Escape');
   }
 
-  /** A message in the corner. */
+  /** A toast notification. */
   notice(text: string): Locator {
     return this.page.getByRole('alert').filter({ hasText: text });
   }

@@ -1,7 +1,7 @@
-/** The two forms with which a person sends requests; they are on several pages. */
+/** The calculator and record forms, which appear on several pages. */
 import { expect, test, type Locator, type Page } from '@playwright/test';
 
-/** A duration as the window writes it. */
+/** Matches a duration as the window formats it. */
 export const DURATION = /^\d[\d.]* (ms|s)$/;
 
 export class Calculator {
@@ -9,7 +9,7 @@ export class Calculator {
   readonly answer: Locator;
   readonly result: Locator;
   readonly copyCurl: Locator;
-  /** How long it took; opens the request. */
+  /** The request's latency; a click opens its trace. */
   readonly took: Locator;
 
   constructor(page: Page) {
@@ -20,7 +20,7 @@ export class Calculator {
     this.took = this.answer.getByRole('button', { name: 'Show this request' });
   }
 
-  /** The worker that computed the answer. */
+  /** The worker that computed the result. */
   worker(): Locator {
     return this.answer.getByRole('button', { name: /^worker-\d+$/ });
   }
@@ -66,7 +66,7 @@ export class RecordBox {
     });
   }
 
-  /** Asks for a record and waits for its value. */
+  /** Reads a record and waits for its value. */
   get(key: string, value: string): Promise<void> {
     return test.step(`get ${key}`, async () => {
       await this.form.getByRole('textbox', { name: 'Key' }).fill(key);

@@ -1,4 +1,4 @@
-/** The page Records. */
+/** The Records page. */
 import { readFileSync } from 'node:fs';
 import { expect, test, type Locator, type Page } from '@playwright/test';
 
@@ -48,7 +48,7 @@ export class RecordsPage {
     return test.step(`read ${key}`, () => this.row(key).getByRole('button', { name: key, exact: true }).click());
   }
 
-  /** Writes the record that is shown again. */
+  /** Overwrites the value of the displayed record. */
   edit(value: string): Promise<void> {
     return test.step('edit', async () => {
       await this.#page.getByRole('button', { name: 'Edit', exact: true }).click();
@@ -79,7 +79,7 @@ export class RecordsPage {
     return this.#page.getByText('Shards and repair').click();
   }
 
-  /** Imports a file; gives the dialog, which shows the results. */
+  /** Imports a file, and returns the dialog that shows the results. */
   import(name: string, text: string, count: number): Promise<Locator> {
     return test.step(`import ${name}`, async () => {
       await this.press('Import');
@@ -92,7 +92,7 @@ export class RecordsPage {
     });
   }
 
-  /** The text of the file that an export saves. */
+  /** Exports records, and returns the text of the saved file. */
   export(prefix: string, format: 'CSV' | 'JSON'): Promise<string> {
     return test.step(`export ${prefix} as ${format}`, async () => {
       await this.press('Export');

@@ -1,4 +1,4 @@
-/** Language, theme and motion of the window. */
+/** The Settings page: language, theme and motion. */
 import { expect, test, type Page } from '@playwright/test';
 
 export const LANGUAGES = { en: 'English', fr: 'Français', es: 'Español' } as const;
@@ -11,7 +11,7 @@ export class SettingsPage {
     this.#page = page;
   }
 
-  /** The page must be open; the name of the field is in the language of the window. */
+  /** The Settings page must already be open. Finds the field by role, because its label is translated. */
   choose(language: Language): Promise<void> {
     return test.step(`choose ${LANGUAGES[language]}`, async () => {
       const html = this.#page.locator('html');

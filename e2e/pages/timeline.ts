@@ -1,4 +1,4 @@
-/** The strip below every page, which opens into the list of events. */
+/** The timeline below every page, which expands into the event list. */
 import { expect, test, type Locator, type Page } from '@playwright/test';
 
 export class Timeline {

@@ -44,7 +44,7 @@ export class TopologyPage {
     });
   }
 
-  /** Cause and time below the name of a dead node. */
+  /** The cause and time of death, shown below a dead node's name. */
   tombstone(node: string): Locator {
     return this.#page.getByTestId(`tombstone-${node}`);
   }
@@ -104,7 +104,7 @@ export class TopologyPage {
   }
 
   showTables(): Promise<void> {
-    return test.step('show the picture as tables', async () => {
+    return test.step('show the graph as tables', async () => {
       await this.#page.getByRole('radiogroup', { name: 'View' }).getByText('Table').click();
       await expect(this.edges).toBeVisible();
     });

@@ -7,7 +7,7 @@ import { interruptTree, spawnTree } from '#main/platform.ts';
 
 export type Result = { code: number | null; stdout: string; stderr: string };
 export type Running = {
-  /** Resolves with the first line of stdout that is not empty; rejects if the command exits without one. */
+  /** Resolves with the first non-empty line of stdout; rejects if the command exits without one. */
   firstLine(): Promise<string>;
   ended: Promise<Result>;
 };
@@ -59,7 +59,7 @@ export class OrreryCommand {
     return result.stdout.trim();
   }
 
-  /** Ends the commands that still run, and resolves with their output. */
+  /** Terminates the commands that are still running, and resolves with their output. */
   interrupt(): Promise<Result[]> {
     for (const child of this.#running.keys()) interruptTree(child);
     return Promise.all(this.#running.values());

@@ -1,7 +1,7 @@
 /**
- * `npm run test:smoke`: the main job on the process runtime, through the command line, on any operating system. Needs
- * neither Docker nor a browser. With `-- --app <installed orrery command>` it checks a package instead: start, spawn and
- * kill a worker, quit. On Linux a package needs a display for that, such as `xvfb-run`.
+ * `npm run test:smoke`: tests the main workflow on the process runtime, through the command line, on any operating
+ * system. Needs neither Docker nor a browser. With `-- --app <installed orrery command>` it checks a package instead:
+ * start, spawn and kill a worker, quit. On Linux a package needs a display for that, such as `xvfb-run`.
  */
 import assert from 'node:assert/strict';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -18,7 +18,7 @@ import { describe, OrreryCommand, type Running } from './orrery-command.ts';
 
 const CLUSTER = 'smoke';
 const UP = ['up', '--engine', 'process', '--workers', '1', '--datanodes', '2', '--name', CLUSTER, '--json'];
-/** Every byte value, so that a conversion of line ends or of the encoding shows. */
+/** Contains every byte value, to detect any conversion of line endings or encoding. */
 const RECORD = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte));
 
 const { app } = parseArgs({ options: { app: { type: 'string' } } }).values;
@@ -92,7 +92,7 @@ async function killWorker(id: string): Promise<void> {
   assert.equal((await processOf(id)).state, 'exited');
 }
 
-/** A node that was killed instead would not exit with 0. */
+/** Checks that a stopped worker exits with code 0, which proves that it was not killed. */
 async function stopGracefully(): Promise<void> {
   const id = await spawnWorker();
   await orrery.run('fault', 'stop', id);
@@ -129,7 +129,7 @@ async function readRecord(): Promise<void> {
 async function runLoadTest(): Promise<void> {
   const args = ['load', '--rate', '20', '--shape', 'constant', '--duration', '2s', '--warmup', '0s', '--json'];
   const result = await orrery.start(...args).ended;
-  // A busy machine rightly makes a run invalid, but every request must still succeed.
+  // On a busy machine the run may be invalid, but every request must still succeed.
   assert.ok(result.code === EXIT.done || result.code === EXIT.invalid, describe(args, result));
   const { sent, ok, failed, invalid } = JSON.parse(result.stdout) as Record<string, unknown>;
   assert.ok(Number(sent) > 0, describe(args, result));
@@ -137,7 +137,9 @@ async function runLoadTest(): Promise<void> {
   if (result.code === EXIT.invalid) console.log(`note    the load test is invalid: ${JSON.stringify(invalid)}`);
 }
 
-/** As the window's Stop button does, after which `up` exits: Windows has no signal to request that. */
+/**
+ * Stop the cluster as the window's Stop button does, which makes `up` exit. Windows has no signal for a graceful stop.
+ */
 async function stop({ up, master }: Cluster): Promise<void> {
   await callPanel(home, 'cluster.stop', { keepAs: CLUSTER });
   const result = await up.ended;

@@ -6,9 +6,9 @@ import axe from 'axe-core';
 export const PART = { all: 'html', page: 'main', side: 'aside', dialog: '[role=dialog]', menu: '[role=menu]' };
 
 /**
- * Checks all rules in the light theme; another theme changes nothing but colours.
- * @param what names it in a failure
- * @param part the selector of what is looked at
+ * Checks all rules in the light theme, and only contrast in the dark one, because a theme changes only colours.
+ * @param what names the view in a failure
+ * @param part selector of the element to check
  */
 export async function expectAccessible(page: Page, what: string, part = PART.page): Promise<void> {
   await expect(page.locator(part).first()).toBeVisible();
@@ -22,9 +22,9 @@ export async function expectAccessible(page: Page, what: string, part = PART.pag
   }
 }
 
-/** The violated rules, each with its elements. */
+/** Returns the violated axe rules, each with the offending elements. */
 async function violations(page: Page, part: string, runOnly: string[]): Promise<string[]> {
-  // Once for each document: it takes longer than the checks.
+  // Inject axe only once per document, because that takes longer than the checks.
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe.source);
   const results = await page.evaluate(
     (asked) => (Reflect.get(globalThis, 'axe') as typeof axe).run(asked.part, { runOnly: asked.runOnly }),

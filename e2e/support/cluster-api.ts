@@ -68,7 +68,7 @@ export class ClusterApi {
     return (await ok(await fetch(`${this.#endpoints[monitor]}/health`))).json() as Promise<Health>;
   }
 
-  /** The numbers of /metrics; those that differ by labels alone are summed. */
+  /** Returns the values of /metrics by name, summed over all labels. */
   async metrics(monitor: 'master' | 'headnode'): Promise<Metrics> {
     const text = await (await ok(await fetch(`${this.#endpoints[monitor]}/metrics`))).text();
     const sums: Metrics = {};

@@ -8,7 +8,7 @@ export class CutSocket {
   readonly #open = new Set<Socket>();
   #server: Server | null = null;
 
-  /** `path`: where to listen; `engine`: the socket of the engine. */
+  /** `path` is the socket to listen on; `engine` is the engine's socket to forward to. */
   constructor(path: string, engine: string) {
     this.#path = path;
     this.#engine = engine;

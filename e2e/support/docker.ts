@@ -57,7 +57,9 @@ export async function leftoversOf(cluster: string): Promise<Leftovers> {
   return { containers: linesOf(containers), networks: linesOf(networks), volumes: linesOf(volumes) };
 }
 
-/** Removes everything that carries the label of `cluster`: after a failure, or when a kept volume has served. */
+/**
+ * Removes all Docker objects labelled with `cluster`. Used after a failure, or when a kept volume is no longer needed.
+ */
 export async function removeAll(cluster: string): Promise<void> {
   const { containers, networks, volumes } = await leftoversOf(cluster);
   if (containers.length > 0) await docker('rm', '--force', '--volumes', ...containers);

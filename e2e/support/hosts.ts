@@ -1,4 +1,4 @@
-/** How a panel is started in each host. */
+/** Starts a panel in each kind of host: a browser, the Electron stub or Electron. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ export const ENGINE = process.env['ORRERY_JOURNEY_ENGINE'] ?? 'docker';
 
 export type Started = {
   child: ChildProcess;
-  /** Address of its web host. */
+  /** The URL of the panel's web server. */
   url: string;
   /** Resolves when the panel reports the cluster ready; rejects if it exits first. */
   ready: Promise<void>;
@@ -55,7 +55,7 @@ export async function startElectron(
   env: NodeJS.ProcessEnv,
   folder = ROOT,
 ): Promise<Started> {
-  // Playwright asks the npm package where Electron is, and the package asks this variable.
+  // Playwright gets Electron's path from the npm package, which reads this variable.
   if (host === 'electron-stub') process.env['ELECTRON_OVERRIDE_DIST_PATH'] = STAND_IN;
   // The stub is headless; real Electron needs a display.
   const screen = host === 'electron-stub' ? { DISPLAY: ':0' } : {};
@@ -85,12 +85,12 @@ function saysReady(child: ChildProcess): Promise<void> {
       createInterface(child.stderr).on('line', (line) => {
         said.push(line);
         if (line === 'the cluster is ready') resolve();
-        // The desktop's window stays open to show why.
+        // On the desktop, the panel does not exit after a failed start; its window stays open to show the error.
         if (line.startsWith('the cluster did not start')) reject(new Error(line));
       });
     child.once('exit', (code) => reject(new Error(`the panel ended with ${code}: ${said.join(' | ')}`)));
   });
-  // Callers awaiting it get the rejection; nobody has to await it.
+  // Avoids an unhandled rejection if no caller awaits `ready`.
   ready.catch(() => {});
   return ready;
 }

@@ -20,9 +20,9 @@ const PANELS_MAX = 40;
 let started = 0;
 
 export type PanelOptions = {
-  /** A folder that an earlier panel used; a fresh one when absent. */
+  /** The data folder of an earlier panel. If omitted, a new one is created. */
   home?: string;
-  /** Further arguments of `serve`. */
+  /** Extra arguments for `serve`. */
   args?: string[];
   env?: Record<string, string>;
 };
@@ -102,7 +102,7 @@ export class Panel {
     return JSON.parse(await this.run('ps', '--json')) as ClusterReport;
   }
 
-  /** The names of the nodes that run, sorted: from Docker, or from the system by an engine of our own. */
+  /** The sorted names of the running nodes, queried from Docker or from a separate `ProcessEngine`. */
   async runningNodes({ cluster }: ClusterReport): Promise<string[]> {
     if (ENGINE === 'docker') return runningContainers(cluster);
     const engine = new ProcessEngine({ home: this.home, bundlesFolder: '' });
@@ -119,7 +119,7 @@ export class Panel {
     return report;
   }
 
-  /** Resolves with the exit code when it has ended, for whatever reason. */
+  /** Resolves with the exit code when the panel exits, for any reason. */
   ended(): Promise<number | null> {
     return this.#exited;
   }
@@ -136,7 +136,7 @@ export class Panel {
     for (const { name } of kept.filter(({ interrupted }) => interrupted)) await this.run('kept', 'delete', name);
   }
 
-  /** SIGKILL, as a crash would. */
+  /** Sends SIGKILL to simulate a crash. */
   async crash(): Promise<void> {
     this.#child.kill('SIGKILL');
     await this.#exited;
@@ -159,13 +159,18 @@ export async function sweep(home: string, panels: Panel[]): Promise<void> {
   rmSync(home, { recursive: true, force: true });
 }
 
-/** Containers and processes of the cluster's nodes that are there, running or not, while the panel runs. */
+/**
+ * Returns the containers (running or not) and processes that remain of the cluster's nodes. Excludes the panel itself.
+ */
 export async function nodesLeft(panel: Panel, { cluster }: ClusterReport): Promise<string[]> {
   const { containers } = await leftoversOf(cluster);
   return [...containers, ...processesWith(`ORRERY_DATA=${panel.home}`)];
 }
 
-/** Fails if anything of a cluster is left in Docker, as a process or on a port, except data that a signal kept. */
+/**
+ * Fails if a cluster left any Docker object, process or listening port behind. Data that was kept after a signal is
+ * deleted first.
+ */
 export async function expectNothingLeft(panel: Panel, { cluster, endpoints }: ClusterReport): Promise<void> {
   expect((await leftoversOf(cluster)).containers, 'containers of the cluster').toEqual([]);
   await panel.deleteKept();
@@ -183,7 +188,7 @@ function processesWith(text: string): string[] {
     try {
       return readFileSync(`/proc/${id}/environ`, 'utf8').includes(text);
     } catch {
-      return false; // It has ended, or it is not ours to look into.
+      return false; // The process has exited, or belongs to another user.
     }
   });
 }

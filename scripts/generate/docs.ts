@@ -1,4 +1,4 @@
-/** Writes the reference pages that follow from code; with --check it fails when a page is out of date. */
+/** Generates the reference pages from the code. With --check, fails if a page is out of date. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
@@ -74,7 +74,7 @@ function commandReference(): string {
   ].join('\n');
 }
 
-/** A page that is written by hand, but for the lines between `<!-- NAME: … -->` and `<!-- end of the NAME -->`. */
+/** Returns `page` with the text between `<!-- NAME: … -->` and `<!-- end of the NAME -->` replaced by `lines`. */
 function withSection(page: string, name: string, lines: readonly string[]): string {
   const text = readFileSync(path.join(root, page), 'utf8');
   const [, before, begin, end, after] =

@@ -1,7 +1,7 @@
 /**
- * Makes every icon of the packages from build/icon.svg: PNGs for Linux, an .ico for Windows, an .icns for
- * macOS (both are containers of PNGs). Run it when the drawing changes; the results are kept in git, so that
- * no build needs a browser. `ORRERY_CHROMIUM` names the Chromium that draws.
+ * Generates all package icons from build/icon.svg: PNGs for Linux, an .ico for Windows and an .icns for macOS (both are
+ * containers of PNGs). Run it when the SVG changes. The results are committed, so that builds need no browser.
+ * `ORRERY_CHROMIUM` selects the Chromium that renders them.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -40,7 +40,7 @@ async function draw(svg: string): Promise<Map<Size, Buffer>> {
   return drawn;
 }
 
-/** A header, an entry of 16 bytes for each picture, the pictures. */
+/** Builds an .ico file: a header, a 16-byte entry per image, then the images. */
 function asIco(pictures: readonly [Size, Buffer][]): Buffer {
   const head = Buffer.alloc(6 + 16 * pictures.length);
   head.writeUInt16LE(1, 2);
@@ -60,7 +60,7 @@ function asIco(pictures: readonly [Size, Buffer][]): Buffer {
   return Buffer.concat([head, ...pictures.map(([, picture]) => picture)]);
 }
 
-/** A header, then for each picture its type and length (both counted in) before it. */
+/** Builds an .icns file. The file and each image start with a type and a length, which includes these 8 bytes. */
 function asIcns(pictures: readonly [string, Buffer][]): Buffer {
   const chunk = (type: string, body: Buffer) => {
     const head = Buffer.alloc(8);

@@ -1,7 +1,8 @@
 /**
- * Makes the data of this release that tests of later ones open: `node scripts/generate/old-data.ts e2e/old-data/version-3.tgz` fills a
- * named cluster of processes, until datanodes, master and headnode have replaced their logs by snapshots. The archive holds
- * the data folder (`home`), a recording, and the answers of this release about its data (`expected.json`). Takes some minutes.
+ * Generates data with this release, for the upgrade tests of later ones. Usage: `node scripts/generate/old-data.ts
+ * e2e/old-data/version-3.tgz`. Fills a named cluster on the process engine until the datanodes, master and headnode
+ * have compacted their logs into snapshots. The archive holds the data folder (`home`), a recording, and this release's
+ * responses for that data (`expected.json`). Takes several minutes.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -28,7 +29,7 @@ import { createPanel } from '#main/panel.ts';
 
 const NAME = 'kept';
 const DATANODES = 3;
-/** Bytes that a datanode writes before it makes a snapshot, with room to spare. */
+/** Enough bytes to make a datanode take a snapshot, with a margin. */
 const REWRITTEN_BYTES = 72 * 1024 * 1024;
 const VALUE_BYTES = 256 * 1024;
 /** Log entries between snapshots. */
@@ -86,7 +87,7 @@ async function fill(master: Send, headnode: Send): Promise<void> {
   await storeRecords(headnode);
   await queueTasks(master);
 
-  // Settings are entries too, and leave nothing else behind.
+  // Fill the logs with settings changes, which add log entries but no other data.
   await repeat(HEADNODE_ENTRIES, (n) => headnode('POST', '/control/detector', { thresholdRoute: 8 + (n % 2) }));
   await repeat(MASTER_ENTRIES, (n) => master('POST', '/control/lines', { quitStops: n % 2 === 0 }));
   await client.call('lines.set', { quitStops: true });
@@ -117,7 +118,7 @@ async function fill(master: Send, headnode: Send): Promise<void> {
   writeFileSync(path.join(folder, 'run.orrery'), gzipSync(writeRecording({ name: 'run', ...recorded })));
 }
 
-/** A student's worker registers, and leaves its steps in the journal. */
+/** Register a student's worker, so that the journal contains its protocol steps. */
 async function student(master: Send): Promise<void> {
   const server = createServer((_, response) => response.end('{}')).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,7 +1,7 @@
 /**
- * Records what a client and a server say to each other, for the tests of the tap's decoders:
+ * Records the traffic between a client and a server, for the tests of the tap's decoders:
  *   node scripts/generate/record-conversation.ts 5672 containers/tap/recorded/rabbitmq.json
- * Let the client connect to the port that is printed. Ctrl-C writes the file.
+ * Connect the client to the printed port. Ctrl-C writes the file.
  */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';

@@ -1,7 +1,6 @@
 /**
- * Makes the recording that comes with Orrery: a real run on this machine's Docker in which something happens
- * all the time. Run it when the journal's events or the samples have changed:
- * node scripts/generate/record-first-look.ts
+ * Generates the recording that ships with Orrery, from a real, eventful run on this machine's Docker. Run it when the
+ * format of journal events or samples changes: `node scripts/generate/record-first-look.ts`
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -33,7 +32,7 @@ const { endpoints } = JSON.parse(await orrery('ps', '--json')) as { endpoints: {
 const send = (method: 'POST' | 'PUT', url: string, body: unknown) =>
   fetch(url, { method, headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) })
     .then((answer) => answer.arrayBuffer())
-    // Some are meant to fail: nodes are killed meanwhile.
+    // Some requests are expected to fail, because nodes are killed during the run.
     .catch(() => undefined);
 
 let recorded = false;
@@ -53,7 +52,7 @@ async function traffic(): Promise<void> {
   }
 }
 
-/** First steps of a new user, in their order. */
+/** The first steps of a new user, in order. */
 async function story(): Promise<void> {
   await delay(8_000);
   await orrery('spawn', 'worker', '2');

@@ -35,13 +35,16 @@ async function developInBrowser(args: string[]): Promise<void> {
 async function linkThroughVite(link: URL): Promise<string> {
   // The Host header is forwarded unchanged, so the backend's session and origin checks apply as usual.
   const proxy: ProxyOptions = { target: link.origin };
-  // Not for the sign-in link: Vite's own WebSocket has the same form, `/?token=`.
+  // Do not proxy WebSockets for the sign-in link, because Vite's own WebSocket also uses `/?token=`.
   const socket = { ...proxy, ws: true };
   const origin = await startVite({ '^/\\?token=': proxy, [KEY_PATH]: proxy, [SOCKET_PATH]: socket, '/guide/': proxy });
   return `${origin}/${link.search}`;
 }
 
-/** Resolves to the server's origin. Vite runs as middleware; alone it would exit on SIGTERM before the cluster is removed. */
+/**
+ * Resolves to the server's origin. Vite runs as middleware, because its standalone server would exit on SIGTERM before
+ * the cluster is removed.
+ */
 async function startVite(proxy: Record<string, ProxyOptions>): Promise<string> {
   const server = createServer().listen(0, HOST);
   await once(server, 'listening');

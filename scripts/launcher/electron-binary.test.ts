@@ -20,7 +20,7 @@ function install(version: string): void {
   writeFileSync(path.join(folder, 'dist', 'electron'), '');
 }
 
-test('the binary is found when it has the version that is asked for', () => {
+test('the binary is found when it has the required version', () => {
   install('45.4.1');
   expect(electronPath(modules)).toBe(path.join(folder, 'dist', 'electron'));
 });
@@ -29,7 +29,7 @@ test.each([
   ['nothing is installed', () => {}],
   ['an older version is', () => install('44.0.0')],
   ['the executable is missing', () => (install('45.4.1'), rmSync(path.join(folder, 'dist', 'electron')))],
-])('it is not there when %s', (_, arrange) => {
+])('the binary is not found when %s', (_, arrange) => {
   arrange();
   expect(electronPath(modules)).toBeNull();
 });
@@ -41,6 +41,6 @@ test.each([
   [{ DISPLAY: ':0' }, 'linux', 0, 'Electron does not run as root'],
   [{}, 'darwin', 501, null],
   [{}, 'win32', undefined, null],
-])('with %j on %s as user %s, what is in the way of a window: %s', (env, platform, userId, expected) => {
+])('with %j on %s as user %s, the reason why no window can open is: %s', (env, platform, userId, expected) => {
   expect(windowObstacle(env, platform, userId)).toBe(expected);
 });

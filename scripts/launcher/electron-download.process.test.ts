@@ -13,7 +13,7 @@ const { version } = JSON.parse(readFileSync('node_modules/electron/package.json'
 const FILE = `electron-v${version}-${process.platform}-${process.arch}.zip`;
 const ARCHIVE = archiveOf({ electron: Buffer.alloc(300_000, 'electron'), version: Buffer.from(version) });
 
-/** A zip archive of files that are not compressed. */
+/** Builds an uncompressed zip archive. */
 function archiveOf(files: Record<string, Buffer>): Buffer {
   const parts: Buffer[] = [];
   const directory: Buffer[] = [];
@@ -89,7 +89,7 @@ function expectInstalled(): void {
   expect(existsSync(path.join(modules, '.cache/orrery/electron'))).toBe(false);
 }
 
-test('over a line that breaks again and again, it goes on where it was', async () => {
+test('the download resumes after each dropped connection', async () => {
   bytesEach = 120_000;
   expect(await fetchElectron(modules)).toBeNull();
   expectInstalled();
@@ -98,13 +98,13 @@ test('over a line that breaks again and again, it goes on where it was', async (
   expect(offsets).toEqual(offsets.toSorted((a, b) => a - b));
 });
 
-test('from a mirror that does not say how much comes', async () => {
+test('the download works without Content-Length', async () => {
   isSized = false;
   expect(await fetchElectron(modules)).toBeNull();
   expectInstalled();
 });
 
-test('an attempt that fails says why, and the next one goes on from there', async () => {
+test('a failed download reports the reason, and the next attempt resumes it', async () => {
   [bytesEach, connections] = [120_000, 1];
   expect(await fetchElectron(modules)).toMatch(/^127\.0\.0\.1:\d+ does not answer \(\w+/);
   expect(electronPath(modules)).toBeNull();
@@ -114,7 +114,7 @@ test('an attempt that fails says why, and the next one goes on from there', asyn
   expect(asked).toEqual([expect.stringMatching(/ [1-9]\d+$/)]);
 });
 
-test('through a proxy, which alone knows the way', async () => {
+test('the download uses a proxy when only the proxy can reach the mirror', async () => {
   const proxy = createServer();
   const tunnels: string[] = [];
   proxy.on('connect', (request: IncomingMessage, client: Socket) => {

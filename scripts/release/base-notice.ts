@@ -1,4 +1,4 @@
-/** The licence notice of an offline base image, which contains libraries of the system that made it. */
+/** The licence notice of an offline base image, which contains libraries from the system that built it. */
 import { parseEnv } from 'node:util';
 
 const SOURCE_URLS: Readonly<Record<string, string>> = {

@@ -88,7 +88,7 @@ test.each([
     'Fedora 44',
     'https://fedoraproject.org/',
   ],
-])('the notice of a base names the system that made it: %j', (osRelease, system, url) => {
+])('a base image’s notice names the system that built it: %j', (osRelease, system, url) => {
   expect(baseNotice('amd64', osRelease, ['glibc/2.39'])).toContain(
     `${system}. Their sources are available from:\n${url}\n`,
   );

@@ -1,7 +1,7 @@
 /**
- * Makes the base image that packages bring along (src/main/engine/docker/bundled-base.ts) from this machine's Node
- * and C library, on Linux: build/base/linux-<processor>.tar.zst with its hash and its licence notice. Usage: offline-base.ts [level],
- * the level of zstd, 1 to 19.
+ * Builds the base image that ships in the packages (src/main/engine/docker/bundled-base.ts) from this machine's Node
+ * and C library. Linux only. Writes build/base/linux-<processor>.tar.zst with its hash and licence notice. Usage:
+ * `offline-base.ts [level]`, where `level` is the zstd level, 1 to 19.
  */
 import { spawnSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
@@ -14,7 +14,7 @@ import { planOfflineBase, stripped } from '#main/engine/docker/docker-base.ts';
 import { tarOf } from '#main/engine/docker/tar-entries.ts';
 import { baseNotice } from './base-notice.ts';
 
-/** Processors as Node and as Docker call them. */
+/** Maps Node's architecture names to Docker's. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' };
 
 const root = path.resolve(import.meta.dirname, '../..');

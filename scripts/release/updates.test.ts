@@ -15,7 +15,7 @@ async function publishOf(repository: string | undefined, certificate: string | u
   return [config.publish, config.linux.publish];
 }
 
-test('only packages that were signed by a release know where to look for updates', async () => {
+test('only signed release packages have an update source', async () => {
   expect(await publishOf(undefined, undefined)).toEqual([null, null]);
   expect(await publishOf('somebody/fork', undefined)).toEqual([null, null]);
   expect(await publishOf(undefined, 'certificate')).toEqual([null, null]);

@@ -26,7 +26,7 @@ test('actions are pinned to commits', () => {
   for (const action of used) expect(action).toMatch(/^[\w/-]+@[0-9a-f]{40}$/);
 });
 
-test('a release is published as a draft only, and signed only with what the repository has', () => {
+test('a release is published only as a draft, and signing depends on a configured certificate', () => {
   const text = read(RELEASE);
   expect(text).toMatch(/gh release create "\$TAG" --draft /);
   expect(text).not.toMatch(/--publish always/);

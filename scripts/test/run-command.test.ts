@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { WAIT_TIMEOUT_MS } from './timeouts.ts';
 
-/** Runs a Node program by `runCommand` in a process of its own, which must end by itself. */
+/** Runs a Node program through `runCommand` in a separate process, which must exit by itself. */
 function run(program: string, options: { limitMs?: number; graceMs?: number } = {}) {
   const script = `
     const { runCommand } = await import(${JSON.stringify(new URL('run-command.mjs', import.meta.url).href)});
@@ -16,14 +16,14 @@ function run(program: string, options: { limitMs?: number; graceMs?: number } = 
   return stdout;
 }
 
-test('a command that ends gives its exit code and all of its output', () => {
+test('a finished command returns its exit code and all its output', () => {
   expect(run('console.log("one"); console.error("two"); process.exitCode = 3')).toMatch(
     /^(?=[^]*one\n)(?=[^]*two\n)[^]*code 3\n$/,
   );
   expect(run('')).toBe('code 0\n');
 });
 
-test('a command that leaves a process with its output open fails, and does not hang', () => {
+test('a command whose leftover child keeps stdout open fails instead of hanging', () => {
   const leave = `
     const { spawn } = require('node:child_process');
     const left = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'inherit', detached: true });

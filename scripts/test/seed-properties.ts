@@ -1,4 +1,4 @@
-/** Property tests try the same cases each time, so that a failure belongs to the change that caused it. */
+/** Fixes the seed of property tests, so that a failure appears with the change that caused it. */
 import fc from 'fast-check';
 
 fc.configureGlobal({ seed: 1 });

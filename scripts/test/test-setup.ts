@@ -1,4 +1,4 @@
-/** For every run of tests, however it was started. */
+/** Setup for every test run, however it was started. */
 import { takeTemporaryFolder } from './temporary-folder.mjs';
 
 /** Global setup. Fails on an old Node, which the tests may get when a tool is started without an npm script. */

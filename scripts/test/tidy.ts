@@ -1,6 +1,6 @@
 /**
- * House rules that no linter knows. Each rule is a function from the sources to complaints;
- * `npm run check` fails when there is one.
+ * Project rules that no linter covers. Each rule maps the source files to a list of violations; `npm run check` fails
+ * if there are any.
  */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,14 +12,14 @@ type Rule = (sources: Source[]) => string[];
 const root = path.resolve(import.meta.dirname, '../..');
 const read = (name: string): string => readFileSync(path.join(root, name), 'utf8');
 
-/** All but what .gitignore leaves out. Git itself may not be here. */
+/** All source files except those in .gitignore. Does not use Git, which may not be installed. */
 const ignored = read('.gitignore').match(/^[^*\n]+(?=\/$)/gm) ?? [];
 const files = globSync('**/*.*', {
   cwd: root,
   exclude: (name) => ignored.some((folder) => `/${name.replaceAll('\\', '/')}`.endsWith(`/${folder}`)),
 }).map((name) => name.replaceAll('\\', '/'));
 
-/** Every folder of code has its line in the README.md of `src` or `containers`. */
+/** Every source folder must be listed in the README.md of `src` or `containers`. */
 const foldersAreNamed: Rule = (sources) => {
   const folders = new Set(
     sources
@@ -33,7 +33,7 @@ const foldersAreNamed: Rule = (sources) => {
   });
 };
 
-/** Every dependency is pinned exactly and has its reason. */
+/** Every dependency must be pinned to an exact version and justified in docs/dependencies.md. */
 const dependenciesHaveReasons: Rule = () => {
   const manifest = JSON.parse(read('package.json')) as Record<string, Record<string, string> | undefined>;
   const reasons = read('docs/dependencies.md');
@@ -88,7 +88,7 @@ const testSupportStaysInTests: Rule = (sources) =>
       ),
     );
 
-/** The folders of the master and what uses it, lowest first: each imports only from itself and from those before it. */
+/** The layers of the master and its dependents, lowest first. A folder may import only from itself and lower layers. */
 const MASTER_LAYERS = [
   'master/queue',
   'master/workers',

@@ -3,11 +3,14 @@
  * sets a shorter one.
  */
 
-/** One awaited condition: `expect.poll`, a locator, a `waitFor`. */
+/** Timeout for one awaited condition: `expect.poll`, a locator, a `waitFor`. */
 export const WAIT_TIMEOUT_MS = 120_000;
-/** One test or hook. */
+/** Timeout for one test or hook. */
 export const TEST_TIMEOUT_MS = 600_000;
-/** A task that must still be running when the test takes its next step. Tests wait for its end, so it is not longer. */
+/**
+ * Duration of a task that must still be running at the test's next step. Kept this short because tests wait for it to
+ * finish.
+ */
 export const LONG_TASK_MS = 15_000;
-/** One stage of the runner. */
+/** Timeout for one stage of the test runner. */
 export const STAGE_TIMEOUT_MS = 3_600_000;

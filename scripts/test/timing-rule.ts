@@ -1,7 +1,9 @@
-/** House rule: no test depends on the speed of the machine. */
+/** Project rule: no test may depend on the speed of the machine. */
 
 const TEST_FILE = /\.(test|spec|cases)\.tsx?$|^e2e\/(pages|support)\/|^e2e\/fixtures\.ts$/;
-/** On the line before, this comment and its reason allow a use of real time that cannot fail on a slow machine. */
+/**
+ * A comment that exempts the next line, with a reason. Meant for uses of real time that cannot fail on a slow machine.
+ */
 const EXEMPTION = /^\s*\/\/ Real time: \S/;
 
 const SLEEP = 'sleeps; await an event or use a virtual clock';
@@ -13,7 +15,7 @@ const PATTERNS: [RegExp, string][] = [
   [/new Promise(<\w+>)?\(\((\w+)\) => (void )?setTimeout\(\2\b/, SLEEP],
   [/await (sleep|delay|setTimeout)\(/, SLEEP],
   [/(performance\.now|Date\.now|hrtime\.bigint|monotonicMs)\(\) - (start|beg[aiu]n|before|since|t0)/i, ELAPSED],
-  // Only as a runner's option: `timeout` is also a field of scenarios and load plans.
+  // Match `timeout` only as a test runner option, because it is also a field of scenarios and load plans.
   [/\{ ((tags|scope|encoding|interval): [^{}]*, )?timeout: \d[\d_]{3,}(, interval: [\d_]+)? \}/, TIMEOUT],
   [/(test\.setTimeout|AbortSignal\.timeout)\(\d/, TIMEOUT],
   [/^( {2})?\}, \d\d+_000\);$/, TIMEOUT],

@@ -16,7 +16,7 @@ const recording: Recording = {
   ],
 };
 
-test('what is written is read', () => {
+test('a recording survives a write and read round trip', () => {
   expect(readRecording(writeRecording(recording))).toEqual(recording);
 });
 
@@ -28,7 +28,7 @@ test('a recording of a Compose project keeps its connections', () => {
   expect(readRecording(writeRecording(ofProject))).toEqual(ofProject);
 });
 
-test('names and reasons of version 1 become those of today', () => {
+test('version 1 names and reasons are upgraded', () => {
   const step = { atMs: 100, guest: 'pulling', node: null, peer: 'w1', step: 'ask', ok: true };
   const dead = { type: 'view-changed', view: { shard: 1 }, reason: 'datanode-2 is dead' };
   const bodies = [
@@ -51,7 +51,7 @@ test('names and reasons of version 1 become those of today', () => {
   expect(samples).toMatchObject({ samples: [{ sample: { externalSteps: { steps: [{ external: 'pulling' }] } } }] });
 });
 
-test('events are found by their time', () => {
+test('events are selected by time', () => {
   expect(eventsUntil(recording, 99)).toEqual([]);
   expect(eventsUntil(recording, 200).map(({ seq }) => seq)).toEqual([1, 2]);
   expect(eventsUntil(recording, 300).map(({ seq }) => seq)).toEqual([1, 2, 3]);
@@ -63,11 +63,11 @@ test.each([
   ['no JSON', 'orrery'],
   ['a damaged line', `${writeRecording(recording)}\n{"atMs":`],
   ['an item without a time', `${writeRecording(recording)}\n{"events":[]}`],
-])('%s is refused', (_, text) => {
+])('%s is rejected', (_, text) => {
   expect(() => readRecording(text)).toThrow(expect.objectContaining({ code: 'bad-recording' }));
 });
 
-test('one of a later release is refused by its version', () => {
+test('a newer format version is rejected', () => {
   const later = writeRecording(recording).replace('"version":2', '"version":3');
   expect(() => readRecording(later)).toThrow(expect.objectContaining({ code: 'format-unknown' }));
 });

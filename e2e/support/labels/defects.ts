@@ -15,7 +15,7 @@ const intersection = (a: Box, b: Box) => ({
   height: Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top),
 });
 
-/** `left` does not start to the right of `right`. */
+/** Requires that `left` starts at or before `right`. */
 function defectOfPair(left: Label, right: Label): string[] {
   if (left.visible === null || right.visible === null || left.layer !== right.layer) return [];
   const { width, height } = intersection(left.visible, right.visible);

@@ -1,4 +1,4 @@
-/** Set-up shared by the tests of the bridge. */
+/** Shared setup for the RPC tests. */
 import { OrreryError } from '#protocol/errors.ts';
 import { contract, type Client, type Handlers, type Method } from '../contract.ts';
 import type { JournalEvent } from '#core/state/journal.ts';

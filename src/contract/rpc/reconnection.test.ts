@@ -7,7 +7,7 @@ import { createMemoryPair, type MemoryPair } from './memory-channel.ts';
 import { serveChannel } from './server.ts';
 import { event, fakeHandlers, flush, forever, readSome, reason, settled, setUp } from './bridge.testing.ts';
 
-/** Mostly messages and reads, some cuts. */
+/** A random step: usually a message delivery or a read, rarely a disconnection. */
 const move = fc.oneof(
   { weight: 20, arbitrary: fc.constant('toServer' as const) },
   { weight: 40, arbitrary: fc.constant('toClient' as const) },
@@ -16,7 +16,7 @@ const move = fc.oneof(
 );
 
 describe('a lost connection', () => {
-  test('rejects pending calls, is told to listeners and restored', async () => {
+  test('rejects pending calls, notifies listeners and is restored', async () => {
     let asked = 0;
     const { client, pair } = setUp({
       'cluster.kept': () => (asked++ === 0 ? new Promise(() => {}) : Promise.resolve([])),
@@ -31,7 +31,7 @@ describe('a lost connection', () => {
     expect(states).toEqual([false, true, false, true]);
   });
 
-  test('is noticed although nobody closed it, and not for a panel that has nothing to say', async () => {
+  test('is detected by the keep-alive, which does not drop an idle server', async () => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     try {
       let hangs = false;
@@ -70,7 +70,7 @@ describe('a lost connection', () => {
     }
   });
 
-  test('does not lose or repeat an item of the journal, wherever it is cut', async () => {
+  test('neither loses nor repeats journal items, wherever it is cut', async () => {
     const produced: number[] = [];
     const { client, pair, pairs } = setUp(
       {
@@ -100,7 +100,7 @@ describe('a lost connection', () => {
     expect(produced.length).toBeGreaterThan(300);
   });
 
-  test('nor under any interleaving of messages, reads and cuts, and never sends ahead of the window', async () => {
+  test('preserves order and the flow-control window under any interleaving of messages, reads and cuts', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(move, { minLength: 50, maxLength: 400 }), async (moves) => {
         let furthest = 0;
@@ -144,7 +144,7 @@ describe('a lost connection', () => {
     );
   });
 
-  test('asks for no more than the room that is left', async () => {
+  test('reopens a stream with only the remaining credits', async () => {
     const opened: unknown[] = [];
     let produced = 0;
     const { client, pair, pairs } = setUp({
@@ -165,7 +165,7 @@ describe('a lost connection', () => {
     await items.return?.();
   });
 
-  test('is retried later and later, and calls during a failed attempt are refused', async () => {
+  test('is retried with exponential backoff, and calls during a failed attempt are rejected', async () => {
     const { client, pair, sleeps, refuseNext, pairs } = setUp({ 'cluster.kept': () => Promise.resolve([]) });
     await client.call('cluster.kept', undefined);
     refuseNext(8);
@@ -175,7 +175,7 @@ describe('a lost connection', () => {
     expect(sleeps).toEqual([25, 50, 100, 200, 400, 800, 1_000, 1_000, 1_000]);
   });
 
-  test('stays lost after close', async () => {
+  test('is not restored after close', async () => {
     const { client, pairs } = setUp({
       'samples.follow': async function* () {
         yield await new Promise<never>(() => {});

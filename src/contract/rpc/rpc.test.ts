@@ -6,7 +6,7 @@ import { serveChannel } from './server.ts';
 import { event, fakeHandlers, flush, forever, readSome, reason, settled, setUp } from './bridge.testing.ts';
 
 describe('calls', () => {
-  test('answer with what the handler returns, defaults of the contract filled in', async () => {
+  test('return the handler’s result and fill in the contract’s defaults', async () => {
     const inputs: unknown[] = [];
     const { client } = setUp({
       'cluster.start': (input) => {
@@ -18,7 +18,7 @@ describe('calls', () => {
     expect(inputs).toEqual([{ engine: 'auto', workers: 5, datanodes: 4, name: null, coursePorts: [] }]);
   });
 
-  test('answered out of order reach their askers', async () => {
+  test('get the right responses when these arrive out of order', async () => {
     const responses = new Map<string, (node: string) => void>();
     const { client, pair } = setUp(
       {
@@ -47,7 +47,7 @@ describe('calls', () => {
     expect(error).toMatchObject({ code: 'unknown-node', details: { node: 'worker-9' }, definite: true });
   });
 
-  test('say nothing of a fault but that there was one, and tell the panel all', async () => {
+  test('hide an unexpected error’s details from the client, and pass them to onFault', async () => {
     const faults: unknown[] = [];
     const { client } = setUp(
       { 'cluster.kept': () => Promise.reject(new Error('password is 1234')) },
@@ -66,14 +66,14 @@ describe('calls', () => {
     ['an unknown method', 'nodes.eat', {}, /nodes\.eat/],
     ['a name every object has', 'constructor', {}, /constructor/],
     ['a stream', 'samples.follow', undefined, /is a stream/],
-  ])('with %s are refused before any handler runs', async (_, method, input, text) => {
+  ])('with %s are rejected before any handler runs', async (_, method, input, text) => {
     const { client } = setUp({ 'tasks.batches': () => Promise.resolve([]) });
     const call = client.call as (method: string, input: unknown) => Promise<unknown>;
     const error = await reason(call(method, input));
     expect(error).toMatchObject({ code: 'bad-request', details: { reason: expect.stringMatching(text) } });
   });
 
-  test('aborted tell the handler and reject with the reason', async () => {
+  test('signal an abort to the handler and reject with its reason', async () => {
     let seen: AbortSignal | undefined;
     const { client } = setUp({
       'cluster.kept': (_, context) => {
@@ -90,7 +90,7 @@ describe('calls', () => {
     expect(seen?.aborted).toBe(true);
   });
 
-  test('tell the handler on whose behalf they come', async () => {
+  test('pass the actor to the handler', async () => {
     const actors: unknown[] = [];
     const { client } = setUp(
       {
@@ -107,7 +107,7 @@ describe('calls', () => {
 });
 
 describe('streams', () => {
-  test('deliver every item in order and end with their sender', async () => {
+  test('deliver every item in order and end when the producer ends', async () => {
     const { client } = setUp({
       'journal.follow': async function* () {
         for (let seq = 1; seq <= 1_000; seq += 1) yield [event(seq)];
@@ -117,7 +117,7 @@ describe('streams', () => {
     expect(seen).toEqual(Array.from({ length: 1_000 }, (_, index) => index + 1));
   });
 
-  test('produce no more than a window ahead of a reader that stands still', async () => {
+  test('produce at most one window ahead of a stalled reader', async () => {
     let produced = 0;
     const { client, pair } = setUp(
       {
@@ -144,7 +144,7 @@ describe('streams', () => {
     await items.return?.();
   });
 
-  test.each(['break', 'abort'] as const)('left by %s end their sender', async (how) => {
+  test.each(['break', 'abort'] as const)('stop their producer on %s', async (how) => {
     let ended = false;
     const { client } = setUp({
       'samples.follow': async function* (_, signal) {
@@ -167,7 +167,7 @@ describe('streams', () => {
     expect({ items, ended }).toEqual({ items: 1, ended: true });
   });
 
-  test('are let go even when their sender ignores the abort', async () => {
+  test('are released even if their producer ignores the abort', async () => {
     const { client, pair } = setUp({
       'samples.follow': async function* () {
         yield [];
@@ -180,7 +180,7 @@ describe('streams', () => {
     expect(await reason(client.call('cluster.kept', undefined))).toMatchObject({ code: 'no-cluster' });
   });
 
-  test('throw the error of their sender after the items before it', async () => {
+  test('throw the producer’s error after the preceding items', async () => {
     const { client } = setUp({
       'journal.follow': async function* () {
         yield [event(1)];
@@ -196,7 +196,7 @@ describe('streams', () => {
   });
 });
 
-describe('a peer that speaks nonsense', () => {
+describe('a misbehaving peer', () => {
   test.each([
     'nonsense',
     '[]',
@@ -204,7 +204,7 @@ describe('a peer that speaks nonsense', () => {
     '{"t":"call","id":0,"method":"cluster.kept"}',
     '{"t":"open","id":1,"method":"samples.follow","credits":1000}',
     '{"t":"call","id":1,"method":"cluster.kept","extra":1}',
-  ])('is hung up on by the server: %s', (text) => {
+  ])('is disconnected by the server: %s', (text) => {
     const pair = createMemoryPair();
     serveChannel(pair.server, fakeHandlers());
     let closed = false;
@@ -215,7 +215,7 @@ describe('a peer that speaks nonsense', () => {
   });
 
   test.each(['nonsense', 'null', '{"t":"item"}', '{"t":"error","id":1}'])(
-    'is hung up on by the client, which dials again: %s',
+    'is disconnected by the client, which reconnects: %s',
     async (text) => {
       const { pair, pairs } = setUp({});
       await settled();
@@ -225,7 +225,7 @@ describe('a peer that speaks nonsense', () => {
     },
   );
 
-  test('cannot open without end', async () => {
+  test('cannot exceed the limit on concurrent requests', async () => {
     const pair = createMemoryPair();
     serveChannel(pair.server, fakeHandlers({ 'cluster.kept': () => new Promise(() => {}) }));
     const replies: string[] = [];
@@ -235,7 +235,7 @@ describe('a peer that speaks nonsense', () => {
     expect(replies.map((text): unknown => JSON.parse(text))).toMatchObject([{ t: 'error', id: 513, code: 'too-many' }]);
   });
 
-  test('takes its handlers with it when it goes', async () => {
+  test('has its handlers aborted when it disconnects', async () => {
     let signal: AbortSignal | undefined;
     const pair = createMemoryPair();
     serveChannel(
