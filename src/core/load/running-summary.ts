@@ -17,7 +17,10 @@ export class RunningSummary {
   /** Rows that are not part of `#merged` yet, by second. */
   readonly #recent = new Map<number, LoadSecond>();
   #merged: LoadSecond | null = null;
-  /** Rows before this second are part of `#merged`, unless they are still in `#recent`. Warm-up rows are ignored. */
+  /**
+   * Rows before this second have been merged into `#merged`, except warm-up rows and rows with requests still in
+   * flight, which stay in `#recent`.
+   */
   #settledTo = 0;
 
   constructor(plan: LoadPlan) {

@@ -2,8 +2,9 @@
  * Schedules the requests of a load test. An open loop sends on a schedule, regardless of responses. In a closed loop,
  * each simulated user waits for its response before it sends again. The caller owns the sockets and timers.
  *
- * `now` is monotonic time. Run time is `now - clock.offsetMs`: it is 0 at the end of the warm-up, and excludes pauses.
- * A slot is the number under which `flights` tracks a request in flight.
+ * - `now` is monotonic time.
+ * - *Run time* is `now - clock.offsetMs`. It is 0 at the end of the warm-up, and excludes pauses.
+ * - A *slot* is the index that identifies a request while it is in flight.
  */
 import type { Random } from '#protocol/step.ts';
 import { createArrivals, type Arrivals } from './arrival-schedule.ts';

@@ -14,17 +14,16 @@ import { nodeName } from '../state/node-names.ts';
  */
 export type Intent = 'running' | 'killed' | 'stopped' | 'restarting' | 'draining' | 'removed';
 
-/**
- * The desired state of one node. `heldDown` prevents the automatic restart of a master or headnode. `host` is the
- * node's machine in a multi-host cluster, assigned at its first launch. `isPinned` means that the node may run only on
- * that host.
- */
+/** The desired state of one node. */
 export type DesiredNode = {
   node: string;
   role: Role;
   intent: Intent;
+  /** Prevents the automatic restart of a master or headnode. */
   heldDown: boolean;
+  /** The node's machine in a multi-host cluster, assigned at its first launch. */
   host?: string | undefined;
+  /** Whether the node may run only on `host`. */
   isPinned?: boolean | undefined;
 };
 

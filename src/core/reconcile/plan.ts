@@ -22,8 +22,8 @@ export type PlanTimings = {
   backoffFirstMs: number;
   backoffMaxMs: number;
   /**
-   * How long a node may drain before it is removed anyway. A worker's limit exceeds the time that the master allows for
-   * its last task. Datanodes get more time, because their replicas have to move.
+   * How long a node may drain before it is removed anyway. For a worker, this is longer than the master allows its last
+   * task to run. Datanodes get more time, because their replicas have to move.
    */
   drainTimeoutMs: Record<SpawnableRole, number>;
 };
@@ -44,11 +44,7 @@ const CRASHES_REPORTED = 3;
  */
 const NOTIFY_GRACE_MS = 1_000;
 
-/**
- * The observed state of a node: fields of its snapshot, plus the supervisor's bookkeeping (`NodeNotes`). `notified`
- * means that the monitor has been notified of the node's latest start or exit. `notifying` means that this notification
- * is in flight. `notBeforeMs` defers the next action on the node's container.
- */
+/** The observed state of a node: fields of its snapshot, plus the supervisor's bookkeeping (`NodeNotes`). */
 export type ObservedNode = NodeNotes & {
   node: string;
   engineState: EngineState;
@@ -122,7 +118,8 @@ function planReplacement(
   { node, monitorState, wasReady }: ObservedNode,
   result: Plan,
 ): void {
-  // A restarted master has no state for a worker that cannot reach it. If that worker was ready before, it is lost too.
+  // After the master restarts, it has no state for a worker that cannot reach it. Such a worker counts as lost too, if
+  // it was ready before.
   const isLost = monitorState === 'dead' || (monitorState === null && wasReady);
   if (role === 'worker' && isPinned !== true && intent === 'running' && isLost)
     result.actions.push({ kind: 'replace', node });

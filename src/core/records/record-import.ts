@@ -63,11 +63,12 @@ function fieldOf(name: string): Field | null {
   return Object.hasOwn(FIELDS, normalised) ? FIELDS[normalised as keyof typeof FIELDS] : null;
 }
 
-/**
- * The fields of one row. `Entry.readings` normally holds one version of them. If a CSV row has spaces around unquoted
- * cells, it holds two: untrimmed, then trimmed.
- */
+/** The fields of one row. */
 type Fields = Partial<Record<Field, unknown>>;
+/**
+ * A parsed row. `readings` normally has one element. If a CSV row has spaces around unquoted cells, it has two: the
+ * untrimmed fields, then the trimmed ones.
+ */
 type Entry = { line: number; error: OrreryError | null; readings: Fields[] };
 type Content = { key: string; contentType: string; value: Uint8Array };
 

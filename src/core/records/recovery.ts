@@ -1,7 +1,6 @@
 /**
  * Derives missing replicas, re-replication progress and the cause of each repair from the store's history. A repair is
- * one transfer that creates a replica; its `end` is null while it runs. `store.short` lists the under-replicated
- * shards. A `Loss` is the removal of replicas from a shard, and a `NodeEnd` is the timeline of a datanode's exit.
+ * one transfer that creates a replica. `store-history.ts` documents the types.
  */
 import type { RecoveryProgress, ShardView, StoreReason } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '../state/cluster-snapshot.ts';

@@ -1,7 +1,6 @@
 /**
- * Reducer for the record store's history. It never mutates its input, and reuses the objects that did not change. In
- * the history, `short` holds the under-replicated shards, and `ends` the last exit of each datanode (`backAtMs` is its
- * relaunch). A repair's `end` is null while it runs.
+ * Reducer for the record store's history, whose fields `store-history.ts` documents. It never mutates its input, and
+ * reuses the objects that did not change.
  */
 import type { MonitorEvent, ShardView, StoreSnapshot } from '#protocol/stream.ts';
 import type { JournalBody } from '../state/journal.ts';

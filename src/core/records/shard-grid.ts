@@ -5,9 +5,10 @@ import { compareNodes } from '../state/node-names.ts';
 import type { StoreHistory } from './store-history.ts';
 
 /**
- * A datanode's role in one shard. `joiner`: it is receiving a new replica. `missing`: it lost its replica, and the
- * shard is still under-replicated. `none`: the shard is not assigned to it. A node that is not ready keeps its role,
- * and its row is marked `isAway`.
+ * A datanode's role in one shard. A node that is not ready keeps its role, and its row is marked `isAway`.
+ * - `joiner`: it is receiving a new replica.
+ * - `missing`: it lost its replica, and the shard is still under-replicated.
+ * - `none`: the shard is not assigned to it.
  */
 export type CellState = 'primary' | 'secondary' | 'joiner' | 'missing' | 'none';
 export type ShardCell = { shard: number; state: CellState };

@@ -63,8 +63,8 @@ export function assign(rows: readonly (readonly Choice[])[], columns: number): I
     if (freeColumn >= 0) {
       for (const column of occupied)
         potential[column] = (potential[column] ?? 0) + (distance[column] ?? 0) - pathLength;
-      // Apply the augmenting path: walk it backwards from the free column, and give each row on it the column that it
-      // reached.
+      // Apply the augmenting path. Walk it backwards from the free column, and assign each column to the row from which
+      // the search reached it.
       for (let column = freeColumn; ;) {
         const row = (previous[column] ?? 1) - 1;
         const formerColumn = columnOf[row] ?? -1;

@@ -40,9 +40,9 @@ export type CallRow = {
 };
 
 /**
- * A call with its position on the tree's timeline. `shiftMs` converts this caller's timestamps to the clock of the root
- * request's caller. `isAwaited` is false if the call ends after one of its ancestors, and so adds nothing to the
- * response time.
+ * A call with its position on the tree's timeline.
+ * - `shiftMs` converts the timestamps of this call's caller to the clock of the root request's caller.
+ * - `isAwaited` is false if the call ends after one of its ancestors, and so adds nothing to the response time.
  */
 type PlacedCall = { tree: RequestTree; shiftMs: number; isCentred: boolean; isAwaited: boolean };
 

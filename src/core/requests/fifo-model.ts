@@ -28,13 +28,13 @@ type Trigger = { kind: string; request: Call };
 type TransitionRatios = ReadonlyMap<string, number>;
 
 /**
- * How many times the event loop is simulated. The first replay lets any trigger cause any call. Each later one forbids
- * the trigger-to-call transitions that were rare in the replay before.
+ * How many times the event loop is simulated. In the first replay, any trigger can cause any call. Each later replay
+ * forbids the pairs of trigger kind and call kind that were rare in the previous replay.
  */
 const REPLAYS = 3;
 /**
- * If a kind of trigger leads to a kind of call less often than this, those links are assumed to be errors. The next
- * replay forbids them.
+ * Minimum ratio in `TransitionRatios`. A rarer transition is assumed to be a wrong link, and the next replay forbids
+ * it.
  */
 const MIN_TRANSITION_RATIO = 0.2;
 /**

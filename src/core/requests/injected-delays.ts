@@ -14,7 +14,8 @@ export function withInjectedDelays(
   tree: RequestTree,
   { faults, nodes }: Pick<ClusterSnapshot, 'faults' | 'nodes'>,
 ): RequestTree {
-  // `held` lists the fault's rules. Each rule covers one direction of traffic.
+  // Collect the rules that the taps would apply (`held`) for each link fault. Each rule covers one direction of
+  // traffic.
   const rules = faults.flatMap(({ fault, spec }) =>
     spec.kind === 'link' ? tapRulesOf(fault, spec, nodes, ALL_TAPPED, 0).held : [],
   );

@@ -44,8 +44,7 @@ export function linkByTiming(
 ): InferredLink[] {
   const parents = inbound.map((request, column): Parent => ({ request, column, children: [] }));
   const parentOf = new Map<Call | null, Parent>(parents.map((parent) => [parent.request, parent]));
-  // Use only calls that end (`returnedMs`) before their parent responds (`repliedMs`). The timing model covers no
-  // others.
+  // Skip calls that end after their parent has responded, because the timing model does not cover them.
   for (const { call, parent } of knownLinks)
     if (parent !== null && call.returnedMs <= parent.repliedMs + NOISE_MS) parentOf.get(parent)?.children.push(call);
 
@@ -102,7 +101,7 @@ function reassign(
   // another, so it works better to link them one at a time, in time order.
   const parentCount = new Set(guesses.flatMap(({ candidates }) => candidates)).size;
   const jointAssignments = guesses.length > JOINT_ASSIGNMENTS_MAX * parentCount ? 0 : JOINT_ASSIGNMENTS_MAX;
-  // One assignment gives each parent at most one call, so it is repeated for the calls that are left.
+  // Each pass gives a parent at most one call, so repeat it for the calls that are still unlinked.
   let unlinked = guesses;
   for (let count = 0; count < jointAssignments && unlinked.length > 0; count += 1) {
     const costs = unlinked.map(({ call, candidates }) =>

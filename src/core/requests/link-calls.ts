@@ -69,8 +69,8 @@ function linkDirectly(call: Call, candidateParents: CandidateParents): ResolvedL
   if (withSameId.length > 1) return { call, candidates: withSameId };
   if (withSameId[0] !== undefined) return { call, parent: withSameId[0], certainty: CERTAINTY.byTraceId };
 
-  // The call may be background work that outlives its parent. Only the trace id can identify such a parent, so try the
-  // earlier requests of the same W3C trace.
+  // The parent may have responded before this call ended, as with background work. Only a trace id can identify such a
+  // parent, so try the earlier requests of the same W3C trace.
   const earlier = candidateParents.earlierInSameTrace(call);
   const latest = earlier.at(-1);
   if (latest !== undefined) {

@@ -21,14 +21,11 @@ type SampleWindow = { fromUs: number; untilUs: number; isTruncated: boolean };
  */
 const MAX_REQUESTS = 10_000;
 /**
- * If a sampled period has too many requests, only this many of the longest are kept. A parent lasts at least as long as
- * its calls, so every kept call still has its parent.
+ * If a sampled period has too many requests, only the longest are kept, up to this number. A parent lasts at least as
+ * long as its calls, so every kept call still has its parent.
  */
 const TRUNCATED_SIZE = 500;
-/**
- * Maximum number of failed root requests that are picked for the sample. The same number of slow ones may be picked in
- * addition.
- */
+/** The sample picks at most this many failed root requests, plus at most this many slow ones. */
 const MAX_WINDOWS = 5;
 
 /**
@@ -65,7 +62,7 @@ export function sampleUnderOverload(
   return { requests: [...sample], windows };
 }
 
-/** Drops the trees whose root request was not sampled, and marks those that the sample holds only in part. */
+/** Drops the trees whose root request was not sampled. Marks a tree as incomplete if it was only partly sampled. */
 export function keepSampled(trees: readonly RequestTree[], windows: readonly SampleWindow[]): RequestTree[] {
   return trees.flatMap((tree) => {
     const completeness = completenessIn(windows, tree.call);

@@ -39,7 +39,7 @@ export class RecentRequests {
    */
   #warmUpEndMs: number | null = null;
   /**
-   * An overflow of the buffer dropped the entries up to this time. The tree of a request that began earlier may lack
+   * Entries up to this time were dropped because the buffer overflowed. A request that began earlier may be missing
    * calls.
    */
   #droppedUntilMs = -Infinity;
@@ -89,13 +89,13 @@ export class RecentRequests {
     // Drop calls that ended before the oldest pending request began. They cannot belong to any future tree.
     const cutoffMs = Math.max(this.#oldestPendingStartMs(watermarkMs), nowMs - RETENTION_MS);
     buffer.retain(({ request }) => (lifetimeOfRequest(request).endMs ?? Infinity) >= cutoffMs);
-    // The buffer also notes each time that a tap had too many requests to report. Drop the old notes too.
+    // Also drop the old records of tap overflows (times when a tap had too many requests to report).
     buffer.forgetTapOverflowsBefore(cutoffMs);
   }
 
   /**
-   * Returns the start time of the oldest pending request, which is one whose final tree has not been returned yet. The
-   * result is at most the watermark, because later requests may not have been reported yet.
+   * Returns the start time of the oldest request whose final tree `take` has not returned yet. The result is capped at
+   * the watermark, because later requests may not have been reported yet.
    */
   #oldestPendingStartMs(watermarkMs: number): number {
     return this.#buffer.entries.reduce((oldestMs, { request }) => {

@@ -1,9 +1,15 @@
 /**
  * Scores how well a call fits a request, from the typical delays of the service that handles it. Pure.
  *
- * A request is a chain of *triggers* and *actions*. Triggers: the request arrives (`in GET /cart`), a call ends (`end SELECT`),
- * or a concurrent call starts (`start SELECT`). Actions: the service makes a call (`SELECT`) or responds (`out GET /cart`).
+ * Handling a request is modelled as a chain of *triggers* and *actions*:
+ * - A trigger is the request's arrival (`in GET /cart`), the end of a call (`end SELECT`), or the start of a concurrent
+ *   call (`start SELECT`).
+ * - An action is a call that the service makes (`SELECT`), or its response (`out GET /cart`).
+ *
  * The cost of an action is the negative log-likelihood of its delay after the latest trigger.
+ *
+ * An inbound request has fully arrived at `readyMs`, and its response ends at `repliedMs`. An outbound call lasts from
+ * `sentMs` to `returnedMs`.
  */
 import { hasEnded, NOISE_MS, type Call } from './call.ts';
 import { DelayDistributions, type TimedEvent } from './delay-distributions.ts';
@@ -14,15 +20,12 @@ const NEIGHBOURS = 8;
 const MAX_KINDS = 30;
 const OTHER_KIND = '(others)';
 
-/**
- * An inbound request has fully arrived at `readyMs`, and its response ends at `repliedMs`. An outbound call lasts from
- * `sentMs` to `returnedMs`.
- */
+/** Learns one service's typical delays from its inbound requests and outbound calls. */
 export class TimingModel {
   readonly #delays: DelayDistributions;
   /**
-   * Numbers the kinds of outbound call in order of first appearance. The start of a call can trigger only kinds with a
-   * higher number. This keeps two calls from triggering each other.
+   * The rank of each kind of outbound call, in order of first appearance. The start of a call can trigger only calls of
+   * a higher rank, so two calls can never trigger each other.
    */
   readonly #outboundRanks: ReadonlyMap<string, number>;
   readonly #inboundRanks: ReadonlyMap<string, number>;
@@ -58,7 +61,7 @@ export class TimingModel {
     const index = insertionIndex(children, call);
     const [from, to] = [Math.max(0, index - NEIGHBOURS), Math.min(children.length, index + NEIGHBOURS)];
     const siblings = children.slice(from, to);
-    // Include the cost of the response only if it has been sent and `siblings` reaches the request's last call.
+    // Include the cost of the response only if the response has been sent, and no later call was cut from `siblings`.
     const withResponse = to === children.length && hasEnded(request);
     return (
       this.#chainCost(request, siblings.toSpliced(index - from, 0, call), withResponse) -
@@ -80,8 +83,8 @@ export class TimingModel {
     // A response gets rank -1, so that the start of a call never counts as its trigger.
     const rank = this.#outboundRanks.get(action) ?? -1;
     // Find the two events that may have triggered the action. `endTrigger` is the latest end of a sibling call, or else
-    // the request's arrival. `startTrigger` is the latest start of a sibling call. It is ignored if it precedes
-    // `endTrigger`.
+    // the request's arrival. `startTrigger` is the latest start of a sibling call of lower rank; it counts only if it
+    // is not earlier than `endTrigger`.
     let [endTrigger, endTriggerMs] = [`in ${this.#inboundKind(request)}`, request.readyMs];
     let [startTrigger, startTriggerMs] = ['', -Infinity];
     for (const sibling of children) {

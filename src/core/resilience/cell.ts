@@ -106,8 +106,8 @@ export const describeCell = ({ said, weaknesses }: Verdict): ResilienceMessage[]
 ];
 
 /**
- * Returns a short label for a weak spot. If no timeout or no recovery was seen, the label says how long the check
- * waited, because either could still have come later.
+ * Returns a short label for a weak spot. A label for a missing timeout or recovery says how long the check waited,
+ * because the caller might still have timed out or recovered later.
  */
 function labelOf({ kind, said: { text, values } }: Weakness): ResilienceMessage {
   if (text === 'resilience.weak.no-timeout') return message('resilience.said.waits', values);

@@ -12,9 +12,9 @@ const HANDSHAKE =
 export const isHandshake = ({ command }: ObservedRequest): boolean => command !== null && HANDSHAKE.test(command);
 
 /**
- * Returns the successful calls in `current` that failed over from the callee to another service. A call has failed over
- * if the same command went to the callee in the `normal` traffic, and never to that other service. So reads that always
- * went to a replica do not count.
+ * Returns the successful calls in `current` that failed over from the callee to another service. In the `normal`
+ * traffic, such a call's command went to the callee and never to that other service. Reads that always went to a
+ * replica therefore do not count.
  */
 export function callsToReplacement(
   edge: ServiceEdge,

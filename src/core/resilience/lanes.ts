@@ -18,9 +18,9 @@ const isPolled = ({ from, to, origins }: Connection): boolean =>
 function areRelated(a: Connection, b: Connection): boolean {
   if (a.to === b.to || a.to === b.from || a.from === b.to) return true;
   if (a.from !== b.from) return false;
-  // Two connections that one caller polls count as independent if at least one has rare traffic. That assumption is
-  // wrong for a single-threaded poller, which a fault on either connection can block. So if the caller does not
-  // recover, the check is repeated alone to confirm the result.
+  // If one caller polls both connections, and at least one has rare traffic, assume that they are independent. This is
+  // wrong for a single-threaded poller, where a fault on one connection blocks the other too. So if the caller does not
+  // recover, the check is later repeated on its own to confirm the result.
   return !(isPolled(a) && isPolled(b) && (isRare(a.traffic) || isRare(b.traffic)));
 }
 

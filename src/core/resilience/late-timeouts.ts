@@ -1,7 +1,7 @@
 /**
- * Recognizes calls that look like timeouts, because the caller closed them (outcome `gave-up`), but that ended too late to
- * help. Such a call does not count as a working timeout. There are two cases. Pure.
+ * Recognizes calls that the caller closed (outcome `gave-up`) too late to count as a working timeout. Pure.
  *
+ * There are two cases:
  * 1. The call outlasted its upstream requests: the caller's own clients had given up long before.
  * 2. The call was closed only because the application server killed the stuck process that made it.
  */

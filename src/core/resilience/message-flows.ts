@@ -50,8 +50,8 @@ export function flowsDuringFault(evidence: Evidence): boolean {
 }
 
 /**
- * Time from the end of the fault to the first message in the direction `flow`. Null until later messages confirm the
- * recovery. Those must arrive at least `TRANSITION_MS` after the fault ends.
+ * Time from the end of the fault to the first message in the direction `flow`. Null until the recovery is confirmed by
+ * messages that arrive at least `TRANSITION_MS` after the fault ends.
  */
 export function resumedAfterMs(evidence: Evidence, flow: Flow): number | null {
   const { after, traffic } = evidence;

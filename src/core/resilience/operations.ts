@@ -41,8 +41,8 @@ export type OperationResult = Omit<Origin, 'share'> & {
   /** Failure ratio during the fault, 0 to 1. */
   failed: number;
   /**
-   * The most common HTTP statuses. `before` is taken from all responses before the fault, and `during` from the failed
-   * responses during the fault. Set only if `during` is below 500, because alerts on 5xx would miss such failures.
+   * The most common HTTP status of all responses before the fault, and of the failed responses during it. Set only if
+   * `during` is below 500, because alerts on 5xx would miss such failures.
    */
   status?: { before: number; during: number };
 };
@@ -59,8 +59,8 @@ const SAMPLE_MS = 6_000;
 /** A captured request is reported within this time, whether it has ended or not. */
 const REPORTED_WITHIN_MS = 2_000;
 /**
- * Inbound requests that start at most this long after the first call on the faulty connection count as the caller's
- * first requests. The fault stays active until they have finished.
+ * An upstream request is one of the "first requests" (see `haveFirstRequestsFinished`) if it starts at most this long
+ * after the first call during the fault. The fault stays active until those requests have finished.
  */
 const FIRST_REQUESTS_MS = 700;
 /** A request is late when it takes longer than both `LATE_FACTOR` times the normal latency and `LATE_MS`. */
@@ -160,14 +160,13 @@ const nameOf = ({ command, protocol }: ObservedRequest): string => command ?? pr
 /**
  * Classifies an operation by comparing its requests during the fault (`faulted`) with those before it (`reference`).
  * `usageRatio` is the fraction of its requests that use the connection. The first rule that applies decides:
- * 1. The state is `unclear` if `faulted` is empty, or if the `reference` requests are too few or mostly failed.
- * 2. If at least half of the requests failed, it is `fails`.
+ * 1. `unclear` if `faulted` is empty, or if the `reference` requests are too few or mostly failed.
+ * 2. `fails` if at least half of the requests failed.
  * 3. Blocking reads are compared only by their failures.
- * 4. A request is *late* if it takes far longer than normal. If late requests are still in flight, the state is
- *    predicted from the late ones that have ended. This rule applies only if at least half of the requests that use
- *    the connection are late and have not succeeded.
- * 5. If clearly more requests failed than before, it is `fails-partly`.
- * 6. Otherwise the median latencies decide between `slower` and `same`, provided that they can be compared.
+ * 4. `predictOutcome` decides if some late requests (far slower than normal) are still in flight, and at least half of
+ *    the requests that use the connection are late and have not succeeded.
+ * 5. `fails-partly` if clearly more requests failed than before.
+ * 6. `slower` or `same` according to the median latencies, if they can be compared.
  */
 function compareSamples(
   { reference, faulted }: Samples,
@@ -187,9 +186,8 @@ function compareSamples(
 
   const late = faulted.filter((request) => elapsedMs(request, endMs) > Math.max(LATE_MS, LATE_FACTOR * beforeMs));
   const lateFinished = late.filter((request) => !isInFlightAt(request, endMs));
-  // A late request is *unserved* if it failed or is still in flight. Both kinds are counted together: with a long
-  // timeout, early requests have failed while later ones still wait, so each kind alone may be less than half of the
-  // requests.
+  // Count failed and in-flight requests together. With a long timeout, early requests have already failed while later
+  // ones still wait, so neither group alone may reach half of the requests.
   const unserved = late.filter((request) => isInFlightAt(request, endMs) || hasFailed(request));
   if (late.length > lateFinished.length && unserved.length * 2 >= faulted.length * usageRatio)
     return { ...figures, state: predictOutcome(lateFinished, failsMore), duringMs: slowLatencyMs(late, endMs) };

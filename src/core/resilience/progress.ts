@@ -41,8 +41,8 @@ const ASSUMED_INTERVAL_MS = 70_000;
 
 /**
  * Typical time from the injection of a fault to the caller's recovery, on a connection with frequent traffic. Most
- * callers have no timeout, so a hang usually lasts its full 33 s. The time for `restarted` includes a second restart,
- * which restores the callee's original address.
+ * callers have no timeout, so a hang usually lasts until a call is overdue (33 s). The time for `restarted` includes a
+ * second restart, which restores the callee's original address.
  */
 const TYPICAL_MS: Record<FaultName, number> = { slow: 4_000, hung: 30_000, refused: 7_000, restarted: 18_000 };
 /**
@@ -58,8 +58,8 @@ export const expectedMs = (faults: readonly FaultName[]): number =>
   faults.reduce((sum, fault) => sum + MIN_REFERENCE_MS + TYPICAL_MS[fault], 0);
 
 /**
- * How long traffic must be normal before a check starts. If traffic is frequent, the check compares the fault with this
- * same period, so the period must contain several requests.
+ * Length of the reference period: how long traffic must be normal before a check starts. With frequent traffic, the
+ * check uses this period for comparison, so it must contain several requests.
  */
 export const referenceMs = ({ traffic }: PlannedRow): number =>
   isRare(traffic) ? MIN_REFERENCE_MS : Math.max(MIN_REFERENCE_MS, 3.5 * (traffic.intervalMs ?? 0));

@@ -1,11 +1,11 @@
 /**
- * Evaluates whether a caller recovers after a fault. It has recovered when every flow of the connection works again:
- * calls get responses, from the callee or from another replica, and messages arrive. `before`, `during` and `after` are
- * the periods around the fault. A call with `isAstray` went to an address that the callee no longer has.
+ * Evaluates whether a caller recovers after a fault. It has recovered when all traffic on the connection works again:
+ * calls get responses (from the callee or another replica), and one-way messages arrive. Pure.
  *
- * Traffic is *rare* if it has pauses of more than 4 s, as with a poller. Each further call then costs a whole polling
- * interval, so such connections need less evidence and get longer timeouts. *Upstream* requests are those that the
- * caller receives. Pure.
+ * - *Upstream* requests are those that the caller receives.
+ * - Traffic is *rare* if it has pauses of more than 4 s, as with a poller. Waiting for one more call then takes a whole
+ *   polling interval, so such connections need less evidence and get longer timeouts.
+ * - A call with `isAstray` went to an address that the callee no longer has.
  */
 import { hasFailed, type ObservedRequest } from '../compose/requests.ts';
 import { OUTSIDE } from '../compose/traffic.ts';
@@ -50,9 +50,9 @@ const upstreamIn = ({ edge, requests }: Traffic, range: TimeRange): ObservedRequ
  * failed over to another replica.
  */
 function firstSuccessfulCall({ edge, before, after, requests, traffic }: Evidence): ObservedRequest | undefined {
-  // A call that the fault held back succeeds as soon as the fault ends. That does not prove that the caller will call
-  // again. With frequent traffic, a caller that has stopped is detected later, when traffic fails to return to normal.
-  // With rare traffic it would go unnoticed, so count only calls that started after the fault.
+  // With rare traffic, count only calls that started after the fault. A call that the fault held back succeeds as soon
+  // as the fault ends, which does not prove that the caller will call again. With frequent traffic such a call may
+  // count, because the later steady-state check detects a caller that has stopped.
   const timeOf = (call: ObservedRequest): number => (isRare(traffic) ? startedMs(call) : (endedMs(call) ?? 0));
   const responses = requests.filter((one) => one.outcome === 'answered' && timeOf(one) >= after.startMs);
   const normal = startedIn(requests, before);
@@ -82,9 +82,9 @@ export function recoveryTimeMs(evidence: Evidence): number | null {
 }
 
 /**
- * Whether the check must wait for the caller to recover. If the caller polls rarely, waiting takes a whole polling
- * interval. So the check does not wait for such a caller if a later check will show the recovery, or if every call
- * during the fault got a response.
+ * Whether the check must wait for the caller to recover. With rare traffic that wait takes a whole polling interval. It
+ * is skipped if a later check will show the recovery (`defersRecovery`), or if traffic is rare and every call during
+ * the fault got a response.
  */
 export function needsRecovery(evidence: Evidence): boolean {
   if (evidence.defersRecovery === true) return false;
@@ -205,8 +205,8 @@ function callsStaleAddress(evidence: Evidence): boolean {
   const sinceFault = { startMs: during.startMs, endMs: after.endMs };
   const [lastCall] = callsIn(evidence, sinceFault).toSorted((a, b) => startedMs(b) - startedMs(a));
   if (lastCall?.isAstray === true || callsIn(evidence, after).some(({ isAstray }) => isAstray === true)) return true;
-  // No container has the old address any more, so a call to it may be recorded as an external call. Therefore also
-  // check whether external calls have been failing since the fault began, but not before.
+  // A call to the old address may be recorded as an external call, because no container has that address any more. So
+  // also look for external calls that began to fail only with the fault.
   const failsOutside = (range: TimeRange): boolean =>
     callsIn({ edge: { ...edge, to: OUTSIDE }, requests }, range).some(hasFailed);
   return !failsOutside(before) && failsOutside(sinceFault);

@@ -1,10 +1,10 @@
 /**
- * Detects retry storms: many retries without backoff. There are two tests. Pure.
+ * Detects retry storms: many retries without backoff. Pure.
  *
- * - If the caller serves inbound requests, `attempts` is the mean number of attempts per call. It is a storm if there
- *   are many attempts, the gaps between them are short, and the inbound requests end too soon to include a backoff.
- * - If the caller has too few inbound requests, as a worker does, `attempts` is null. It is a storm if a series of
- *   failed calls follow each other almost at once.
+ * - For a caller that serves inbound requests, a storm is many attempts per call with short gaps between them. The
+ *   inbound requests must also end too soon to include a backoff.
+ * - For a caller with too few inbound requests, such as a worker, attempts cannot be counted (`attempts` is null). A
+ *   storm is then a series of failed calls that follow each other almost at once.
  */
 import { hasFailed, type ObservedRequest } from '../compose/requests.ts';
 import type { Finding } from './check.ts';
@@ -60,8 +60,8 @@ export function findRetryStorm(evidence: Evidence, { attempts, backoffMs, callsP
 
 /**
  * Whether the caller seems to back off before each retry. Any extra time that inbound requests spend in the caller
- * during the fault is assumed to be backoff. The gaps between attempts are no guide when requests are concurrent: ten
- * requests that each back off for 500 ms produce an attempt every 50 ms.
+ * during the fault is assumed to be backoff. The gaps between attempts cannot be used, because requests run
+ * concurrently: ten requests that each back off for 500 ms produce an attempt every 50 ms.
  */
 function hasTimeForBackoff({ edge, before, during, requests }: Evidence): boolean {
   const calls = requests.filter((request) => isOnEdge(edge, request));
@@ -96,8 +96,8 @@ function retriesInTightLoop({ edge, before, during, requests }: Evidence, perS: 
     startedIn(requests, range).filter((request) => isOnEdge(edge, request) && !hitDeadConnection(request));
   const normalPerS = (callsIn(before).length * 1_000) / Math.max(1, before.endMs - before.startMs);
   if (perS <= MAX_RATE_FACTOR * normalPerS) return false;
-  // In a tight retry loop, each gap must also be less than half of the normal interval between calls. That interval is
-  // 1,000 ms / `normalPerS`.
+  // In a tight retry loop, each gap is also shorter than half of the normal interval between calls (1,000 ms /
+  // `normalPerS`).
   const maxGapMs = Math.min(LOOP_GAP_MAX_MS, 500 / Math.max(1, normalPerS));
   const calls = callsIn(during).toSorted((a, b) => startedMs(a) - startedMs(b));
   // `streak` counts consecutive calls that each began within `maxGapMs` after the previous call failed.

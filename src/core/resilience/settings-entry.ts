@@ -34,8 +34,8 @@ export type KnownCaller = {
    */
   library?: { file?: RegExp; client?: RegExp };
   /**
-   * Matches another library that could be making the same calls, and that has no entry in this table. If the container
-   * has that library too, a match of `library.file` does not prove which of the two is used.
+   * Matches a competing library that has no entry in the settings tables. If the container has both libraries, either
+   * could be making the calls, so a match of `library.file` proves nothing.
    */
   rival?: RegExp;
   settings: readonly Setting[];

@@ -44,8 +44,8 @@ export class NormalTraffic {
   /** Returns the connections that fail more often, are slower, or have fallen silent, compared with normal traffic. */
   abnormalIn(current: TrafficSample, tolerance: Tolerance): ServiceEdge[] {
     const normal = this.#sample;
-    // Whether `current` is long enough that it should contain traffic. `timesMs` are the times of the normal requests
-    // or messages.
+    // Whether `current` is long enough to expect any traffic in it. `timesMs` are the times of the requests or messages
+    // in the normal sample.
     const isTrafficDue = (timesMs: number[]): boolean =>
       PAUSE_FACTOR * longestPauseMs(timesMs, normal.range) <= current.range.endMs - current.range.startMs;
     const currentCalls = Map.groupBy(this.withStatusesChecked(current.requests), connectionKey);

@@ -13,7 +13,8 @@ export type TrafficPattern = {
   /** The kinds of traffic that the connection carries. All of them must work again after a fault. */
   flows: Flow[];
   /**
-   * The longest normal gap in that traffic, such as a poller's interval. Null if the traffic was not seen to repeat.
+   * The longest normal gap between requests or messages, such as a poller's interval. Null if the traffic was not seen
+   * to repeat.
    */
   intervalMs: number | null;
 };

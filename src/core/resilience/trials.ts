@@ -14,8 +14,8 @@ export type Trial<Row extends ConnectionRow = PlannedRow> = { fault: FaultName; 
 const MAX_CONCURRENT_ROWS = 4;
 
 /**
- * Groups the checks of all `faults` on `rows` into trials that each run concurrently. `edges` lists all connections of
- * the project, including those that are not tested.
+ * Groups the checks of all `faults` on `rows` into trials. The checks within a trial run concurrently. `edges` lists
+ * all connections of the project, including those that are not tested.
  */
 export const trialsOf = <Row extends ConnectionRow>(
   rows: readonly Row[],
@@ -45,9 +45,8 @@ function concurrentGroups<Row extends ConnectionRow>(
 const QUEUES: ReadonlySet<ConnectionRow['protocol']> = new Set(['redis', 'amqp', 'amqp-1.0', 'kafka', 'nats', 'mqtt']);
 
 /**
- * Whether the caller of the `worker` connection reads a queue that the caller of the `producer` connection fills,
- * directly or indirectly. If so, they cannot be checked concurrently, because a fault on the producer would leave the
- * worker without traffic.
+ * Whether `producer.from` fills a queue, directly or through other services, that `worker.from` reads. If so, the two
+ * connections cannot be checked concurrently: a fault on the producer would leave the worker without traffic.
  */
 function feedsQueueOf(producer: ConnectionRow, worker: ConnectionRow, edges: readonly CallEdge[]): boolean {
   const downstream = new Set([producer.from]);

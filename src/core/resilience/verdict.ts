@@ -79,8 +79,8 @@ function evaluate(fault: FaultDefinition, evidence: Evidence): Cell {
 
 /**
  * Adjusts the assessment if the caller exited and its restart policy brought it back. This is not a weak spot, but the
- * impact is `broken`. The exception is the fault that restarts the callee: there, a caller that restarts too has
- * reconnected, so the impact is `fine`.
+ * impact is `broken`. Under the `restarted` fault the impact is `fine` instead, because the caller reconnected by
+ * restarting.
  */
 function withCallerRestart(fault: FaultName, assessment: Assessment, { callerRestarted }: Evidence): Assessment {
   if (!callerRestarted) return assessment;

@@ -26,8 +26,9 @@ export type RunRecord = {
   load: LoadRun | null;
   guarantees: readonly GuaranteeResult[];
   /**
-   * Why the run ended early; null if it ran to the end. `failure`: a step failed, or every guarantee was violated and
-   * at least one was expected to hold. `all-seen`: every violation that the scenario expects (`broken`) has occurred.
+   * Why the run ended early; null if it ran to the end.
+   * - `failure`: a step failed, or all guarantees were violated and at least one of them was expected to hold.
+   * - `all-seen`: every violation that the scenario expects (`broken`) has occurred.
    */
   halt: 'failure' | 'all-seen' | null;
   /** Nodes that were ready before the faults and did not become ready again. */
@@ -125,7 +126,9 @@ const notReady = (nodes: readonly string[]): string => `${nodes.join(', ')} did 
 const evaluateRecovery = (nodes: readonly string[]): CheckResult[] =>
   nodes.length === 0 ? [] : [inconclusive({ expected: { kind: 'recovered' } }, { text: notReady(nodes) })];
 
-/** Downgrades a `kept` guarantee to `unknown` if the run does not prove that it was tested under the faults. */
+/**
+ * Downgrades a guarantee's verdict from `kept` to `unknown` unless the run proves that it was tested under the faults.
+ */
 function withEvidence(
   result: GuaranteeResult,
   run: RunRecord,

@@ -4,16 +4,17 @@ import type { JournalEvent } from '../state/journal.ts';
 import type { Scenario } from './scenario-schema.ts';
 import type { StepAction } from './step-schema.ts';
 
-/**
- * A fault that a step injected. `atMs` is wall-clock time; `runMs` and the planned end `endRunMs` are relative to the
- * start of the measured load. `isLasting`: the fault has a duration, unlike a kill. `nodes`: the nodes whose heartbeats
- * it stopped.
- */
+/** A fault that a step injected. */
 export type InjectedFault = {
+  /** Start of the fault, in wall-clock time. */
   atMs: number;
+  /** Start of the fault, relative to the start of the measured load. */
   runMs: number;
+  /** Planned end of the fault, relative to the start of the measured load. */
   endRunMs: number;
+  /** Whether the fault has a duration, unlike a kill. */
   isLasting: boolean;
+  /** The nodes whose heartbeats the fault stopped. */
   nodes: readonly string[];
 };
 

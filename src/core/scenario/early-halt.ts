@@ -1,7 +1,6 @@
 /**
- * Decides whether a run can end early because of violated guarantees. A scenario lists those that must hold under
- * `guarantees`, and those that it expects to be violated under `broken`. The reason `all-seen` means that every
- * expected violation has occurred.
+ * Decides whether a run can end early because guarantees were violated. A scenario's `guarantees` must hold, and its
+ * `broken` guarantees are expected to be violated.
  */
 import { withRequests } from '../guarantees/built-in-guarantees.ts';
 import type { Guarantee } from '../guarantees/guarantee.ts';

@@ -1,7 +1,6 @@
 /**
  * Evaluates the expectations of a scenario against what was measured. A `figure` is a metric, such as `p95` or
- * `errors`. A fault's `atMs` is wall-clock time, and its `runMs` and `endRunMs` count from the start of the measured
- * load. A result is `invalid` if the load test cannot be trusted, for example because its generator lagged.
+ * `errors`. A result is `invalid` if the load test cannot be trusted, for example because its generator lagged.
  */
 import type { GuaranteeResult } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
@@ -161,9 +160,9 @@ function invalidatesErrorLimit({ invalid }: LoadSummary, verdict: Evaluation['ve
 }
 
 /**
- * Whether problems in the load test make the verdict on a latency limit invalid. For an `under` limit, any problem
- * does. An `over` limit tolerates some generator lag, which adds at most its own length to a latency. The latency must
- * still exceed the limit after the lag is subtracted. `low` is the lower end of the latency's confidence interval.
+ * Whether problems in the load test invalidate the verdict on a latency limit. Any problem invalidates an `under`
+ * limit. An `over` limit tolerates generator lag if the latency minus the lag still exceeds the limit, because a lag of
+ * 5 ms adds at most 5 ms to a latency. `low` is the lower end of the latency's confidence interval.
  */
 function invalidatesLatencyLimit({ invalid }: LoadSummary, limit: Limit, low: number | null): boolean {
   if (limit.side === 'under') return invalid.length > 0;

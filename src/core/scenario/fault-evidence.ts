@@ -26,8 +26,8 @@ export function whyUnconfirmed(
 }
 
 /**
- * Whether a measurement shows that the fault had an effect. `of` is the number of messages that the fault could have
- * affected. `ok` is null if there were too few to evaluate. One affected message is then enough.
+ * Whether a measurement shows that the fault had an effect. It does if it matches the fault's size (`ok`), or if at
+ * least one message was affected. `of` is the number of messages that the fault could have affected.
  */
 const showsEffect = ({ ok, of, found }: Measure): boolean =>
   of !== 0 && (ok === true || (of !== undefined && (found ?? 0) > 0));

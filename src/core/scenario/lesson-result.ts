@@ -17,9 +17,11 @@ export const figuresOf = (judged: readonly CheckResult[]): CheckResult[] =>
   judged.filter(({ expected }) => expected.kind === 'figure');
 
 /**
- * Replaces placeholders such as `{errors}`, `{p95#2}` and `{1}` with measured values, and `{lost}` and `{acknowledged}`
- * with the counts of a guarantee. `{p95#2}` is the second check of p95, and `{1}` is the first check of any metric.
- * Returns null if a value is missing.
+ * Fills in the placeholders of a lesson's result sentence. Returns null if a value is missing.
+ * - `{errors}`, `{p95}`: the measured value of that metric.
+ * - `{p95#2}`: the value from the second check of p95.
+ * - `{1}`: the value from the first check of any metric.
+ * - `{lost}`, `{acknowledged}`: the counts of a guarantee.
  */
 export function resultSentence(
   template: string,

@@ -17,17 +17,20 @@ const QUIET_S = 3;
 const P95 = 0.95;
 
 /**
- * The outcome of a recovery measurement. `ms` counts from the fault. For `recovered`, it is the time until recovery, or
- * 0 if no request was affected. For `ongoing`, it is the time until the load ended with requests still affected.
- * `no-baseline` and `too-few-seconds` mean that too little was measured before or after the fault, respectively.
+ * The outcome of a recovery measurement. `ms` counts from the fault.
+ * - `recovered`: `ms` is the time until recovery, or 0 if no request was affected.
+ * - `ongoing`: requests were still affected when the load ended, after `ms`.
+ * - `no-baseline`: too little was measured before the fault.
+ * - `too-few-seconds`: too little was measured after the fault.
  */
 export type Recovery = { kind: 'recovered' | 'ongoing'; ms: number } | { kind: 'no-baseline' | 'too-few-seconds' };
 
 /**
- * Measures the recovery from a fault that starts at `faultS`, in seconds of run time. A fault's effect may be delayed,
- * so the search for recovery starts after the last outage. An outage is two or more consecutive seconds with errors or
- * high latency. Outages from `nextS` on belong to the next fault. `basis` selects whether latency counts from a
- * request's scheduled time or from its send time.
+ * Measures the recovery from a fault. A fault's effect may be delayed, so the search for recovery starts after the last
+ * outage: two or more consecutive seconds with errors or high latency.
+ * @param basis whether latency counts from a request's scheduled time or from its send time
+ * @param faultS start of the fault, in seconds of run time
+ * @param nextS start of the next fault, to which any later outages belong
  */
 export function recoveryOf(rows: readonly LoadSecond[], basis: Basis, faultS: number, nextS: number): Recovery {
   const start = Math.floor(faultS);

@@ -37,8 +37,8 @@ export function usesRoles({ open, steps, expect }: Scenario, isNode: (name: stri
 
 export class RoleTracker {
   /**
-   * The former leader of each store, by store id. This is the leader that a fault targeted most recently. Until a fault
-   * targets a leader, it is the node that led when the first fault began.
+   * The node that the role `old-leader` refers to, by store id: the last leader that a fault targeted. If no fault has
+   * targeted a leader, it is the leader at the time of the first fault.
    */
   readonly #oldLeaders = new Map<string, string>();
   /**

@@ -54,8 +54,8 @@ const plannedFaults = (steps: readonly ScenarioStep[]): { startMs: number; endMs
     .map(({ index, atMs }) => ({ startMs: atMs, endMs: faultEndMs(steps, index, atMs) }));
 
 /**
- * Returns how long the load runs: normally its `duration`. If a fault is still active then, the load continues until
- * the fault ends. This applies only if the scenario has an overall limit on latency, errors or recovery time.
+ * Returns how long the load runs: normally its `duration`. If the scenario has an overall limit on latency, errors or
+ * recovery time, the load is extended until any fault that is still active has ended.
  */
 export function loadDurationMs({ load, steps, expect }: Pick<Scenario, 'load' | 'steps' | 'expect'>): number {
   if (load === undefined) return 0;

@@ -1,7 +1,7 @@
 /**
  * Collapses repeated operations, so that thousands of writes take only a few rows of a sequence diagram. Items are
- * first split by stream, such as a client. Each stream is then split into phases, such as before and during a fault.
- * Within a phase, consecutive items with the same key form a group (`Run`), which is drawn as one row.
+ * first split into streams, for example one per client. Each stream is then split into phases, such as before and
+ * during a fault. Within a phase, consecutive items with the same key form a group (`Run`), which is drawn as one row.
  */
 
 export type FoldRules<Item> = {

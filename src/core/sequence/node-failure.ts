@@ -35,8 +35,8 @@ export const ofType = <Type extends Payload['type']>(events: readonly FailureEve
   events.filter((event): event is EventOf<Type> => event.payload.type === type);
 
 /**
- * The causes of death of nodes that Orrery runs. The other causes apply only to external programs, which do not always
- * send heartbeats.
+ * The causes of death that apply to nodes that Orrery runs. The other causes apply only to external programs, which do
+ * not always send heartbeats.
  */
 const OWN_DEATH_CAUSES: ReadonlySet<DeathCause> = new Set(['engine', 'phi-and-probe', 'replaced'] as const);
 
@@ -53,7 +53,10 @@ const indicatesFailure = (payload: Payload): boolean =>
     : ['node-kill-asked', 'node-stop-asked', 'node-exited', 'member-suspect', 'member-dead'].includes(payload.type);
 const isRecovery = ({ type }: Payload): boolean =>
   ['member-trusted', 'member-ready', 'member-standby', 'node-ready'].includes(type);
-/** Whether the event ends a run of the cluster. `adopted` means that a new panel took over a running cluster. */
+/**
+ * Whether the event ends a run of the cluster: a stop or a new start. A takeover by a new panel process (`adopted`)
+ * does not.
+ */
 const endsRun = ({ body }: JournalEvent): boolean =>
   body.type === 'cluster-stopping' || (body.type === 'cluster-starting' && !body.adopted);
 
@@ -140,7 +143,8 @@ function withSourceTimes(journal: readonly JournalEvent[]): FailureEvent[] {
     payload: payloadOf(event),
   }));
   const [first] = events;
-  // If the first event is a user's request, it caused the others. An event dated before it indicates clock skew.
+  // If the first event is a user's request, it caused all the others. An event with an earlier timestamp then indicates
+  // clock skew.
   const earliestMs = first !== undefined && 'by' in first.payload ? first.atMs : -Infinity;
   const isPlausible = ({ atMs, recordedAtMs }: FailureEvent): boolean =>
     atMs >= Math.max(earliestMs, recordedAtMs - DELIVERY_MS_MAX) && atMs <= recordedAtMs + 1;

@@ -156,15 +156,15 @@ class IncidentGrouper {
   }
 
   /**
-   * Chooses the incident for a leader change: the ongoing election, if any. Otherwise it is the former leader's
-   * failure, or a fault injected on that node.
+   * Returns the keys for a leader change. The event joins the store's ongoing election, if any. Otherwise it joins the
+   * incident of the former leader's failure, or of a fault on that node.
    */
   #keysOfLeadership(body: Exclude<ReplicationEvent, { members: unknown }>): CorrelationKeys {
     const election = `election ${body.store}`;
     const wasLeaderless = this.#leaderless.delete(body.store);
     if (body.type === 'store-no-leader') this.#leaderless.add(body.store);
-    // The event belongs to the store's latest election if the store had no leader. So does every split-brain event,
-    // recognised by having no `previous` field.
+    // If the store had no leader, the event joins the store's latest election. Split-brain events, which have no
+    // `previous` field, always join it.
     if (wasLeaderless || !('previous' in body)) return { joins: [election], leaves: [election] };
     const { previous } = body;
     if (previous === null) return { joins: [], leaves: [election] };
@@ -243,7 +243,10 @@ class IncidentGrouper {
     if (event.type === 'fault-ended') this.#endFault(event.fault);
   }
 
-  /** After a fault ends, node failures are attributed to it (`faulty` keys) for only `DETECTION_GRACE_MS` longer. */
+  /**
+   * Makes the fault's `faulty <node>` keys expire `DETECTION_GRACE_MS` after its end, so that later node failures are
+   * not attributed to it.
+   */
   #endFault(fault: string): void {
     const incident = this.#byKey.get(`fault ${fault}`)?.incident;
     const endedAtMs = incident?.events.at(-1)?.atMs ?? 0;
@@ -276,7 +279,7 @@ const MOVES_REPLICAS: ReadonlySet<AnyType> = new Set(['member-ready', 'member-tr
 
 /**
  * Whether an event belongs to the cluster start or stop in progress. Load tests and requested actions (events with
- * `by`) are separate. `node-wanted` is the exception, because a starting cluster emits it for each node.
+ * `by`) do not. `node-wanted` belongs to it despite its `by`, because a starting cluster emits one for each node.
  */
 function isPartOfTransition(body: JournalBody): boolean {
   const isSeparateAction = 'by' in body && body.type !== 'node-wanted';

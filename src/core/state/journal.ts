@@ -48,7 +48,8 @@ export type JournalBody =
   /** `project`: the Compose project that was open. */
   | { type: 'cluster-stopping'; keepVolumes: boolean; project?: string }
   /**
-   * An unnamed cluster ended without the user being asked about its data, so the data was kept under a generated name.
+   * An unnamed cluster ended before the user chose whether to keep its data, so the data was kept under a generated
+   * name.
    */
   | { type: 'cluster-kept'; name: string }
   /** A saved cluster is starting again, but `lost` of its `of` data volumes are missing. */

@@ -28,10 +28,10 @@ export function newNodeSnapshot(node: string, role: NodeRole, atMs: number): Nod
 }
 
 /**
- * Derives a node's state from the reports of the engine and of its monitor (master or headnode). An exit reported by
- * the engine is final. A node that its monitor declares dead is dead even if its container is still running, since it
- * may be partitioned. A node that was ready but is unknown to its restarted monitor is suspect until it registers
- * again.
+ * Derives a node's state from the reports of the engine and of its monitor (master or headnode).
+ * - An exit reported by the engine is final.
+ * - If the monitor declares the node dead, it is dead even if its container still runs, since it may be partitioned.
+ * - If the monitor has restarted and forgotten a ready node, the node is suspect until it registers again.
  */
 function stateOf(node: NodeSnapshot): NodeState {
   if (node.engineState === 'exited') return 'dead';
@@ -86,9 +86,9 @@ export function relaunched(node: NodeSnapshot, atMs: number): NodeSnapshot {
 }
 
 /**
- * Applies the health that the master or headnode reports for one incarnation (run) of a node. Reports on older
- * incarnations are ignored. `leaving` marks a node that is being removed from the cluster. A reported drain or
- * `isDrained` sets it, even if the node has already exited. It stays set for that incarnation.
+ * Applies the health that the master or headnode reports for one incarnation (run) of a node, and ignores reports on
+ * older incarnations. A reported drain, or `isDrained`, marks the node as `leaving` the cluster even if it has already
+ * exited. The mark stays for the rest of that incarnation.
  */
 export function applyHealth(
   node: NodeSnapshot,

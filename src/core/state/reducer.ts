@@ -214,7 +214,8 @@ function nodeAfter(
 }
 
 /**
- * Marks a Compose service as healthy when the engine reports it ready. No master or headnode watches such a service.
+ * The change that marks a Compose service as healthy once the engine reports it ready. No master or headnode watches
+ * such a service.
  */
 const HEALTHY: Partial<NodeSnapshot> = { monitorState: 'ready' };
 const isService = ({ role }: NodeSnapshot) => role === 'service';

@@ -41,15 +41,15 @@ import { hasCalls, nextRequestWithinMs } from '../traffic-pattern.ts';
 import { callsDuringFault } from '../upstream.ts';
 
 /**
- * How long to keep the fault active while waiting for the caller's first call. That call then needs another 33 s to
- * become overdue.
+ * How long to keep the fault active while waiting for the caller's first call. The fault's maximum duration adds
+ * `OVERDUE_AFTER_MS`, so that this call can still become overdue.
  */
 const FIRST_CALL_WAIT_MS = 17_000;
 /** If a caller retries at all, it is expected to do so within this time after a timeout. */
 const RETRY_WINDOW_MS = 2_000;
 /**
- * After a call times out, the fault stays active so that the upstream requests can end too. This wait stops once the
- * fault has lasted this long.
+ * After a call times out, the fault stays active so that the upstream requests can end too, but only up to this total
+ * fault duration.
  */
 const UPSTREAM_WAIT_MS = 15_000;
 /**
@@ -96,8 +96,8 @@ function hasEnoughEvidence(evidence: Evidence): boolean {
 }
 
 /**
- * Whether the caller has shown that it has a timeout. A call must have timed out long enough ago for a retry to show.
- * Also, no call in flight may be well past that timeout.
+ * Whether the caller has shown that it has a timeout. This needs a call that timed out more than `RETRY_WINDOW_MS` ago,
+ * so that any retry has been seen. It is false while a call in flight has waited well past that timeout.
  */
 function hasShownTimeout(calls: readonly ObservedRequest[], nowMs: number): boolean {
   // `gave-up` means that the caller closed the connection while it waited.

@@ -90,8 +90,7 @@ function describeDelay(operation: OperationResult, evidence: Evidence): Resilien
   // Use the added latency to estimate the number of sequential calls. Each sequential call adds the delay once, whereas
   // concurrent calls share one delay.
   const delayCount = Math.round(addedMs(operation) / DELAY_MS);
-  // `calls` estimates the sequential calls per request. It cannot exceed `operation.calls`, the mean number of all
-  // calls per request.
+  // A request cannot make more sequential calls than its mean total number of calls (`operation.calls`).
   const calls = Math.min(delayCount, Math.round(operation.calls));
   const roundTrips = Math.min(delayCount, Math.round(operation.calls * roundTripsPerCall(evidence)));
   // Mention the round trips only if there are clearly more of them than calls.
