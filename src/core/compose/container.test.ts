@@ -30,7 +30,7 @@ const container = (change: Partial<ProjectContainer> = {}): ProjectContainer => 
   };
 };
 
-/** The state and cause of a node after its containers were seen one after the other. */
+/** Observes each container state in turn, and returns the node's resulting state and the emitted events. */
 function seen(...containers: (ProjectContainer & { asked?: 'kill' | 'stop' })[]) {
   let snapshot = EMPTY_SNAPSHOT;
   let before: ProjectContainer | null = null;
@@ -46,7 +46,7 @@ function seen(...containers: (ProjectContainer & { asked?: 'kill' | 'stop' })[])
   return { state: node?.state, cause: node?.tombstone?.cause, trouble: node?.trouble?.code, told };
 }
 
-test('nodes are called as their services, replicas by number, and nobody takes the name of another', () => {
+test("nodes get unique names from their service and replica number", () => {
   const containers = [
     container({ number: 2 }),
     container(),
@@ -68,7 +68,7 @@ test('while Compose replaces a container, only one of the two is shown', () => {
   expect(replace('exited', 'running')).toEqual(['new', 'web2']);
 });
 
-test('of the runs of a service that ended, only the newest is shown', () => {
+test("only the newest of a service's exited one-off containers is shown", () => {
   const run = (id: string, state: ProjectContainer['state']) => container({ id, oneOff: true, state });
   const runs = [run('c', 'exited'), run('b', 'exited'), run('a', 'exited'), container()];
   expect(withoutReplaced(runs).map(({ id }) => id)).toEqual(['c', 'web1']);
@@ -79,11 +79,11 @@ describe('a container', () => {
   const running = container();
   const exited = (exitCode: number) => container({ state: 'exited', exitCode, finishedAtMs: START + 60_000 });
 
-  test('that runs is ready', () => {
+  test("that is running is ready", () => {
     expect(seen(running)).toMatchObject({ state: 'ready', cause: undefined });
   });
 
-  test('that nobody touched tells nothing new', () => {
+  test("that is unchanged emits no events", () => {
     const told = seen(running).told.length;
     expect(seen(running, running).told).toHaveLength(told);
   });
@@ -91,14 +91,14 @@ describe('a container', () => {
   test.each([
     ['was killed', { ...exited(137), asked: 'kill' as const }, 'killed'],
     ['was stopped', { ...exited(143), asked: 'stop' as const }, 'stopped'],
-    ['did its work', exited(0), 'finished'],
-    ['ended well, although Docker restarts it', { ...exited(0), alwaysRestarts: true }, 'stopped'],
+    ['ran to completion', exited(0), 'finished'],
+    ['exited with 0 but always restarts', { ...exited(0), alwaysRestarts: true }, 'stopped'],
     ['failed', exited(1), 'crashed'],
-  ])('that %s shows it', (_, end, cause) => {
+  ])("that %s is dead with the matching cause", (_, end, cause) => {
     expect(seen(running, end)).toMatchObject({ state: 'dead', cause });
   });
 
-  test('that ran before the project was opened was only found', () => {
+  test("that was running before the project was opened is marked as found", () => {
     const told = containerEvents('web', null, running, null, START + 60_000, START + 50_000);
     expect(told.map((body) => ['found' in body, body.type])).toEqual([
       [true, 'node-wanted'],
@@ -110,7 +110,7 @@ describe('a container', () => {
     expect(containerEvents('web', null, running, null, START, START - 1).some((body) => 'found' in body)).toBe(false);
   });
 
-  test('ran out of memory only where its main process was killed for it', () => {
+  test("exits as out-of-memory only if its main process was OOM-killed", () => {
     const child = container({ outOfMemory: true });
     expect(seen(running, { ...exited(137), outOfMemory: true })).toMatchObject({ cause: 'out-of-memory' });
     expect(seen(running, child)).toMatchObject({ state: 'ready', trouble: 'out-of-memory' });
@@ -118,11 +118,11 @@ describe('a container', () => {
     expect(seen(running, child, { ...exited(0), outOfMemory: true })).toMatchObject({ cause: 'finished' });
   });
 
-  test('that had ended before it was looked at is dead', () => {
+  test("that exited before it was first observed is dead", () => {
     expect(seen(exited(1))).toMatchObject({ state: 'dead', cause: 'crashed' });
   });
 
-  test('whose end and new start happened between two looks tells both', () => {
+  test("that restarted between two polls emits both the exit and the start", () => {
     const again = container({ startedAtMs: START + 300_000 });
     const { state, told } = seen(running, again);
     expect(containerEvents('web', running, again, null, START)[0]).toMatchObject({ cause: 'unknown' });
@@ -130,7 +130,7 @@ describe('a container', () => {
     expect(told.slice(-4)).toEqual(['node-exited', 'node-launched', 'node-started', 'node-ready']);
   });
 
-  test('that Compose replaced did not end by itself', () => {
+  test("that Compose replaced exits as removed", () => {
     const replaced = container({ id: 'new', state: 'created', startedAtMs: 0 });
     const before = container();
     expect(containerEvents('web', before, replaced, null, START)).toContainEqual(
@@ -139,7 +139,7 @@ describe('a container', () => {
     expect(seen(before, replaced, container({ id: 'new', startedAtMs: START + 1 }))).toMatchObject({ state: 'ready' });
   });
 
-  test('that could not start is down, until it can', () => {
+  test("that failed to start is dead until it starts", () => {
     const created = container({ state: 'created', startedAtMs: 0 });
     const unable = { ...created, exitCode: 127 };
     expect(seen(created).state).toBe('wanted');
@@ -148,14 +148,14 @@ describe('a container', () => {
     expect(seen(created, unable, running).state).toBe('ready');
   });
 
-  test('that Docker restarts again and again is in trouble', () => {
+  test("in a restart loop is reported as a problem", () => {
     expect(seen({ ...running, restarts: 3 })).toMatchObject({ trouble: 'restarting' });
     const fallen = container({ state: 'exited', exitCode: 3, restarts: 4 });
     const again = container({ startedAtMs: START + 1, restarts: 4 });
     expect(seen(running, fallen, again)).toMatchObject({ state: 'ready', trouble: 'restarting' });
   });
 
-  test('that was restarted long ago is not in trouble', () => {
+  test("that restarted long ago is not reported as a problem", () => {
     const restarted = container({ startedAtMs: START - 3_600_000, restarts: 1 });
     expect(seen(restarted, restarted)).toMatchObject({ state: 'ready', trouble: undefined });
   });
@@ -172,7 +172,7 @@ describe('a container', () => {
     expect(seen(well, unwell, well).state).toBe('ready');
   });
 
-  test('can be paused and go on', () => {
+  test("can be paused and resumed", () => {
     const paused = container({ state: 'paused' });
     expect(seen(running, paused).state).toBe('paused');
     expect(seen(running, paused, running).state).toBe('ready');
@@ -183,7 +183,7 @@ test.each([
   ['created', container({ state: 'created', startedAtMs: 0 })],
   ['replaced', container({ id: 'earlier', state: 'exited', exitCode: 0 })],
   ['run before', container({ state: 'exited', exitCode: 0 })],
-])('a job that starts and crashes between two refreshes is seen to crash: %s', (_, before) => {
+])("a job that starts and crashes between two refreshes is reported as crashed: %s", (_, before) => {
   const crashed = container({ state: 'exited', exitCode: 4, startedAtMs: START + 1_000 });
   expect(seen(before, crashed).cause).toBe('crashed');
 });

@@ -33,7 +33,7 @@ test.each([
     'bad_web_1: Cannot start service web: exec: "nosuch": executable file not found in $PATH',
   ],
   [
-    'images that cannot be had',
+    'images that cannot be pulled',
     ' a Error Cannot connect to the Docker daemon\n b Error no such host\nError response from daemon: no such host\n',
     'the image of b cannot be pulled: no such host',
   ],
@@ -53,7 +53,7 @@ test.each([
     "ModuleNotFoundError: No module named 'x'",
   ],
   [
-    'a command that fails in a build of BuildKit and says nothing',
+    'a command that fails silently in a BuildKit build',
     '#5 ERROR: process "/bin/sh -c false" did not complete successfully: exit code: 1\ntarget web: failed to solve: process "/bin/sh -c false" did not complete successfully: exit code: 1\n',
     'process "/bin/sh -c false" did not complete successfully: exit code: 1',
   ],
@@ -73,11 +73,11 @@ test.each([
     'The "web" service is using the custom container name "shop"',
   ],
   ['output without a reason', 'first\nlast\n', 'last'],
-])('the line that matters is found in the output of %s', (_, output, line) => {
+])("finds the error line in the output of %s", (_, output, line) => {
   expect(errorLine(plainLines(output))).toBe(line);
 });
 
-test('variables that nobody set are named, in the words of both tools', () => {
+test("finds unset variables in the warnings of both Compose versions", () => {
   const older = 'WARNING: The TAG variable is not set. Defaulting to a blank string.';
   const newer = 'time="2026" level=warning msg="The \\"USER_ID\\" variable is not set. Defaulting to a blank string."';
   expect(unsetVariables([older, newer, newer, 'done'])).toEqual(['TAG', 'USER_ID']);
@@ -87,11 +87,11 @@ test.each([
   ['services:\n  web:\n    image: x\n   ports: [80]\n', 'line 4: All mapping items must start at the same column'],
   ['services:\n\tweb:\n', 'line 2: Tabs are not allowed as indentation'],
   ['x-some: &some { a: 1 }\nservices:\n  web: { <<: *some, image: "${TAG:-x}" }\n', null],
-])('a mistake in YAML is found where it is: %j', (text, mistake) => {
+])("reports a YAML syntax error with its line: %j", (text, mistake) => {
   expect(yamlSyntaxError(text)).toBe(mistake);
 });
 
-test('colours and progress bars are taken out', () => {
+test("strips colours and progress bars", () => {
   expect(plainLines('\u001B[1A\u001B[2KCreating web ... \u001B[32mdone\u001B[0m\r\n\r\n')).toEqual([
     'Creating web ... done',
   ]);

@@ -61,7 +61,7 @@ function after(...reports: { node: string; nowMs: number; flows: TapFlow[] }[]) 
 const named = (traffic: typeof NO_TRAFFIC, nowMs: number) =>
   connectionsOf(traffic, nowMs).map(({ from, to, requests }) => [from, to, requests]);
 
-test('a connection that both ends report is counted once, from the caller to the called', () => {
+test("a connection that both ends report is counted once, from caller to callee", () => {
   const traffic = after(
     { node: 'api', nowMs: 0, flows: [flow({})] },
     { node: 'web', nowMs: 0, flows: [flow({ direction: 'out', peer: '10.0.0.3' })] },
@@ -69,7 +69,7 @@ test('a connection that both ends report is counted once, from the caller to the
   expect(named(traffic, 0)).toEqual([['web', 'api', 5]]);
 });
 
-test('who tries to reach the former owner of an address, and gets no answer, does not call the new one', () => {
+test("unanswered calls to an address's previous owner are not attributed to its new owner", () => {
   const silent = { responseBytes: 0, errors: 0, latency: [] };
   const refused = flow({ ...silent, open: 0, opened: 0, requests: 0, refused: 1 });
   const traffic = after(
@@ -82,7 +82,7 @@ test('who tries to reach the former owner of an address, and gets no answer, doe
   ]);
 });
 
-test('who calls a node at its new address before that is known did not call the former owner, unless that answered', () => {
+test("calls to a reassigned address are removed from its previous owner, unless it responded", () => {
   const out = { direction: 'out', peer: '10.0.0.9' } as const;
   const refused = flow({ ...out, responseBytes: 0, errors: 0, latency: [], opened: 0, requests: 0, refused: 1 });
   const left = (calls: TapFlow) =>
@@ -91,7 +91,7 @@ test('who calls a node at its new address before that is known did not call the 
   expect(left(flow(out))).toEqual([['web', 'host', 5]]);
 });
 
-test('what could not be read is told for as long as the figures are of that time', () => {
+test("incomplete and sampled reports are flagged only for their own period", () => {
   const reports = [{ missed: 3 }, { sampledOneIn: 4 }, {}];
   let traffic = NO_TRAFFIC;
   const seen = reports.map((change, index) => {
@@ -107,7 +107,7 @@ test('what could not be read is told for as long as the figures are of that time
   ]);
 });
 
-test('who has no tap is seen by those who call it, and addresses of nobody are outside', () => {
+test("an untapped node is seen through its callers, and unknown addresses are external", () => {
   const traffic = after({
     node: 'web',
     nowMs: 0,
@@ -123,7 +123,7 @@ test('who has no tap is seen by those who call it, and addresses of nobody are o
   ]);
 });
 
-test('figures are those of the latest period, totals those since the start', () => {
+test("rates cover the latest period, and totals the whole run", () => {
   const traffic = after(
     { node: 'api', nowMs: 0, flows: [flow({ latency: [[255, 5]] })] },
     { node: 'api', nowMs: 10_000, flows: [flow({ errors: 0 })] },
@@ -140,12 +140,12 @@ test('figures are those of the latest period, totals those since the start', () 
   expect(connectionsOf(traffic, 40_000)[0]).toMatchObject({ open: 0, requestsPerS: 0, p50Ms: 0.2 });
 });
 
-test('who got no connection is one more request, not one of those that were answered', () => {
+test("a refused connection counts as an additional, failed request", () => {
   const [connection] = connectionsOf(after({ node: 'api', nowMs: 0, flows: [flow({ errors: 0, refused: 5 })] }), 0);
   expect(connection).toMatchObject({ requests: 10, failed: 5 });
 });
 
-test('a message to a group is drawn to those who listen, not to the group', () => {
+test("a multicast message is attributed to its receivers, not to the group", () => {
   const multicast = { transport: 'udp', protocol: 'udp', group: '224.1.1.1', port: 5008 } as const;
   const traffic = after(
     { node: 'web', nowMs: 0, flows: [flow({ ...multicast, direction: 'out', peer: '224.1.1.1' })] },
@@ -154,7 +154,7 @@ test('a message to a group is drawn to those who listen, not to the group', () =
   expect(connectionsOf(traffic, 0)).toMatchObject([{ from: 'web', to: 'api', group: '224.1.1.1' }]);
 });
 
-test('heartbeats are remembered when they stop', () => {
+test("heartbeats that stop are kept and marked as missing", () => {
   const beat = { from: 'caller', intervalMs: 1_000, lastSeenMs: 0 } as const;
   const traffic = after(
     { node: 'api', nowMs: 1_000, flows: [flow({ beat })] },
@@ -163,7 +163,7 @@ test('heartbeats are remembered when they stop', () => {
   expect(connectionsOf(traffic, 9_000)[0]?.heartbeats).toMatchObject({ everyMs: 1_000, isMissing: true });
 });
 
-test('requests that a caller passes on are no heartbeats, however steady they come', () => {
+test("relayed requests are not heartbeats, however regular they are", () => {
   const beat = { from: 'caller', intervalMs: 1_000, lastSeenMs: 0 } as const;
   const traffic = after(
     { node: 'api', nowMs: 1_000, flows: [flow({ beat })] },
@@ -180,11 +180,11 @@ test('requests that a caller passes on are no heartbeats, however steady they co
   expect(connectionsOf(beating, 9_100)[0]?.heartbeats).toMatchObject({ everyMs: 1_000 });
 });
 
-test('a node that is gone takes its connections with it', () => {
+test("removing a node removes its connections", () => {
   expect(named(withoutNode(after({ node: 'api', nowMs: 0, flows: [flow({})] }), 'web'), 0)).toEqual([]);
 });
 
-test('whoever turns out to be of the project was never outside', () => {
+test("external traffic is dropped once its address is known to belong to the project", () => {
   const flows = [flow({ peer: '10.0.0.7' }), flow({ peer: '192.168.1.7', port: 9000 }), flow({})];
   const traffic = after({ node: 'api', nowMs: 0, flows });
   expect(
@@ -198,12 +198,12 @@ test('whoever turns out to be of the project was never outside', () => {
   ]);
 });
 
-test('messages that the callee sends by itself count as requests, and are told apart', () => {
+test("pushed messages count towards the request rate, and are also reported separately", () => {
   const [connection] = connectionsOf(after({ node: 'api', nowMs: 0, flows: [flow({ pushed: 4, waiting: 2 })] }), 0);
   expect(connection).toMatchObject({ requests: 5, pushed: 4, requestsPerS: 5, pushedPerS: 4, waiting: 2 });
 });
 
-test('a client in the network of the machine calls the container behind a published port', () => {
+test("a host-network client's call to a published port is attributed to the container behind it", () => {
   const calls = { node: 'host', nowMs: 0, flows: [flow({ direction: 'out', peer: 'machine', port: 8989 })] };
   const arrives = { node: 'api', nowMs: 0, flows: [flow({ peer: '172.18.0.1' })] };
   for (const reports of [
@@ -243,12 +243,12 @@ test('steady traffic after rare traffic is measured over 5 s, and shows nothing 
   expect(connectionsOf(traffic, 135_000)).toMatchObject([{ requestsPerS: 0, p50Ms: null }]);
 });
 
-test('a socket that the previous owner of an address left open is no connection of the new owner', () => {
+test("a socket left open by an address's previous owner is not attributed to the new owner", () => {
   const stale = flow({ peer: '10.0.0.3', opened: 0, requests: 0, requestBytes: 0, errors: 0, reset: 1 });
   expect(named(after({ node: 'redis', nowMs: 0, flows: [stale] }), 0)).toEqual([]);
   const used = after({ node: 'redis', nowMs: 1_000, flows: [flow({ peer: '10.0.0.3' })] });
   expect(named(used, 1_000)).toEqual([['api', 'redis', 5]]);
-  // Calls that began after the next owner started are that owner's.
+  // Calls that began after the new owner started are attributed to the new owner.
   expect(named(withoutMisattributed(used, 'api', '10.0.0.3', 500), 1_000)).toEqual([]);
   expect(named(withoutMisattributed(used, 'api', '10.0.0.3', 2_000), 1_000)).toHaveLength(1);
 });

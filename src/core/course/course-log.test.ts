@@ -14,7 +14,7 @@ const step = (told: Partial<ExternalStep> & Pick<ExternalStep, 'step'>): Externa
 
 const one = (steps: ExternalStep[]) => [{ steps, dropped: 0 }];
 
-test('heartbeats are as the course writes them; messages say where they are', () => {
+test("heartbeats use the course's log format, and stored messages show their location", () => {
   const lines = courseLog(
     one([
       step({ step: 'connected' }),
@@ -42,7 +42,7 @@ test('heartbeats are as the course writes them; messages say where they are', ()
   ]);
 });
 
-test('tasks, orders and lines are in it, health checks are not', () => {
+test("logs tasks, orders and lines, but not health checks", () => {
   const webhook = { external: 'webhook', node: 'slave-1a2b3c4d', peer: 'http://localhost:6000' } as const;
   const steps = [
     step({ ...webhook, step: 'health' }),
@@ -72,7 +72,7 @@ test('tasks, orders and lines are in it, health checks are not', () => {
   ]);
 });
 
-test('what a flood lost is said', () => {
+test("logs the number of steps dropped under overload", () => {
   const log = courseLog([{ steps: [step({ step: 'connected' })], dropped: 12 }], 'UTC');
   expect(log).toBe('[05/03/2026, 06:08:09] Missing 12\n[05/03/2026, 06:08:09] Connected 10.0.0.7:40123\n');
 });

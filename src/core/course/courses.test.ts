@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { courseConflict } from './course-ports.ts';
 import { addressesOf, addressesWith, COURSES, curlsOf, portsWith, portsWithout, PRESETS } from './courses.ts';
 
-test('every preset can be had, and says how it is called', () => {
+test("every preset has conflict-free ports and valid curl examples", () => {
   for (const course of COURSES) {
     const { ports } = PRESETS[course];
     expect(courseConflict(ports), course).toBeNull();
@@ -12,7 +12,7 @@ test('every preset can be had, and says how it is called', () => {
   }
 });
 
-test('what is published serves; all else is at the master, or nowhere', () => {
+test("a course uses its published address, or else the master's address or none", () => {
   const master = 'http://127.0.0.1:41000';
   expect(addressesOf({ master, course: { salad: 'http://127.0.0.1:8000' } })).toEqual({
     http: master,
@@ -24,7 +24,7 @@ test('what is published serves; all else is at the master, or nowhere', () => {
   expect(curlsOf('sockets', addressesOf({ master, course: {} }))).toEqual([]);
 });
 
-test('a course that is switched on gives up only what stands in its way', () => {
+test("enabling a course disables only the courses whose ports conflict with it", () => {
   expect(portsWith(['calculator', 'salad'], 'sockets')).toEqual(['salad', 'sockets']);
   expect(portsWith(['calculator'], 'calculator')).toEqual(['calculator']);
   expect(portsWith(['calculator', 'salad'], 'weather')).toEqual(['calculator', 'salad']);

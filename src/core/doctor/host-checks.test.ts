@@ -21,7 +21,7 @@ const wrongWith = (change: Partial<HostMeasurements>) =>
     .filter(({ ok }) => ok !== true)
     .map(({ id, fix }) => [id, fix && findingInEnglish(fix)]);
 
-test('a host that the Swarm lost has its Docker restarted, and no port opened', () => {
+test("for a host that is down in the Swarm, suggests restarting Docker instead of opening a port", () => {
   const network = 'containers of the two machines do not reach each other';
   expect(wrongWith({})).toEqual([]);
   expect(wrongWith({ network, isDownInSwarm: true })).toEqual([
@@ -30,7 +30,7 @@ test('a host that the Swarm lost has its Docker restarted, and no port opened', 
   expect(wrongWith({ network })).toEqual([['network', expect.stringContaining('Open port 4789/udp')]]);
 });
 
-test('a clock is late by more than its measurement may be wrong', () => {
+test("clock skew is reported only if it exceeds the measurement error", () => {
   expect(wrongWith({ clockAheadMs: -900, clockErrorMs: 450 })).toEqual([]);
   expect(wrongWith({ clockAheadMs: -900 })).toEqual([['clock', expect.stringContaining('timedatectl')]]);
 });

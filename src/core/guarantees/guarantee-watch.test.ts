@@ -12,13 +12,13 @@ import {
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-test.each(GUARANTEES)('a hundred runs against a sound $kind raise no alarm, although answers are lost', (guarantee) => {
+test.each(GUARANTEES)("a hundred runs against a correct $kind report no violation, although responses are lost", (guarantee) => {
   const results = seeds(100).map((seed) => runWatch(guarantee, seed, correctService(guarantee.kind), 5_000));
   expect(results.filter(({ verdict }) => verdict !== 'kept')).toEqual([]);
   expect(results.filter(({ unknownOutcomes }) => unknownOutcomes === 0)).toEqual([]);
 });
 
-test('a service that is gone at the end is not said to have kept what it confirmed', () => {
+test("the verdict is unknown if the service is down before any acknowledged write is read", () => {
   const [guarantee] = GUARANTEES;
   if (guarantee === undefined) throw new Error('there is no guarantee');
   const watch = new GuaranteeWatch({ guarantee, random: createRandom(1), run: 1 });
@@ -70,7 +70,10 @@ describe('a service that', () => {
 /** Long enough for a register, the slowest kind, to retire a key. */
 const LONG_MS = 100_000;
 
-/** Corrupts the first key just as the run ends, long after that key was retired. A queue redelivers; the others lose it. */
+/**
+ * Corrupts the first key just as the run ends, long after that key was retired. A queue redelivers a message; the other
+ * kinds lose the key's data.
+ */
 function corruptsFirstKey(kind: ServiceGuarantee['kind']): SimulatedService {
   const service = correctService(kind);
   let delivered: string[] = [];
@@ -86,7 +89,7 @@ function corruptsFirstKey(kind: ServiceGuarantee['kind']): SimulatedService {
 describe.each(GUARANTEES)('a long run on a $kind', (guarantee) => {
   const { kind } = guarantee;
 
-  test.each([100, 0])('finds a loss in a retired key, with %i keys kept in detail', (detailedKeys) => {
+  test.each([100, 0])("finds a violation in a retired key, with %i keys kept in detail", (detailedKeys) => {
     const sound = runWatch(guarantee, 1, correctService(kind), LONG_MS, { detailedKeys });
     expect(sound.verdict).toBe('kept');
     expect(sound.coverage.keys).toBeGreaterThan(guarantee.keys);
@@ -95,14 +98,14 @@ describe.each(GUARANTEES)('a long run on a $kind', (guarantee) => {
     expect(broken).toMatchObject({ verdict: 'broken', violation: { key: 'orrery-1-1' } });
   });
 
-  test('stops writing at the memory limit, and is not kept', () => {
+  test("stops writing at the memory limit, with an unknown verdict", () => {
     const { verdict, reason, coverage } = runWatch(guarantee, 1, correctService(kind), LONG_MS, { retiredKeys: 1 });
     expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('Writes stopped at the limit of 1 keys')]);
     expect(coverage.keys).toBeLessThanOrEqual(guarantee.keys + 1);
   });
 });
 
-test('an abandoned linearizability search is unknown', () => {
+test("an abandoned linearizability search gives an unknown verdict", () => {
   const results = GUARANTEES.filter(({ kind }) => kind === 'register').map((register) =>
     runWatch(register, 1, correctService('register'), 500, { searchSteps: 2 }),
   );
@@ -125,7 +128,7 @@ describe.each(GUARANTEES.filter(({ kind }) => kind !== 'register'))('lost writes
   });
 });
 
-test('stale reads are violations, but no lost writes', () => {
+test("stale reads are violations, but not lost writes", () => {
   const sets = GUARANTEES.filter(({ kind }) => kind === 'set').map((set) => {
     const [current, stale] = [correctService('set'), correctService('set')];
     const service: SimulatedService = (key, written, nowMs) =>

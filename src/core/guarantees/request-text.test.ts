@@ -41,7 +41,7 @@ test('finds the elements of a list', () => {
   expect(valuesIn('[]', undefined, 'set')).toEqual([]);
 });
 
-test('a status says what became of a request, unless the user says otherwise', () => {
+test("the status determines a request's outcome, unless the user overrides it", () => {
   const outcome = (status: number, description: object = {}, kind: 'register' | 'write' = 'write') =>
     parseHttpResponse({ ...read, ...description }, kind, { status, text: '' }).outcome.kind;
   expect([201, 409, 503, 302].map((status) => outcome(status))).toEqual(['done', 'refused', 'unknown', 'unknown']);
@@ -54,7 +54,7 @@ test('a status says what became of a request, unless the user says otherwise', (
   expect(outcome(404, { refused: [404] }, 'register')).toBe('refused');
 });
 
-test('an answer that is not encoded as was said leaves open what was taken', () => {
+test("a response that is not in the declared encoding has an unknown outcome", () => {
   const response = parseHttpResponse({ ...read, encoding: 'base64' }, 'queue', { status: 200, text: 'no-base64!' });
   expect(response).toEqual({ outcome: { kind: 'unknown' }, note: '200, but the value is not Base64: no-base64!' });
 });

@@ -84,7 +84,7 @@ export function runWatch(
 
 /** Services with one defect each, which takes effect after five seconds. */
 export const BROKEN_SERVICES = {
-  /** Confirms writes before they reach the replica that takes over at five seconds. */
+  /** Acknowledges writes before they reach the replica that takes over at five seconds. */
   'acknowledges before replicating': (kind) => {
     const [primary, replica] = [correctService(kind), correctService(kind)];
     return (key, written, nowMs) => {
@@ -113,7 +113,7 @@ export const BROKEN_SERVICES = {
       return service(key, written, nowMs);
     };
   },
-  /** Confirms one write without carrying it out. */
+  /** Acknowledges one write without applying it. */
   'forgets a write': (kind) => {
     const service = correctService(kind);
     let writes = 0;

@@ -25,19 +25,19 @@ const row = (part: Partial<LatencyRow>, ...valuesMs: number[]): LatencyRow => ({
 const near = (ms: number) => expect.closeTo(ms, -Math.log10(ms * 0.02));
 
 describe('resolutions', () => {
-  test('the finest that reaches back far enough', () => {
+  test("picks the finest tier that covers the time range", () => {
     expect(tierFor(5 * 60_000)).toBe(TIERS[0]);
     expect(tierFor(3 * 3_600_000)).toBe(TIERS[1]);
     expect(tierFor(24 * 3_600_000)).toBe(TIERS[2]);
     expect(tierFor(365 * 86_400_000)).toBe(TIERS[3]);
   });
-  test('points are whole windows, and not too many', () => {
+  test("the step is a whole number of windows, and limits the number of points", () => {
     expect(stepFor(300_000, TIERS[0])).toBe(2_000);
     expect(stepFor(1_800_000, TIERS[0])).toBe(6_000);
   });
 });
 
-describe('what is read from rows', () => {
+describe("querying rows", () => {
   const rows = [
     row({ startMs: 0 }, 1, 1, 1, 1, 1, 1, 1, 1, 1, 100),
     row({ startMs: 2_000 }, 200),
@@ -48,21 +48,22 @@ describe('what is read from rows', () => {
     row({ startMs: 0, series: 'record-put', kind: '', node: 'datanode-1' }, 5),
   ];
 
-  test('windows are added up before a percentile is taken', () => {
+  test("windows are merged before a percentile is computed", () => {
     const { points } = historyOf(rows, { ...QUERY, group: 'task-sync' }, 4_000);
     expect(points).toHaveLength(1);
-    // Nine of 1 ms, then 50, 100, 200: the mean of the windows' medians would be far above 1 ms.
+    // The latencies are nine times 1 ms, then 50, 100 and 200 ms. Averaging the windows' medians would give far more
+    // than 1 ms.
     expect(points[0]).toMatchObject({ atMs: 0, count: 12, values: [near(1), near(200), near(200)] });
     expect(points[0]?.heat.reduce((sum, [, count]) => sum + count, 0)).toBe(12);
   });
-  test('all whole requests when no group is chosen, and none twice', () => {
+  test("without a group, counts every end-to-end request once", () => {
     const { points } = historyOf(rows, QUERY, 2_000);
     expect(points.map(({ atMs, count }) => [atMs, count])).toEqual([
       [0, 11],
       [2_000, 2],
     ]);
   });
-  test('groups of every kind', () => {
+  test("groups by series, kind, role and node", () => {
     const counts = (by: LatencyQuery['by']) =>
       historyOf(rows, { ...QUERY, by }, 2_000).groups.map(({ group, count }) => [group, count]);
     expect(counts('series')).toEqual([
@@ -81,13 +82,13 @@ describe('what is read from rows', () => {
     ]);
     expect(counts('node').map(([node]) => node)).toEqual(['master', 'datanode-1', 'headnode', 'worker-1', 'worker-2']);
   });
-  test("records that the master passes on are the master's requests, and the headnode's are not", () => {
+  test("record requests that the master forwards are grouped under the master's role and their own series", () => {
     expect(groupOf({ series: 'record-get', kind: '', node: 'master' }, 'role')).toBe('master');
     expect(groupOf({ series: 'record-get', kind: '', node: 'master' }, 'series')).toBe('record-get');
   });
 });
 
-test("a monitor's sample is kept under its own name and those of the nodes", () => {
+test("a monitor's histograms are keyed by the monitor or by the node that they describe", () => {
   const latencies = [{ series: 'task-sync' as const, kind: 'echo', buckets: [[1, 2]] as [number, number][] }];
   const nodeLatencies = [
     { series: 'record-put' as const, node: 'datanode-1', buckets: [[3, 4]] as [number, number][] },

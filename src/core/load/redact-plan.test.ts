@@ -6,7 +6,7 @@ test.each([
   ['http://ada:secret@localhost:8000/a?api_key=k1&q=x', 'http://localhost:8000/a?api_key=not-kept&q=x'],
   ['http://localhost/?accessToken=t&sig=s', 'http://localhost/?accessToken=not-kept&sig=not-kept'],
   ['http://localhost/?keyboard=de', 'http://localhost/?keyboard=de'],
-])('%s is kept as %s', (url, kept) => expect(withoutCredentials(url)).toBe(kept));
+])("%s is stored as %s", (url, kept) => expect(withoutCredentials(url)).toBe(kept));
 
 test.each([
   ['http://ada:secret@localhost:8000/', {}, ['Authorization']],
@@ -17,12 +17,12 @@ test.each([
     ['X-Auth', 'X-Session-Id'],
   ],
   ['http://localhost:8000/', {}, []],
-])('a kept plan for %s tells which secrets it lacks', (url, headers, missing) => {
+])("a stored plan for %s lists its redacted secrets", (url, headers, missing) => {
   const options = { rate: 1, shape: 'poisson', think: 0, duration: 1_000, timeout: 1_000 };
   const plan = planOf(options, 'seed', { kind: 'http', method: 'GET', url, headers, body: null });
   const kept = withoutSecrets(plan);
   expect(missingSecrets(kept)).toEqual(missing);
-  // The same holds in the form used to rerun it.
+  // The result is the same after the headers round-trip through the text form that is used to rerun the plan.
   if (kept.target.kind !== 'http') throw new Error('it is another target');
   const typed = parseHeaders(formatHeaders(kept.target.headers));
   expect(missingSecrets({ ...kept, target: { ...kept.target, headers: typed } })).toEqual(missing);

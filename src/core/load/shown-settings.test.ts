@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { shownSettings } from './redact-plan.ts';
 
-test('addresses are told without user and password, all else as it is', () => {
+test("credentials are removed from URLs, and other settings are unchanged", () => {
   const settings = {
     theme: { dark: true },
     note: 'see http://',

@@ -58,13 +58,13 @@ const allUp = (...changes: (Partial<ObservedNode> & { node: string })[]) =>
 const actionsOf = (wanted: DesiredCluster, seen: Observed, nowMs = NOW) => plan(wanted, seen, nowMs).actions;
 
 describe('plan', () => {
-  test('launches all that is wanted and not there, at once', () => {
+  test("launches all missing desired nodes at once", () => {
     expect(actionsOf(desired, observed([]))).toEqual(
       ['master', 'headnode', 'worker-1', 'datanode-1'].map((node) => ({ kind: 'launch', node })),
     );
   });
 
-  test('replaces a worker on a silent host once it is dead, and waits for a datanode', () => {
+  test("replaces a worker on an unreachable host once it is dead, and waits for a datanode", () => {
     const silent = (monitorState: 'suspect' | 'dead' | null) =>
       allUp(...['worker-1', 'datanode-1'].map((node) => ({ node, monitorState, isHostSilent: true })));
     expect(actionsOf(desired, silent('suspect'))).toEqual([]);
@@ -74,26 +74,26 @@ describe('plan', () => {
     expect(actionsOf(pinned, silent('dead'))).toEqual([]);
   });
 
-  test('removes nothing from a silent host until it answers', () => {
+  test("removes nothing from an unreachable host until it responds", () => {
     const wanted = withIntent(desired, 'worker-1', 'removed');
     expect(actionsOf(wanted, allUp({ node: 'worker-1', isHostSilent: true }))).toEqual([]);
     expect(actionsOf(wanted, allUp())).toEqual([{ kind: 'remove', node: 'worker-1' }]);
   });
 
-  test('does nothing when all is as wanted', () => {
+  test("does nothing when the observed state matches the desired state", () => {
     expect(plan(desired, allUp(), NOW)).toEqual({ actions: [], wakeAtMs: null });
   });
 
-  test('does nothing while the engine is lost, or while the cluster stops', () => {
+  test("does nothing while the engine is unreachable, or while the cluster stops", () => {
     expect(plan(desired, observed([], { engineLost: true }), NOW)).toEqual({ actions: [], wakeAtMs: null });
     expect(plan(desired, observed([], { stopping: true }), NOW)).toEqual({ actions: [], wakeAtMs: null });
   });
 
   test.each<[string, Intent, Partial<ObservedNode>, Action['kind'][]]>([
-    ['kills what shall be dead and lives', 'killed', {}, ['kill']],
-    ['kills what is paused', 'killed', { engineState: 'paused' }, ['kill']],
+    ['kills a running node that should be dead', 'killed', {}, ['kill']],
+    ['kills a paused node', 'killed', { engineState: 'paused' }, ['kill']],
     ['leaves a tombstone alone', 'killed', { engineState: 'exited', exitedAtMs: NOW }, []],
-    ['respawns at once what is wanted again', 'running', { engineState: 'exited', exitedAtMs: NOW }, ['launch']],
+    ['respawns an exited node at once if it should run', 'running', { engineState: 'exited', exitedAtMs: NOW }, ['launch']],
     ['drains first', 'draining', {}, ['drain']],
     [
       'does not drain twice',
@@ -102,20 +102,20 @@ describe('plan', () => {
       [],
     ],
     [
-      'waits before it asks again for a drain',
+      'waits before it repeats a drain request',
       'draining',
       { drain: { firstRequestedAtMs: NOW, retryAtMs: NOW + 9 } },
       [],
     ],
     [
-      'asks again then: its monitor may have restarted and forgotten it',
+      'repeats a drain request, which a restarted monitor may have lost',
       'draining',
       { drain: { firstRequestedAtMs: NOW - 9, retryAtMs: NOW } },
       ['drain'],
     ],
-    ['removes what has left', 'draining', { monitorState: 'left' }, ['remove']],
-    ['removes what its monitor never knew', 'draining', { monitorState: null, wasReady: false }, ['remove']],
-    ['drains what its monitor, restarted, will know again', 'draining', { monitorState: null }, ['drain']],
+    ['removes a node that has left', 'draining', { monitorState: 'left' }, ['remove']],
+    ['removes a node that never registered', 'draining', { monitorState: null, wasReady: false }, ['remove']],
+    ['drains a ready node that its restarted monitor has forgotten', 'draining', { monitorState: null }, ['drain']],
     ['removes a tombstone without draining', 'draining', { engineState: 'exited' }, ['remove']],
     [
       'removes when draining took too long',
@@ -124,33 +124,33 @@ describe('plan', () => {
       ['remove'],
     ],
     ['removes', 'removed', {}, ['remove']],
-    ['keeps its hands off while an action is under way', 'removed', { busy: true }, []],
+    ['does nothing while an action is in progress', 'removed', { busy: true }, []],
     ['waits after a failure', 'removed', { notBeforeMs: NOW + 1 }, []],
   ])('%s', (_, intent, change, kinds) => {
     const actions = actionsOf(withIntent(desired, 'worker-1', intent), allUp({ node: 'worker-1', ...change }));
     expect(actions.map((action) => action.kind)).toEqual(kinds);
   });
 
-  test('restarts the master a moment after its end, unless it is held down', () => {
+  test("restarts the master shortly after it exits, unless it is held down", () => {
     const dead = allUp({ node: 'master', engineState: 'exited', exitedAtMs: NOW });
     expect(plan(desired, dead, NOW)).toEqual({ actions: [], wakeAtMs: NOW + PLAN_TIMINGS.restartDelayMs });
     expect(actionsOf(desired, dead, NOW + PLAN_TIMINGS.restartDelayMs)).toEqual([{ kind: 'launch', node: 'master' }]);
     expect(plan(withHeldDown(desired, 'master', true), dead, NOW + 1e9)).toEqual({ actions: [], wakeAtMs: null });
   });
 
-  test('backs off from a master that crashes again and again', () => {
+  test("backs off when the master crashes repeatedly", () => {
     const waits = [0, 1, 2, 3, 20].map((failures) => restartBackoffMs(failures, PLAN_TIMINGS));
     expect(waits).toEqual([250, 500, 1_000, 2_000, 30_000]);
     const dead = allUp({ node: 'master', engineState: 'exited', exitedAtMs: NOW, failures: 3 });
     expect(plan(desired, dead, NOW).wakeAtMs).toBe(NOW + 2_000);
   });
 
-  test('backs off from a launch that fails', () => {
+  test("backs off after a failed launch", () => {
     const failed = allUp({ node: 'worker-1', engineState: 'none', failures: 2, failedAtMs: NOW });
     expect(plan(desired, failed, NOW)).toEqual({ actions: [], wakeAtMs: NOW + 1_000 });
   });
 
-  test('tells the monitor of an end before it respawns, but not for ever', () => {
+  test("notifies the monitor of an exit before respawning, but waits only for a grace period", () => {
     const dead = { node: 'worker-1', engineState: 'exited', exitedAtMs: NOW, notified: false } as const;
     expect(actionsOf(desired, allUp(dead))).toEqual([
       { kind: 'forward-engine-event', monitor: 'master', node: 'worker-1', type: 'exited', atMs: NOW },
@@ -180,21 +180,21 @@ describe('plan', () => {
     expect(actionsOf(desired, notified)).toEqual([]);
   });
 
-  test('removes what nobody wants', () => {
+  test("removes stray containers", () => {
     expect(actionsOf(desired, { ...allUp(), strays: ['worker-7'] })).toEqual([
       { kind: 'remove-stray', node: 'worker-7' },
     ]);
   });
 });
 
-describe('what is wanted', () => {
-  test('numbers are never used again', () => {
+describe("the desired state", () => {
+  test("never reuses node numbers", () => {
     const more = withSpawned(desired, 'worker', 2);
     expect(more.nodes).toEqual(['worker-2', 'worker-3']);
     expect(withSpawned(withoutDesiredNode(more.desired, 'worker-3'), 'worker', 1).nodes).toEqual(['worker-4']);
   });
 
-  test('after an end a worker stays down, the master comes back, a leaving one goes on leaving', () => {
+  test("after an exit keeps a worker down, restarts the master, and keeps a draining node draining", () => {
     expect(desiredNode(afterExit(desired, 'worker-1'), 'worker-1')?.intent).toBe('killed');
     expect(desiredNode(afterExit(desired, 'worker-1', EXIT_RESTART), 'worker-1')?.intent).toBe('running');
     expect(desiredNode(afterExit(withIntent(desired, 'master', 'killed'), 'master'), 'master')?.intent).toBe('running');
@@ -203,7 +203,7 @@ describe('what is wanted', () => {
     );
   });
 
-  test('a kept cluster comes back with all datanodes and as many workers as asked', () => {
+  test("of a resumed cluster has all its datanodes, and the requested number of workers", () => {
     const kept = withIntent(initialDesired({ worker: 3, datanode: 3 }), 'datanode-2', 'killed');
     const names = (cluster: DesiredCluster) => cluster.nodes.map((node) => node.node).sort();
     expect(names(resumed(kept, { worker: 1, datanode: 1 }))).toEqual([
@@ -219,7 +219,7 @@ describe('what is wanted', () => {
     expect(resumed(kept, { worker: 0, datanode: 0 }).nodes.every((node) => node.intent === 'running')).toBe(true);
   });
 
-  test('refuses by code what cannot be', () => {
+  test("rejects invalid node requests with an error code", () => {
     expect(validateNodeRequest(desired, 'worker-9', 'kill', false)).toEqual({
       code: 'unknown-node',
       details: { node: 'worker-9' },
@@ -248,11 +248,11 @@ test.each<[Parameters<typeof exitCause>[0], string]>([
   [{ request: null, exitCode: 1, outOfMemory: false }, 'crashed'],
   [{ request: null, exitCode: -1, outOfMemory: false }, 'unknown'],
   [{ request: 'kill', exitCode: -1, outOfMemory: false }, 'killed'],
-])('an exit %o was %s', (exit, cause) => {
+])("the exit %o has the cause %s", (exit, cause) => {
   expect(exitCause(exit)).toBe(cause);
 });
 
-describe('the control loop, on a world that obeys', () => {
+describe("the control loop, when every action succeeds", () => {
   const roleOf = (node: string): Role =>
     node === 'master' || node === 'headnode' ? node : node.startsWith('worker') ? 'worker' : 'datanode';
   const names = ['master', 'headnode', 'worker-1', 'worker-2', 'datanode-1'];
@@ -333,7 +333,7 @@ describe('the control loop, on a world that obeys', () => {
     return { wanted: next, seen: { ...seen, nodes, strays } };
   }
 
-  test('the same question gets the same answer, and changes nothing', () => {
+  test("is deterministic, and does not mutate its input", () => {
     fc.assert(
       fc.property(world, (any) => {
         const { wanted, seen } = build(any);
@@ -345,7 +345,7 @@ describe('the control loop, on a world that obeys', () => {
     );
   });
 
-  test('no node gets two actions on its container at once, and a busy one none', () => {
+  test("plans at most one container action per node, and none for a busy node", () => {
     const onContainer = new Set<Action['kind']>(['launch', 'kill', 'remove', 'drain']);
     fc.assert(
       fc.property(world, (any) => {
@@ -359,7 +359,7 @@ describe('the control loop, on a world that obeys', () => {
     );
   });
 
-  test('it comes to rest, and what is wanted is then so', () => {
+  test("converges to the desired state", () => {
     fc.assert(
       fc.property(world, (any) => {
         let { wanted, seen } = build(any);

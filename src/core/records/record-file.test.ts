@@ -9,7 +9,7 @@ const encode = (text: string): string => base64Of(new TextEncoder().encode(text)
 const reasons = (text: string, format: 'csv' | 'json') =>
   readRecordFile(text, format).rows.map(({ line, error }) => [line, error?.message ?? null]);
 
-describe('what was exported is imported as it was', () => {
+describe("an export is imported unchanged", () => {
   const value = fc.oneof(
     fc.uint8Array({ maxLength: 40 }).map((bytes) => base64Of(bytes)),
     fc.string({ unit: 'grapheme' }).map(encode),
@@ -51,7 +51,7 @@ describe('what was exported is imported as it was', () => {
 });
 
 describe('csv', () => {
-  test('quotes, commas and line ends in cells; lines are counted', () => {
+  test("parses quotes, commas and line breaks in cells, and tracks line numbers", () => {
     expect(parseCsv('\ufeffa,"b ""c"", d"\r\n\n"two\nlines",x\n""\n')).toEqual([
       { line: 1, cells: ['a', 'b "c", d'] },
       { line: 3, cells: ['two\nlines', 'x'] },
@@ -59,7 +59,7 @@ describe('csv', () => {
     ]);
   });
 
-  test('a file whose lines end with carriage returns alone', () => {
+  test("parses a file with CR line endings", () => {
     expect(parseCsv('key,value\ra,"1\r2"\rb,3\r')).toEqual([
       { line: 1, cells: ['key', 'value'] },
       { line: 2, cells: ['a', '1\r2'] },
@@ -80,11 +80,11 @@ describe('csv', () => {
     for (const { cpu } of results) expect(cpu / baseline.cpu).toBeLessThan(20);
   });
 
-  test('a quote that is never closed is refused with its line', () => {
+  test("an unclosed quote is rejected with its line number", () => {
     expect(() => parseCsv('key,value\na,"open\n')).toThrow('the quote on line 2 is never closed');
   });
 
-  test('each bad row is refused in words, the good ones stay', () => {
+  test("each invalid row gets an error message, and valid rows are kept", () => {
     const file = [
       'value,key,encoding',
       'v,good,',
@@ -102,21 +102,21 @@ describe('csv', () => {
     for (const [at, word] of words.entries()) expect(found[at + 1]?.[1]).toContain(word);
   });
 
-  test('a file without the columns is refused as a whole', () => {
+  test("a file without the required columns is rejected as a whole", () => {
     expect(() => readRecordFile('name,content\na,b', 'csv')).toThrow('key and value');
     expect(() => readRecordFile('', 'csv')).toThrow('key and value');
   });
 });
 
 describe('json', () => {
-  test('a list, or an object with one; values that are no text become JSON', () => {
+  test("parses a list of records, and stores non-string values as JSON", () => {
     const { rows } = readRecordFile('[{"key":"a","value":{"n":1}},{"key":"b","value":"t"}]', 'json');
     const [first, second] = rows;
     expect(first?.record).toEqual({ key: 'a', contentType: 'application/json', valueBase64: encode('{"n":1}') });
     expect(second?.record).toMatchObject({ contentType: 'text/plain; charset=utf-8', valueBase64: encode('t') });
   });
 
-  test('bad rows and bad files', () => {
+  test("rejects invalid rows and invalid files", () => {
     expect(
       reasons('{"records":[null,{"key":1,"value":""},{"key":"a"}]}', 'json').map(([, why]) => why !== null),
     ).toEqual([true, true, true]);
@@ -125,7 +125,7 @@ describe('json', () => {
   });
 });
 
-test('lots hold at most a thousand records, and no more than a message carries', () => {
+test("batches hold at most 1,000 records, and fit into one message", () => {
   const rows = (count: number, size: number) =>
     readRecordFile(
       JSON.stringify(Array.from({ length: count }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(size) }))),
@@ -135,7 +135,7 @@ test('lots hold at most a thousand records, and no more than a message carries',
   expect(importBatchesOf(rows(12, 250_000)).map((lot) => lot.length)).toEqual([5, 5, 2]);
 });
 
-test('bytes as text and as hexadecimal', () => {
+test("formats bytes as text and as hexadecimal", () => {
   expect([textOf(bytesOf(encode('héllo\n'))), textOf(Uint8Array.of(0xff)), textOf(Uint8Array.of(0))]).toEqual([
     'héllo\n',
     null,
@@ -158,9 +158,9 @@ describe('CSV as spreadsheets save it', () => {
     ['quoted names', '"key";"value"\n"a";"1,5"\n'],
     ['a title above', 'Values of March;\r\n;\r\nKey;Value\r\na;1,5\r\n'],
     ['rows cut short', 'key;value;encoding;version\r\na;1,5\r\n'],
-    ['rows filled up', 'key;value;;\r\na;1,5;;\r\n;;;\r\n'],
+    ['padded rows', 'key;value;;\r\na;1,5;;\r\n;;;\r\n'],
     ['blank lines, and words typed by hand', 'key,encoding,value\n  \na, Text ,"1,5"\n'],
-    ['blanks behind commas', 'key, value\na , "1,5"\n'],
+    ['spaces after commas', 'key, value\na , "1,5"\n'],
     ['a line that names the separator', 'sep=;\r\nkey;value\r\na;1,5\r\n'],
   ])('with %s', (_, text) => expect(valuesOf(text)).toEqual([['a', '1,5']]));
 });
@@ -196,13 +196,13 @@ describe('a spreadsheet between export and import', () => {
     '5 May 2020',
     '12 mars',
     'Sep-12',
-  ])('%s is no cell of its own, neither as key nor as value', (text) => {
+  ])("%s is escaped, both as a key and as a value", (text) => {
     for (const { cells } of cellsOf({ [text]: 'a', b: text, c: 'plain' }).slice(0, 2))
       expect(cells).not.toContain(text);
     expect(readRecordFile(fileOf({ [text]: text }), 'csv').rows).toMatchObject([{ key: text, isChanged: false }]);
   });
 
-  test('what no spreadsheet changes stays readable', () => {
+  test("text that spreadsheets leave unchanged is not escaped", () => {
     const plain = {
       'user-42': '42',
       a1: 'Q1',
@@ -214,19 +214,19 @@ describe('a spreadsheet between export and import', () => {
     expect(cellsOf(plain).map(({ cells }) => [cells[0], cells[3]])).toEqual(Object.entries(plain));
   });
 
-  test('the rows that it changed are marked, and no others', () => {
+  test("only the rows that it changed are marked as changed", () => {
     const saved = fileOf({ a: 'one', b: 'two', c: ' three ' }).replace('two', 'too').replace('" three "', ' three ');
     const { rows } = readRecordFile(saved, 'csv');
     expect(rows.map(({ key, sample, isChanged }) => [key, sample, isChanged])).toEqual([
       ['a', 'one', false],
       ['b', 'too', true],
-      // Without its quotes a cell keeps the blanks that were exported.
+      // The cell lost its quotes, but keeps its exported spaces.
       ['c', ' three ', false],
     ]);
   });
 });
 
-describe('files that converters made of an export', () => {
+describe("exports rewritten by a converter", () => {
   const contents = (text: string, format: FileFormat) =>
     readRecordFile(text, format).rows.map(({ key, contentType, record, error }) => [
       key,
@@ -257,7 +257,7 @@ describe('files that converters made of an export', () => {
     ]);
   });
 
-  test('other spellings are known, what is not is named, and a value spread over columns is refused', () => {
+  test("accepts alternative column names, lists unknown ones, and rejects a flattened value", () => {
     const file = readRecordFile('Key,Content type,Value,Notes\na,image/png,x,mine\n', 'csv');
     expect(file).toMatchObject({ rows: [{ contentType: 'image/png' }], ignored: ['Notes'] });
     const [row] = readRecordFile('key,value,value.id\na,,5\n', 'csv').rows;

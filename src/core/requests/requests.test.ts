@@ -47,7 +47,7 @@ test('the assignment has the lowest total cost', () => {
 });
 
 describe('the parent of a call', () => {
-  test('is certain where its service worked on one request only', () => {
+  test("is certain if its service was handling only one request", () => {
     const calls = [call(1, 'outside', 'web', 0, 10), call(2, 'web', 'db', 2, 8), call(3, 'outside', 'web', 20, 30)];
     expect(linkCalls(calls).find((link) => link.call === 2)).toEqual({ call: 2, parent: 1, certainty: 'certain' });
   });
@@ -112,7 +112,7 @@ describe('the parent of a call', () => {
     expect(linkOf(2, [...calls, call(3, 'outside', 'api', 1, 199)])?.parent).toBe(3);
   });
 
-  test('may have another request id, also one that looks like a W3C trace id', () => {
+  test("may have a different request id, even one that looks like a W3C trace id", () => {
     const [a, b] = ['a'.repeat(32), 'b'.repeat(32)];
     for (const inbound of [w3c(a), { trace: a }]) {
       const calls = [call(1, 'outside', 'proxy', 0, 10, inbound), call(2, 'proxy', 'api', 2, 8, { trace: b })];
@@ -146,7 +146,7 @@ describe('the parent of a call', () => {
 });
 
 test.each([20, 4])(
-  'requests that are never answered take no calls from others, of which one comes each %i ms',
+  "requests that never get a response do not steal other requests' calls, at one request every %i ms",
   (everyMs) => {
     const random = createRandom(5);
     const calls: Call[] = [];
@@ -168,10 +168,11 @@ test.each([20, 4])(
   },
 );
 
-test('a single-threaded service is linked in FIFO order, also under overload', () => {
+test("a single-threaded service is linked in FIFO order, even under overload", () => {
   const random = createRandom(3);
   const calls: Call[] = [];
-  // Requests come faster than the thread can work, and wait; each takes a turn before its call and one after it.
+  // Requests arrive faster than the single thread can handle them, so they queue. Each needs the thread once before its
+  // call and once after it.
   const turns: { atMs: number; take(startMs: number): void }[] = [];
   for (let index = 0; index < 200; index += 1) {
     const arrivedMs = index + random.next();
@@ -247,7 +248,7 @@ const seen = (
   trace: null,
 });
 
-test('both ends of a request are one call, and its tree shows where the time went', () => {
+test("the reports of both ends merge into one call, and its tree shows where the time went", () => {
   const calls = observedCalls([
     seen('callee', '(outside)', 'web', 0, 100),
     seen('caller', 'web', 'db', 10, 90),
@@ -262,7 +263,7 @@ test('both ends of a request are one call, and its tree shows where the time wen
   ]);
 });
 
-test('a request that one end missed is not taken for the next one on its connection', () => {
+test("a request that one end missed is not paired with the next one on its connection", () => {
   const calls = observedCalls([
     seen('caller', 'web', 'db', 0, 10),
     seen('caller', 'web', 'db', 500, 510),
@@ -276,7 +277,7 @@ test('a request that one end missed is not taken for the next one on its connect
   ]);
 });
 
-test('requests that are sent together are calls of their own, each with both of its ends', () => {
+test("pipelined requests are separate calls, each paired with its own report from the other end", () => {
   const together = (end: 'caller' | 'callee', atUs: number) =>
     [0, 1, 2].map((place) => ({ ...seen(end, 'web', 'db', 0, 50), askedUs: atUs + place }));
   const calls = observedCalls([...together('caller', 10_000), ...together('callee', 10_030)]);
@@ -287,7 +288,7 @@ test('requests that are sent together are calls of their own, each with both of 
   ]);
 });
 
-test('a request that hangs is shown as far as it got, and each gap with its reason', () => {
+test("a hanging request is shown as in flight, and each gap with its reason", () => {
   const requests = [seen('callee', '(outside)', 'web', 0, null), seen('caller', 'web', 'db', 10, null)];
   // Taps repeat a request while it is in flight.
   const calls = observedCalls([...requests, ...requests], 1_500);
@@ -298,7 +299,7 @@ test('a request that hangs is shown as far as it got, and each gap with its reas
   ]);
 });
 
-test('an attempt to connect that failed says to which port', () => {
+test("a failed connection attempt shows its port", () => {
   const refused = {
     ...seen('caller', 'web', 'db', 10, 11),
     command: null,

@@ -1,4 +1,4 @@
-/** Summaries, baselines and outcomes: nothing passes that was not tested. */
+/** Tests summaries, baselines and outcomes. Anything that was not tested must not pass. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { baselineText, checkBaselineSize, compareWithBaseline, readBaseline } from './baseline.ts';
@@ -51,7 +51,7 @@ describe('the summary', () => {
   });
 
   test.each([[[row('store', cell('unclear'))]], [[row('store')]], [[]]])(
-    'is no all-clear without a verdict: %#',
+    "is inconclusive if no check has a verdict: %#",
     (rows) => {
       expect(summaryOf(report(rows))).toMatch(/^Inconclusive/);
       expect(outcomeOf(report(rows), null)).toBe('inconclusive');
@@ -152,7 +152,7 @@ describe('against a baseline', () => {
     expect(outcome(now)).toBe(expected);
   });
 
-  test('a known weak spot passes, also with a typed arrow', () => {
+  test("a known weak spot passes, even if the baseline spells the arrow as ->", () => {
     const weak = report([row('store', cell('weak'))]);
     expect(outcome(weak, baselineText(weak).replace(' → ', '->'))).toBe('done');
   });
@@ -169,12 +169,12 @@ describe('against a baseline', () => {
     expect(baselineText(report([store, row('cache', cell('unclear'))]))).toBe(baselineText(report([store])));
   });
 
-  test('a file above 1 MiB is refused', () => {
+  test("a file above 1 MiB is rejected", () => {
     checkBaselineSize(2 ** 20, 'base.json');
     expect(() => checkBaselineSize(2 ** 20 + 1, 'base.json')).toThrow('base.json is larger than 1 MiB');
   });
 
-  test('a file that commit a295cf7c wrote opens whole, and still guards', () => {
+  test("a file written by commit a295cf7c is read in full, and still detects regressions", () => {
     const released = readFileSync(new URL('./fixtures/baseline-a295cf7c.json', import.meta.url), 'utf8');
     expect(read(released)).toEqual(JSON.parse(released));
     const now = (state: CellState) =>
