@@ -199,7 +199,7 @@ export class ActionExecutor {
   }
 
   /**
-   * Stops or kills a node. Noting `end-sent` keeps the planner from repeating the action while it waits for the exit.
+   * Stops or kills a node. The `end-sent` note keeps the planner from repeating the action before the exit is observed.
    */
   async #terminate({ kind, node }: Action, role: Role): Promise<void> {
     const { state, engine } = this.#options;

@@ -226,8 +226,8 @@ export class Clusters {
     } catch (error) {
       await this.#session?.halt();
       this.abandon();
-      // Clean up the failed start. A kept cluster keeps its volumes. A new cluster has no data yet, so pass `name:
-      // null` to delete its volumes.
+      // Clean up the failed start. A kept cluster keeps its volumes. A new cluster has no data yet, so clear its name,
+      // which deletes its volumes too.
       await this.#removeResources(keptFile === undefined ? { ...file, name: null } : file, engine).catch(() => null);
       throw error;
     } finally {

@@ -1,7 +1,7 @@
 /**
  * Data retention: a cluster that holds user data is deleted only at the user's request. If a cluster ends and the user
- * has not chosen what happens to its data, `retain` decides. The data is kept if the cluster file has a `name`. The
- * file's `disposable` records the user's advance consent to deletion: `always`, or only when Orrery exits (`on-exit`).
+ * has not chosen what happens to its data, `retain` decides. Keeping the data means giving the cluster a name, because
+ * only named clusters keep their volumes.
  */
 import { z } from 'zod';
 import { callNode, jsonOf } from '../nodes/node-http.ts';

@@ -30,9 +30,10 @@ export type DoctorOptions = {
   ownPorts: readonly number[];
   /** Id of the cluster that this panel is running, if any. */
   ownCluster: string | null;
-  /** Returns the engine that `--engine auto` would select. `attempts()` lists the Docker endpoints that were tried. */
+  /** Returns the engine that `--engine auto` would select. */
   engine(): Promise<ContainerEngine>;
   trial?: TrialOptions;
+  /** Lists the Docker endpoints that were tried. */
   attempts(): Promise<Attempt[]>;
 };
 /** A Docker endpoint that was probed: its address, why it was a candidate (`because`), and the result as text. */

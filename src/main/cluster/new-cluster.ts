@@ -28,7 +28,8 @@ export async function newFile(
   const { id: engineId, title } = await engine.info();
   if (keptFile !== undefined && isOnOtherEngine(keptFile, engineId))
     throw new OrreryError('conflict', { reason: `Cluster ${keptFile.name} is not stored on ${title}` });
-  // Without any volume, the record store is new again. Otherwise the headnode must not mistake it for a new one.
+  // If all of a kept cluster's volumes are gone, its record store starts as a new one. Otherwise keep `storeExists`, so
+  // that the headnode does not mistake the existing store for a new one.
   const storeExists = keptFile?.storeExists === true && (await engine.leftovers(keptFile.cluster)).volumes > 0;
   const counts = { worker: options.workers, datanode: options.datanodes };
   const { coursePorts } = options;

@@ -1,7 +1,6 @@
 /**
- * User requests on nodes. Each records a journal event and changes the node's desired state (its `intent`); the control
- * loop then acts on the engine. A node is down (`isDown`) if its container has exited or it has none (`engineState` is
- * `none`).
+ * User requests on nodes, such as kill or respawn. Each records a journal event and changes the node's desired state
+ * (its `intent`). The control loop then acts on the engine.
  */
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
 import { OrreryError, ReportedError } from '#protocol/errors.ts';

@@ -1,9 +1,7 @@
 /**
  * Turns reports from the engine and the monitors into journal events and per-node state. Also updates the desired state
- * when a node exits, and marks nodes for restart if they went down with their engine or host. Only the control loop
- * acts on nodes. A node's `intent` is its desired state. Its `engineState` is the last recorded state of its container:
- * `none`, `launched` (start not yet seen), `running`, `paused` or `exited`. `busy` means that the panel is acting on
- * it.
+ * when a node exits, and marks nodes for restart if they went down with their engine or host. The observer never acts
+ * on nodes; only the control loop does.
  */
 import type { StreamLine } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
@@ -49,9 +47,8 @@ export class Observer {
   /** When this observer was created. A node launched earlier was launched by a previous session or panel. */
   readonly #createdAtMs: number;
   /**
-   * Time of each node's latest exit, by the engine's clock. Exit events with this timestamp or an earlier one are
-   * ignored as stale. If the clock is set back, a real exit may be ignored too; the engine's next node list then
-   * reveals it.
+   * Timestamp of each node's latest exit. Exit events with this timestamp or an earlier one are ignored as stale. If
+   * the clock is set back, a real exit may be ignored too; the engine's next node list then reveals it.
    */
   readonly #lastExitMs = new Map<string, number>();
   readonly #exitedUnexpectedly = new Set<string>();

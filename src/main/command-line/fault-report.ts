@@ -80,8 +80,7 @@ export function describeHealed(result: FaultsHealed): { lines: string[]; code: E
 
 /**
  * Describes the cleanup check, which looks for leftover effects of healed faults. `isAcceptable` is true if the check
- * passed, or if other faults are still active. Those may belong to this panel or to another Orrery process
- * (`other-rules`). `clean` is null if the cleanup could not be verified.
+ * passed. It is also true if other faults are still active, whether this panel or another Orrery process injected them.
  */
 function describeCleanup(result: FaultsHealed): { lines: string[]; isAcceptable: boolean } {
   const { clean: isClean, unknown: whyUnverified, checks, othersOn: remainingFaults } = result;

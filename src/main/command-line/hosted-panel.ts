@@ -87,8 +87,7 @@ export async function hostPanel(
 
 /**
  * On exit, asks an interactive user whether to stop a Compose project that Orrery started. If the user declines, the
- * project is left running. Otherwise it is stopped when the panel closes. `project.before` is the project's state
- * before Orrery opened it.
+ * project is left running. Otherwise it is stopped when the panel closes.
  */
 async function leaveProject(ports: CommandPorts, client: Client, unattended: AbortSignal): Promise<void> {
   const { project, phase } = await client.call('cluster.picture', undefined);

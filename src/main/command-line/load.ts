@@ -149,10 +149,7 @@ function checkedPlan(options: Options): LoadPlan {
   return checked.data;
 }
 
-/**
- * Options that have no effect on some plans. `isIdle` tells whether they have no effect on the given plan, and `reason`
- * ends the warning that is then printed.
- */
+/** Options that have no effect on the plans for which `isIdle` is true. `reason` is the end of the warning text. */
 const IGNORED_OPTIONS: { options: string[]; isIdle: (plan: LoadPlan) => boolean; reason: string }[] = [
   {
     options: ['--rate', '--shape', '--in-flight', '--retries'],

@@ -1,7 +1,6 @@
 /**
  * Prints the progress of the `resilience` command. Each update contains all results so far, so lines that were already
- * printed are skipped. The current step is printed whenever it changes. In the step `trying`, a fault is being tested
- * on a connection.
+ * printed are skipped. The current step is printed whenever it changes.
  */
 import { describeCell } from '#core/resilience/cell.ts';
 import { englishText, formatRoundedMs, joinMessages } from '#core/resilience/messages.ts';

@@ -1,8 +1,7 @@
 /**
  * Injects faults into a Compose project: container faults through the engine, and network faults through each
- * container's tap (its network sidecar). An injector's `apply` and `lift` start and end its fault, and `renew`
- * reapplies it after a restart. `before`, `during`, `whole` and `after` measure its effect. A `Measure` compares the
- * expected value (`asked`) with the observed one (`found`), out of `of` samples.
+ * container's tap (its network sidecar). Each fault gets a `FaultInjector`, which applies it, measures its effect and
+ * undoes it.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';

@@ -61,7 +61,7 @@ export class ProjectSession {
   #areTapsEnabled = false;
   /** Services that other services depend on. They get their taps early, before the whole project is up. */
   readonly #dependencies = new Set<string>();
-  /** Each node's latest start time for which it got a tap or was reported as not measured. Prevents duplicates. */
+  /** Start time of each node's last run that got a tap or was reported as not measured. Avoids duplicate reports. */
   readonly #accountedRuns = new Map<string, number>();
   #refreshing: Promise<void> | null = null;
   #needsRefresh = false;
@@ -71,8 +71,8 @@ export class ProjectSession {
     const { project, engine, docker, journal, clock, samples } = options;
     const host = engine.taps;
     this.#options = options;
-    // Containers that started before `#openedAtMs` count as already running. If Orrery starts the project itself, none
-    // should count, even if they start before this session is created. So use 0 in that case.
+    // Containers that started before `#openedAtMs` count as already running. Use 0 if Orrery starts the project itself:
+    // then none counts as already running, even if it starts before this session is created.
     this.#openedAtMs = project.before === 'running' ? clock.nowMs() : 0;
     this.project = project;
     this.engine = engine;

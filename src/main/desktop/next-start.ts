@@ -7,9 +7,8 @@ export const KEPT_AT_QUIT = 'desktop.kept-at-quit';
 
 /**
  * Returns the options with which to start a cluster: those of a kept cluster to resume, or else `requested`. A cluster
- * is resumed only if `requested` has the default options and a compatible engine. The first choice is a cluster that a
- * logout or crash interrupted, because that is the more recent one. The second is the cluster kept at the last quit
- * (`keptAtQuit`).
+ * is resumed only if `requested` has the default options and a compatible engine. A cluster that a logout or crash
+ * interrupted is more recent than the one kept at the last quit (`keptAtQuit`), so it takes precedence.
  */
 export function resumeKeptCluster(
   requested: ClusterOptions,

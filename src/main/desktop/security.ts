@@ -4,7 +4,7 @@ export const SCHEME = 'app';
 /** URL of the renderer's page. Unlike an HTTP port, this custom scheme cannot be served by another program. */
 export const PAGE = `${SCHEME}://ui/`;
 
-/** Whether a URL has the renderer's origin. Windows may show only this origin, and no other is served. */
+/** Whether a URL has the renderer's origin. The app's windows may show only this origin, and no other is served. */
 export function isOwnPage(address: string): boolean {
   const url = URL.parse(address);
   return url !== null && url.protocol === `${SCHEME}:` && url.host === 'ui' && url.username === '';

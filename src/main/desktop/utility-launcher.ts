@@ -30,8 +30,8 @@ export const utilityProcesses: ProcessLauncher = async ({ bundle, env, folder, l
   writeLog(child.stdout, logs.stdout);
   writeLog(child.stderr, logs.stderr);
   await Promise.race([started, failed]);
-  // With other launchers, a process waits for `go`, so that a crash cannot orphan it before its pid is recorded. Here
-  // `go` does nothing, because a utility process always exits with the application.
+  // Other launchers keep a new process waiting until `go` is called, so that a panel crash cannot orphan it before its
+  // pid is recorded. Here `go` does nothing, because a utility process always exits with the application.
   return { pid: child.pid ?? 0, exited, go: () => undefined };
 };
 

@@ -38,8 +38,9 @@ export class EngineTime {
       const { engineMs: lastEngineMs, panelMs: lastPanelMs } = this.#last ?? { engineMs, panelMs };
       // What the engine's clock would show now if it had run normally since the last reading.
       const expectedEngineMs = lastEngineMs + panelMs - lastPanelMs;
-      // The engine time from which the new offset applies; normally just before this reading. If the clock jumped
-      // forward, start at `expectedEngineMs` instead, to include the timestamps issued since the jump.
+      // The engine time from which the new offset applies; normally just before this reading. If the engine's clock
+      // jumped forward, use `expectedEngineMs` instead, so that the offset also covers timestamps issued since the
+      // jump.
       const fromMs = Math.min(engineMs - TOLERANCE_MS, expectedEngineMs);
       const isInSync = Math.abs(measuredMs) < TOLERANCE_MS;
       this.#spans.push({ fromMs, behindMs: isInSync ? 0 : measuredMs });

@@ -67,8 +67,8 @@ export async function ensureImage(options: ImageOptions, report: Report): Promis
   try {
     report({ step: 'check', done: 0, total: null });
     const planned = await planBase(options);
-    // A registry-based base image must be built before the hash is computed. If its build fails, a fallback base with a
-    // different hash is used.
+    // Build a registry-based base image before computing the node image's hash. If that build fails, a fallback base is
+    // used, which changes the hash.
     const base = isPulled(planned) ? await makePulledBase(options, planned, report) : planned;
     const bundles = await rolesContext(options);
     const hash = rolesHash(base, bundles.hash);
@@ -209,8 +209,9 @@ async function makeBase(options: ImageOptions, base: Base, report: Report): Prom
 }
 
 /**
- * Builds the registry-based base image if it is missing, and returns it. Returns the fallback base image instead if npm
- * or the image registry is unreachable.
+ * Builds the registry-based base image if it is missing, and returns it. If the build fails, for example because npm is
+ * unreachable, returns the fallback image (see `fallbackOf`). If the pull fails, returns the fallback image only if it
+ * already exists.
  */
 async function makePulledBase(options: ImageOptions, base: PulledBase, report: Report): Promise<PulledBase> {
   if (await exists(options, 'base', base.hash)) return base;

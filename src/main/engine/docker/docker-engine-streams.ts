@@ -122,8 +122,8 @@ export async function untilEnded({ call }: DockerClient, container: Docker.Conta
 }
 
 /**
- * Resolves when `signal` aborts. An engine that cannot report stats waits on this to keep its empty stats stream open.
- * If that stream ended, the caller would reopen it in a loop.
+ * Resolves when `signal` aborts. Used to keep an empty stats stream open on an engine that cannot report stats. If the
+ * stream ended, its reader would reopen it in a loop.
  */
 export async function untilAborted(signal: AbortSignal): Promise<void> {
   if (!signal.aborted) await once(signal, 'abort');

@@ -11,7 +11,7 @@ import type { TapHost, TapProcess } from '../../tap/tap.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { dockerError, nullIfUnknown } from './docker-errors.ts';
 
-/** A tap on a busy gRPC service has needed more than 64 MiB. */
+/** Memory limit of a tap. On a busy gRPC service, a tap has needed more than 64 MiB. */
 const MEMORY_BYTES = 192 * 1024 * 1024;
 const PIDS = 32;
 /**
@@ -21,8 +21,8 @@ const PIDS = 32;
 export const LOW_MEMORY_FLAGS = ['--max-semi-space-size=1', '--single-threaded'];
 const GONE_LIMIT_MS = 10_000;
 /**
- * A stopped container's old IP address can be blocked by starting idle placeholder containers until one gets that
- * address. This limits their number. Docker assigns addresses in order, so a few suffice.
+ * Maximum number of idle placeholder containers that `takeAddress` starts to occupy a stopped container's old IP
+ * address. Docker assigns addresses in order, so a few suffice.
  */
 const PLACEHOLDERS_MAX = 4;
 const ERROR_TEXT_MAX = 2_000;

@@ -25,8 +25,8 @@ export type Terminal = {
  */
 const SHELL = ['sh', '-c', 'echo $$; command -v bash >/dev/null && exec bash; exec sh'];
 /**
- * Key sequence that detaches from a container. It replaces Docker's default, Ctrl+P Ctrl+Q, with which the engine holds
- * back every Ctrl+P until it sees the next key.
+ * Key sequence that detaches from a container. Docker's default, Ctrl+P Ctrl+Q, would make the engine hold back every
+ * Ctrl+P until the next key arrives.
  */
 const DETACH_KEYS = 'ctrl-],ctrl-]';
 

@@ -48,8 +48,7 @@ function statusOf(error: unknown): number | null {
 }
 
 function reasonOf(error: unknown): string {
-  // Strip the prefix that the Docker client adds to the engine's message, as in "(HTTP code 409) conflict - You have to
-  // …".
+  // Strip the prefix that the Docker client adds to the engine's message, such as "(HTTP code 409) conflict - ".
   const text = messageOf(error).replace(/^\(HTTP code \d+\) [^-]*- /, '');
   return text.trim() || 'no answer';
 }

@@ -96,9 +96,9 @@ export class ReportedExits {
   }
 
   /**
-   * Returns the exit code from the exit event of the run that started at `startedAtMs` (engine clock), or null if there
-   * is none. The event is ignored after LIST_LAG_MS, because it may be wrong: a SIGKILL counts as an exit, but a
-   * process in uninterruptible disk sleep survives it.
+   * Returns the reported exit code of the run that started at `startedAtMs` (engine clock), or null if no exit was
+   * reported. A report expires after LIST_LAG_MS, because it may be wrong: sending SIGKILL counts as an exit, but a
+   * process in uninterruptible disk sleep survives the signal.
    */
   codeOf(node: { cluster: string; node: string }, startedAtMs: number | null): number | null {
     const exit = this.#exits.get(keyOf(node));

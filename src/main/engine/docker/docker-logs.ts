@@ -53,8 +53,9 @@ export class DockerLogDecoder {
 }
 
 /**
- * Returns a stateful filter that skips log lines which the caller has already read. It drops lines until it has dropped
- * `last` or sees a later timestamp, and then passes every line. If `last` is null, all lines pass.
+ * Returns a stateful filter that skips log lines which the caller has already read. It drops all lines up to and
+ * including `last`, and passes the rest. A line with a later timestamp than `last` also ends the skipping. If `last` is
+ * null, all lines pass.
  */
 export function isAfter(last: LogLine | null): (line: LogLine) => boolean {
   let isPast = last === null;

@@ -1,8 +1,7 @@
 /**
  * Presents Docker on several machines as one engine. Each node runs on the host named in its `NodeRef`, and reaches the
  * other nodes by name on an overlay network. An unreachable host does not fail the engine: its nodes are omitted from
- * the list, and calls for them fail with host-unavailable. A host's `trouble` is the reason why it is unreachable, or
- * null.
+ * the list, and calls for them fail with host-unavailable.
  */
 import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
@@ -238,8 +237,8 @@ export class FleetEngine implements ContainerEngine {
     // Iterate over a copy, because this method may run for another host at the same time and delete entries.
     for (const [cluster, options] of new Map(this.#pendingRemovals)) {
       await host.call((engine) => engine.removeCluster(cluster, options));
-      // The local engine goes last, because it removes the overlay network. Postpone that until every host is
-      // reachable.
+      // Remove the cluster from the local engine last, because that also removes the overlay network. Postpone it until
+      // every host is reachable.
       if (this.hosts.all.some(({ trouble }) => trouble !== null)) continue;
       await this.#home.removeCluster(cluster, options);
       this.#pendingRemovals.delete(cluster);

@@ -2,7 +2,7 @@
  * Manages the remote hosts listed in the data folder, each with its engine. The hosts and this machine form a Docker
  * Swarm, which provides the overlay network. Orrery removes a machine from the Swarm only if Orrery added it.
  * hosts.json therefore records whether Orrery created the Swarm (`isOwnSwarm`), and whether it added each host
- * (`hasJoined`). A host's `trouble` is the reason why it is unavailable, or null.
+ * (`hasJoined`).
  */
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { HostRequest, HostState, RemainingSwarmHost } from '#contract/inputs.ts';
