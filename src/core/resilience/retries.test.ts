@@ -1,4 +1,4 @@
-/** A site that retries a refused call, for several of its own requests at once. */
+/** A site that retries refused calls while it serves several requests concurrently. */
 import { expect, test } from 'vitest';
 import { AFTER, BEFORE, every, evidence, kinds, READ, request, SITE } from './evidence.testing.ts';
 import { RESILIENCE_FAULTS } from './faults.ts';
@@ -6,7 +6,7 @@ import { RESILIENCE_FAULTS } from './faults.ts';
 const { refused } = RESILIENCE_FAULTS;
 const ATTEMPT_MS = 1;
 
-/** @param pausesMs one for each retry */
+/** @param pausesMs the backoff before each retry */
 function retrying(perS: number, pausesMs: number[], forMs = 8_000) {
   const during = { startMs: BEFORE.endMs, endMs: BEFORE.endMs + forMs };
   const paceMs = 1_000 / perS;
@@ -38,7 +38,7 @@ test.each(RATES)('at %i requests a second, many retries without backoff are a st
   expect(kinds(refused.evaluate(retrying(perS, times(3, 0))))).toEqual([]);
 });
 
-test('a caller that retries is watched for the whole time, unless its storm is certain', () => {
+test("a retrying caller is observed for the full duration, unless a storm is already certain", () => {
   const isSeen = (pausesMs: number[]) => refused.hasEnoughEvidence(retrying(2, pausesMs, refused.minDurationMs));
   expect([[], times(3, 0), times(19, 130), times(19, 3)].map(isSeen)).toEqual([true, false, false, true]);
 });

@@ -79,13 +79,13 @@ test.each([
 test.each([
   [{ unrecovered: ['a'] }, 'a did not become ready again'],
   [{ guarantees: [kept(8_000)] }, 'No write was acknowledged before the fault of step 1 ended'],
-])('a guarantee is not kept with %j', (change, reason) => {
+])("a guarantee is inconclusive with %j", (change, reason) => {
   const { judged, guarantees } = conclude(scenario, { ...RUN, ...change });
   expect(overallVerdict(judged)).toBe('inconclusive');
   expect(guarantees).toMatchObject([{ verdict: 'unknown', reason: expect.stringContaining(reason) }]);
 });
 
-test('what was measured until a run was halted does not pass', () => {
+test("measurements from a halted run do not pass", () => {
   const [errors] = conclude(scenario, { ...RUN, halt: 'failure' }).judged;
   expect(errors).toMatchObject({ verdict: 'inconclusive', reason: 'cut-short' });
 });

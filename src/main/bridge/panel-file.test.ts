@@ -12,10 +12,10 @@ beforeEach(() => {
 afterEach(() => rmSync(home, { recursive: true }));
 
 const panel = { pid: process.pid, url: 'http://127.0.0.1:4000', token: 'secret' };
-/** Above every system's highest process id. */
+/** Larger than the highest process id on any OS. */
 const DEAD_PID = 2 ** 30;
 
-test('what is written is read, for the owner alone', () => {
+test("the panel file round-trips, and only its owner can read it", () => {
   const nested = path.join(home, 'deeper');
   writePanelFile(nested, panel);
   expect(readPanelFile(nested)).toEqual(panel);
@@ -24,14 +24,14 @@ test('what is written is read, for the owner alone', () => {
 });
 
 test.each(['', 'nonsense', '{}', JSON.stringify({ ...panel, pid: DEAD_PID }), JSON.stringify({ ...panel, url: 'x' })])(
-  'a file that holds %j is no panel',
+  "a file containing %j means that no panel is running",
   (text) => {
     writeFileSync(path.join(home, 'panel.json'), text);
     expect(readPanelFile(home)).toBeNull();
   },
 );
 
-test('only the panel that wrote it removes it', () => {
+test("only the panel that wrote the file removes it", () => {
   writePanelFile(home, panel);
   removePanelFile(home, DEAD_PID);
   expect(readPanelFile(home)).toEqual(panel);

@@ -26,7 +26,7 @@ async function running(options: object = {}): Promise<Panel> {
   return panel;
 }
 
-/** Each resolves with an open panel. */
+/** Ways to end a cluster. Each resolves with an open panel. */
 const ENDINGS = {
   async exit(panel: Panel) {
     await panel.close('exit');
@@ -49,7 +49,7 @@ const ENDINGS = {
 };
 
 describe.each(Object.entries(ENDINGS))('%s', (ending, end) => {
-  test.each(['records', 'tasks'] as const)('keeps %s under a generated name, and they come back', async (data) => {
+  test.each(['records', 'tasks'] as const)("keeps %s under a generated name, and the cluster can start again", async (data) => {
     bench.fake[data].push('greeting');
     const first = await running();
     const { cluster } = await snapshotOf(first);

@@ -20,7 +20,7 @@ const options = (change: Partial<DoctorOptions> = {}): DoctorOptions => ({
   ports: { from: 47_310, to: 47_319 },
   ownPorts: [],
   ownCluster: null,
-  // Most engines here run no program that could respond.
+  // Most of these fake engines run no programs, so the test node never responds.
   trial: { limitMs: 100 },
   engine: () => Promise.resolve(new FakeEngine()),
   attempts: () => Promise.resolve([{ url: 'unix:///x', because: 'known socket', outcome: 'no such file' }]),
@@ -31,7 +31,7 @@ const found = async (id: CheckId, change?: Partial<DoctorOptions>) => {
   return check && { ...check, found: findingInEnglish(check.found), fix: check.fix && findingInEnglish(check.fix) };
 };
 
-test('looks at everything, and what is wrong comes with its fix', async () => {
+test("runs all checks, and each failed one has a fix", async () => {
   const checks = await Promise.all(startChecks(options()));
   expect(checks.map((check) => check.id)).toEqual([
     'node',
@@ -52,7 +52,7 @@ test('looks at everything, and what is wrong comes with its fix', async () => {
   for (const check of checks) expect([check.id, check.ok === false]).toEqual([check.id, check.fix !== null]);
 });
 
-test('says that the clock of the engine stood still while the computer slept', async () => {
+test("reports an engine clock that fell behind during sleep", async () => {
   const engine = new FakeEngine();
   const same = { engine: () => Promise.resolve(engine) };
   expect(await found('clock', same)).toMatchObject({ ok: 'unknown', found: 'it could not be read' });
@@ -66,11 +66,11 @@ test('says that the clock of the engine stood still while the computer slept', a
   });
 });
 
-test('says where Docker was looked for', async () => {
+test("lists the Docker endpoints that were tried", async () => {
   expect(await found('docker')).toMatchObject({ ok: false, found: 'unix:///x (known socket): no such file' });
 });
 
-test('says which engine is used, and which one the user chose', async () => {
+test("names the engine in use, and the user’s context that it replaces", async () => {
   const far = { url: 'ssh://ada@box', because: 'docker context far', outcome: 'it runs on another machine' };
   const here = { url: 'unix:///x', because: 'known socket', outcome: 'answers: Docker 28.5.2 (unix:///x)' };
   expect(await found('docker', { attempts: () => Promise.resolve([far, here]) })).toMatchObject({
@@ -79,7 +79,7 @@ test('says which engine is used, and which one the user chose', async () => {
   });
 });
 
-test('without an engine it says what it cannot tell', async () => {
+test("checks that need an engine are inconclusive without one", async () => {
   const engine = () => Promise.reject(new OrreryError('engine-unavailable', { reason: 'none' }));
   for (const id of ['leftovers', 'memory', 'cores'] as const)
     expect(await found(id, { engine })).toMatchObject({ ok: 'unknown' });
@@ -112,7 +112,7 @@ test.each([
   expect(summariseChecks(checks).verdict).toBe(verdict);
 });
 
-test('knows of the image before the first start, and after it', async () => {
+test("reports the image before and after it is built", async () => {
   const engine = new FakeEngine();
   const same = { engine: () => Promise.resolve(engine) };
   expect((await found('image', same))?.found).toBe('not built yet; the first start builds it, 1 MiB');
@@ -120,7 +120,7 @@ test('knows of the image before the first start, and after it', async () => {
   expect((await found('image', same))?.found).toBe('present, 1 MiB');
 });
 
-test('offers what the engine has room for, and says when none answers', async () => {
+test("preflight suggests a cluster size, or reports that no engine responds", async () => {
   const engine = new FakeEngine();
   expect(await runPreflight(() => Promise.resolve(engine))).toMatchObject({
     cpus: 4,
@@ -131,7 +131,7 @@ test('offers what the engine has room for, and says when none answers', async ()
   expect(none).toMatchObject({ engine: null, image: null });
 });
 
-test('finds what earlier runs left, and not what this panel or another one runs', async () => {
+test("fails on leftovers of earlier runs, but not on clusters of this panel or another", async () => {
   const engine = new FakeEngine();
   await engine.createCluster({ cluster: 'mine', run: 'r' });
   const own = { engine: () => Promise.resolve(engine), ownCluster: 'mine' };
@@ -158,7 +158,7 @@ test('finds what earlier runs left, and not what this panel or another one runs'
   files.drop('other');
 });
 
-test('an engine without control groups says what it cannot do', async () => {
+test("lists what an engine without cgroups cannot do", async () => {
   const engine = new FakeEngine();
   const info = { ...(await engine.info()), lacksControlGroups: true };
   engine.info = () => Promise.resolve(info);
@@ -169,11 +169,11 @@ test('an engine without control groups says what it cannot do', async () => {
   });
 });
 
-test('the disk of a data folder that is still to be made is that of the folder above', async () => {
+test("the disk check uses an ancestor if the data folder does not exist yet", async () => {
   expect(await found('disk', { home: path.join(home, 'not', 'yet') })).toMatchObject({ ok: true });
 });
 
-test('root’s engine beside the own one that is off is no reason to ask for the rights of root', async () => {
+test("does not suggest fixing permissions if the user’s rootless Docker is just stopped", async () => {
   const attempts = () =>
     Promise.resolve([
       { url: 'unix:///home/ada/x', because: 'docker context mine', outcome: 'connect ECONNREFUSED' },
@@ -182,17 +182,17 @@ test('root’s engine beside the own one that is off is no reason to ask for the
   expect((await found('docker', { attempts }))?.fix).toMatch(/^Start Docker/);
 });
 
-test('a data folder that is not there is wrong', async () => {
+test("a missing data folder fails the check", async () => {
   expect(await found('home', { home: '/nowhere/at/all' })).toMatchObject({ ok: false });
 });
 
-test('says what to do when the socket may not be used', async () => {
+test("suggests joining the docker group if access to the socket is denied", async () => {
   const attempts = () =>
     Promise.resolve([{ url: 'unix:///x', because: 'known socket', outcome: 'connect EACCES /var/run/docker.sock' }]);
   expect((await found('docker', { attempts }))?.fix).toContain('usermod -aG docker');
 });
 
-describe('a node on trial', () => {
+describe("the test node", () => {
   const prepared = async (fake: FakeCluster) => {
     await fake.engine.prepare(() => {});
     return { engine: () => Promise.resolve(fake.engine), trial: { limitMs: 30_000 } };
@@ -203,12 +203,12 @@ describe('a node on trial', () => {
   });
   afterEach(() => fake.close());
 
-  test('answers, and nothing of it is left', async () => {
+  test("responds, and leaves nothing behind", async () => {
     expect(await found('trial', await prepared(fake))).toMatchObject({ ok: true });
     expect(await fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test('behind a proxy that responds with 502 is a finding', async () => {
+  test("fails the check behind a proxy that responds with 502", async () => {
     const engine = new FakeEngine();
     await engine.prepare(() => {});
     const proxy = createServer((_, response) => response.writeHead(502).end());
@@ -223,13 +223,13 @@ describe('a node on trial', () => {
     expect(trial).toMatchObject({ ok: false, found: expect.stringContaining('status 502') });
   });
 
-  test('that is cancelled is inconclusive', async () => {
+  test("is inconclusive if cancelled", async () => {
     fake.crashing.add('headnode');
     const trial = await found('trial', { ...(await prepared(fake)), trial: { ending: AbortSignal.abort() } });
     expect(trial).toMatchObject({ ok: 'unknown', found: 'the check was cancelled' });
   });
 
-  test('whose port cannot be reached is a finding', async () => {
+  test("fails the check if its port is unreachable", async () => {
     fake.crashing.add('headnode');
     const trial = await found('trial', { ...(await prepared(fake)), trial: { limitMs: 100 } });
     expect(trial).toMatchObject({ ok: false, found: expect.stringContaining('ECONNREFUSED') });
@@ -240,7 +240,7 @@ describe('a node on trial', () => {
     ['could not find an available, non-overlapping IPv4 address pool', 'docker network prune'],
     ['write /var/lib/docker/x: no space left on device', 'docker system df'],
     ['Range of CPUs is from 0.01 to 1.00, as there are only 1 CPUs available', '--engine process'],
-  ])('that the engine refuses is a finding with a way out: %s', async (reason, fix) => {
+  ])("fails the check with a fix if the engine rejects it: %s", async (reason, fix) => {
     fake.engine.failLaunch('headnode', new OrreryError('engine-failed', { reason }));
     const trial = await found('trial', await prepared(fake));
     expect(trial).toMatchObject({
@@ -251,7 +251,7 @@ describe('a node on trial', () => {
   });
 });
 
-test('the node on trial is on record while it runs, so that the next panel removes what a killed one leaves', async () => {
+test("the test node has a cluster file while it runs, so that the next panel can clean up after a crash", async () => {
   const engine = new FakeEngine();
   await engine.prepare(() => {});
   const launch = engine.launch.bind(engine);

@@ -72,7 +72,7 @@ async function publishedPorts(): Promise<number> {
   return new Set([endpoints?.master, endpoints?.headnode, ...Object.values(endpoints?.course ?? {})]).size;
 }
 
-test('a step, a restart of the master, a fall, a death while draining, a panel away', async () => {
+test("handles a load step with the panel down, a master restart, and a worker dying during scale-down", async () => {
   await panel.handlers['cluster.start']({ engine: 'process', workers: 1, datanodes: 0, name: null, coursePorts: [] });
   const { master } = await until('a running cluster', ({ phase, endpoints }) => phase === 'running' && endpoints);
   const set = (change: object): Promise<AutoscalerSnapshot> => panel.handlers['autoscaler.set'](change);
@@ -96,7 +96,7 @@ test('a step, a restart of the master, a fall, a death while draining, a panel a
   expect(statuses.filter((status) => status !== 200)).toEqual([]);
   expect(await told('took-over')).not.toEqual([]);
 
-  // A restarted master desires few workers until they have rejoined; none may be removed meanwhile.
+  // A restarted master's desired worker count is low until the workers rejoin. No worker may be removed meanwhile.
   const workers = [...workersIn(await look(), 'ready'), ...workersIn(await look(), 'standby')].sort();
   await panel.handlers['nodes.kill']({ nodes: ['master'] });
   await until('all workers again', (snapshot) => {
@@ -108,7 +108,7 @@ test('a step, a restart of the master, a fall, a death while draining, a panel a
 
   // Scale-down: workers drain to the minimum, and one dies while draining.
   const slow = Array.from({ length: 4 }, () => work(master, LONG_TASK_MS));
-  // All have a task to finish first, so the one to be killed is still running.
+  // Every worker has a task to finish, so the one to be killed is still running while it drains.
   await expect.poll(() => busyWorkers(master)).toBe(4);
   await set({ maximum: 1 });
   const dying = await until('a worker that drains', (snapshot) => workersIn(snapshot, 'draining')[0]);

@@ -78,7 +78,7 @@ export class FakeCluster {
     for (const stream of this.#monitors.get(monitor)?.streams ?? []) stream.destroy();
   }
 
-  /** The master releases a worker on its own, as its autoscaler does. */
+  /** Makes the master release a worker on its own initiative, as its autoscaler does. */
   leave(worker: string): void {
     const fake = this.#monitors.get('master');
     if (fake !== undefined) this.#health(fake, 'master', worker, 'left');

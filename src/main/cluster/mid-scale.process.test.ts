@@ -48,7 +48,7 @@ async function expectNothingElse(): Promise<void> {
   await expect.poll(async () => (await panel.nodes()).map(({ node }) => node).sort()).toEqual(known);
 }
 
-test('killed while it starts workers, and while they drain', async () => {
+test("recovers from a panel killed during scale-up and during scale-down", async () => {
   const { endpoints } = await look();
   const master = endpoints?.master ?? expect.fail('no endpoint');
   await set({ enabled: true, thresholdMs: 300, minimum: 1, maximum: 4, standby: 1, shrinkAfterMs: TEST_TIMEOUT_MS });
@@ -71,7 +71,7 @@ test('killed while it starts workers, and while they drain', async () => {
   await expect.poll(() => busyWorkers(master)).toBe(4);
   const isDrain = (body: JournalBody) => body.type === 'monitor-event' && body.event.type === 'member-draining';
   await killAt(isDrain, () => set({ maximum: 1 }));
-  // They finish their tasks and leave; no panel removes them meanwhile.
+  // The draining workers finish their tasks and leave, although no panel is running.
   expect(await Promise.all(slow)).toEqual([200, 200, 200, 200]);
   await panel.serve();
   await until('one and a standby', (snapshot) => shape(snapshot) === 'ready standby');

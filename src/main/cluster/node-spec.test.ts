@@ -23,7 +23,7 @@ test.each([
   [1, 3, '1'],
   [3, undefined, '2'],
   [3, 3, '3'],
-])('with %i datanodes and %s copies wanted, a write needs %s', async (datanodes, wanted, needed) => {
+])("with %i datanodes and a configured minimum of %s, a write needs %s in-sync replicas", async (datanodes, wanted, needed) => {
   const settings = wanted === undefined ? {} : { ORRERY_MIN_IN_SYNC: wanted };
   for (const role of ['headnode', 'datanode'] as const) {
     const ref = { cluster: 'c1', run: 'r1', node: role, role };
@@ -32,14 +32,14 @@ test.each([
   }
 });
 
-test('a headnode learns that there were records before', async () => {
+test("the headnode is told if the store already exists", async () => {
   const ref = { cluster: 'c1', run: 'r1', node: 'headnode', role: 'headnode' } as const;
   const storeOf = async (file: ClusterFile) => (await nodeSpec(engine, file, ref, {})).env['ORRERY_STORE_EXISTS'];
   expect(await storeOf(fileOf(3))).toBeUndefined();
   expect(await storeOf({ ...fileOf(3), storeExists: true })).toBe('yes');
 });
 
-test('workers learn of the proxy of this machine', () => {
+test("workers inherit this machine’s proxy settings", () => {
   expect(proxyVariables({ http_proxy: 'http://proxy:3128', NO_PROXY: '', PATH: '/bin' })).toEqual({
     http_proxy: 'http://proxy:3128',
   });

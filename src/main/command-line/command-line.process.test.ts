@@ -1,4 +1,4 @@
-/** Exit codes, signals and pipes of the command line. The commands themselves: command-line.test.ts. */
+/** Exit codes, signals and pipes of the command line. The commands themselves are tested in command-line.test.ts. */
 import { spawn, type ChildProcessByStdio } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -52,7 +52,7 @@ async function line(of: Running, stream: 'out' | 'err' = 'out', expected = /\n/)
   while (!expected.test(of[stream]())) await once(source, 'data');
 }
 
-test('bad usage: exit 2, a coded line on stderr, nothing on stdout', { tags: ['quick'] }, async () => {
+test("bad usage: exit 2, an error code on stderr, nothing on stdout", { tags: ['quick'] }, async () => {
   expect(await ended(start(['fly']))).toEqual({
     code: 2,
     out: '',
@@ -60,7 +60,7 @@ test('bad usage: exit 2, a coded line on stderr, nothing on stdout', { tags: ['q
   });
 });
 
-test('outlives a reader of its stdout, and goes on removing whatever signals come meanwhile', async () => {
+test("survives a closed stdout, and finishes its cleanup despite further signals", async () => {
   const up = start(['up', '--json', '--workers', '1'], { removalMs: 400 });
   up.child.stdout.destroy();
   await line(up, 'err', /starting the nodes/);
@@ -86,7 +86,7 @@ while b'nodes ready' not in said: said += os.read(terminal, 4096)
 os.close(terminal)
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))`;
 
-test('outlives the terminal that it runs in, and removes all', { tags: ['python'] }, async () => {
+test("cleans up and exits with 0 when its terminal closes", { tags: ['python'] }, async () => {
   const command = [process.execPath, path.join(import.meta.dirname, 'orrery.testing.ts'), 'up'];
   const env = { ...process.env, ORRERY_HOME: home, FAKE_CLUSTER: '{}' };
   const child = spawn('python3', ['-c', CLOSED_TERMINAL, ...command], { env, stdio: 'ignore' });

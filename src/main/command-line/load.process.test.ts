@@ -32,7 +32,7 @@ afterAll(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** In this process: what only another one shows is asked where it matters. */
+/** Runs the command in this process. Tests that need a separate process spawn their own. */
 const start = (args: string[]) => new RunningCommand(['load', ...args], fakePorts(home));
 const load = (args: string[]) => start(args).ended;
 const resultOf = (out: string) => JSON.parse(out) as LoadSummary & { name: string; state: string };
@@ -44,10 +44,10 @@ test.each([
   ['inconclusive', 3],
   ['invalid', 4],
   ['none', 0],
-] as const)('the verdict %s ends with %d', (verdict, code) => expect(EXIT_OF_VERDICT[verdict]).toBe(code));
+] as const)("the verdict %s exits with %d", (verdict, code) => expect(EXIT_OF_VERDICT[verdict]).toBe(code));
 
 describe('orrery load', () => {
-  test('loads an address without a panel, and writes what it found', async () => {
+  test("tests a URL without a panel, and writes a report", async () => {
     const report = path.join(home, 'report.html');
     const args = ['--target', url, '--rate', '200', '--requests', '200', '--threshold', 'p95<5s', '--report', report];
     const { code, out, err } = await load([...args, '--json', '--shape', 'constant', '--name', 'a & b']);
@@ -60,17 +60,17 @@ describe('orrery load', () => {
     expect(html).toContain('a &#38; b');
     expect(html).toContain('200 of 200 requests completed');
     expect(html).toContain('<svg');
-    // Open loop, closed loop, corrected, and the self-test, of one run.
+    // One run yields the open-loop, closed-loop and corrected latencies, and the Little's law check.
     const { intended, service, naive, naiveCorrected, littlesLaw } = result;
     for (const { p50Ms } of [intended, service, naive, naiveCorrected]) expect(p50Ms).toBeGreaterThan(0);
     expect(littlesLaw.ratio).toBeGreaterThan(0);
     for (const word of ['intended', 'service', 'naive', 'corrected', 'littles'] as const)
       expect(html).toContain(escapeText(reportInEnglish(word)));
-    // It opens anywhere: nothing in it asks for anything else.
+    // The report is self-contained: it loads no external resources.
     expect(html).not.toMatch(/<script|<link|<img|@import|url\(|src=/);
   });
 
-  test('fails when the server does', async () => {
+  test("fails if the server returns errors", async () => {
     const args = [
       '--target',
       `${url}broken`,
@@ -90,7 +90,7 @@ describe('orrery load', () => {
   });
 
   test(
-    'sends credentials and every header, and leaves none in the list of processes',
+    "sends credentials and all headers, and hides the password from the process list",
     { tags: ['procps'] },
     async () => {
       let listed: string | undefined;
@@ -127,7 +127,9 @@ describe('orrery load', () => {
     },
   );
 
-  /** Resolves when the command has had enough responses to pass its threshold, if that were all it took. */
+  /**
+   * Starts a long load test. Resolves once it has enough responses to pass its threshold, were it not stopped early.
+   */
   async function startEndless(): Promise<RunningCommand> {
     const requests = on(server, 'request');
     const plan = ['--users', '1', '--duration', '10min', '--warmup', '0s', '--threshold', 'errors<50%'];
@@ -144,7 +146,7 @@ describe('orrery load', () => {
     coverage: { endedEarly: 'stopped', decided: 0 },
   };
 
-  test('is inconclusive after Ctrl-C, with what it measured until then', async () => {
+  test("is inconclusive after Ctrl-C, and reports partial results", async () => {
     const { code, out } = await (await startEndless()).stop();
     expect([code, resultOf(out)]).toMatchObject([3, STOPPED]);
   });
@@ -177,7 +179,7 @@ describe('orrery load', () => {
     expect(await received).toEqual({ isSame: true, type });
   });
 
-  test('refuses a body file that is missing or too large', async () => {
+  test("rejects a body file that is missing or too large", async () => {
     const file = path.join(home, 'too large');
     const send = () => load(['--target', url, '--body', `@${file}`, '--requests', '1']);
     expect(await send()).toMatchObject({ code: 2, err: expect.stringContaining('too large: ') });
@@ -191,19 +193,19 @@ describe('orrery load', () => {
     [['--rate', 'fast'], 'fast is not a rate'],
     [['--target', 'gopher://x'], 'gopher'],
     [['--duration', '1ms'], 'duration'],
-  ])('refuses %j', async (args, said) => {
+  ])("rejects %j", async (args, said) => {
     const { code, err } = await load(args);
     expect(err).toContain(said);
     expect([code, err.split(':')[0]]).toEqual([2, 'bad-usage']);
   });
 
-  test('leaves other machines alone unless told', async () => {
+  test("rejects a remote target by default", async () => {
     // The label is too long for DNS, so nothing could be sent even without the check.
     const { code, err } = await load(['--target', `http://${'x'.repeat(64)}.invalid/`, '--duration', '1s']);
     expect([code, err]).toEqual([1, expect.stringContaining('remote-target')]);
   });
 
-  test('needs a panel to load its cluster', async () => {
+  test("needs a running panel to test the built-in cluster", async () => {
     const { code, err } = await load(['--target', 'sync']);
     expect([code, err]).toEqual([1, expect.stringContaining('panel-absent')]);
   });

@@ -9,7 +9,7 @@ import { describeExpected, describeActual } from '#core/scenario/result-text.ts'
 
 const root = path.resolve(import.meta.dirname, '../../..');
 const examples = path.join(root, 'examples/scenarios');
-/** A node that dies, a coordinator that dies, a partition. The others run every night. */
+/** Covers a worker failure, a headnode failure and a partition. The other scenarios run nightly. */
 const FILES = ['worker-dies.yaml', 'headnode-lost.yaml', 'partition-linearizable.yaml'];
 /** Disjoint from the port pools of the application, the end-to-end tests and the fault tests. */
 const PORTS = '49000-49019';
@@ -38,7 +38,7 @@ async function orrery(...args: string[]): Promise<{ code: number | null; out: st
   return { code, ...said };
 }
 
-test('a mistake in any file is told with its place, before anything starts', async () => {
+test("an error in any file is reported with its position, before anything starts", async () => {
   const file = path.join(home, 'wrong.yaml');
   writeFileSync(file, 'name: x\nsteps:\n  - kil: worker-1\n');
   const { code, err } = await orrery(path.join(examples, 'worker-dies.yaml'), file);
@@ -46,7 +46,7 @@ test('a mistake in any file is told with its place, before anything starts', asy
   expect(err).toMatch(/^bad-scenario: .*wrong\.yaml:3:5: steps #1 kil: is not known here/);
 });
 
-test('ready-made scenarios turn out as they say', async () => {
+test("the example scenarios meet their expectations", async () => {
   const written = { junit: path.join(home, 'results.xml'), report: path.join(home, 'results.html') };
   const options = ['--engine', 'process', '--json', '--junit', written.junit, '--report', written.report];
   const { out, err } = await orrery(...FILES.map((file) => path.join(examples, file)), ...options);

@@ -6,10 +6,10 @@ import { isWindows } from '#containers/platform.ts';
 import { findComposeTool, locationFromLabels, locateProject, serviceArguments } from './compose-tool.ts';
 import { toolFolders } from './tool-folders.ts';
 
-/** Their fake `docker` is a shell script, and Windows starts only executables. */
+/** These tests fake `docker` with a shell script, which Windows cannot execute. */
 const posixTest = test.skipIf(isWindows());
 
-posixTest('what was cancelled before the tool was started does not start it', async () => {
+posixTest('a command that is already cancelled does not start Compose', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const trace = path.join(folder, 'up');
@@ -24,7 +24,7 @@ posixTest('what was cancelled before the tool was started does not start it', as
   expect(existsSync(trace)).toBe(true);
 });
 
-posixTest('the project is read as the tool understands it; one that does not say is no failure', async () => {
+posixTest('reads the configuration from Compose, or returns null if Compose is too old', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const responses = {
@@ -40,7 +40,7 @@ posixTest('the project is read as the tool understands it; one that does not say
   expect(await read(responses.older)).toBeNull();
 });
 
-posixTest('a project of several files is handled with all of them', async () => {
+posixTest('passes all of a project’s files to Compose', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'docker'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
@@ -50,7 +50,7 @@ posixTest('a project of several files is handled with all of them', async () => 
   expect(lines).toEqual(['compose --env-file /a/prod.env -f /a/web.yml -f /a/store.yml stop']);
 });
 
-test('a project is handled with the files by which it was brought up, as long as they are there', () => {
+test("a project uses the files that it was started from, if they still exist", () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [web, settings] = [path.join(folder, 'web.yaml'), path.join(folder, 'prod.env')];
@@ -62,7 +62,7 @@ test('a project is handled with the files by which it was brought up, as long as
   expect(locationFromLabels({ ...found, folder: path.join(folder, 'gone') })).toBeNull();
 });
 
-test('a project is handled with its override, also when its file is named', () => {
+test("the override file applies even if the default file is named explicitly", () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (name: string) => path.join(folder, name);
@@ -88,7 +88,7 @@ posixTest.each([
     { reason: 'invalid reference format; not set: VERSION' },
   ],
   ['2.40.3', `Error response from daemon: ${taken}`, 'port-taken', { port: 80 }],
-])('what Compose %s refuses with “%s” is told as %s', async (version, output, code, details) => {
+])('Compose %s failing with “%s” is reported as %s', async (version, output, code, details) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const script = `#!/bin/sh\nif [ "$1" = version ]; then echo ${version}; else echo "${output}" >&2; exit 1; fi\n`;
@@ -100,7 +100,7 @@ posixTest.each([
 posixTest.each([
   ['2.40.3', 'alone'],
   ['1.29.2', 'docker'],
-])('with %s beside the 2.40.3 of Docker, the tool is started %s', async (version, started) => {
+])('with docker-compose %s beside plugin 2.40.3, Compose is started as: %s', async (version, started) => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const answer = (of: string, says: string) =>
@@ -113,7 +113,7 @@ posixTest.each([
   expect(lines).toEqual([started]);
 });
 
-posixTest('a tool that is slow to answer is not called absent', async () => {
+posixTest('a slow Compose is reported as slow, not as absent', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'docker'), '#!/bin/sh\nexec /bin/sleep 60\n', { mode: 0o755 });
@@ -123,7 +123,7 @@ posixTest('a tool that is slow to answer is not called absent', async () => {
   });
 });
 
-test('a folder is opened by its only Compose file, wherever it is called otherwise or lies one folder below', () => {
+test("a folder resolves to its only Compose file, even under another name or in a subfolder", () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   expect(() => locateProject(folder)).toThrow(expect.objectContaining({ code: 'project-not-found' }));
@@ -145,7 +145,7 @@ test('a folder is opened by its only Compose file, wherever it is called otherwi
   expect(locateProject(folder)).toEqual({ folder, files: [] });
 });
 
-test('what was named is opened, whatever COMPOSE_FILE says; in its own folder it names the files', () => {
+test("COMPOSE_FILE applies only to its own folder, and never overrides an explicit file", () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (...parts: string[]) => path.join(folder, ...parts);
@@ -162,7 +162,7 @@ test('what was named is opened, whatever COMPOSE_FILE says; in its own folder it
   expect(locateProject(file('mine', 'compose.yaml'), { COMPOSE_FILE: 'dev.yaml' }).files).toEqual([]);
 });
 
-posixTest('the tool is not told of COMPOSE_FILE, which would replace the file that was named', async () => {
+posixTest('COMPOSE_FILE is withheld from Compose, because it would override the chosen file', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(path.join(folder, 'docker'), '#!/bin/sh\necho "file: $COMPOSE_FILE, tag: $TAG"\n', { mode: 0o755 });
@@ -172,12 +172,12 @@ posixTest('the tool is not told of COMPOSE_FILE, which would replace the file th
   expect(lines).toEqual(['file: , tag: 7']);
 });
 
-test('a service whose name begins with a dash is no option', () => {
+test("a service name that begins with a dash is not parsed as an option", () => {
   expect(serviceArguments(['web', 'db'])).toEqual(['web', 'db']);
   expect(serviceArguments(['web', '--dry-run'])).toEqual(['--', 'web', '--dry-run']);
 });
 
-posixTest('docker is found where Docker Desktop puts it, with the PATH of a desktop application', async () => {
+posixTest('finds docker in Docker Desktop’s folder if PATH lacks it', async () => {
   const home = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   const bin = path.join(home, '.docker', 'bin');
@@ -188,7 +188,7 @@ posixTest('docker is found where Docker Desktop puts it, with the PATH of a desk
   const lines: string[] = [];
   const tool = await findComposeTool({ PATH: '/nowhere' }, 60_000, [bin]);
   await tool.run({ folder: home, files: [] }, ['stop'], { onLine: (line) => lines.push(line) });
-  // Its credential helpers are in the same folder.
+  // Docker's credential helpers are in the same folder, so it must be on PATH.
   expect(lines).toEqual([`/nowhere:${bin}`]);
 });
 

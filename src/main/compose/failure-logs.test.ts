@@ -27,12 +27,12 @@ const job: Seen = {
   log: 'start\nError: no table\n  at x.js',
 };
 
-test('a project that does not come up says what the failed container said last', async () => {
+test("a failed start reports the last error in the failed container’s log", async () => {
   expect(await reasonWith(db, job)).toBe('dependency failed to start; job says “Error: no table”');
   expect(await reasonWith(db)).toBe(
     'dependency failed to start; the health check of db says “no answer”; db says “FATAL: no such role”',
   );
-  // One that is still starting is not to blame.
+  // A container that is still starting is not reported as the cause.
   expect(await reasonWith({ ...db, unhealthy: null })).toBe('dependency failed to start');
   expect(await reasonWith({ ...job, unhealthy: 'exit code -1' })).toBe(await reasonWith(job));
   expect(await reasonWith({ ...job, exitCode: 0 })).toBe('dependency failed to start');

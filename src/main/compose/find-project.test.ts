@@ -25,7 +25,7 @@ function twoFolders(): [string, string] {
   return folders;
 }
 
-test('a project that runs is found by its folder, also through a link', () => {
+test("a running project is found by its folder, even through a symlink", () => {
   const [first, second] = twoFolders();
   const link = path.join(path.dirname(first), 'link');
   symlinkSync(first, link, 'junction');
@@ -34,7 +34,7 @@ test('a project that runs is found by its folder, also through a link', () => {
   expect(resolveProject([found(first, 1)], { path: second }).found).toBeUndefined();
 });
 
-test('a Compose file means its own project, not another one of its folder', () => {
+test("a Compose file resolves to its own project, not to another in the same folder", () => {
   const [folder] = twoFolders();
   const file = path.join(folder, 'compose.yaml');
   const other = { ...found(folder, 1), name: 'dev', files: [path.join(folder, 'dev.yaml')] };
@@ -44,19 +44,19 @@ test('a Compose file means its own project, not another one of its folder', () =
   expect(resolveProject([further], { path: file }).found).toBe(further);
 });
 
-test('an old Compose that does not tell names takes that of the folder', () => {
+test("the default project name comes from the folder or COMPOSE_PROJECT_NAME", () => {
   expect(defaultProjectName('/home/ada/My App 2', {})).toBe('myapp2');
   expect(defaultProjectName('/home/ada/app', { COMPOSE_PROJECT_NAME: 'course' })).toBe('course');
 });
 
-test('a project is not brought up over one of the same name that runs elsewhere', () => {
+test("a project is not started while one with the same name runs from another folder", () => {
   const [first, second] = twoFolders();
   const meant = { found: undefined, place: { folder: second, files: [] }, name: 'app' };
   expect(() => stateBefore([found(first, 1)], meant)).toThrow(expect.objectContaining({ code: 'project-name-taken' }));
   // Compose adopts stopped containers of that name, so closing must not remove them.
   expect(stateBefore([found(first, 0)], meant)).toBe('stopped');
   expect(stateBefore([], meant)).toBe('absent');
-  // Services of another file in the same folder belong to the same project and keep running after it closes.
+  // Services from another file in the same folder belong to the same project, and keep running after it is closed.
   expect(stateBefore([found(second, 1)], meant)).toBe('running');
   expect(stateBefore([found(second, 0)], { ...meant, found: found(second, 0) })).toBe('stopped');
 });

@@ -36,7 +36,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-/** `check`: what the health check of the store runs. */
+/** `check` is the command of the store's health check. */
 function writeProject(check: string, intervalS: number): void {
   const service =
     'image: "${ORRERY_IMAGE}", init: true, network_mode: none, entrypoint: [/usr/local/bin/node, -e, "setInterval(Date, 1e9)"]';
@@ -52,7 +52,7 @@ const statesOf = async () =>
   Object.fromEntries((await snapshotOf(panel)).nodes.map(({ node, state }) => [node, state]));
 const containers = () => docker('ps', '--all', '--quiet', '--filter', `label=com.docker.compose.project=${name}`);
 
-test('cancelled while it starts, nothing is left of it, and the cluster of before is back', async () => {
+test("cancelling a start removes the project and resumes the previous cluster", async () => {
   const { cluster } = await snapshotOf(panel);
   writeProject('[CMD, /bin/true]', 600);
   const opening = expect(open()).rejects.toMatchObject({ code: 'compose-cancelled' });
@@ -65,7 +65,7 @@ test('cancelled while it starts, nothing is left of it, and the cluster of befor
   expect(back).toMatchObject({ cluster, startFailure: null });
 });
 
-test('what did not come up as a whole stays to be looked at, until an update mends it', async () => {
+test("a partly started project stays open for inspection until an update fixes it", async () => {
   writeProject('[CMD, /usr/local/bin/node, -e, "throw Error(`no disk`)"]', 1);
   await expect(open()).rejects.toMatchObject({ code: 'compose-failed', message: expect.stringContaining('no disk') });
   expect(await snapshotOf(panel)).toMatchObject({ phase: 'running', startFailure: { code: 'compose-failed' } });
@@ -76,9 +76,9 @@ test('what did not come up as a whole stays to be looked at, until an update men
   expect(await snapshotOf(panel)).toMatchObject({ phase: 'running', startFailure: null });
   expect(await statesOf()).toEqual({ api: 'ready', store: 'ready' });
   expect(await own.engine.list()).toEqual([]);
-  // It has a name, so its data is kept.
+  // The previous cluster has a name, so its data is kept.
   expect(await panel.handlers['cluster.kept'](undefined)).toMatchObject([{ name: 'lab' }]);
-  // Closed in the middle of an update, it does not come back.
+  // A project that is closed during an update stays down.
   writeProject('[CMD, /bin/true]', 600);
   const updating = expect(open()).rejects.toMatchObject({ code: 'compose-cancelled' });
   await until(panel, ({ nodes }) => nodes.some(({ node, state }) => node === 'store' && state === 'starting'));
@@ -87,7 +87,7 @@ test('what did not come up as a whole stays to be looked at, until an update men
   expect(await containers()).toBe('');
 });
 
-test('the calls of a job that is over within a second are seen', async () => {
+test("captures the calls of a job that exits within a second", async () => {
   const run = (code: string) =>
     `image: "\${ORRERY_IMAGE}", init: true, entrypoint: [/usr/local/bin/node, -e, "${code}"]`;
   const store = "require('http').createServer((_, answer) => answer.end()).listen(80)";

@@ -1,4 +1,6 @@
-/** Containers from before a project is opened: left by a killed panel, or by another project of its name. */
+/**
+ * Containers that exist before a project is opened: left by a killed panel, or by another project with the same name.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -29,7 +31,7 @@ async function openPanel() {
   return { panel, client: localClient(panel.handlers) };
 }
 
-test('is open again in the next panel, makes room for another one, and is taken down as it would have been', async () => {
+test("the next panel reopens an orphaned project, and takes it down when another is opened", async () => {
   const first = await openPanel();
   await first.client.call('projects.open', { path: folderOf(name) });
   const running = await containers(name);
@@ -49,7 +51,7 @@ test('is open again in the next panel, makes room for another one, and is taken 
   expect(await containers(`${name}-other`)).toBe('');
 });
 
-test('stopped containers of another folder with its name are taken over, and stopped again with their data', async () => {
+test("stopped containers of a same-named project are reused, then stopped again with their data kept", async () => {
   const shared = `${name}-shared`;
   const folders = ['first', 'second'].map((parent) => path.join(home, parent, shared));
   for (const folder of folders) {

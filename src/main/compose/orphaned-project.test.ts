@@ -22,15 +22,15 @@ const leftOn = (title: string) => {
 };
 const here = leftOn('Docker 28.5.2 (unix:///run/docker.sock)');
 
-test('a project that nobody touched since is closed as the killed panel would have done', async () => {
+test("an untouched project keeps the earlier state that the killed panel recorded", async () => {
   expect(await findOrphanedProject(engineWith(atMs - 60_000), here)).toMatchObject({ before: 'absent' });
 });
 
-test('one that somebody started since is theirs, and runs on when it is closed', async () => {
+test("a project that the user has since restarted keeps running when it is closed", async () => {
   expect(await findOrphanedProject(engineWith(atMs + 60_000), here)).toMatchObject({ before: 'running' });
 });
 
-test('one of the same name on another engine, or of another folder, is another project', async () => {
+test("a same-named project on another engine or in another folder does not match", async () => {
   expect(
     await findOrphanedProject(engineWith(atMs), leftOn('Docker 28.5.2 (unix:///run/user/1000/docker.sock)')),
   ).toBeNull();

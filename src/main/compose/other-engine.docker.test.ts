@@ -1,4 +1,4 @@
-/** A project is opened on the engine that the panel shows, also when the docker command would use another one. */
+/** A project opens on the panel's engine, even if the docker CLI would use a different one. */
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { startDockerHosts } from '../engine/docker/docker-hosts.testing.ts';
 import { shareCache } from '../engine/shared-cache.testing.ts';
 import { createPanel } from '../panel.ts';
 
-/** Makes it the current docker context, as `docker context use` does. */
+/** Creates a docker context and makes it the current one, as `docker context use` does. */
 function chooseContext(config: string, name: string, host: string): void {
   const meta = path.join(config, 'contexts', 'meta', hash('sha256', name));
   mkdirSync(meta, { recursive: true });
@@ -21,7 +21,7 @@ function chooseContext(config: string, name: string, host: string): void {
 }
 
 test(
-  'a docker context that leads to another machine does not take the project there',
+  "a remote docker context does not move the project to that machine",
   { tags: ['second-engine'] },
   async () => {
     const machines = await startDockerHosts(1);

@@ -1,4 +1,4 @@
-/** Projects opened as a user does: the shop of the examples, and smaller ones. */
+/** Opens projects as a user would: the example shop, and some smaller ones. */
 import { randomUUID } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -45,18 +45,19 @@ async function states(): Promise<Record<string, string>> {
   return Object.fromEntries((await picture()).nodes.map(({ node, state }) => [node, state]));
 }
 
-test('a project that does not run is brought up, and all of it is shown', async () => {
+test("a stopped project is brought up, and all its services are shown", async () => {
   const { project, phase } = await picture();
   expect({ phase, project }).toMatchObject({ phase: 'running', project: { name, before: 'absent' } });
   const ready = ['api', 'packer', 'queue', 'store', 'visitors', 'web'].map((node) => [node, 'ready']);
   expect(await states()).toEqual(Object.fromEntries(ready));
 });
 
-test('containers are killed, started again, and paused for a while', async () => {
-  // They may swap addresses on restart. The packer serves nothing, so calls to the api's old address fail.
+test("containers can be killed, respawned and paused", async () => {
+  // The two containers may swap addresses on restart. The packer serves nothing, so calls to the api's old address
+  // fail.
   expect(await client.call('nodes.kill', { nodes: ['api', 'packer'] })).toMatchObject([{ ok: true }, { ok: true }]);
   expect(await states()).toMatchObject({ api: 'dead', packer: 'dead', web: 'ready' });
-  // The store runs already.
+  // The store is already running.
   const nodes = ['api', 'packer', 'store'];
   expect(await client.call('nodes.respawn', { nodes })).toMatchObject(nodes.map((node) => ({ node, ok: true })));
   expect(await states()).toMatchObject({ api: 'ready', packer: 'ready' });
@@ -69,7 +70,7 @@ test('containers are killed, started again, and paused for a while', async () =>
   expect(await states()).toMatchObject({ store: 'ready' });
 });
 
-test('the log of a service goes on when its container starts again, behind a mark', async () => {
+test("a service’s log continues after a restart, following a marker", async () => {
   const reading = new AbortController();
   const log = client.stream('nodes.logs', { node: 'packer', tailLines: 5, follow: true }, reading.signal);
   let isRestarted = false;
@@ -83,7 +84,7 @@ test('the log of a service goes on when its container starts again, behind a mar
   await expect.poll(states).toMatchObject({ packer: 'ready' });
 });
 
-test('every connection is drawn from the caller to the called, and one alone is slowed', async () => {
+test("each connection points from caller to callee, and a delay affects only its target", async () => {
   const connections = () => client.call('projects.connections', undefined);
   const drawn = async () => (await connections()).map(({ from, to, port }) => `${from}→${to}:${port}`);
   const calls = ['visitors→web', 'web→api', 'api→store', 'api→queue', 'packer→queue'].map((call) => `${call}:8000`);
@@ -111,7 +112,7 @@ async function inShell(node: string, command: string, wanted: RegExp): Promise<s
   const output = client.stream('terminal.open', { terminal, node, what: 'shell', ...size }, closing.signal);
   for await (const push of output) {
     text += push.text;
-    // A shell throws away what was typed before its prompt.
+    // A shell discards input that arrives before its prompt.
     if (!typed && /[$#] /.test(text)) {
       typed = true;
       await client.call('terminal.write', { terminal, text: `${command}\r` });
@@ -134,7 +135,7 @@ test('a shell in a container has the size of the window and ends with its termin
   });
 });
 
-test('a container that Compose did not start is shown, and runs on when the project is taken down', async () => {
+test("a container that Compose did not start is shown, and keeps running when the project is taken down", async () => {
   const { nodes } = await picture();
   const guest = `${name}-guest`;
   const image = nodes[0]?.service?.image ?? '';
@@ -167,7 +168,7 @@ test('a container that Compose did not start is shown, and runs on when the proj
 const small = { name: `${name}-small`, folder: path.join(home, `${name}-small`) };
 const listed = async () => (await client.call('projects.list', undefined)).find((found) => found.name === small.name);
 
-test('closing leaves a project as it was: one that ran before runs on, untouched', async () => {
+test("closing restores the earlier state: an already running project is left untouched", async () => {
   const port = await freePort();
   mkdirSync(small.folder);
   const service =
@@ -194,7 +195,7 @@ test('closing leaves a project as it was: one that ran before runs on, untouched
   expect(await listed()).toEqual(before);
 });
 
-test('a folder is opened as what runs in it, whatever its Compose file is called', async () => {
+test("a folder opens the project running in it, whatever its Compose file is called", async () => {
   const usual = path.join(small.folder, 'compose.yaml');
   const other = path.join(small.folder, 'shop-compose.yaml');
   renameSync(usual, other);
@@ -208,7 +209,7 @@ test('a folder is opened as what runs in it, whatever its Compose file is called
   }
 });
 
-test('services with a profile start when it is asked for, also beside those that run, and end with them', async () => {
+test("a requested profile starts its services in a running project, and they are taken down with it", async () => {
   await client.call('projects.open', { path: small.folder, profiles: ['extra'] });
   expect(await states()).toMatchObject({ seed: 'ready', web: 'ready' });
   // An invalid Compose file does not prevent the teardown.
@@ -217,7 +218,7 @@ test('services with a profile start when it is asked for, also beside those that
   expect(await docker('ps', '--all', '--quiet', '--filter', `name=${small.name}`)).toBe('');
 });
 
-test('a project is brought up as its sources are now, and opened again it follows them', async () => {
+test("a project is built from its current sources, and rebuilt when it is reopened", async () => {
   const built = path.join(home, `${name}-built`);
   mkdirSync(built);
   const build = '{ context: ., args: { BASE: "${ORRERY_IMAGE}" } }';
@@ -237,7 +238,7 @@ test('a project is brought up as its sources are now, and opened again it follow
   await tool.run({ folder: built, files: [] }, ['down', '--rmi', 'local'], { env: { ORRERY_IMAGE: '' } });
 });
 
-test('what Compose refuses is told in its own words, and nothing is left of it', async () => {
+test("an invalid project reports Compose’s error and leaves nothing behind", async () => {
   const bad = path.join(home, `${name}-bad`);
   mkdirSync(bad);
   const open = () => client.call('projects.open', { path: bad });
