@@ -273,8 +273,8 @@ function startSingleInstance(): void {
 
 /**
  * Runs the packaged app as a command-line tool. Electron connects to the display as soon as this module has finished
- * loading. On Linux without a display, prevent that by awaiting the command, which keeps the module from finishing. The
- * drawback is that Electron cannot start node processes for the cluster in that state.
+ * loading. On Linux without a display, the command is therefore awaited, so that the module does not finish loading.
+ * The drawback is that Electron cannot launch the cluster's nodes as processes in that state.
  */
 async function runAsCommand(command: readonly string[]): Promise<void> {
   process.argv.splice(1, Infinity, 'orrery', ...command);

@@ -159,8 +159,8 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
     'projects.list': () => projects.list(),
     'projects.examples': async () => exampleNames(),
     'projects.example-folder': async ({ name }) => exampleFolder(name, host.dataFolder),
-    // The call's abort signal also fires when the window reloads, so ignore it if the user is opening the project. The
-    // user has a Cancel button instead.
+    // If the user opens the project, ignore the call's abort signal, because it also fires when the window reloads. The
+    // user cancels with the Cancel button instead.
     'projects.open': (request, context) =>
       projects.open(request, context === undefined || context.actor === 'user' ? neverAborted : context.signal),
     'projects.close': ({ then }) => projects.close(then),

@@ -46,8 +46,8 @@ export async function findStore(
     signal.throwIfAborted();
     const detection = await session.stores.detect({ login, includeSingle: true });
     const store = chooseStore(detection, choice);
-    // The project's age is the time since its newest container started. Never use less than the time spent searching,
-    // or a container that keeps restarting could extend the grace period forever.
+    // The project's age is the time since its newest container started, but at least the time spent searching. Without
+    // that minimum, a container that keeps restarting could extend the grace period forever.
     const searchedMs = Date.now() - startedAtMs;
     const containerAgesMs = session.containers.map(({ container }) => Date.now() - container.startedAtMs);
     const projectAgeMs = Math.max(searchedMs, Math.min(...containerAgesMs));

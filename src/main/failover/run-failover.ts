@@ -94,7 +94,7 @@ async function checkPermitted(
     throw new OrreryError('bad-usage', { reason: `Invalid client option for ${product}: ${invalid}` });
   if (start.acceptsDataLoss) return;
   // `data` describes the user data in the store, or is null if there is none. If the check fails, assume that there is
-  // data, and explain that in the error message.
+  // data. The fallback text becomes part of the `consent-required` message.
   const data = await observer.call('userData', { target, leader }).catch(() => 'or Orrery could not check for any');
   if (data !== null)
     throw new OrreryError('consent-required', {

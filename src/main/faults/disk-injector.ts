@@ -1,6 +1,6 @@
 /**
- * Injects disk faults through the fault injection layer (shim) inside each node, and measures them with probes of a few
- * small writes. In a `Measure`, `asked` is the expected value and `ok` the verdict; both are null outside the fault.
+ * Injects disk faults through the fault injection layer (shim) inside each node, and measures them with a few small
+ * test writes. Only measurements taken during the fault have an expected value and a verdict.
  */
 import type { FaultRequest } from '#protocol/faults.ts';
 import type { DiskFault, DiskProbeResult, FaultInjector } from '#core/faults/fault-kind.ts';

@@ -1,7 +1,6 @@
 /**
  * Injects the instantaneous faults (kill, stop, restart) through the engine and the supervisor. Uses journal events to
- * measure how long each node takes to exit. For a restart, also measures how long it takes to be ready again. In a
- * `Measure`, `asked` is the expected value and `found` the measured one.
+ * measure how long each node takes to exit. For a restart, also measures how long it takes to be ready again.
  */
 import { ReportedError } from '#protocol/errors.ts';
 import type { FaultInjector } from '#core/faults/fault-kind.ts';

@@ -36,15 +36,13 @@ type FaultServiceOptions = {
   leases: LeaseHolder;
 };
 
-/**
- * `applied` settles when the injection and any renewals have finished or failed. Wait for it before undoing the fault.
- * `timer` ends the fault when its lease expires. `ending` is set once the fault is being ended, and resolves with the
- * reason.
- */
 type TrackedFault = {
   injector: FaultInjector;
+  /** Settles when the injection and any renewals have finished or failed. Await it before undoing the fault. */
   applied: Promise<unknown>;
+  /** Ends the fault when its lease expires. */
   timer: NodeJS.Timeout | undefined;
+  /** Set once the fault is being ended. Resolves with the reason. */
   ending: Promise<FaultEnd> | null;
 };
 

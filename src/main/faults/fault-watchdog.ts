@@ -58,8 +58,8 @@ function isRunning(pid: number): boolean {
 }
 
 /**
- * Resumes the nodes in the lease that are still paused. Returns true if none was paused, so it takes a second call to
- * confirm a resume. A removed node counts as resumed.
+ * Resumes the leased nodes that are still paused, and returns true if there were none. A call that resumes a node
+ * therefore returns false, and the next call confirms the resume. A removed node counts as resumed.
  */
 async function resumeLeasedNodes(engine: ContainerEngine, { nodes, containers }: PauseLease): Promise<boolean> {
   try {

@@ -1,7 +1,7 @@
 /**
  * Injects partitions and link faults through the fault injection layer (shim) inside each node, and measures them with
  * pings. This works the same on every engine. An edge is a directed link between two nodes, and its `host` is the node
- * whose shim applies the rule. In a `Measure`, `asked` is the expected value and `found` the measured one.
+ * whose shim applies the rule.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RuleReport } from '#protocol/faults.ts';

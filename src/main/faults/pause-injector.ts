@@ -1,7 +1,6 @@
 /**
  * Pauses nodes through the engine: their processes freeze while their connections stay open. The fault is measured by
- * the engine's state and by counting heartbeats. In a `Measure`, `asked` is the expected value (null for none) and
- * `found` the measured one.
+ * reading the engine's state and by counting heartbeats.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { desiredNode } from '#core/reconcile/desired.ts';

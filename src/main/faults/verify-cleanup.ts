@@ -1,7 +1,6 @@
 /**
- * Verifies that healed faults have left no paused node or fault rule behind, and records the result. Each check is a
- * `Measure`: `asked` is the expected value and `found` the measured one. `ok` is null if the check is undecided. If
- * there is no overall verdict, `clean` is null and `unknown` gives the reason.
+ * Verifies that healed faults have left no paused node or fault rule behind, and records the result. If the checks are
+ * inconclusive, the result's `clean` is null and `unknown` gives the reason.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { toOrreryError } from '#protocol/errors.ts';

@@ -110,12 +110,13 @@ const open = (host, port) => new Promise((resolve) => {
 })();`;
 
 const probeOutput = z.object({ freeBytes: z.number(), isOpen: z.array(z.boolean()), isReached: z.boolean() });
-/**
- * `isOpen` says whether the remote host can reach two ports on the panel's machine: the Swarm port and the gossip port.
- * It is empty if the probe failed. `network` is true if the containers reach each other, and otherwise the reason why
- * they do not.
- */
-type NetworkProbeResult = { freeBytes: number | null; isOpen: boolean[]; network: HostMeasurements['network'] };
+type NetworkProbeResult = {
+  freeBytes: number | null;
+  /** Whether the remote host reaches the panel's machine, as `[Swarm port, gossip port]`. Empty if the probe failed. */
+  isOpen: boolean[];
+  /** True if the containers reach each other; otherwise the reason why they do not. */
+  network: HostMeasurements['network'];
+};
 
 async function probeNetwork(
   home: { address: string; client: DockerClient },

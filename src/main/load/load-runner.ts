@@ -302,8 +302,7 @@ export class LoadRunner {
 }
 
 /**
- * Whether the run is still sending requests. Once it has finished sending, a pause or a stop is no longer recorded as
- * an interruption.
+ * Whether the run is still sending requests. A pause or a stop is recorded as an interruption only while this is true.
  */
 const isSending = ({ head, isStopRequested }: ActiveRun): boolean => !isStopRequested && head.state !== 'draining';
 

@@ -53,8 +53,8 @@ export async function* sampleTraces(input: TracingContext, signal: AbortSignal):
 }
 
 /**
- * Traces every request until a round of `ROUND_MS` exceeds the CPU budget. Returns the fraction of the time that
- * tracing can be on within the budget.
+ * Traces every request, in rounds of `ROUND_MS`, until a round exceeds the CPU budget. Returns the duty cycle: the
+ * fraction of the time that tracing can be on without exceeding the budget.
  */
 async function* traceWithinBudget(
   { taps, getSnapshot, keep, pause }: Required<TracingContext>,

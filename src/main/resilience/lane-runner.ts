@@ -34,7 +34,7 @@ import { waitForSteadyState, type SteadyWait } from './steady-state-watch.ts';
 /** Failures count as permanent if they still occur in the last 10 s of the wait for normal traffic. */
 const LASTING_WINDOW_MS = 10_000;
 
-/** State shared by all lanes (groups of connections that are tested in parallel) of a run. */
+/** State shared by all lanes of a run. A lane is a group of connections; lanes are tested in parallel. */
 export type RunContext = {
   client: Client;
   project: ProjectUnderTest;
@@ -65,8 +65,8 @@ export class LaneRunner {
   readonly #context: RunContext;
   readonly #services: ReadonlySet<string>;
   /**
-   * Keys of the connections that must return to normal between faults. These are the lane's connections, plus those
-   * that carry the root requests of their operations.
+   * Keys of the connections that must return to normal between faults: the lane's own connections, and the upstream
+   * connections on which their root requests (such as `GET /orders`) arrive.
    */
   readonly #routes: ReadonlySet<string>;
   /** Checks that passed without waiting for the caller to recover, each with its end time. */
@@ -171,8 +171,8 @@ export class LaneRunner {
       return setCell(row, markInconclusive(cell, phrases.recoveryNotSeen));
     }
     setCell(row, cell);
-    // A recovery confirms the earlier checks that did not wait for one. If the caller fails to recover, those checks
-    // stay inconclusive.
+    // If this check saw the caller recover, restore the results of the earlier checks that skipped the wait for
+    // recovery. If the caller fails to recover, those checks stay inconclusive.
     if (cell.recoveredMs !== null) for (const earlier of awaiting) setCell(row, earlier.cell);
     if (cell.recoveredMs !== null || needsRestart(cell)) this.#awaitingRecovery.delete(row);
   }
@@ -226,8 +226,8 @@ export class LaneRunner {
     }
     if (previous === null) return 'unsettled';
     const disconnected = await this.#recordLostConnections(previous, previous.reference, abnormal);
-    // If all abnormal connections are ones that failed to recover, restart their callers. If traffic is then normal
-    // again, the trial's other checks keep their results.
+    // If the lost connections are the only abnormal ones, restart their callers. If that restores normal traffic, the
+    // trial's other checks keep their results.
     if (abnormal.every((edge) => disconnected.some((row) => isOnEdge(row, edge)))) {
       await this.#restart(disconnected.map(({ from }) => from));
       const wait = await this.#waitForSteadyState(forMs);

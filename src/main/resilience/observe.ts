@@ -82,8 +82,8 @@ async function discoveryMs(project: ProjectUnderTest, range: TimeRange): Promise
 }
 
 /**
- * Returns the time just after the last request that failed during startup. Traffic counts as normal from then on.
- * Starting this early captures more of the rare requests.
+ * Returns the time just after the last request that failed during startup. Traffic counts as normal from then on. The
+ * earlier the normal period begins, the more of the rare requests it contains.
  */
 function lastStartupFailureMs({ log }: ProjectUnderTest, beganMs: number, settled: TimeRange): number {
   // Ignore database errors: they are responses to single queries, and do not indicate that the database is still

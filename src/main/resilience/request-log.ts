@@ -102,8 +102,8 @@ export class RequestLog {
       const previous = this.#totals.get(key) ?? totals;
       this.#totals.set(key, totals);
       this.#protocols.set(connectionKey(edge), protocol);
-      // Count the caller's messages here only if the protocol is unknown and has no responses. Otherwise `add` receives
-      // them individually.
+      // Count the caller's messages here only if the protocol is unknown and the connection has had no responses.
+      // Otherwise `add` receives them individually.
       const isOneWay = UNDECODED.has(protocol) && !this.#withResponses.has(connectionKey(edge));
       for (const flow of isOneWay ? (['pushed', 'sent'] as const) : (['pushed'] as const)) {
         const count = totals[flow] - previous[flow];
@@ -164,9 +164,9 @@ export class RequestLog {
   }
 
   /**
-   * Returns the traffic of the reference period, plus all traffic since `LEAD_IN_MS` before `startMs`. Traffic between
-   * the two is omitted, because it belongs to other checks. `reference` is a parameter because the log may no longer
-   * hold that period.
+   * Returns the traffic of the reference period, plus all traffic from `startMs - LEAD_IN_MS` on. The traffic in
+   * between is omitted, because it belongs to other checks. The caller passes `reference` because the log may have
+   * evicted that period.
    */
   around(reference: TrafficSample, startMs: number): Pick<TrafficSample, 'requests' | 'messages'> {
     const { startMs: referenceStartMs, endMs: referenceEndMs } = reference.range;

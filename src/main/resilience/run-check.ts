@@ -26,8 +26,8 @@ const RESTART_GRACE_MS = 5_000;
 /** A network fault expires by itself this long after its planned end, so that it cannot outlive a crash of Orrery. */
 const EXPIRY_MARGIN_MS = 30_000;
 /**
- * How long after the start of a fault to run the Docker health checks. A health check can take 10 s, so it ends
- * together with the usual 33 s hang.
+ * Delay from the start of a fault until the Docker health checks run. A health check can take 10 s, so it has finished
+ * when a typical hang ends after 33 s (`OVERDUE_AFTER_MS`).
  */
 const HEALTH_CHECK_AFTER_MS = 23_000;
 
@@ -152,7 +152,7 @@ const canSkipRecovery = ({ fault }: Check, evidence: Evidence): boolean =>
 async function hasRecoveryTimedOut({ project, connection }: Check, evidence: Evidence): Promise<boolean> {
   const { startMs: healedMs, endMs: nowMs } = evidence.after;
   const { upMs: callerUpMs } = await project.startTimes(connection.from);
-  // If either service is still down or starting, this is about the current time.
+  // If either service is still down or starting, `bothUpMs` is approximately the current time.
   const bothUpMs = Math.max(calleeReadyMs(evidence), callerUpMs);
   const hasFailedToStart = bothUpMs - healedMs >= STARTUP_TIMEOUT_MS;
   return hasFailedToStart || nowMs - bothUpMs >= recoveryTimeoutMs(evidence);

@@ -47,8 +47,8 @@ export async function checkCanOpen(client: Client, open: Scenario['open'], folde
   }
   const request = toOpenProjectInput(open.project, folder);
   const resolved = resolveProject(await client.call('projects.list', undefined), request);
-  // Validate the Compose files only if the scenario will start the project. The scenario reuses a running project, with
-  // one exception: it restarts the open project if Orrery started it.
+  // Validate the Compose files only if the scenario will start the project. A running project is normally reused. It is
+  // restarted only if it is the open project and Orrery started it.
   const { project } = await client.call('cluster.picture', undefined);
   const { found } = resolved;
   if (found !== undefined && found.running > 0) {

@@ -142,14 +142,14 @@ export const isAsDesired = (node: NodeSnapshot): boolean =>
 
 /**
  * Whether a node is expected to be running. False for nodes that were stopped on purpose and stay down, and for
- * services that have finished. `tombstone.by` is who ended the node, or null if it exited by itself. `asked` is a
- * pending request, such as a respawn. `heldDown` suppresses the automatic restart.
+ * services that have finished.
  */
 function shouldBeRunning(node: NodeSnapshot): boolean {
   const { role, heldDown, asked, tombstone } = node;
   if (!isTombstoned(node) || asked?.what === 'respawn') return true;
   if (capabilitiesOf(role).restartsAutomatically) return !heldDown;
   if (tombstone === null) return true;
+  // `tombstone.by` is who ended the node, or null if it exited by itself.
   const hasCrashed = tombstone.by === null && tombstone.exitCode !== 0;
   return hasCrashed;
 }

@@ -4,8 +4,8 @@
  *
  * A run ends in one of three ways:
  * - Completed: every phase ran.
- * - Halted: the run ends itself early, because a step failed or because violations have left nothing to find out. It
- *   heals its faults, skips recovery and the final read, and still has a result.
+ * - Halted: the run ends itself early, because a step failed or because every guarantee has already been violated.
+ *   It heals its faults, skips recovery and the final read, and still has a result.
  * - Cancelled: the caller aborts `signal`. There is no result, and `runScenario` rejects.
  */
 import { createRandom } from '#algorithms/seeded-random.ts';
@@ -57,8 +57,9 @@ type RunOptions = {
 };
 
 /**
- * Runs a scenario and always closes its system afterwards. Rejects if the caller cancels the run. If opening the
- * system, a step or closing the system fails, the result's `judged` list gets a failed check instead.
+ * Runs a scenario and always closes its system afterwards. Rejects if the caller cancels the run. A failure while
+ * opening the system, running a step or closing the system does not reject: it is added to the result's `judged` list
+ * as a failed check.
  */
 export async function runScenario(scenario: Scenario, options: RunOptions): Promise<ScenarioResult> {
   const [run] = await Promise.allSettled([openAndRun(scenario, options)]);
@@ -207,8 +208,9 @@ class ScenarioRun {
   }
 
   /**
-   * Waits until the replicated stores are ready to fail over, because an earlier fault would test only their startup.
-   * Applies only if the scenario targets a member by role, such as `leader`. Returns an inconclusive check on timeout.
+   * Waits until the replicated stores are ready to fail over. A fault injected before then would test only their
+   * startup. Applies only if the scenario targets a member by role, such as `leader`. Returns an inconclusive check on
+   * timeout.
    */
   async #waitForStores(): Promise<CheckResult | null> {
     const { client, signal } = this.#options;

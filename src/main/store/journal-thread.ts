@@ -7,8 +7,8 @@ import { openTables, type StartupState, type StoreOptions } from './open-tables.
 /** A request to run one table operation; null tells the thread to exit. */
 export type ThreadRequest = { id: number; table: string; op: string; input: unknown[] } | null;
 /**
- * The result or failure of a request. The first response has id 0, belongs to no request, and carries the startup
- * state.
+ * The result or failure of a request. The thread first sends an unsolicited response with id 0, which carries the
+ * startup state.
  */
 export type ThreadResponse = { id: number; output?: unknown; failure?: ErrorBody };
 

@@ -1,8 +1,7 @@
 /**
  * Mirrors the running cluster's weather records to PostgreSQL. It polls the headnode like any client, so the cluster
- * does not depend on the database. After a database outage, it catches up from its watermark (the newest mirrored
- * timestamp). The state is `off` (no database is set), `connecting`, `waiting` (no cluster is running), `mirroring`, or
- * `lost` (the database failed; `trouble` gives the reason, and the mirror reconnects).
+ * does not depend on the database. After a database outage, it reconnects and catches up from its watermark (the newest
+ * mirrored timestamp). See `MirrorStatus` for its states.
  */
 import { messageOf } from '#protocol/errors.ts';
 import type { MirrorStatus, WeatherHistory } from '#contract/weather-schema.ts';

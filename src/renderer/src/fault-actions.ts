@@ -82,7 +82,7 @@ const forMs = (): number => draftStore.getState().forMs;
 function peersOf(nodes: string[]): string[] {
   const running = clusterStore.getState().snapshot.nodes.filter((node) => node.engineState === 'running');
   const others = running.map((node) => node.node).filter((node) => !nodes.includes(node));
-  // Find the peers with an imaginary partition: every link that it would cut ends at a peer.
+  // Compute the links that a partition between `nodes` and all other nodes would cut. Each of them ends at a peer.
   const spec = { kind: 'partition' as const, sideA: nodes, sideB: others, oneWay: true, forMs: 0 };
   return [...new Set(edgesOf(spec, running).map(({ to }) => to))];
 }

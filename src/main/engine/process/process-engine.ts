@@ -1,9 +1,8 @@
 /**
- * The process engine: runs each node as a child process on loopback, as the fallback without a container engine.
- * Resource limits are not enforced, because there is no portable way to do so. The registry (process-registry.ts) keeps
- * a record per node on disk, with everything that a later panel needs to take over or remove the node. A record whose
- * `pid` is null only reserves ports; `mark` is a fingerprint that guards against pid reuse. The process table watches
- * and signals the live processes.
+ * The process engine: runs each node as a child process on loopback. It is the fallback if there is no container
+ * engine. Resource limits are not enforced, because there is no portable way to do so. The registry
+ * (process-registry.ts) keeps a record per node on disk, so that a later panel can take over or remove the node. The
+ * process table (process-table.ts) watches and signals the live processes.
  */
 import { access, open } from 'node:fs/promises';
 import os from 'node:os';
@@ -132,11 +131,11 @@ export class ProcessEngine implements ContainerEngine {
 
   /** Returns the node's record, creating it and choosing its ports if needed. The caller must hold the node's lock. */
   async #reserve(node: PublishedNode, isLaunch: boolean): Promise<ProcessRecord> {
-    // All nodes share the lock with the key '', so that no two nodes choose the same port.
+    // Take a global lock (the key ''), so that no two nodes choose the same port.
     return this.#mutex.run('', async () => {
       const existing = await this.#registry.read(node);
-      // On a launch, `node.publish` replaces the published ports. A call from `address()` may give only some of them,
-      // so merge in that case.
+      // A launch replaces the published ports with `node.publish`. `address()` may pass only some of the ports, so for
+      // that caller, merge them with the existing ones.
       const published = { ...(isLaunch ? {} : existing?.published), ...node.publish };
       if (existing && isDeepStrictEqual(published, existing.published)) return existing;
       const others = (await this.#registry.all()).filter((record) => keyOf(record) !== keyOf(node));

@@ -110,7 +110,7 @@ function usePointsWithHistory(events: readonly JournalEvent[]): readonly Elastic
     const span = { fromMs: Math.max(0, firstMs - SPAN_S * 1_000), toMs: firstMs };
     return getClient().call('latency.history', { ...span, quantiles: [0.95], by: 'series', group: 'task-sync' });
   }, [firstMs]);
-  // Poll only until the first response. Before that, the chart shows past worker counts without latencies.
+  // Poll only until the first response. Until it arrives, the chart shows past worker counts without latencies.
   const latency = usePolled(fetchHistory, () => false);
   const past = useMemo(() => {
     if (firstMs === undefined) return [];
