@@ -20,7 +20,10 @@ afterEach(() => rmSync(home, { recursive: true, force: true }));
 
 type Started = ChildProcessByStdio<null, Readable, Readable>;
 
-/** Through npm, with a shell that replaces itself with the script. For dash see stop-with-npm.process.test.ts. */
+/**
+ * Runs `orrery` through npm and bash, which replaces itself with the script. For dash, see
+ * stop-with-npm.process.test.ts.
+ */
 function orrery(...args: string[]): Started {
   return spawn('npm', ['run', '--silent', '--script-shell=bash', 'orrery', '--', ...args], {
     cwd: root,
@@ -41,7 +44,7 @@ async function run(...args: string[]): Promise<{ code: number; out: string; err:
   return { code: Number(code), out, err };
 }
 
-test('up starts real nodes, ps, spawn and kill act on them, and a signal that only npm gets removes all', async () => {
+test("up starts real nodes, ps, spawn and kill act on them, and a signal sent only to npm removes everything", async () => {
   const wanted = ['--workers', '1', '--datanodes', '2', '--course-ports', 'calculator,salad,lines'];
   const up = orrery('up', '--engine', 'process', ...wanted, '--json');
   onTestFinished(() => void up.kill('SIGINT'));
@@ -64,7 +67,7 @@ test('up starts real nodes, ps, spawn and kill act on them, and a signal that on
   await expectCoursePorts(report);
 
   expect(await run('ps', '--json')).toEqual({ code: 0, out: line, err: '' });
-  // The other commands are the same code in this process.
+  // Run the remaining commands in this process; they use the same code.
   const here = (...args: string[]) => new RunningCommand(args, fakePorts(home)).ended;
   expect(await here('spawn', 'worker')).toEqual({ code: 0, out: 'worker-2 ready\n', err: '' });
   expect(await here('kill', 'worker-1')).toEqual({ code: 0, out: 'worker-1 killed\n', err: '' });

@@ -20,7 +20,7 @@ function moveTo(address: string): void {
 
 const told = () => bench.fake.hostAddresses;
 
-test('the master learns at which addresses programs on this machine are, and when these change', async () => {
+test("sends this machine's addresses to the master, and again when they change", async () => {
   moveTo('198.51.100.7');
   await bench.running();
   await expect.poll(told).toEqual(['{"addresses":["198.51.100.7"]}']);

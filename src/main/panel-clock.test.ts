@@ -1,4 +1,4 @@
-/** An engine whose clock is an hour behind, as that of a virtual machine after the computer slept. */
+/** An engine whose clock is an hour behind, like a virtual machine's clock after the computer has slept. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { PanelBench } from './panel.testing.ts';
 
@@ -8,7 +8,7 @@ let bench: PanelBench;
 beforeEach(() => (bench = new PanelBench({ beats: true })));
 afterEach(() => bench.close());
 
-test('what monitors stamp is moved to the time of the panel before anybody reads it', async () => {
+test("converts the monitors' timestamps to panel time before publishing them", async () => {
   bench.fake.engine.time.record(Date.now() - HOUR_MS, Date.now());
   const panel = await bench.running();
   const abort = new AbortController();

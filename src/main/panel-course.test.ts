@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.close());
 
-test('a cluster is published at the ports of a course from its start', async () => {
+test("publishes course ports from the start of a cluster", async () => {
   const panel = await bench.open();
   await start(panel, { coursePorts: ['salad'] });
   const { endpoints } = await ready(panel);
@@ -26,7 +26,7 @@ test('a cluster is published at the ports of a course from its start', async () 
   });
 });
 
-test('a load test starts at a cluster that is published at all kinds of ports', async () => {
+test("a load test starts on a cluster that publishes every kind of course port", async () => {
   const panel = await bench.open();
   await start(panel, { coursePorts: ['salad', 'lines', 'sockets'] });
   await ready(panel);
@@ -34,7 +34,7 @@ test('a load test starts at a cluster that is published at all kinds of ports', 
   await expect(panel.handlers['load.start']({ plan, name: null, allowRemote: null })).resolves.toHaveProperty('run');
 });
 
-test('ports can be added and taken away while it runs: only what moves is restarted', async () => {
+test("course ports can be added and removed at run time, restarting only the affected nodes", async () => {
   const panel = await bench.running();
   const before = await snapshotOf(panel);
   await panel.handlers['cluster.course-ports']({ coursePorts: ['sockets'] });
@@ -50,7 +50,7 @@ test('ports can be added and taken away while it runs: only what moves is restar
   expect((await snapshotOf(panel)).endpoints?.course).toEqual({});
 });
 
-test('the master is set as the preset wants it, as soon as it answers, and once', async () => {
+test("applies the preset's master settings once, as soon as the master responds", async () => {
   const panel = await bench.open();
   const set = { autoscaler: { enabled: true }, orders: { native: true }, lines: { quitStops: true } };
   await start(panel, { master: set });
@@ -74,7 +74,7 @@ async function whole(pieces: AsyncIterable<string>): Promise<string> {
   return text;
 }
 
-test('what programs do is in the picture and in the log of the courses, also when the panel has ended', async () => {
+test("external programs appear in the snapshot and the course log, which is readable after the panel closes", async () => {
   const panel = await bench.running();
   const step = { external: 'socket', node: null, peer: '127.0.0.1:40123', ok: true } as const;
   bench.fake.externalSteps.push(
@@ -91,7 +91,7 @@ test('what programs do is in the picture and in the log of the courses, also whe
   expect(await whole(readOldCourseLog(bench.home))).toMatch(expected);
 });
 
-test('what cannot be published is refused, and nothing changes', async () => {
+test("rejects ports that cannot be published, and changes nothing", async () => {
   const panel = await bench.running();
   const { endpoints } = await snapshotOf(panel);
   const set = (coursePorts: ('calculator' | 'salad' | 'sockets')[]) =>
@@ -102,7 +102,7 @@ test('what cannot be published is refused, and nothing changes', async () => {
   expect((await snapshotOf(panel)).endpoints).toEqual(endpoints);
 });
 
-test('ports that change while the cluster starts are those at which it answers', async () => {
+test("rejects a port change during startup, and applies it once the cluster is ready", async () => {
   await bench.close();
   bench = new PanelBench({ isPortFree: isFree, launchMs: 100 });
   const panel = await bench.open();
@@ -115,7 +115,7 @@ test('ports that change while the cluster starts are those at which it answers',
   await until(panel, (snapshot) => snapshot.monitors.headnode && snapshot.endpoints?.course['sockets'] !== undefined);
 });
 
-test('ports of the courses come and go without using up those of the panel', async () => {
+test("adding and removing course ports does not exhaust the panel's port range", async () => {
   const panel = await bench.open(`${firstPort}-${firstPort + 2}`);
   // Another process may hold this course's port, so the master must not start listening.
   bench.fake.crashing.add('master');
@@ -128,7 +128,7 @@ test('ports of the courses come and go without using up those of the panel', asy
   }
 });
 
-test('an adopted cluster is set as it is asked for, too', async () => {
+test("applies the requested master settings to an adopted cluster too", async () => {
   const first = await bench.running();
   await first.close('leave');
   const second = await bench.open();

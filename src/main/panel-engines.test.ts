@@ -24,7 +24,7 @@ test('a kept cluster starts on the engine that has its data, and on no other', a
   await ready(panel);
 });
 
-test('what a killed panel left on one engine is not forgotten by a start on the other', async () => {
+test("a killed panel's cluster on one engine is not forgotten after a start on the other", async () => {
   const first = await bench.open();
   const { cluster } = await start(first);
   await ready(first);

@@ -32,7 +32,7 @@ test('an orderly restart of the engine brings every node back', async () => {
   expect(snapshot.nodes).toHaveLength(6);
 });
 
-test('what a person killed before the engine restarts stays down', async () => {
+test("a node that the user killed stays down after an engine restart", async () => {
   const panel = await bench.running();
   await panel.handlers['nodes.kill']({ nodes: ['worker-1'] });
   bench.fake.engine.lose();
@@ -42,7 +42,7 @@ test('what a person killed before the engine restarts stays down', async () => {
   expect(stateIs('worker-1', 'dead')(snapshot)).toBe(true);
 });
 
-test('a data folder that cannot be written is told of, and the cluster goes on', async () => {
+test("an unwritable data folder is reported, and the cluster keeps running", async () => {
   const panel = await bench.running();
   const clusters = path.join(bench.home, 'clusters');
   // Even root cannot use a file as a folder.
@@ -60,7 +60,7 @@ test('a data folder that cannot be written is told of, and the cluster goes on',
   await until(panel, (now) => now.journalTrouble === null && stateIs('worker-3', 'ready')(now));
 });
 
-test('a start into a data folder that cannot be written is refused by code', async () => {
+test("a start with an unwritable data folder fails with home-unwritable", async () => {
   const panel = await bench.open();
   const clusters = path.join(bench.home, 'clusters');
   renameSync(clusters, `${clusters}.away`);
@@ -72,7 +72,7 @@ test('a start into a data folder that cannot be written is refused by code', asy
   renameSync(`${clusters}.away`, clusters);
 });
 
-test('a kept cluster whose volumes were removed says so when it starts', async () => {
+test("a kept cluster reports lost volumes when it starts", async () => {
   const panel = await bench.open();
   const { cluster } = await start(panel, { name: 'lab' });
   await ready(panel);
@@ -103,7 +103,7 @@ test('a kept cluster remembers that its record store exists, until all its volum
   expect((await restart()).storeExists).toBeUndefined();
 });
 
-test('nodes that end as soon as they start are reported, with their last lines', async () => {
+test("nodes that exit right after starting are reported with their last log lines", async () => {
   for (const node of ['master', 'headnode', 'worker-1', 'worker-2', 'datanode-1', 'datanode-2'])
     bench.fake.crashing.add(node);
   const panel = await bench.open();
@@ -116,7 +116,7 @@ test('nodes that end as soon as they start are reported, with their last lines',
   expect((await snapshotOf(panel)).engineLost).toBeNull();
 });
 
-test('a panel that ends while a node is on trial takes the node along', async () => {
+test("closing the panel during a doctor check removes the check's temporary node", async () => {
   const panel = await bench.open();
   await bench.fake.engine.prepare(() => {});
   bench.fake.crashing.add('headnode');
@@ -143,7 +143,7 @@ test('a cluster that never started is not kept under its name', async () => {
   expect((await ready(panel)).nodes.filter(({ role }) => role === 'datanode')).toHaveLength(1);
 });
 
-test('a panel that ends and leaves something of its cluster says so', async () => {
+test("closing the panel fails if cluster resources remain", async () => {
   const panel = await bench.running();
   bench.fake.engine.removeCluster = () => Promise.resolve();
   await expect(panel.close()).rejects.toMatchObject({
@@ -152,7 +152,7 @@ test('a panel that ends and leaves something of its cluster says so', async () =
   });
 });
 
-test('a scenario never touches the settings of the user, so a crash while it opens leaves none', async () => {
+test("a scenario never writes the user's settings, so a crash while it opens cannot leave any behind", async () => {
   const panel = await bench.open();
   const { engine } = bench.fake;
   const launch = engine.launch.bind(engine);
@@ -168,7 +168,7 @@ test('a scenario never touches the settings of the user, so a crash while it ope
   expect(seen).toEqual(seen.map(() => ['eventual', {}]));
 });
 
-test('what the engine keeps refusing is tried less and less often', async () => {
+test("retries a failing engine call with increasing backoff", async () => {
   const panel = await bench.running();
   bench.fake.engine.remove = () => Promise.reject(new OrreryError('engine-failed', { reason: 'the volume is in use' }));
   await panel.handlers['nodes.remove']({ nodes: ['worker-1'] });

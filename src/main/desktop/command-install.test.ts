@@ -33,7 +33,7 @@ test.each<[string, Partial<Installation>, object | null]>([
 test.each([
   '/Volumes/Orrery 0.1.0/Orrery.app/Contents/MacOS/orrery',
   '/private/var/folders/x/AppTranslocation/1/d/Orrery.app/Contents/MacOS/orrery',
-])('%s will not be there later', async (program) => {
+])("rejects the temporary location %s", async (program) => {
   expect(await installCommand({ file: path.join(folder, 'none'), program, mayElevate: false })).toBe('transient');
 });
 
@@ -52,7 +52,7 @@ describe.skipIf(process.platform === 'win32')('the script', () => {
       );
   });
 
-  test("leaves another program's file or link alone", async () => {
+  test("does not overwrite another program's file or link", async () => {
     const [file, link] = [targetAt('file'), targetAt('link')];
     writeFileSync(file.file, 'theirs');
     symlinkSync(path.join(folder, 'absent'), link.file);

@@ -34,17 +34,17 @@ test.each([
   `orrery://node/${'a'.repeat(65)}`,
   'https://example.org/orrery://page/records',
   '',
-])('%j is none', (text) => {
+])("%j is not a link", (text) => {
   expect(readLink(text)).toBeNull();
 });
 
-test('a link may name the folder of a project, which is offered', () => {
+test("a link can name a project folder", () => {
   const file = path.resolve('/home/ada/my shop');
   const link = pathToFileURL(file).href.replace('file://', 'orrery://project');
   expect(readLink(link)).toEqual({ show: 'project', path: file });
 });
 
-test('a start is read for one link and one recording, whatever else stands there', () => {
+test("extracts one link and one recording from the launch arguments, and ignores the rest", () => {
   const args = ['--no-sandbox', '.', 'orrery://bad', 'orrery://node/master', 'runs/first.orrery', '--x=a.orrery'];
   expect(readLaunchTargets(args, '/home/ada')).toEqual({
     link: { show: 'node', node: 'master' },
@@ -53,7 +53,7 @@ test('a start is read for one link and one recording, whatever else stands there
   expect(readLaunchTargets([], '/')).toEqual({ link: null, recording: null });
 });
 
-test('a recording may come as an address, as file managers hand it over', () => {
+test("accepts a recording as a file URL, as file managers pass it", () => {
   const file = path.resolve('/home/ada/my runs/50% #1?.orrery');
   expect(readLaunchTargets([pathToFileURL(file).href], '/').recording).toBe(file);
   expect(readLaunchTargets(['file://elsewhere/share/a.orrery', 'file:///%zz.orrery'], '/').recording).toBe(

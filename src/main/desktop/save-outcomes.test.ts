@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { SaveOutcomes } from './save-outcomes.ts';
 
-test('each file has its own outcome, and one that nobody asked about has none', async () => {
+test("tracks each file's outcome separately, and ignores unknown files", async () => {
   const outcomes = new SaveOutcomes();
   const [first, second] = [outcomes.isSaved('blob:1'), outcomes.isSaved('blob:2')];
   outcomes.end('blob:3', true);

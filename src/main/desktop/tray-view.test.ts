@@ -25,11 +25,11 @@ test.each([
   [running, 'Orrery · Running: 2 of 2 nodes ready'],
   [{ ...running, engineLost: 'gone' }, 'Orrery · The runtime is not responding'],
   [{ ...running, faults: [fault(1)] }, 'Orrery · Running: 2 of 2 nodes ready · Active faults: 1'],
-])('its hint says what there is', (snapshot, tooltip) => {
+])("the tooltip shows the cluster's state", (snapshot, tooltip) => {
   expect(trayView(snapshot, 'x', say).tooltip).toBe(tooltip);
 });
 
-test('it offers what can be done now', () => {
+test("offers only the available actions", () => {
   expect(does(EMPTY_SNAPSHOT)).toEqual([null, 'show', 'quit']);
   expect(does(running)).toEqual([null, 'show', 'quit-remove', 'quit-keep']);
   expect(does({ ...running, faults: [fault(1)] })).toContain('heal');
@@ -37,13 +37,13 @@ test('it offers what can be done now', () => {
   expect(trayView(many, 'x', say).entries.length).toBeLessThan(15);
 });
 
-test('it says under which name data would be kept', () => {
+test("shows the name under which data would be kept", () => {
   const keeps = (snapshot: ClusterSnapshot) => JSON.stringify(trayView(snapshot, 'orrery-1', say).entries);
   expect(keeps(running)).toContain('keep its data as orrery-1');
   expect(keeps({ ...running, name: 'lab' })).toContain('keep its data as lab');
 });
 
-test('it says what becomes of a project that Orrery started', () => {
+test("the quit entries describe what happens to the open project", () => {
   const labels = (before: 'running' | 'stopped' | 'absent') =>
     trayView({ ...running, project: { name: 'shop', folder: null, before } }, 'x', say).entries.map((entry) =>
       entry === 'separator' ? '' : entry.label,
@@ -53,7 +53,7 @@ test('it says what becomes of a project that Orrery started', () => {
   expect(labels('running').at(-1)).toBe('Quit');
 });
 
-test('every word is said in three languages, with what belongs into it', () => {
+test("is translated into three languages, with all placeholders filled", () => {
   const said = (language: string) =>
     trayView({ ...running, faults: [fault(1)] }, 'n', desktopTranslator(undefined, language));
   const all = ['en-GB', 'fr-CA', 'es', 'de'].map((language) => JSON.stringify(said(language)));

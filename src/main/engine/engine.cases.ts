@@ -1,4 +1,4 @@
-/** Cases that every engine passes: the fake, the process and the Docker engine. */
+/** Test cases that every engine must pass: the fake, the process and the Docker engine. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { PortName, Role } from '#protocol/roles.ts';
@@ -9,13 +9,13 @@ export type EngineUnderTest = {
   name: string;
   /** The engine's expected title; any by default. */
   title?: RegExp;
-  /** One engine for all cases; prepared already. */
+  /** Returns the engine that all cases share. It must already be prepared. */
   engine(): ContainerEngine;
   /** Whether nodes are real programs that respond on their ports. */
   real: boolean;
-  /** The reason with which it refuses every pause. */
+  /** Set if the engine cannot pause nodes: the reason in its error. */
   cannotPause?: string | undefined;
-  /** A port of this machine that is free now. */
+  /** Returns a free port on this machine. */
   freePort(): Promise<number>;
   /** The host on which a node should run; absent for a single host. */
   hostOf?(node: string, role: Role): string;
@@ -82,7 +82,7 @@ export function engineCases(underTest: EngineUnderTest): void {
 
   // Each node is reused as much as possible: a container and its network cost a second of CPU time.
   describe(`${name} engine`, () => {
-    test('tells what it is, and refuses an unknown node by its name, and a name that is no name', async () => {
+    test("reports its info, and rejects unknown nodes and invalid names", async () => {
       const info = await engine().info();
       expect(info.kind).toBe(engine().kind);
       expect(info.title).toMatch(title);
@@ -100,7 +100,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       await expect(engine().address(ref('worker-1'), 'http')).rejects.toMatchObject({ code: 'bad-request' });
     });
 
-    test('launches a node, tells of it, lists and measures it, pauses, kills and removes it; twice is as good as once', async () => {
+    test("launches, reports, lists, measures, pauses, kills and removes a node, idempotently", async () => {
       const before = Date.now();
       await createCluster();
       const wanted = spec('datanode-1', 'datanode');
@@ -143,7 +143,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect(events.types('datanode-1')).toEqual(['started', ...pauses, 'exited', 'removed']);
     });
 
-    test('nodes that were launched at once end as they are told, paused or not, or in their own way', async () => {
+    test("concurrently launched nodes exit with the right code when killed, stopped or crashing, even if paused", async () => {
       const stubborn = { env: { ORRERY_TEST_STUBBORN: '1' } };
       await Promise.all([
         launch(spec('worker-1')),
@@ -166,7 +166,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect((await followed).map((line) => line.text)).toContainEqual(expect.stringContaining('asked to stop'));
     });
 
-    test('a killed node starts again with its log, and on its volume for as long as that is kept, with another environment too', async () => {
+    test("a relaunched node keeps its log, and its volume until that is removed, even with a new environment", async () => {
       const node = ref('datanode-1', 'datanode');
       await launch(spec('datanode-1', 'datanode'), 1);
       await engine().kill(node);
@@ -185,7 +185,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       await launch(spec('datanode-1', 'datanode'), 1);
     });
 
-    test('knows an address before and after the launch; a port of this machine has one node', async () => {
+    test("a node's address is stable across its launch, and two nodes cannot publish the same port", async () => {
       const ports: PortName[] = ['http', 'frames', 'probe'];
       const ask = (role: 'master' | 'headnode') =>
         Promise.all(ports.map((port) => engine().address(ref(role, role), port)));
@@ -194,7 +194,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       for (const address of headnode) expect(address).toMatch(/^[^\s:]+:[1-9]\d*$/);
       const http = await freePort();
       await launch(spec('master', 'master', { publish: { http } }));
-      // With several hosts, the request to the master comes from another one.
+      // With several hosts, send the request to the master from a node on a different host.
       const from = hostOf ? spec('worker-1') : spec('headnode', 'headnode');
       if (real) await expectReached(engine(), { http, from, master: ref('master', 'master') });
       await launch(spec('headnode', 'headnode'));
@@ -214,7 +214,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect((await ask('master')).slice(1)).toEqual(master.slice(1));
     });
 
-    test('removing a cluster removes all of it, and nothing of another; clean removes everything', async () => {
+    test("removing a cluster removes all its resources and no others; clean removes everything", async () => {
       const other = { ...spec('datanode-1', 'datanode'), cluster: `${cluster}-b` };
       await createCluster(other.cluster);
       await Promise.all([launch(other), launch(spec('datanode-1', 'datanode')), launch(spec('worker-1'))]);
@@ -272,7 +272,10 @@ async function expectLogKept(engine: ContainerEngine, node: NodeRef, start: stri
   expect(await readLines(engine, node, 0)).toHaveLength(0);
 }
 
-/** This machine reaches the master at its published port, and another node at its address. */
+/**
+ * Asserts that this machine reaches the master at its published port, and that the node `from` reaches it at its
+ * address.
+ */
 async function expectReached(
   engine: ContainerEngine,
   { http, from, master }: { http: number; from: NodeSpec; master: NodeRef },
@@ -284,7 +287,7 @@ async function expectReached(
   await waitForLine(engine, from, 'peer is master');
 }
 
-/** Collects the events of one cluster and waits for some. */
+/** Records the events of one cluster, so that tests can wait for them. */
 class Recorder {
   readonly listening: Promise<void>;
   #seen: EngineEvent[] = [];

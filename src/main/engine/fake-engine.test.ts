@@ -4,7 +4,7 @@ import { FakeEngine } from './fake-engine.testing.ts';
 import type { FakeNode } from './fake-engine.testing.ts';
 import type { NodeSpec } from './engine.ts';
 
-/** Does what engine-role.testing.ts does, without a process. */
+/** Simulates the stub program of engine-role.testing.ts without a process. */
 function testProgram(node: FakeNode): void {
   const starts = Number(node.data.get('starts') ?? 0) + 1;
   node.data.set('starts', String(starts));
@@ -33,7 +33,7 @@ const spec: NodeSpec = {
   limits: { memoryBytes: 1, cpus: 1, pids: 1 },
 };
 
-test('a lost engine refuses every call and cuts the events; nodes go on', async () => {
+test("a lost engine rejects every call and ends the event stream; nodes keep running", async () => {
   const fake = new FakeEngine();
   await fake.launch(spec);
   const events = fake.events(new AbortController().signal)[Symbol.asyncIterator]();
@@ -46,7 +46,7 @@ test('a lost engine refuses every call and cuts the events; nodes go on', async 
   expect(await fake.list()).toMatchObject([{ node: 'worker-1', state: 'running' }]);
 });
 
-test('a launch fails once when told to', async () => {
+test("an injected launch failure occurs only once", async () => {
   const fake = new FakeEngine();
   fake.failLaunch('worker-1');
   await expect(fake.launch(spec)).rejects.toMatchObject({ code: 'engine-failed' });
@@ -54,7 +54,7 @@ test('a launch fails once when told to', async () => {
   expect(fake.calls).toEqual(['launch worker-1', 'launch worker-1']);
 });
 
-test('a crash is told with its exit code', async () => {
+test("a crash is reported with its exit code", async () => {
   const fake = new FakeEngine();
   await fake.launch(spec);
   const events = fake.events(new AbortController().signal)[Symbol.asyncIterator]();

@@ -11,7 +11,7 @@ import type { DiscoveryContext } from './docker/docker-discovery.ts';
 import { findEngine } from './find-engine.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
-/** A machine on which no engine is to be found. */
+/** A machine without a container engine. */
 const bare: DiscoveryContext = {
   env: {},
   home: '/nowhere',
@@ -22,12 +22,12 @@ const bare: DiscoveryContext = {
 };
 const options = { home: '/nowhere', bundlesFolder: '/nowhere', discoveryContext: bare, pingTimeoutMs: WAIT_TIMEOUT_MS };
 
-test('without Docker, auto takes processes', async () => {
+test("without Docker, auto falls back to processes", async () => {
   const engine = await findEngine('auto', options);
   expect(engine.kind).toBe('process');
 });
 
-test('a dead DOCKER_HOST is named with its failure', async () => {
+test("an unreachable DOCKER_HOST is reported with its error", async () => {
   const world = { ...bare, env: { DOCKER_HOST: 'unix:///nowhere/docker.sock' } };
   const reason = expect.stringMatching(/unix:\/\/\/nowhere\/docker.sock \(DOCKER_HOST\): .*ENOENT/);
   await expect(findEngine('docker', { ...options, discoveryContext: world })).rejects.toMatchObject({
@@ -35,21 +35,22 @@ test('a dead DOCKER_HOST is named with its failure', async () => {
   });
 });
 
-test('Docker asked for and not there is an error, never a fallback', async () => {
+test("requesting Docker when it is unavailable fails without a fallback", async () => {
   await expect(findEngine('docker', options)).rejects.toMatchObject({
     code: 'engine-unavailable',
     details: { reason: 'no docker socket was found' },
   });
 });
 
-test('processes asked for are taken without a look at Docker', async () => {
+test("requesting processes skips Docker discovery", async () => {
   const world = { ...bare, exists: () => expect.fail('looked for a socket') };
   const engine = await findEngine('process', { ...options, discoveryContext: world });
   expect(engine.kind).toBe('process');
 });
 
-test('an engine on another machine is refused at once, with the reason', async () => {
-  // Only the check sees the remote address. If it failed, the connection would still go to loopback.
+test("an engine on another machine is rejected at once, with the reason", async () => {
+  // Only the remote-engine check sees the mocked address. If the check were broken, the connection would still go to
+  // loopback.
   const lookup = vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '192.0.2.7', family: 4 }] as never);
   syncBuiltinESMExports();
   onTestFinished(() => {
@@ -63,14 +64,14 @@ test('an engine on another machine is refused at once, with the reason', async (
   });
 });
 
-test('an engine on a port of this machine is asked', async () => {
+test("tries to connect to an engine on a local port", async () => {
   const world = { ...bare, env: { DOCKER_HOST: 'tcp://localhost:1' } };
   await expect(findEngine('docker', { ...options, discoveryContext: world })).rejects.toMatchObject({
     details: { reason: expect.stringContaining('ECONNREFUSED') },
   });
 });
 
-describe('an engine that is there and does not answer', () => {
+describe("an engine that accepts connections but does not respond", () => {
   /** Accepts connections immediately but responds only after `wake`, like a resuming virtual machine. */
   async function sleepingEngine() {
     const folder = mkdtempSync(path.join(tmpdir(), 'orrery-sleep-'));
@@ -97,7 +98,7 @@ describe('an engine that is there and does not answer', () => {
     return { wake, options: { ...options, home: folder, discoveryContext: world, pingTimeoutMs: 100 } };
   }
 
-  test.each(['auto', 'docker'] as const)('is waited for, and said to be (%s)', async (kind) => {
+  test.each(['auto', 'docker'] as const)("is waited for, and the wait is reported (%s)", async (kind) => {
     const { wake, options: asleep } = await sleepingEngine();
     const onWaiting = vi.fn<() => void>(wake);
     const engine = await findEngine(kind, { ...asleep, onWaiting });
@@ -106,7 +107,7 @@ describe('an engine that is there and does not answer', () => {
     expect(onWaiting).toHaveBeenCalledTimes(1);
   });
 
-  test('is passed over where nobody can wait, and then the engine in its place says why', async () => {
+  test("is skipped if the caller cannot wait, and the fallback engine gives the reason", async () => {
     const { options: asleep } = await sleepingEngine();
     const engine = await findEngine('auto', asleep);
     onTestFinished(() => engine.close());

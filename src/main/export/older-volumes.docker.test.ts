@@ -1,4 +1,4 @@
-/** Volumes of an exported cluster of an earlier release, under the files that this release exports. */
+/** Runs this release's exported Compose files on volumes that an earlier release wrote. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { globSync } from 'node:fs';
@@ -33,7 +33,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test.each(olderArchives)('%s: has every record, and the tasks that wait', async (archive) => {
+test.each(olderArchives)("%s: keeps every record and the pending tasks", async (archive) => {
   const { folder: older, answers } = unpackOlderData(archive);
   const ports = { master: await freePort(), headnode: await freePort() };
   const project = `orrery-older-${own.unique}`;
@@ -75,7 +75,7 @@ test.each(olderArchives)('%s: has every record, and the tasks that wait', async 
   }
 });
 
-/** Puts the content of a folder into the volume of the service that has its name. */
+/** Copies a folder's contents into the volume of the service with the same name. */
 async function fillVolume(from: string, project: string): Promise<void> {
   const labels = [`project=${project}`, `service=${path.basename(from)}`];
   const filters = labels.flatMap((label) => ['--filter', `label=com.docker.compose.${label}`]);

@@ -39,7 +39,10 @@ export type CommandRun = {
   ended: Promise<{ code: number | null; stdout: string; stderr: string }>;
 };
 
-/** Fills `folder` with an example or with these services, all on Orrery's own image with this machine's programs. */
+/**
+ * Writes a Compose project to `folder`, from an example or from the given services. All services use Orrery's own image
+ * with this machine's programs.
+ */
 export function writeStoreProject(folder: string, source: string | Services): void {
   mkdirSync(folder, { recursive: true });
   const file = path.join(folder, 'compose.yaml');
@@ -111,7 +114,7 @@ export class StoreProject {
     return docker('exec', `${this.name}-${service}-1`, ...command);
   }
 
-  /** The containers that are not running normally, and the store clients. */
+  /** Lists the containers that are not running normally, and any remaining store clients. */
   async leftovers(): Promise<string> {
     const broken = [
       '--filter',

@@ -13,7 +13,7 @@ afterEach(() => bench.close());
 
 const paused = async () => (await bench.fake.engine.list()).filter(({ state }) => state === 'paused');
 
-/** Pauses of `node` reach the engine when `go` is called. */
+/** Delays the engine's pause calls for `node` until the returned function is called. */
 function holdPause(node: string) {
   const { promise, resolve: go } = Promise.withResolvers<void>();
   const { engine } = bench.fake;
@@ -25,7 +25,7 @@ function holdPause(node: string) {
   return go;
 }
 
-test('a pause that is healed before the engine has frozen anybody leaves nobody frozen', async () => {
+test("a pause healed before the engine applies it leaves no node paused", async () => {
   const panel = await bench.running();
   const go = holdPause('worker-1');
   const injected = panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-1'], forMs: 1_000 });
@@ -38,7 +38,7 @@ test('a pause that is healed before the engine has frozen anybody leaves nobody 
   expect(await paused()).toEqual([]);
 });
 
-test('a pause that fails at one node leaves none of the others frozen', async () => {
+test("a pause that fails on one node leaves no other node paused", async () => {
   const panel = await bench.running();
   const go = holdPause('worker-1');
   const { engine } = bench.fake;
@@ -56,7 +56,7 @@ test('a pause that fails at one node leaves none of the others frozen', async ()
   expect(await paused()).toEqual([]);
 });
 
-test('a node stays frozen until the last of its pauses ends, also when it restarts', async () => {
+test("a node stays paused until its last pause fault ends, even across a restart", async () => {
   const panel = await bench.running();
   const nodes = ['worker-1', 'headnode'];
   await panel.handlers['faults.inject']({ kind: 'pause', nodes, forMs: 60_000 });
@@ -66,7 +66,7 @@ test('a node stays frozen until the last of its pauses ends, also when it restar
   await until(panel, (now) => nodes.every((name) => node(now, name)?.engineState === 'paused'));
 });
 
-test('a pause that the engine does not undo has failed, and is not called healed', async () => {
+test("a pause that the engine cannot undo ends as failed, not healed", async () => {
   const panel = await bench.running();
   await panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-1'], forMs: 1_000 });
   bench.fake.engine.unpause = () => Promise.reject(new OrreryError('engine-failed', { reason: 'it is busy' }));
@@ -76,7 +76,7 @@ test('a pause that the engine does not undo has failed, and is not called healed
   ]);
 });
 
-test('a panel opens although a node that the one before had paused was removed', async () => {
+test("a panel opens even if a node that the previous panel paused was removed", async () => {
   const panel = await bench.running();
   await panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-2'], forMs: 4_000 });
   await panel.handlers['nodes.kill']({ nodes: ['worker-2'] });
@@ -86,7 +86,7 @@ test('a panel opens although a node that the one before had paused was removed',
   await until(await bench.open(), ({ faults }) => faults.length === 0);
 });
 
-test('the rules of a fault on messages are given once, also when a node was paused meanwhile', async () => {
+test("a link fault's rules are installed only once, even if a node is paused and resumed", async () => {
   const panel = await bench.running();
   const link = { from: ['datanode-1'], to: ['datanode-2'], bothWays: true, delayMs: 100, forMs: 60_000 };
   await panel.handlers['faults.inject']({ kind: 'link', ...link });

@@ -1,4 +1,4 @@
-/** Faults that only containers have: the engine pauses them, and the watchdog resumes them without the panel. */
+/** Container-specific fault tests: the engine pauses containers, and the watchdog resumes them without the panel. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasControlGroups } from '../engine/docker/docker-engine.testing.ts';
 import { CANNOT_PAUSE } from '../engine/docker/docker-engine-projects.ts';
@@ -15,7 +15,7 @@ const link: FaultSpec = { kind: 'link', from: ['worker-2'], to: 'all', ...slow, 
 const pause: FaultSpec = { kind: 'pause', nodes: ['worker-1'], ...LEASE };
 if (await hasControlGroups()) killedPanelCase(panel, [pause, link], ['master', 'worker-1']);
 else {
-  test('an engine that cannot pause says why', () =>
+  test("an engine that cannot pause reports the reason", () =>
     expect(panel.use((client) => client.call('faults.inject', pause))).rejects.toThrow(CANNOT_PAUSE));
   killedPanelCase(panel, [link], ['master']);
 }

@@ -90,7 +90,10 @@ export class TestPanel {
     return this.#engine;
   }
 
-  /** Remains of faults, as the nodes and the engine report them: `worker-1 is paused`, `master has 2 rules`. */
+  /**
+   * Lists what faults have left behind, as the nodes and the engine report it: `worker-1 is paused`, `master has 2
+   * rules`.
+   */
   async residue(): Promise<string[]> {
     const nodes = await this.nodes();
     const left = nodes.filter(({ state }) => state === 'paused').map(({ node }) => `${node} is paused`);

@@ -1,4 +1,4 @@
-/** The cluster's guarantees on real processes while the network is cut. */
+/** Tests the cluster's guarantees on real processes during network partitions. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { verifyResponse } from '#protocol/control.ts';
 import type { TaskView } from '#protocol/tasks.ts';
@@ -11,9 +11,9 @@ import type { TestPanel } from './panel.testing.ts';
 
 const forMs = 120_000;
 
-/** On a cluster of two workers or more and three datanodes, all of them ready. */
+/** Requires a ready cluster with at least two workers and three datanodes. */
 export function promiseCases(panel: TestPanel): void {
-  describe('promises of the cluster', () => {
+  describe("cluster guarantees", () => {
     /** Checked throughout the suite; the last test asserts on them. */
     let guarantees: ReturnType<typeof watchGuarantee>[] = [];
     beforeAll(() => {
@@ -49,7 +49,8 @@ export function promiseCases(panel: TestPanel): void {
       );
       const primary = copies.find(({ isPrimary }) => isPrimary)?.node ?? expect.fail('no primary');
       const others = ['datanode-1', 'datanode-2', 'datanode-3'].filter((node) => node !== primary);
-      // The master is still on the old primary's side, by its connections and by the views it has cached.
+      // Keep the master on the old primary's side: it can still reach that primary, and its cached views still point to
+      // it.
       await inject({
         kind: 'partition',
         sideA: [primary, 'master'],
@@ -69,7 +70,7 @@ export function promiseCases(panel: TestPanel): void {
       await expect.poll(async () => (await read(master)).text).toBe('new');
     });
 
-    test('the task of a worker that is cut off is done once in effect', async () => {
+    test("the task of a partitioned worker takes effect exactly once", async () => {
       const master = await endpoint('master');
       const accepted = await fetch(`${master}/submit-task`, {
         method: 'POST',
@@ -96,7 +97,7 @@ export function promiseCases(panel: TestPanel): void {
       ]);
     });
 
-    test('records were never lost or stale meanwhile, and every accepted task was done', async () => {
+    test("no record was lost or stale during the suite, and every accepted task completed", async () => {
       const results = await Promise.all(guarantees.map((guarantee) => guarantee.stop()));
       expect(results).toMatchObject([{ verdict: 'kept' }, { verdict: 'kept' }]);
     });

@@ -13,11 +13,11 @@ function heal(engineState: string, nowMs: number): Promise<void> {
   } as unknown as FaultContext);
 }
 
-test('a fault is not healed while a node that is up has not confirmed it', async () => {
+test("healing fails if a live node does not confirm the removal", async () => {
   await expect(heal('paused', 0)).rejects.toThrow('master did not confirm');
 });
 
-test('rules need no confirmation after their node or their lease has ended', async () => {
+test("removal needs no confirmation once the node has exited or the lease has expired", async () => {
   await expect(heal('exited', 0)).resolves.toBeUndefined();
   await expect(heal('paused', 60_000)).resolves.toBeUndefined();
 });

@@ -1,4 +1,7 @@
-/** Network faults on a real Redis replica, checked through Redis itself. The replica connects; the primary sends. */
+/**
+ * Network faults on a real Redis replica, checked through Redis itself. The replica opens the connection, but the
+ * primary sends the data.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -112,7 +115,7 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     expect(await heal()).toMatchObject({ clean: true });
   });
 
-  test('gets no write that the primary sends into a one-way partition', async () => {
+  test("receives no writes across a one-way partition from the primary", async () => {
     const injected = new AbortController();
     const injecting = client.call('faults.inject', cut('primary', 'replica')).finally(() => injected.abort());
     while (!injected.signal.aborted) await write();
@@ -125,17 +128,17 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     await replicated(key);
   });
 
-  test('gets more writes than fit a TCP window while only its own messages are cut', async () => {
+  test("receives more writes than fit in a TCP window while only its outbound messages are dropped", async () => {
     await client.call('faults.inject', cut('replica', 'primary'));
     for (let count = 0; count < 100; count += 1) await write('x'.repeat(60_000));
     await replicated(await write());
   });
 
-  test('a fault on a service without its own network names the owner', async () => {
+  test("a fault on a service that shares another's network is rejected and names the owner", async () => {
     await expect(client.call('faults.inject', cut('sidecar', 'replica'))).rejects.toThrow('the network of primary');
   });
 
-  test('two Orrery processes inject at once, and neither heals or hides the fault of the other', async () => {
+  test("two Orrery processes inject concurrently, and neither heals or hides the other's fault", async () => {
     const second = await open();
     onTestFinished(() => second.close());
     await client.call('faults.inject', delay('primary', 'replica'));
@@ -148,7 +151,7 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     expect(await heal()).toMatchObject({ clean: true });
   });
 
-  test('a fault fails when its tap is killed, and heal does not call that network clean', async () => {
+  test("a fault fails when its tap is killed, and heal does not report that network as clean", async () => {
     await client.call('faults.inject', cut('primary', 'replica'));
     const key = await write();
     const replica = await docker('inspect', '-f', '{{.Id}}', `${path.basename(folder).toLowerCase()}-replica-1`);

@@ -32,13 +32,13 @@ test.each([
   ['*3\r\n$1\r\na\r\n:2\r\n$1\r\nc\r\n', done('a', '2', 'c')],
   ['-READONLY no writes here\r\n', { outcome: { kind: 'refused' }, note: 'READONLY no writes here' }],
   ['', { outcome: { kind: 'unknown' }, note: null }],
-])('understands %j', async (reply, expected) => {
+])("parses %j", async (reply, expected) => {
   const { asked, answer } = await converse(reply);
   expect(asked).toBe('*2\r\n$3\r\nGET\r\n$10\r\nschlüssel\r\n');
   expect(answer).toMatchObject(expected);
 });
 
-test('logs in with the user and password of the address', async () => {
+test("authenticates with the URL's user and password", async () => {
   const { asked, answer } = await converse('+OK\r\n$1\r\n5\r\n', 'lab:se%20cret@');
   expect(asked).toMatch(/^\*3\r\n\$4\r\nAUTH\r\n\$3\r\nlab\r\n\$7\r\nse cret\r\n\*2/);
   expect(answer).toMatchObject(done('5'));

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readHosts, writeHosts } from './host-file.ts';
 
-test('a list of an earlier release is read, one of a later release refused by name', () => {
+test("reads the host list of an earlier release, and rejects a later release's with format-unknown", () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-hosts-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'hosts.json');

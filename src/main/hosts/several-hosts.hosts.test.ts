@@ -73,7 +73,7 @@ afterAll(async () => {
 
 const host = (at: number): TestHost => machines.hosts[at] as TestHost;
 
-test('an engine is no second host, under whatever name or address', async () => {
+test("the same engine cannot be added twice, under any name or address", async () => {
   const again = client.call('hosts.add', { name: 'another', docker: host(0).docker });
   await expect(again).rejects.toMatchObject({ code: 'host-unfit', message: expect.stringContaining(host(0).name) });
   const own = { name: 'own', docker: 'unix:///var/run/docker.sock', address: '127.0.0.1' };
@@ -81,12 +81,12 @@ test('an engine is no second host, under whatever name or address', async () => 
   expect(isWhole(await client.call('cluster.picture', undefined))).toBe(true);
 });
 
-test('a list of hosts that names an engine twice does no harm, nor does removing the second name', async () => {
+test("a duplicate engine in the host list is harmless, and so is removing the duplicate", async () => {
   const file = path.join(home, 'hosts.json');
   client.close();
   await panel.close('leave');
   const { hosts, ...rest } = JSON.parse(await readFile(file, 'utf8')) as { hosts: Record<string, unknown>[] };
-  // As the first release wrote it.
+  // Use the file format of the first release.
   const old = hosts.map(({ name, docker, address, hasJoined }) => ({ name, docker, address, hasJoined }));
   await writeFile(file, JSON.stringify({ ...rest, hosts: [...old, { ...old[0], name: 'another', hasJoined: false }] }));
   await open();
@@ -104,7 +104,7 @@ test('a list of hosts that names an engine twice does no harm, nor does removing
   await expectAll();
 });
 
-test.each(['SIGTERM', 'SIGKILL'] as const)('nodes come back after Docker on their host ended by %s', async (signal) => {
+test.each(['SIGTERM', 'SIGKILL'] as const)("nodes recover after Docker on their host is terminated by %s", async (signal) => {
   const before = nodesAt(await client.call('cluster.picture', undefined), host(0)).map(({ node }) => node);
   expect(before.length).toBeGreaterThan(0);
   const lost = until(({ lostHosts = {} }) => lostHosts[host(0).name] !== undefined);
@@ -114,7 +114,7 @@ test.each(['SIGTERM', 'SIGKILL'] as const)('nodes come back after Docker on thei
   await expectAll();
 });
 
-test('a datanode comes back though the headnode was restarted while its host was away', async () => {
+test("a datanode recovers even if the headnode restarted while its host was unreachable", async () => {
   await host(1).plug(false);
   await until(({ lostHosts = {} }) => lostHosts[host(1).name] !== undefined);
   const spawn = client.call('nodes.spawn', { role: 'worker', count: 1, host: host(1).name });
@@ -125,7 +125,7 @@ test('a datanode comes back though the headnode was restarted while its host was
   await expectAll();
 });
 
-test('a cluster spans its hosts again after this machine got another address', async () => {
+test("a cluster spans its hosts again after this machine's address changes", async () => {
   await client.call('cluster.stop', { keepAs: 'moved' });
   await machines.move();
   const options = { engine: 'docker', name: 'moved', workers: WORKERS, datanodes: DATANODES } as const;
@@ -134,7 +134,7 @@ test('a cluster spans its hosts again after this machine got another address', a
   await expectAll();
 });
 
-test('a stopped cluster leaves nothing on a host, and removing the host leaves what others made there', async () => {
+test("a stopped cluster leaves nothing on a host, and removing the host keeps foreign resources", async () => {
   const docker = (...args: string[]) => promisify(execFile)('docker', ['-H', host(0).docker, ...args]);
   await docker('volume', 'create', '--label', 'dev.orrery.cluster=of-another-panel', 'kept');
   const { left } = await client.call('cluster.stop', { keepAs: null });

@@ -35,7 +35,8 @@ beforeAll(async () => {
   await engine.createCluster({ cluster, run: 'run-1' });
   await launch('master', 'master', { http });
   await until(async () => (await fetch(`${url}/health`)).ok);
-  // As a panel does: an engine in a virtual machine does not reach the loopback of the host by itself.
+  // Relay the master's calls to the host, as a panel does. An engine in a virtual machine cannot reach the host's
+  // loopback interface by itself.
   const control = { base: url, secret: SECRET };
   monitor = new MonitorClient(
     { monitor: 'master', ...control },
@@ -72,7 +73,7 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
   await vi.waitFor(async () => expect(await isSo()).toBe(true), { timeout: WAIT_TIMEOUT_MS });
 }
 
-test('a webhook worker on the host serves the cluster in containers, as localhost and by an address of the host', async () => {
+test("a webhook worker on the host serves a containerized cluster, via localhost and via a host address", async () => {
   const hostAddress = ownAddresses(networkInterfaces()).find((address) => isIPv4(address)) ?? expect.fail('no network');
   for (const name of ['localhost', hostAddress]) {
     const worker = startCourseProgram('webhook_worker.py', url, '--bind', '0.0.0.0', '--as', name, '--seconds', 0.2);
@@ -88,7 +89,7 @@ test('a webhook worker on the host serves the cluster in containers, as localhos
   }
 });
 
-test('a socket client on the host has its messages stored by a headnode in its container, a datanode of its own gets copies', async () => {
+test("a containerized headnode stores a host socket client's messages and replicates them to an external datanode", async () => {
   const [http, sockets] = [await freePort(), await freePort()];
   const settings = { ORRERY_SHARDS: '2', ORRERY_REPLICAS: '2', ORRERY_HEARTBEAT_INTERVAL_MS: '200' };
   await launch('headnode', 'headnode', { http, sockets }, settings);

@@ -17,7 +17,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Stands in for `ldd`: a library of the user's environment hides the system's, as with the real one. */
+/** Installs a fake `ldd`. As with the real one, a library in LD_LIBRARY_PATH shadows the system's. */
 async function standInLdd(): Promise<void> {
   const file = path.join(folder, 'bin/ldd');
   const script = `#!/bin/sh
@@ -50,7 +50,7 @@ test.runIf(process.platform === 'linux')('takes the system’s libraries, not th
 });
 
 test.runIf(process.platform === 'linux')(
-  'its hash is that of the content, also of what has changed since',
+  "the hash depends on the file contents and tracks changes",
   async () => {
     await standInLdd();
     const library = path.join(folder, 'libstdc++.so.6');
@@ -67,7 +67,7 @@ test.runIf(process.platform === 'linux')(
   },
 );
 
-test('libraries lie beside the C library, where the loader of the image looks', () => {
+test("places libraries next to the C library, where the image's loader finds them", () => {
   const placed = placeLibraries([
     '/lib/x86_64-linux-gnu/libc.so.6',
     '/lib64/ld-linux-x86-64.so.2',

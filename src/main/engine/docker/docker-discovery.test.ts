@@ -47,13 +47,13 @@ describe('discovery of a Docker engine', () => {
     });
   });
 
-  test('an engine behind ssh is refused with the reason', () => {
+  test("rejects an engine behind ssh, with the reason", () => {
     const found = discoverDocker(world({ env: { DOCKER_HOST: 'ssh://ada@box' } }));
     expect(found.candidates).toEqual([]);
     expect(found.rejected[0]?.reason).toContain('another machine');
   });
 
-  test('the current context comes before known sockets, each engine once', () => {
+  test("the current context comes before known sockets, without duplicates", () => {
     const found = discoverDocker(
       world({ files: { ...colima, '/var/run/docker.sock': '', '/home/ada/.colima/default/docker.sock': '' } }),
     );
@@ -63,17 +63,17 @@ describe('discovery of a Docker engine', () => {
     ]);
   });
 
-  test('DOCKER_CONTEXT goes before the configured context', () => {
+  test("DOCKER_CONTEXT overrides the configured context", () => {
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: 'default' }, files: colima }));
     expect(found.candidates).toEqual([]);
   });
 
-  test('an empty DOCKER_CONTEXT is none', () => {
+  test("an empty DOCKER_CONTEXT is ignored", () => {
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: '' }, files: colima }));
     expect(found.candidates.map(({ because }) => because)).toEqual(['docker context colima']);
   });
 
-  test('a DOCKER_CONTEXT that does not exist is refused by name, and no other engine is taken', () => {
+  test("rejects an unknown DOCKER_CONTEXT by name, without falling back to another engine", () => {
     const files = { ...colima, '/var/run/docker.sock': '' };
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: 'colina' }, files }));
     expect(found).toEqual({
@@ -88,7 +88,7 @@ describe('discovery of a Docker engine', () => {
     expect(found.candidates.map(({ because }) => because)).toEqual(['docker context colima']);
   });
 
-  test('damaged files of the docker command line are passed over', () => {
+  test("skips corrupt Docker CLI config files", () => {
     const files = { '/home/ada/.docker/config.json': '{"currentContext":', '/var/run/docker.sock': '' };
     expect(discoverDocker(world({ files })).candidates).toHaveLength(1);
   });
@@ -99,7 +99,7 @@ describe('discovery of a Docker engine', () => {
     ['/home/ada/.rd/docker.sock', 'Rancher Desktop'],
     ['/run/user/1000/podman/podman.sock', 'rootless Podman'],
     ['/run/user/1000/docker.sock', 'rootless Docker'],
-  ])('knows the socket %s', (file, owner) => {
+  ])("finds the socket %s", (file, owner) => {
     expect(discoverDocker(world({ files: { [file]: '' } })).candidates).toEqual([
       { url: `unix://${file}`, target: { socketPath: file }, because: `known socket (${owner})` },
     ]);
@@ -115,24 +115,24 @@ describe('discovery of a Docker engine', () => {
     expect(found.candidates[0]?.target).toEqual({ socketPath: '//./pipe/other' });
   });
 
-  test('on Windows the named pipes are asked', () => {
+  test("on Windows the named pipes are tried", () => {
     const found = discoverDocker(world({ platform: 'win32' }));
     expect(found.candidates[0]?.target).toEqual({ socketPath: '//./pipe/docker_engine' });
   });
 });
 
-describe('an engine that is named', () => {
+describe("an explicitly named engine", () => {
   const command = (name: string) => {
     const found = namedDocker(name, world({ files: colima }));
     return typeof found !== 'string' && 'command' in found.target ? found.target.command.join(' ') : found;
   };
 
-  test('is reached by ssh as the docker command does it', () => {
+  test("is reached over ssh in the same way as by the Docker CLI", () => {
     expect(command('ssh://ada@box:2222')).toMatch(/^ssh .*-l ada -p 2222 -- box docker system dial-stdio$/);
     expect(command('ssh://box')).toMatch(/ConnectTimeout=5 -- box docker system dial-stdio$/);
   });
 
-  test('never gives an option to ssh in place of a host', () => {
+  test("never passes an option to ssh as the host", () => {
     expect(command('ssh://-oProxyCommand=evil')).toEqual(expect.stringContaining('another machine'));
   });
 
@@ -142,13 +142,13 @@ describe('an engine that is named', () => {
   });
 });
 
-describe('what other programs are told of an engine', () => {
+describe("the Docker environment for other programs", () => {
   const told = (more: Parameters<typeof world>[0]) => {
     const [candidate] = discoverDocker(world(more)).candidates;
     return candidate && dockerEnvironment(candidate);
   };
 
-  test('takes them to a socket, past any docker context', () => {
+  test("points to the socket and overrides any docker context", () => {
     expect(told({ files: { '/var/run/docker.sock': '' } })).toEqual({
       DOCKER_HOST: 'unix:///var/run/docker.sock',
       DOCKER_CONTEXT: '',
@@ -158,7 +158,7 @@ describe('what other programs are told of an engine', () => {
     });
   });
 
-  test('has the certificates of a docker context', () => {
+  test("includes the certificates of a docker context", () => {
     const meta = `/home/ada/.docker/contexts/meta/${colimaId}/meta.json`;
     const tls = `/home/ada/.docker/contexts/tls/${colimaId}/docker`;
     const files = { ...colima, [meta]: '{"Endpoints":{"docker":{"Host":"tcp://localhost:2376"}}}', [tls]: '' };
@@ -169,7 +169,7 @@ describe('what other programs are told of an engine', () => {
     });
   });
 
-  test('has those of the environment, also where it names no folder', () => {
+  test("includes the environment's certificates, from the default folder if none is set", () => {
     const env = { DOCKER_HOST: 'https://localhost:2376', DOCKER_TLS_VERIFY: '1' };
     expect(told({ env })).toMatchObject({
       DOCKER_HOST: 'tcp://localhost:2376',

@@ -12,7 +12,7 @@ test('the debug text that the client builds for every call is short', async () =
   client.close();
 });
 
-test('an engine on a socket is asked there, whatever DOCKER_HOST says', async () => {
+test("connects to the given socket regardless of DOCKER_HOST", async () => {
   vi.stubEnv('DOCKER_HOST', 'tcp://127.0.0.1:1');
   const client = connectDocker({ socketPath: '/nowhere/docker.sock' });
   vi.unstubAllEnvs();
@@ -22,14 +22,14 @@ test('an engine on a socket is asked there, whatever DOCKER_HOST says', async ()
   client.close();
 });
 
-/** Stands in for `ssh … docker system dial-stdio`: forwards stdin and stdout to a port. */
+/** A fake `ssh … docker system dial-stdio`: forwards stdin and stdout to a port. */
 const passOn = (port: number): string[] => [
   process.execPath,
   '-e',
   `const socket = require('net').connect(${port}, '127.0.0.1'); process.stdin.pipe(socket).pipe(process.stdout)`,
 ];
 
-test('an engine behind a program answers, several times on one connection', async () => {
+test("reuses one connection to an engine behind a proxy command", async () => {
   let connections = 0;
   const server = http.createServer((request, response) =>
     response.end(`${request.url}`.endsWith('/_ping') ? 'OK' : '{}'),
@@ -49,7 +49,7 @@ test('an engine behind a program answers, several times on one connection', asyn
   }
 });
 
-test('a program that cannot reach the engine says why', async () => {
+test("reports the error of a proxy command that cannot reach the engine", async () => {
   const complaint = 'console.error("Permission denied (publickey)."); process.exit(255)';
   const client = connectDocker({ command: [process.execPath, '-e', complaint] });
   await expect(client.call(client.docker.ping())).rejects.toMatchObject({
@@ -59,7 +59,7 @@ test('a program that cannot reach the engine says why', async () => {
   client.close();
 });
 
-test('the clock of an engine is read from its quickest answer', async () => {
+test("estimates the engine's clock offset from its fastest response", async () => {
   const server = http.createServer((_, response) => {
     response.setHeader('Date', new Date(Date.now() - 3_600_000).toUTCString());
     response.end('OK');

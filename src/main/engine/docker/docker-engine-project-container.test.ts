@@ -4,7 +4,7 @@ import { COMPOSE_LABELS, nodeNames, withoutReplaced } from '#core/compose/contai
 import { readContainer, readProjects } from './docker-engine-project-container.ts';
 import { EngineTime } from '../engine-time.ts';
 
-test('what Docker says of a container is read with its ports, addresses and health', () => {
+test("parses a container's ports, addresses and health", () => {
   const inspected = {
     Id: 'abc',
     Name: '/shop_web_1',
@@ -40,7 +40,7 @@ test('what Docker says of a container is read with its ports, addresses and heal
     finishedAtMs: 0,
     healthy: false,
     networkOf: 'def',
-    // As the taps write them.
+    // Normalised to the format in which the taps report addresses.
     addresses: ['172.20.0.3', 'fd00:a:0:0:0:0:0:3'],
     facts: {
       addresses: ['172.20.0.3', 'fd00:a::0003'],
@@ -63,7 +63,7 @@ test.each([
     'curl: (7) Failed to connect to localhost port 80',
   ],
   ['', 'exit code 1'],
-])('what a failing health check says is read: “%s”', (Output, unhealthy) => {
+])("parses the output of a failing health check: “%s”", (Output, unhealthy) => {
   const inspected = {
     Name: '/db',
     State: {
@@ -94,7 +94,7 @@ test.each([undefined, { Status: 'none' }, { Status: '' }])(
   },
 );
 
-test('a project may be of several Compose files, brought up one after the other', () => {
+test("merges the Compose files of a project that was started in several steps", () => {
   const container = (project: string, files: string, State = 'running') => ({
     State,
     Labels: {
@@ -110,7 +110,7 @@ test('a project may be of several Compose files, brought up one after the other'
   ]);
 });
 
-test('a pre_start hook is not taken for its service', () => {
+test("a pre_start hook is not mistaken for its service", () => {
   const { project, service, number, folder } = COMPOSE_LABELS;
   const shared = { [project]: 'shop', [service]: 'api' };
   const found = [

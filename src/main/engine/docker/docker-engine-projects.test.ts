@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { DockerClient } from './docker-engine-client.ts';
 import { DockerProjects } from './docker-engine-projects.ts';
 
-test('a service may take as long to stop as its project grants it', async () => {
+test("stop and restart do not override the project's grace period", async () => {
   const asked: unknown[][] = [];
   const take = (...options: unknown[]) => Promise.resolve(void asked.push(options));
   const docker = { getContainer: () => ({ stop: take, restart: take }) };

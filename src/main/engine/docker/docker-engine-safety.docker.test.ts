@@ -56,7 +56,7 @@ afterEach(async () => {
   for (const node of await engine.list()) await engine.remove(node, { keepVolume: false });
 });
 
-test('a node may do next to nothing, all of it carries its labels, and one recreated behind its back is found', async () => {
+test("a node has minimal privileges, its resources are labelled, and it is found after external recreation", async () => {
   await engine.launch(spec('datanode-1'));
   const { Config, HostConfig, NetworkSettings } = await docker.getContainer(name('datanode-1')).inspect();
   expect(Config.User).toBe('10001:10001');
@@ -86,7 +86,7 @@ test('a node may do next to nothing, all of it carries its labels, and one recre
   expect(found).toMatchObject({ node: 'datanode-1', state: 'exited', exitCode: 137 });
 });
 
-test('an image is made once; changed bundles make only the upper layer', async () => {
+test("builds the image once, and rebuilds only the top layer when bundles change", async () => {
   const again = await steps(new DockerEngine({ home, bundlesFolder: bundles(), candidate, labelPrefix }));
   expect(again).toEqual([
     ['check', 'ready'],
@@ -102,7 +102,7 @@ test('an image is made once; changed bundles make only the upper layer', async (
   ]);
 });
 
-test('bundles that are missing fail the image by name', async () => {
+test("a missing bundle fails the image build and is named in the error", async () => {
   const other = new DockerEngine({ home, bundlesFolder: path.join(home, 'none'), candidate, labelPrefix });
   await expect(other.prepare(() => undefined)).rejects.toMatchObject({
     code: 'image-build-failed',
@@ -111,7 +111,7 @@ test('bundles that are missing fail the image by name', async () => {
   await other.close();
 });
 
-test('a Dockerfile that fails is told with the words of the engine', async () => {
+test("a failing Dockerfile is reported with the engine's message", async () => {
   const recipesFolder = path.join(home, 'recipes');
   const base = path.resolve(import.meta.dirname, '../../../../containers/base');
   await cp(base, path.join(recipesFolder, 'base'), { recursive: true });
@@ -142,7 +142,7 @@ test('an out-of-memory kill is reported', { tags: ['cgroups'] }, async () => {
   await greedy.close();
 });
 
-test('when the engine goes away, events and calls say so; when it is back, all goes on', async () => {
+test("events and calls fail while the engine is down, and calls work again when it returns", async () => {
   if (!('socketPath' in candidate.target)) throw new Error('these tests need an engine on a socket');
   const gate = await socketGate(candidate.target.socketPath, path.join(home, 'gate.sock'));
   const through = { url: 'unix://gate', target: { socketPath: path.join(home, 'gate.sock') }, because: 'test' };
@@ -163,7 +163,7 @@ test('when the engine goes away, events and calls say so; when it is back, all g
   await gate.shut();
 });
 
-test('an engine that does not answer in time is passed over, with the reason', async () => {
+test("skips an engine that times out, with the reason", async () => {
   const socketPath = path.join(home, 'silent.sock');
   const silent = net.createServer(() => undefined).listen(socketPath);
   const world = { ...machineContext(os.homedir()), env: { DOCKER_HOST: `unix://${socketPath}` } };
@@ -175,7 +175,7 @@ test('an engine that does not answer in time is passed over, with the reason', a
   silent.close();
 });
 
-test('an image that somebody removed is made again by the next launch; what is not ours is never touched', async () => {
+test("the next launch rebuilds a removed image; foreign containers and volumes are never touched", async () => {
   const image = await engine.prepare(() => undefined);
   if (image === null) throw new Error('the Docker engine starts nodes from an image');
   await docker.getImage(image).remove();

@@ -17,14 +17,14 @@ async function openShell(...chunks: string[]) {
   return { terminal: await terminals.shell('web', 'c1', { columns: 80, rows: 24 }), commands, stream };
 }
 
-test('a shell whose reader has gone before it said anything is ended all the same', async () => {
+test("kills the shell even if its reader aborts before any output", async () => {
   const { terminal, commands } = await openShell('4711\r\n$ ');
   for await (const text of terminal.output(AbortSignal.abort())) expect.fail(text);
   await terminal.close();
   expect(commands.at(-1)).toEqual(['sh', '-c', 'kill -HUP 4711']);
 });
 
-test('what a shell prints is read from its prompt to its end', async () => {
+test("streams a shell's output from its prompt until it exits", async () => {
   const { terminal, stream } = await openShell('47', '11\r\n$ ');
   stream.end('exit\r\n');
   let printed = '';
@@ -33,7 +33,7 @@ test('what a shell prints is read from its prompt to its end', async () => {
 });
 
 test.each([['4711\r\n$ '], ['4', '711\r', '\n', '$ '], ['4711\r\n', '$ ']])(
-  'a shell tells its process id, however it arrives, and only then its prompt',
+  "extracts the process id before the prompt, however the output is chunked",
   (...chunks) => {
     const head = new ShellHead();
     expect(chunks.map((chunk) => head.push(chunk)).join('')).toBe('$ ');
@@ -41,7 +41,7 @@ test.each([['4711\r\n$ '], ['4', '711\r', '\n', '$ '], ['4711\r\n', '$ ']])(
   },
 );
 
-test('what the engine says instead of a shell is shown', () => {
+test("shows the engine's error if the shell fails to start", () => {
   const head = new ShellHead();
   expect(head.push('OCI runtime exec failed: no such file\r\n')).toBe('OCI runtime exec failed: no such file\r\n');
   expect(head.push('12\r\n')).toBe('12\r\n');

@@ -1,4 +1,4 @@
-/** The engine cases for implementations of Docker's API: Docker and Podman. */
+/** The shared engine test cases for implementations of Docker's API: Docker and Podman. */
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';

@@ -1,4 +1,4 @@
-/** The pure readers of what a Docker engine sends: errors, events, logs, stats, progress. */
+/** The pure parsers of a Docker engine's output: errors, events, logs, stats and progress. */
 import { describe, expect, test, vi } from 'vitest';
 import { dockerError } from './docker-errors.ts';
 import { createOptions } from './docker-engine-nodes.ts';
@@ -13,11 +13,11 @@ function refusal(statusCode: number, message: string): Error {
   return Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode });
 }
 
-describe('ends that were told', () => {
+describe("reported exits", () => {
   const node = { cluster: 'c', run: 'r', node: 'worker-1', role: 'worker' } as const;
   const exited = (atMs: number) => ({ ...node, type: 'exited' as const, atMs, exitCode: 137, outOfMemory: false });
 
-  test('count for the run that they are about, not for one that began later', () => {
+  test("apply only to their own run, not to a later one", () => {
     const exits = new ReportedExits();
     exits.note(exited(2_000));
     expect(exits.codeOf(node, 1_000)).toBe(137);
@@ -27,7 +27,7 @@ describe('ends that were told', () => {
     expect(exits.codeOf(node, 1_000)).toBeNull();
   });
 
-  test('count only for as long as the list may be behind: the kernel may not end a process that was killed', () => {
+  test("expire once the container list must have caught up, because a killed process may survive", () => {
     vi.useFakeTimers();
     const exits = new ReportedExits();
     exits.note(exited(2_000));
@@ -40,7 +40,7 @@ describe('ends that were told', () => {
 });
 
 describe('errors', () => {
-  test('an engine that does not answer is unavailable', () => {
+  test("an engine that does not respond is unavailable", () => {
     const error = dockerError(new Error('connect ENOENT /var/run/docker.sock'));
     expect(error).toMatchObject({
       code: 'engine-unavailable',
@@ -48,14 +48,14 @@ describe('errors', () => {
     });
   });
 
-  test('what the engine refuses is told in its words', () => {
+  test("an engine error keeps its message", () => {
     expect(dockerError(refusal(500, 'no space left on device'))).toMatchObject({
       code: 'engine-failed',
       details: { reason: 'no space left on device' },
     });
   });
 
-  test('a missing container is an unknown node only where a node was asked about', () => {
+  test("a 404 means an unknown node only if the request was about a node", () => {
     expect(dockerError(refusal(404, 'No such container: x'), 'worker-1')).toMatchObject({ code: 'unknown-node' });
     expect(dockerError(refusal(404, 'No such image: x'))).toMatchObject({ code: 'engine-failed' });
   });
@@ -64,7 +64,7 @@ describe('errors', () => {
     'driver failed programming external connectivity on endpoint x (abc): Bind for 127.0.0.1:41200 failed: port is already allocated',
     'driver failed programming external connectivity on endpoint x (abc): Error starting userland proxy: listen tcp4 127.0.0.1:41200: bind: address already in use',
     'failed to bind host port for 127.0.0.1:41200:172.18.0.2:5000/tcp: address already in use',
-  ])('a taken port is told by number: %s', (message) => {
+  ])("a port conflict is reported with the port number: %s", (message) => {
     expect(dockerError(refusal(500, message))).toMatchObject({ code: 'port-taken', details: { port: 41_200 } });
   });
 });
@@ -90,21 +90,21 @@ describe('events', () => {
     ]);
   });
 
-  test('running out of memory is told with the end, once', () => {
+  test("an out-of-memory kill is reported once, with the exit", () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const text = event('oom') + event('die', { exitCode: '137' }) + event('start') + event('die', { exitCode: '1' });
     const seen = decoder.push(Buffer.from(text));
     expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([true, 'started', false]);
   });
 
-  test('running out of memory says nothing about the next run', () => {
+  test("an out-of-memory event does not carry over to the next run", () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const ended = event('die', { exitCode: '137' });
     const seen = decoder.push(Buffer.from(ended + event('oom') + event('start') + ended));
     expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([false, 'started', false]);
   });
 
-  test('a SIGKILL is an end, which the exit that follows does not repeat; other signals are none', () => {
+  test("a SIGKILL is reported as one exit, and other signals are ignored", () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const ended = event('kill', { signal: '9' }) + event('die', { exitCode: '137' });
     const seen = decoder.push(Buffer.from(event('kill', { signal: '15' }) + ended + event('start') + ended));
@@ -112,7 +112,7 @@ describe('events', () => {
     expect(seen).toEqual([exited, { ...node, type: 'started', atMs: 5_000 }, exited]);
   });
 
-  test('what is not ours, or no JSON, is passed over', () => {
+  test("skips foreign events and invalid JSON", () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const foreign = '{"Action":"die","Actor":{"Attributes":{"name":"db"}}}\nnot json\n\n';
     expect(decoder.push(Buffer.from(foreign + event('exec_start')))).toEqual([]);
@@ -147,7 +147,7 @@ describe('logs', () => {
   }
 
   test.each([true, false])(
-    'a long line has no time stamps inside, also where a character is cut (terminal: %s)',
+    "a long line has no embedded timestamps, even if a character is split (terminal: %s)",
     (tty) => {
       const long = `${'é'.repeat(20_000)}x${'é'.repeat(10_000)}`;
       const pieces = piecesOf(`${long}\n`).concat(piecesOf('next\n'));
@@ -162,13 +162,13 @@ describe('logs', () => {
     },
   );
 
-  test('the last words of a run without a newline are a line of their own', () => {
+  test("a run's final output without a newline becomes a separate line", () => {
     const decoder = new DockerLogDecoder();
     const frames = ['2026-11-21T09:00:00Z bye', '2026-11-21T09:00:09Z hello\n'].map((text) => frame(1, text));
     expect(decoder.push(Buffer.concat(frames)).map(({ text }) => text)).toEqual(['bye', 'hello']);
   });
 
-  test('a line without an end is cut, and all of it is there', () => {
+  test("an unterminated line is split without losing data", () => {
     const decoder = new DockerLogDecoder();
     const long = 'abcdefg!'.repeat(100_000);
     const lines = [...piecesOf(long).flatMap((piece) => decoder.push(frame(1, piece))), ...decoder.end()];
@@ -200,7 +200,7 @@ describe('stats', () => {
     online_cpus: 2,
   });
 
-  test('of a kernel that does not count memory, as on a Raspberry Pi, the CPU is known', () => {
+  test("reports CPU usage on a kernel without memory accounting, as on a Raspberry Pi", () => {
     const frame = { read: '2026-11-21T09:00:00Z', cpu_stats: cpu(1_500, 3_000), precpu_stats: cpu(1_000, 2_000) };
     expect(parseStats(JSON.stringify({ ...frame, memory_stats: {} }))).toMatchObject({
       cpuShare: 1,
@@ -208,7 +208,7 @@ describe('stats', () => {
     });
   });
 
-  test('one CPU kept busy of two is a share of one; page cache is not counted', () => {
+  test("one busy CPU of two gives a cpuShare of 1; page cache is not counted", () => {
     const line = JSON.stringify({
       read: '2026-11-21T09:00:00Z',
       cpu_stats: cpu(1_500, 3_000),
@@ -218,12 +218,12 @@ describe('stats', () => {
     expect(parseStats(line)).toEqual({ atMs: Date.parse('2026-11-21T09:00:00Z'), cpuShare: 1, memoryBytes: 70 });
   });
 
-  test('the first frame has nothing to compare with', () => {
+  test("the first frame reports zero CPU usage", () => {
     const line = JSON.stringify({ read: '', cpu_stats: cpu(9, 9), precpu_stats: {}, memory_stats: { usage: 1 } });
     expect(parseStats(line)).toMatchObject({ cpuShare: 0 });
   });
 
-  test('the frame of an ended container is none', () => {
+  test("the frame of an exited container parses to null", () => {
     expect(parseStats('{"memory_stats":{}}')).toBeNull();
     expect(parseStats('')).toBeNull();
   });
@@ -234,14 +234,14 @@ describe('progress', () => {
     for (const text of texts) yield Buffer.from(text);
   }
 
-  test('an error within the answer fails the work', async () => {
+  test("an error inside the response fails the operation", async () => {
     const seen: string[] = [];
     const response = chunks('{"stream":"Step 1/2"}\n{"err', 'or":"COPY failed"}\n');
     await expect(followProgress(response, (line) => seen.push(line.stream ?? ''))).rejects.toThrow('COPY failed');
     expect(seen).toEqual(['Step 1/2']);
   });
 
-  test('a failure is known by its details alone, which is all that newer engines send', async () => {
+  test("detects a failure from errorDetail alone, which is all that newer engines send", async () => {
     const response = chunks('{"errorDetail":{"message":"COPY failed"}}\n');
     await expect(followProgress(response, () => undefined)).rejects.toThrow('COPY failed');
   });
@@ -259,14 +259,14 @@ test.each([
   ['one processor', { cpus: 1, cpuQuota: true }, 1e9],
   ['many', { cpus: 16, cpuQuota: true }, 2e9],
   ['a kernel without quotas', { cpus: 4, cpuQuota: false }, undefined],
-])('a container asks for no more processors than the engine can limit: %s', (_, support, nanoCpus) => {
+])("a container's CPU limit is capped to what the engine supports: %s", (_, support, nanoCpus) => {
   const spec = { cluster: 'c', run: 'r', node: 'master', role: 'master' as const, env: {} };
   const limits = { memoryBytes: 1, cpus: 2, pids: 1 };
   const options = createOptions({ ...spec, limits }, 'image', labelKeys('dev.orrery'), support);
   expect(options.HostConfig?.NanoCpus).toBe(nanoCpus);
 });
 
-test('a followed log that broke off goes on behind its last line', () => {
+test("an interrupted log stream resumes after its last line", () => {
   const line = (text: string, atMs = 1): LogLine => ({ atMs, stream: 'stdout', text });
   const kept = [line('start'), line('again'), line('again', 2), line('asked to stop', 3)];
   expect(kept.filter(isAfter(line('again')))).toEqual(kept.slice(2));

@@ -1,4 +1,4 @@
-/** The engine cases with every node on another host than the panel's. */
+/** The shared engine test cases, with every node on a remote host. */
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';

@@ -1,4 +1,6 @@
-/** The process engine as it runs on Windows, without signals. Elsewhere a Unix socket stands in for the named pipe. */
+/**
+ * The process engine as it runs on Windows, without signals. On other systems a Unix socket replaces the named pipe.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import os from 'node:os';

@@ -51,7 +51,7 @@ afterEach(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-test('a later panel lists, follows and kills what an earlier one started, and tells of its end', async () => {
+test("a later panel lists, follows and kills an earlier panel's node, and reports its exit", async () => {
   await panel().launch(spec);
   const later = panel();
   await waitForLine(later, 'start 1');
@@ -68,7 +68,7 @@ test('a later panel lists, follows and kills what an earlier one started, and te
   expect(await later.list()).toMatchObject([{ state: 'exited', exitCode: 137 }]);
 });
 
-test('a later panel notices that an adopted node ended by itself', async () => {
+test("a later panel detects that an adopted node has exited", async () => {
   const earlier = panel();
   await earlier.launch(spec);
   await waitForLine(earlier, 'start 1');
@@ -89,7 +89,7 @@ test('a later panel notices that an adopted node ended by itself', async () => {
   expect(events).toMatchObject([{ ...node, type: 'exited', exitCode: -1 }]);
 });
 
-test('a node keeps its ports from launch to launch and from panel to panel', async () => {
+test("a node keeps its ports across launches and panels", async () => {
   const earlier = panel();
   const address = await earlier.address(node, 'frames');
   await earlier.launch(spec);
@@ -100,14 +100,17 @@ test('a node keeps its ports from launch to launch and from panel to panel', asy
   expect(await later.address(node, 'frames')).toBe(address);
 });
 
-test('nodes asked for at once never share a port', async () => {
+test("nodes reserved concurrently never share a port", async () => {
   const engine = panel();
   const names = Array.from({ length: 12 }, (_, index) => `worker-${index}`);
   const ask = (name: string) => engine.address({ ...node, node: name, role: 'worker' }, 'probe');
   expect(new Set(await Promise.all(names.map(ask))).size).toBe(12);
 });
 
-/** Start times have a resolution of 10 ms: only a process of a later tick can be distinguished from the dead one. */
+/**
+ * Spawns an unrelated process whose start-time fingerprint differs from `mark`. Retries, because start times have a
+ * resolution of only 10 ms.
+ */
 async function strangerUnlike(mark: string | null): Promise<ChildProcess & { pid: number }> {
   for (;;) {
     const stranger = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
@@ -118,8 +121,8 @@ async function strangerUnlike(mark: string | null): Promise<ChildProcess & { pid
   }
 }
 
-// Windows has no start-time marks; control-pipe.process.test.ts covers it.
-test.skipIf(isWindows())('a stranger that got the id of a dead node is not killed', async () => {
+// Windows has no start-time fingerprints; control-pipe.process.test.ts covers it.
+test.skipIf(isWindows())("does not kill an unrelated process that reuses a dead node's pid", async () => {
   const engine = panel();
   await engine.launch(spec);
   await engine.kill(node);
@@ -138,7 +141,7 @@ test.skipIf(isWindows())('a stranger that got the id of a dead node is not kille
   await end(stranger);
 });
 
-test('what it writes is for the user alone, and holds no secret', async () => {
+test("a record is accessible only to its owner and holds no secret", async () => {
   const engine = panel();
   await engine.launch({ ...spec, env: { ...spec.env, ORRERY_SECRET: 'a-very-secret-word' } });
   const file = path.join(home, 'processes/left/datanode-1.json');
@@ -146,14 +149,14 @@ test('what it writes is for the user alone, and holds no secret', async () => {
   expect(await readFile(file, 'utf8')).not.toContain('a-very-secret-word');
 });
 
-test('a damaged record is passed over', async () => {
+test("skips a corrupt record", async () => {
   const engine = panel();
   await engine.launch(spec);
   await writeFile(path.join(home, 'processes/left/worker-1.json'), '{"node":');
   expect(await engine.list()).toHaveLength(1);
 });
 
-test('a volume folder that is not ours stays', async () => {
+test("clean keeps foreign files in the volume folder", async () => {
   const engine = panel();
   const foreign = new ProcessRegistry(home).volumeFolder({ cluster: 'left', node: 'datanode-2' });
   await engine.launch(spec);
@@ -162,7 +165,7 @@ test('a volume folder that is not ours stays', async () => {
   expect(await readFile(path.join(path.dirname(foreign), 'notes.txt'), 'utf8')).toBe('mine');
 });
 
-test('a published port that another program has is refused by name', async () => {
+test("rejects a published port that another program uses, and names the port", async () => {
   const port = await freePort();
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening');
@@ -171,7 +174,7 @@ test('a published port that another program has is refused by name', async () =>
   server.close();
 });
 
-test('a missing bundle fails the preparation by name', async () => {
+test("a missing bundle fails the preparation and is named in the error", async () => {
   await rm(path.join(home, 'bundles/headnode.mjs'));
   await expect(panel().prepare(() => undefined)).rejects.toMatchObject({
     code: 'image-build-failed',
@@ -179,7 +182,7 @@ test('a missing bundle fails the preparation by name', async () => {
   });
 });
 
-test('a long log is cut, keeping what went before in one file, and followers go on', async () => {
+test("rotates a long log into one backup file, and followers keep reading", async () => {
   const files = { stdout: path.join(home, 'a.stdout.log'), stderr: path.join(home, 'a.stderr.log') };
   await writeFile(files.stdout, 'one\ntwo\nthree\n');
   await writeFile(files.stderr, '');
@@ -214,10 +217,10 @@ async function end(child: ChildProcess): Promise<void> {
 }
 
 test.skipIf(isWindows())(
-  'a process is known again from another time zone and in another language',
+  "identifies a process regardless of time zone and locale",
   { tags: ['procps'] },
   async () => {
-    // As on a Mac, where only ps knows when a process began.
+    // Simulate macOS, where a process's start time comes from `ps`.
     pretendPlatform('darwin');
     onTestFinished(() => void vi.unstubAllEnvs());
     vi.stubEnv('TZ', 'Asia/Tokyo');

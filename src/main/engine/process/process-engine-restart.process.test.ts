@@ -99,7 +99,8 @@ async function dying(step: string) {
 for (const step of STEPS)
   test(`after ${step}, every process is known to the next panel or gone`, async () => {
     const earlier = await dying(step);
-    // Like a watchdog or another observer of this home: it saw the first process and reports its exit late.
+    // Simulates a watchdog or another observer of this data folder, which saw the first process and reports its exit
+    // late.
     const words = new SlowRegistry(home);
     const bystander = panel(words);
     expect(await bystander.list()).toMatchObject([{ state: 'running' }]);
@@ -120,7 +121,7 @@ for (const step of STEPS)
     expect(await next.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 1 });
   });
 
-test('a late word on the process before changes nothing for the one that runs now', async () => {
+test("a late exit report for the previous process does not affect the current one", async () => {
   const words = new SlowRegistry(home);
   const [first, late] = [panel(), panel(words)];
   await first.launch(spec);
