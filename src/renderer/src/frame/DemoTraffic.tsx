@@ -1,8 +1,4 @@
-/**
- * Top bar button that shows whether the demo traffic is running, and pauses or starts it. `isOn` is the user's choice,
- * or null if there is none yet. `blocker` is why the traffic cannot run now, such as a load test; `unavailable` hides
- * the button.
- */
+/** Top bar button that shows whether the demo traffic is running, and pauses or starts it. */
 import { Button } from '@mantine/core';
 import { IconPlayerPause, IconPlayerPlay } from 'virtual:icons';
 import { useEffect } from 'react';
@@ -37,8 +33,8 @@ export function DemoTraffic() {
   }, [isUndecided]);
   const isSwitchedOn = isOn === true;
   const isBlocked = blocker !== null;
-  // While something blocks the traffic, show the button only if the user has switched the traffic on. It then reads "on
-  // hold".
+  // While the traffic is blocked, for example by a load test, show the button only if the user has switched the traffic
+  // on. The button then reads "on hold".
   if (blocker === 'unavailable' || (isBlocked && !isSwitchedOn)) return null;
   const isRunning = isSwitchedOn && !isBlocked;
   const unpausedLabel = isBlocked ? 'demo.on-hold' : 'demo.running';

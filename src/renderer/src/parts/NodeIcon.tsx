@@ -51,8 +51,8 @@ export function NodeIcon({ node, size = 56, level }: Props) {
   const state = displayStateOf(node);
   const holdsData = useCluster((snapshot) => membershipOf(snapshot.replicatedStores, node.node)?.member.holdsData);
   const guessed = useSampled(() => (service === undefined ? null : serviceKind(service, protocolsServedBy(node.node))));
-  // For a member of a replicated store, `holdsData` decides the kind instead of the guess. The kind is null for
-  // Orrery's own nodes and for unrecognised services. Their icon depends on `role`.
+  // A member of a replicated store needs no guess: it is a database if it holds data, and otherwise a monitor. `kind`
+  // is null for Orrery's own nodes and for unrecognised services, whose icon depends on `role`.
   const isStoreMember = holdsData !== undefined;
   const memberKind = holdsData ? 'database' : 'monitor';
   const kind = isStoreMember ? memberKind : guessed;

@@ -1,7 +1,6 @@
 /**
  * Describes a journal event as a sentence, with its node and severity. Each function handles one family of events and
- * returns null for any other event. The helper `describe(tone, key, values, node)` translates the message
- * `event.<key>`. The event's fields fill the placeholders, and `node` defaults to the event's node.
+ * returns null for any other event.
  */
 import { UNKNOWN_EXIT_CODE } from '#core/state/exit-cause.ts';
 import type { JournalBody, JournalEvent } from '#core/state/journal.ts';
@@ -42,6 +41,10 @@ function valuesOf(event: object): MessageValues {
   return Object.fromEntries(entries);
 }
 
+/**
+ * Returns a function that translates the message `event.<key>` for this event. The event's fields fill the
+ * placeholders, and `node` defaults to the event's node.
+ */
 const describerOf =
   (event: { type: string; node?: string }): EventDescriber =>
   (tone, key, values, node = event.node ?? null) => ({

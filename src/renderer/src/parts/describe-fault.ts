@@ -34,8 +34,8 @@ export function describeNodeFaults(node: string, faults: readonly ActiveFault[],
 }
 
 /**
- * Describes one measurement of a fault's effect. `asked` is the expected value, and `found` is the measured value, or
- * null if nothing could be measured. The measurement covers `of` messages or lasts `overMs`.
+ * Describes one measurement of a fault's effect: the expected and measured values, and the number of messages or the
+ * period that it covers.
  */
 function describeMeasure(measure: Measure): string {
   const { subject, quantity, asked, found, overMs, of } = measure;
@@ -71,7 +71,7 @@ function describeMeasure(measure: Measure): string {
   }
 }
 
-/** Sorts measurements that missed their expected value first, and those without a value last. */
+/** Sort key: measurements that missed their expected value come first, and those without a value come last. */
 function sortKeyOf({ ok, found }: Measure): number {
   if (ok === false) return 0;
   return found === null ? 2 : 1;

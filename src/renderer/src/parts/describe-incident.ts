@@ -1,7 +1,6 @@
 /**
- * Describes incidents (a cause and the journal events that follow from it) as text. Each gets a summary row with the
- * cause and outcome, and its events are nested under that row. `description` is always a description: text, tone, and the node
- * or request that it links to.
+ * Describes incidents (a cause and the journal events that follow from it) as text. Each incident gets a summary row
+ * with the cause and outcome, and its events are nested under that row.
  */
 import { deadNodeOf, payloadOf, removedNodeOf, type Payload, type PayloadOf } from '#core/sequence/node-failure.ts';
 import type { JournalEvent } from '#core/state/journal.ts';

@@ -48,8 +48,8 @@ function isObsoleteReplication({ to, open }: Connection, stores: Stores): boolea
 }
 
 /**
- * Groups connections into links by direction and purpose, so two nodes may have several links. Unused connections and
- * obsolete replication are left out.
+ * Groups connections into links by direction and purpose, so two nodes may have several links. Leaves out unused
+ * connections, and closed replication connections whose source is not a leader.
  */
 export function projectLinks(connections: readonly Connection[], stores: Stores): ProjectLink[] {
   const links = new Map<string, ProjectLink>();

@@ -1,7 +1,4 @@
-/**
- * The registry of actions on nodes, shared by the command palette, menus, shortcuts and the inspector. A tombstoned
- * node is one that has exited, and a held-down node is not restarted automatically.
- */
+/** The registry of actions on nodes, shared by the command palette, menus, shortcuts and the inspector. */
 import {
   IconArrowBackUp,
   IconClockPlus,
@@ -55,6 +52,7 @@ export type NodeAction = Required<Omit<ActionSpec, 'shortcut'>> & Pick<ActionSpe
 const isAlive = (node: NodeSnapshot): boolean => !isTombstoned(node);
 const isRunning = ({ engineState }: NodeSnapshot): boolean => engineState === 'running';
 const isSpawnable = ({ role }: NodeSnapshot): boolean => capabilitiesOf(role).spawnable;
+/** Holding a node down prevents its automatic restart. */
 const canHoldDown = ({ role, heldDown }: NodeSnapshot): boolean =>
   capabilitiesOf(role).restartsAutomatically && !heldDown;
 const isHeldDown = ({ role, heldDown }: NodeSnapshot): boolean =>

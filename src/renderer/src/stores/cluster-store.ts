@@ -80,8 +80,8 @@ export const readyNodes = (role: NodeSnapshot['role'], snapshot = clusterStore.g
   snapshot.nodes.filter((node) => node.role === role && node.state === 'ready').map(({ node }) => node);
 
 /**
- * Caches a lookup by name for each node list. Every node card looks up its node after every event, so a linear search
- * would be too slow with a thousand nodes.
+ * An index by node name, cached for each node list. Every node card looks up its node after every event, so a linear
+ * search would be too slow with a thousand nodes.
  */
 const indexes = new WeakMap<readonly NodeSnapshot[], ReadonlyMap<string, NodeSnapshot>>();
 

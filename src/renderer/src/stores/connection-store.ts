@@ -1,10 +1,11 @@
-/**
- * State of the connection to the main process. `hasConnected` is true once it has connected at least once. `refused` means that
- * the process is reachable but rejects this browser's access key.
- */
+/** State of the connection to the main process. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 
+/**
+ * `hasConnected` stays true after the first successful connection. `refused` means that the process is reachable but
+ * rejects this browser's access key.
+ */
 export type ConnectionState = { connected: boolean; hasConnected: boolean; lostAtMs: number | null; refused: boolean };
 
 const connectionStore = createStore<ConnectionState>(() => ({
@@ -15,8 +16,8 @@ const connectionStore = createStore<ConnectionState>(() => ({
 }));
 
 /**
- * Records whether the connection is up. `silentMs` is the time since data last arrived. A lost connection is dated to
- * the start of that silence.
+ * Records whether the connection is up. `silentMs` is the time since data last arrived, and a lost connection is
+ * backdated by that amount.
  */
 export function noteConnection(connected: boolean, silentMs = 0): void {
   connectionStore.setState((state) =>

@@ -29,7 +29,7 @@ export type ExplainedTrace = Trace & { why: NonNullable<Trace['why']> };
 type ElasticState = {
   autoscaler: AutoscalerSnapshot | null;
   workers: readonly WorkerLoad[];
-  /** The workers in each sample of the last `TRAFFIC_WINDOW_MS`, oldest first. */
+  /** The workers' loads from each sample of the last `TRAFFIC_WINDOW_MS`, oldest first. */
   recent: readonly { atMs: number; workers: readonly WorkerLoad[] }[];
   balancer: BalancerState | null;
   /** Chart points, oldest first. The array's identity changes only when a point is added. */

@@ -35,8 +35,8 @@ export function createFrameBatcher<T>(
     const isHolding = queue.length > 0 && !isScheduled;
     queue.push(...items);
     if (queue.every(isPrelude)) setTimeout(schedule, HOLD_MS);
-    // The important item that the queue was held for has arrived. The user is waiting for it, so render it without
-    // waiting for the next frame.
+    // The item that the held-back items were waiting for has arrived. Render it now instead of in the next frame,
+    // because the user is waiting for it.
     else if (isHolding) flush();
     else schedule();
   };

@@ -18,8 +18,8 @@ export type OverallPoint = { startMs: number; perSecond: number | null; p95Ms: n
 
 export function createOverallLatency() {
   /**
-   * Aggregation windows by start time. Eviction drops the first entry, so windows must be inserted in time order. They
-   * are, because samples from the master and the headnode are always less than one window apart.
+   * Aggregation windows by start time. Eviction drops the first entry, so windows must be inserted in time order. That
+   * order holds because samples from the master and the headnode are always less than one window apart.
    */
   const windows = new Map<number, Window>();
   let firstWindowMs = Infinity;

@@ -32,8 +32,8 @@ const ANIMATED_AGE_MAX_MS = 1_000;
 /** A heartbeat's time and the gap since the previous one. `gapMs` is null for a node's first heartbeat. */
 export type BeatMark = Pick<Beat, 'atMs' | 'gapMs'>;
 /**
- * A point in a node's history of suspicion levels (φ). `phiRoute` decides when to stop sending work to the node.
- * `phiDead` decides when to suspect that it is dead.
+ * A point in a node's history of suspicion levels (φ). `phiRoute` decides when the node becomes suspect and gets no new
+ * work. `phiDead` decides when it is probed to confirm its death.
  */
 export type SuspicionMark = Pick<SuspicionAt, 'lastSeenMs' | 'phiRoute' | 'phiDead'>;
 /** A node's suspicion level. `lastSeenMs` is when the main process received it, by this machine's clock. */

@@ -1,4 +1,4 @@
-/** State of the guided tour: its current step, and how far the user has come in earlier sessions. */
+/** State of the guided tour: its current step, and the user's progress in earlier sessions. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { getClient } from '../bridge.ts';

@@ -1,4 +1,6 @@
-/** State of the weather page: the last lookup, the cities seen, their histories, and the display options. */
+/**
+ * State of the weather page: the last lookup, the cities looked up so far, their histories, and the display options.
+ */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError, type OrreryError } from '#protocol/errors.ts';
@@ -20,8 +22,8 @@ export type Unit = (typeof UNITS)[number];
 export const COMPARED_MAX = 4;
 
 /**
- * State of a lookup, whose input is `query`. `failed` means that the call to Orrery failed. Once `done`, `result` is
- * the weather (`answer`) or an error from the cluster.
+ * State of a weather lookup. `failed` means that the call to Orrery itself failed. An error from the cluster counts as
+ * `done`, and is in `result`.
  */
 export type LookupState =
   | { state: 'idle' }

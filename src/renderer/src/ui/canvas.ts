@@ -61,7 +61,8 @@ export function strokeLine(context: CanvasRenderingContext2D, points: readonly (
 }
 
 /**
- * Returns the inline style for a legend label with the CSS class `drawn`. It gives the label a line swatch in `colour`.
+ * Returns the inline style that gives a legend label a line swatch in `colour`. The label must have the CSS class
+ * `drawn`.
  */
 export const legendStyle = (colour: Colour, line = '2px solid') =>
   ({ '--drawn': `${line} var(--${colour})` }) as CSSProperties;

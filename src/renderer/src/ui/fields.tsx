@@ -13,7 +13,7 @@ import {
 type WithTextChange<Props> = Omit<Props, 'onChange'> & { onChange: (text: string) => void };
 type WithCheckedChange<Props> = Omit<Props, 'onChange'> & { onChange: (checked: boolean) => void };
 
-/** `inside` is a label that is shown as the input's placeholder. */
+/** `inside` is a label shown inside the input: it becomes both the placeholder and the accessible name. */
 type TextBoxProps = WithTextChange<TextInputProps> & { inside?: string; mono?: boolean };
 
 export function TextBox({ onChange, inside, mono = false, ...props }: TextBoxProps) {

@@ -110,8 +110,8 @@ function useLines(timeSteps: Steps, stepMs: number, quantiles: readonly number[]
 }
 
 /**
- * Returns the fault intervals to draw. Uses the recent events in memory if they reach back to `fromMs`, because they
- * include faults that began earlier. Otherwise uses `inRange`.
+ * Returns the fault intervals to draw. Prefers the recent events in memory if they reach back to `fromMs`. Unlike
+ * `inRange`, they also cover faults that began before the range.
  */
 function useFaults(inRange: readonly JournalEvent[], fromMs: number): FaultSpan[] {
   const recent = useEvents();

@@ -1,6 +1,6 @@
 /**
- * Table of latency percentiles per group (such as a series or a node). It is the text alternative to the charts.
- * Clicking a row charts that group; `selectedGroup` is the charted group, or null for all.
+ * Table of latency percentiles per group, such as a series or a node. It is the text alternative to the charts.
+ * Clicking a row charts that group.
  */
 import type { Grouping, LatencyGroup } from '#core/latency/latency-history.ts';
 import { quantileName } from '#core/load/plan-text.ts';

@@ -35,7 +35,7 @@ export function heatColumns({ points }: LatencyHistory): HeatColumn[] {
   });
 }
 
-/** An event marker on a chart. `description` is the event's description. */
+/** An event marker on a chart. */
 export type ChartMark = { atMs: number; colour: Colour; description: EventText };
 
 /** Markers for events that changed the system; requests are excluded. */

@@ -54,10 +54,7 @@ export function LoadPage() {
   );
 }
 
-/**
- * Shows the first of these that exists: a comparison, the selected saved run, or the current (`live`) run.
- * `state.shown` is the id of the selected run, and `state.opened` holds the saved runs loaded so far.
- */
+/** Shows the first of these that exists: a comparison, the selected saved run, or the current run. */
 function Main() {
   const comparing = useLoad((state) => state.comparing);
   const live = useLoad((state) => state.live);

@@ -1,6 +1,6 @@
 /**
- * Form for a load plan, with its start button. It edits the text fields of the load store's draft and parses them on
- * every change; `plan` is null while any field is invalid.
+ * Form for a load plan, with its start button. The fields are kept as text in the load store's draft, and are parsed on
+ * every change.
  */
 import { Button, SegmentedControl, Select } from '@mantine/core';
 import { useMemo, useState } from 'react';

@@ -1,8 +1,4 @@
-/**
- * A run's five time charts, with a shared axis, cursor and markers for cluster events (`marks`). The latency `basis`
- * says where a measurement starts: at the request's scheduled time (`intended`), or when it was sent (`service`).
- * An empty `worker` means all workers.
- */
+/** A load run's five time charts, with a shared axis, cursor and markers for cluster events. */
 import { SegmentedControl, Select } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import type { LoadMark, LoadRun } from '#core/load/load-run.ts';
@@ -25,6 +21,7 @@ import plots from '../../ui/plots.module.css';
 import { translateReport } from './export-run.ts';
 import { cachedHeat, cachedPoints, stepOf } from './load-points.ts';
 
+/** Where latency is measured from: the request's scheduled time (`intended`) or its actual send time (`service`). */
 const BASES = ['intended', 'service', 'both'] as const;
 type Basis = (typeof BASES)[number];
 
@@ -33,6 +30,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
   const isOpen = plan.loop.kind === 'open';
   const [chosen, setChosen] = useState<ReadonlySet<number>>(new Set([0.5, 0.95, 0.99]));
   const [basis, setBasis] = useState<Basis>('intended');
+  // The empty string selects all workers.
   const [worker, setWorker] = useState('');
   const [cursor, setCursor] = useState<number | null>(null);
   const points = useMemo(() => cachedPoints(seconds), [seconds]);

@@ -1,7 +1,4 @@
-/**
- * One load run: header, progress and results. A `LoadRunHead` (`head`) is a run without two fields: `seconds` (its
- * per-second rows) and `marks` (the cluster events during the run).
- */
+/** Shows one load run: its header, progress and results. */
 import { Button, Menu, Progress } from '@mantine/core';
 import { memo, useMemo, useState } from 'react';
 import { IconArrowRight, IconPlayerPause, IconPlayerPlay, IconPlayerStop, IconRepeat, IconSkull } from 'virtual:icons';
@@ -209,15 +206,16 @@ function RunResult({ run, summary, rerun }: ResultProps) {
   const { loop } = run.plan;
   const hasRunError = run.state === 'failed';
   const verdict = hasRunError ? 'fail' : summary.verdict;
-  // The node exit that hurt the run most. Its `afterMs` (the p95 after the exit) is null if no request succeeded then.
+  // The node exit that hurt the run most. Its `afterMs` is the p95 after the exit, or null if no request succeeded in
+  // that window.
   const worstExit = useMemo(() => costliestExit(run), [run]);
   const inconclusiveReasons = inconclusiveTexts(summary, translateReport);
   const isConclusive = inconclusiveReasons.length === 0;
   const hasPassedDespiteExit = verdict === 'pass' && worstExit !== null;
   const showsNextStep = !hasRunError && isConclusive && !hasPassedDespiteExit;
   const coverage = hasRunError ? null : coverageText(summary, translateReport);
-  // The rate to suggest for rerunning an invalid run. It is not suggested if redirects were the cause, because a lower
-  // rate cannot fix those.
+  // The rate to suggest for rerunning an invalid run. The suggestion is hidden if redirects made the run invalid,
+  // because a lower rate would not help.
   const halvedRate = loop.kind === 'open' && loop.rate >= 2 * RATE_MIN ? Math.round(loop.rate / 2) : null;
   return (
     <div className={`alert row between ${styles['result']}`} data-tone={toneOf(verdict)} role="status">

@@ -1,7 +1,4 @@
-/**
- * Measures how each cluster event (`mark`) during a load run affected latency and errors. `seconds` holds the run's
- * per-second rows, whose `second` is negative during the warm-up.
- */
+/** Measures how each cluster event during a load run affected latency and errors. */
 import { populationOf } from '#core/load/latency-counts.ts';
 import type { LoadTarget } from '#core/load/load-plan.ts';
 import type { LoadMark, LoadRun } from '#core/load/load-run.ts';

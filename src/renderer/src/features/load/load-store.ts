@@ -78,8 +78,8 @@ export async function showRun(run: string): Promise<void> {
 }
 
 /**
- * State of the live run. `summary` totals the per-second rows. `intern` saves memory by making equal (bucket, count)
- * pairs in the rows' histograms one object.
+ * State of the live run. `summary` totals the per-second rows. `intern` deduplicates the (bucket, count) pairs of the
+ * rows' histograms, to save memory.
  */
 let liveTotals: { intern: ReturnType<typeof createPairInterner>; summary: RunningSummary };
 

@@ -1,7 +1,4 @@
-/**
- * Dialogs for exporting records to a file, and for importing them with a preview and per-row results. In an invalid
- * `ImportRow`, `record` is null and `error` holds the validation error.
- */
+/** Dialogs for exporting records to a file, and for importing them with a preview and per-row results. */
 import { Button, Group, Progress, SegmentedControl, Select } from '@mantine/core';
 import { useMemo, useRef, useState } from 'react';
 import { toOrreryError } from '#protocol/errors.ts';

@@ -147,8 +147,8 @@ function StoreAlerts() {
 }
 
 /**
- * Dialog that previews and confirms the recovery of the record store. A shard is lost if it has no replica left. Set
- * `mustEmpty` if the shard assignments are intact, because recovery can then only replace lost shards with empty ones.
+ * Dialog that previews and confirms the recovery of the record store. Set `mustEmpty` if the shard assignments are
+ * intact. Recovery then has only one option: to replace lost shards (those with no replica left) with empty ones.
  */
 function RecoveryDialog({ mustEmpty, onClose }: { mustEmpty: boolean; onClose: () => void }) {
   const [preview, setPreview] = useState<RecoveryResponse | null>(null);

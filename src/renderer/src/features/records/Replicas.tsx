@@ -1,7 +1,4 @@
-/**
- * Lists and verifies the replicas of a record or shard. The `subject` prop names the record's key or the shard, and the
- * response's `isSound` is true if verification found no problem.
- */
+/** Lists the replicas of a record or shard, and verifies them on request. */
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import { shardOf } from '#algorithms/rendezvous.ts';

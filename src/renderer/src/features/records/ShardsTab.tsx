@@ -1,7 +1,4 @@
-/**
- * Shards tab: replica placement, recovery progress and repair history. An `exposure` is a period in which some shard
- * was under-replicated.
- */
+/** Shards tab: replica placement, recovery progress and repair history. */
 import { Button, UnstyledButton } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
@@ -170,6 +167,7 @@ const AbsentNodes = ({ nodes, nowMs }: { nodes: ReturnType<typeof unavailableNod
 function propertiesOf(underReplication: UnderReplication, { store }: ClusterSnapshot, nowMs: number): Property[] {
   const { underReplicated, shards, replicasMissing, transfersRunning: running, unwritable } = underReplication;
   const { bytesRemaining, bytesPerSecond, etaMs } = progressOf(store, underReplication, currentRecovery(), nowMs);
+  // An exposure is a period in which some shard was under-replicated.
   const lastExposure = store.exposures.findLast(({ toMs }) => toMs !== null);
   const bytes = (count: number | null, unit = ''): string =>
     count === null ? t('outcome.unknown') : `${formatBytes(Math.round(count))}${unit}`;
@@ -196,8 +194,8 @@ function propertiesOf(underReplication: UnderReplication, { store }: ClusterSnap
 }
 
 /**
- * Returns the time until recovery ends, or what it is waiting for. A shard waits until `dueAtMs` for its lost node to
- * return. `replicasWithoutNode` counts the missing replicas for which no spare datanode is ready.
+ * Returns the time until recovery ends, or what recovery is waiting for: the lost node's return (until `dueAtMs`), or a
+ * spare datanode.
  */
 function etaText(underReplication: UnderReplication, etaMs: number | null, nowMs: number): string {
   const { transfersRunning, replicasWithoutNode, dueAtMs } = underReplication;
@@ -292,19 +290,18 @@ function RepairSteps({ incident }: { incident: RepairIncident }) {
   );
 }
 
-/**
- * Describes one step of an incident. `asked` is a request to kill or remove the node, and `back` its relaunch. `unseen`
- * transfers ended while Orrery was disconnected from the headnode.
- */
+/** Returns the text for one step in the history of a repair incident. */
 function describe(step: RepairStep): string {
   const { node = '' } = step;
   switch (step.what) {
     case 'asked':
+      // A request to kill or remove the node.
       return t('repair.step.asked', { node, by: t(`actor.${step.by}`) });
     case 'exited':
       return t('repair.step.exited', { node, cause: t(`cause.${step.cause}`) });
     case 'dead':
     case 'back':
+      // `back` means that the node was relaunched.
       return t(`repair.step.${step.what}`, { node });
     case 'lost':
       return t('repair.step.lost', {
@@ -320,6 +317,7 @@ function describe(step: RepairStep): string {
       return t('repair.step.abandoned', { copies: step.transfers, reason: describeReason(step.reason) });
     case 'started':
     case 'unseen':
+      // `unseen` transfers ended while Orrery was disconnected from the headnode.
       return t(`repair.step.${step.what}`, { copies: step.transfers });
     case 'joined':
       return t('repair.step.joined', { shards: step.shards });

@@ -111,7 +111,7 @@ function ConnectionsTab() {
 function Toolbar({ connections, report }: { connections: readonly string[]; report: ResilienceReport | null }) {
   const { faults, skipped } = useResilience((resilience) => resilience);
   const count = connections.filter((edge) => !skipped.has(edge)).length;
-  // With no connections observed yet, "all" are chosen, so the user can still start a run.
+  // Also true if no connection has been observed yet, so that the user can still start a run.
   const areAllChosen = count === connections.length;
   const areAllUnchecked = count === 0 && connections.length > 0;
   return (

@@ -63,11 +63,11 @@ export const isAboutRequests = ({ text }: ResilienceMessage): boolean =>
 
 /**
  * Returns the caller's timeout, retry and recovery behaviour as label-value pairs. Omits values that this fault cannot
- * measure; for example, only a hung dependency reveals the timeout. `patience` holds the measurements: `givesUpAfterMs`
- * is the timeout (null if none was seen), and `pauseMs` is the backoff.
+ * measure; for example, only a hung dependency reveals the timeout.
  */
 export function callerBehaviourOf({ fault, patience, recoveredMs, weaknesses }: Cell): [name: string, value: string][] {
   if (patience === null || fault === 'slow') return [];
+  // `givesUpAfterMs` is the timeout (null if none was seen), and `pauseMs` is the backoff.
   const { givesUpAfterMs, longestWaitMs, attempts, pauseMs } = patience;
   // Show "no recovery" only if the check found that weakness. A missing recovery time alone may just mean that the
   // caller has sent no requests since the fault.

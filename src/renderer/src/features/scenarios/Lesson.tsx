@@ -1,8 +1,6 @@
 /**
- * Shows a scenario as a lesson: a question to predict, a Run button, the results and an explanation. Also has a
- * full-screen presentation mode. The `shown` prop is the scenario on display. A question's choices are numbered from 1.
- * `useRunOf` returns the last run's outcome in `how`: `none` (no finished run), `not-run` (could not be executed),
- * `shown` (passed) or `not-shown` (did not pass).
+ * Shows a scenario as a lesson: a question whose answer the user predicts, a Run button, the results and an
+ * explanation. Also has a full-screen presentation mode.
  */
 import { ActionIcon, Button, Group, Modal, Progress, Radio } from '@mantine/core';
 import { useState } from 'react';

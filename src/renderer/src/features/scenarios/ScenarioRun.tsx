@@ -1,7 +1,4 @@
-/**
- * Progress or result of a scenario run: expectations, executed steps and guarantee violations. `moments` is the run's
- * timeline so far, and `judged` holds the result of each expectation.
- */
+/** Progress or result of a scenario run: expectations, executed steps and guarantee violations. */
 import { Button } from '@mantine/core';
 import type { ScenarioState } from '#contract/scenarios-schema.ts';
 import type { LiveScenarioEntry, ScenarioResult } from '#core/scenario/scenario-result.ts';

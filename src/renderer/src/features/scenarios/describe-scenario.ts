@@ -1,7 +1,4 @@
-/**
- * Formats a scenario's steps, expectations and results as localised text. A `figure` is a metric, such as p95 or the
- * error ratio, and a check's `found` is its measured value.
- */
+/** Formats a scenario's steps, expectations and results as localised text. */
 import type { Expected, ScenarioMetric, CheckResult } from '#core/scenario/scenario-result.ts';
 import type { StepAction } from '#core/scenario/step-schema.ts';
 import { formatDuration, formatMs, percent } from '#core/format.ts';

@@ -61,8 +61,8 @@ function FailureDialog({ node, atMs }: FailureQuery) {
 }
 
 /**
- * Returns the shard whose repair is drawn by default. The first choice is the shard of the newest record that the user
- * wrote to the failed node. Otherwise it is the earliest transferred shard, preferring one that holds records.
+ * Returns the shard whose repair is drawn by default. Prefers the shard of the user's most recent write, among the
+ * failed node's shards. Otherwise picks the earliest transferred shard, preferring one that holds records.
  */
 function defaultShard(
   shards: readonly ShardRecovery[],

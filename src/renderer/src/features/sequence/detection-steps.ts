@@ -1,8 +1,6 @@
 /**
  * Builds the first part of the "What happened?" diagram: the fault, the last heartbeat, the suspicion, the "declared
- * dead" verdict and the node's return. In a failure, `ownEvents` are the events about the failed node, and `monitor` is
- * null if the master or headnode itself failed. An event's `judged` field, if present, holds the failure detector's
- * threshold and mean heartbeat interval.
+ * dead" verdict and the node's return.
  */
 import { fixed, formatMs } from '#core/format.ts';
 import { ofType, type FailureEvent, type NodeFailure, type PayloadOf } from '#core/sequence/node-failure.ts';
@@ -47,9 +45,9 @@ export function detectionSpans(failure: NodeFailure): Span[] {
 }
 
 /**
- * Returns the events that mark when a fault actually started and ended. A pause uses the runtime's freeze and resume
- * reports, because those come later than Orrery's requests. For other faults, the end time is capped at the fault's
- * expiry. The journal can record the end later than that, because it waits for verification.
+ * Returns the events that mark when a fault actually started and ended. A pause takes effect some time after Orrery
+ * requests it, so its times come from the runtime's freeze and resume reports. For other faults, the end is capped at
+ * the fault's expiry, because the journal records the end only after it has been verified.
  */
 function effectivePeriodOf(
   { start, end }: NodeFailure['faults'][number],
@@ -95,6 +93,7 @@ const note = (lane: string, tone: NoteTone, label: MessageKey) =>
 function lastHeartbeat({ node, monitor, ownEvents }: NodeFailure): Step[] {
   const [death] = ofType(ownEvents, 'member-dead');
   if (death === undefined || monitor === null) return [];
+  // `judged`, if present, holds the failure detector's threshold and mean heartbeat interval.
   const { silentMs, judged } = death.payload;
   const atMs = death.atMs - silentMs;
   const interval = judged === undefined ? [] : [t('outage.heartbeat-interval', { interval: formatMs(judged.meanMs) })];

@@ -1,7 +1,6 @@
 /**
  * Builds the second part of the "What happened?" diagram for a datanode. It shows the new replica sets, the
- * re-replication delay, and the transfer of one shard. A `ShardRecovery` holds one shard's events: the `removal` of the
- * failed node from its replica set, the transfers' `starts`, `aborts` and `finish`, and the new replica's `join`.
+ * re-replication delay, and the transfer of one shard.
  */
 import { briefMs, formatBytes, formatMs } from '#core/format.ts';
 import type { ShardRecovery } from '#core/sequence/node-failure.ts';
@@ -11,8 +10,8 @@ import { describeReason } from '../../parts/describe-event.ts';
 import { timesOf, type MonitoredFailure } from './failure-steps.ts';
 
 /**
- * Maximum time from a replica set change until the headnode emits its event, which waits for a disk write. The
- * re-replication delay starts at the change, so in the journal it can look this much shorter.
+ * Maximum lag between a replica set change and its event, which the headnode emits only after a disk write. The
+ * re-replication delay starts at the change itself, so in the journal the delay can look shorter by this amount.
  */
 const ANNOUNCEMENT_MS_MAX = 500;
 

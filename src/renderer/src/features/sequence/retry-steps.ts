@@ -12,7 +12,7 @@ import { timesOf, type MonitoredFailure } from './failure-steps.ts';
 export function retrySteps(failure: MonitoredFailure): Step[] {
   const { node, monitor, events, ownEvents } = failure;
   const loss = ofType(events, 'leases-lost').find(({ payload }) => payload.node === node);
-  // The worker lost no task leases. Add a "no tasks" note if it was declared dead with no task in flight.
+  // The worker lost no task leases. If it was declared dead with no task in flight, add a "no tasks" note.
   if (loss === undefined) {
     const death = ofType(ownEvents, 'member-dead').find(({ payload }) => payload.inFlight === 0);
     const texts = { label: t('outage.label.no-tasks'), title: t('outage.no-tasks', { node }) };

@@ -1,7 +1,6 @@
 /**
- * Filterable list of incidents (related journal events, grouped by cause), newest first. Shows either the latest ones,
- * with paging, or those around a timestamp. A row's `description` is its description: text, tone, and the node or request that
- * it links to.
+ * Filterable list of incidents (related journal events, grouped by cause), newest first. Shows either the latest
+ * incidents, with paging, or those around a timestamp.
  */
 import { ActionIcon, Button } from '@mantine/core';
 import { IconChevronDown, IconChevronRight } from 'virtual:icons';
@@ -71,8 +70,8 @@ function useLines(events: readonly JournalEvent[], filter: string, max: number):
 }
 
 /**
- * Applies the filter to an incident's row. If the incident has several events and some match, the row keeps only those
- * as its nested rows. Otherwise it is returned unchanged if its own text matches, and null if not.
+ * Applies the filter to an incident's row. If the incident has several events and some match, returns the row with only
+ * those events nested. Otherwise returns the row unchanged if its own text matches, or else null.
  */
 function filterRow(line: EventRow, incident: Incident, query: string): EventRow | null {
   const matches = ({ description }: { description: EventText }): boolean =>

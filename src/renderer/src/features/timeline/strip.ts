@@ -10,7 +10,7 @@ export const STRIP_MS = 300_000;
 const MARKS_HEIGHT = 18;
 const AXIS_HEIGHT = 16;
 
-/** `description` describes the event. Its tone sets the marker's colour and height. */
+/** An event marker on the timeline. The description's tone sets the marker's colour and height. */
 export type TimelineMark = { atMs: number; description: EventText };
 /**
  * A line on the timeline. Its y axis extends to at least `topMin`, so that a single request does not look like a spike.

@@ -51,9 +51,8 @@ export function assignSlots(before: Slots, nodes: readonly LaneNode[]): Slots {
       lane,
       ({ node, host }) => `${Math.floor((before.get(node) ?? NaN) / GROUP_SIZE)} ${host}`,
     );
-    // First give nodes their previous slots. A group may hold nodes of only one host. If its former members are now on
-    // different hosts, the host with the most members goes first. Otherwise one node that changed host could evict all
-    // the others.
+    // First, give nodes their previous slots. If a group's former members are now on different hosts, the host with the
+    // most members keeps the group. Otherwise, one node that changed host could evict all the others.
     for (const formerMembers of [...byPreviousGroup.values()].sort((a, b) => b.length - a.length))
       for (const node of formerMembers) {
         const slot = before.get(node.node);

@@ -54,8 +54,8 @@ function endAt(element: Placed, other: Placed, axis: Axis): End {
 }
 
 /**
- * Returns the sort key that orders the edges on one side of a card, so that they do not cross there. An arc is an edge
- * within a row or column. Arcs attach nearest to the card's corners, the shortest outermost.
+ * Returns the sort key that orders the edges on one side of a card, so that they do not cross there. Arcs (edges within
+ * one row or column) attach nearest to the card's corners. The shortest arc is the outermost.
  */
 function portOrder(end: End): number {
   const { element, other, axis } = end;

@@ -57,13 +57,13 @@ export function labelRequestOf(state: EdgeState, isZoomedOut: boolean): LabelReq
   // Bundled, peer and monitoring edges are numerous and alike. Unless they fail, show their figures only if the edge or
   // one of its ends is selected.
   const isSecondary = state.isBundled || edge.kind === 'peer' || edge.kind === 'monitoring';
-  // Hide the figures if one end is down, because the rate is a moving average and would still show traffic that has
-  // stopped. Always show them if requests are failing, because that means that callers are still trying to reach the
-  // node.
+  // If one end is down, hide the figures: the rate is a moving average and would still show traffic that has stopped.
+  // The exception is failing requests, which show that callers are still trying to reach the node.
   const hasFigures = isFailing || (!isDown && (!isSecondary || selection !== 'none'));
   const figures = hasFigures ? trafficLines(edge, traffic) : [];
   const changes = isDown ? [] : faultLines(mark, comparison, traffic);
-  // Fault lines replace the normal traffic lines. Only the line about failures is kept.
+  // The label shows the fault's effects instead of the normal traffic figures, but keeps the line about failed
+  // requests.
   const lines = changes.length === 0 ? figures : [...figures.filter(({ tone }) => tone === 'error'), ...changes];
   if (lines.length === 0) return null;
   const reason = changes.length > 0 ? 'fault' : isFailing ? 'failing' : 'none';

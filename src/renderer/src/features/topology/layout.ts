@@ -36,8 +36,8 @@ export type Layout = {
   stores: StoreFrame[];
   box: Box;
   /**
-   * Maps a node's name to the element that displays it: its own card, or its group's tile. A group's ID maps to the
-   * group.
+   * Maps a node's name to the element that displays it: its own card, or its group's tile. Also maps each group's ID to
+   * its tile.
    */
   elementOf: ReadonlyMap<string, Placed>;
 };

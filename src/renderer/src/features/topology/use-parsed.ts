@@ -1,6 +1,6 @@
 /**
- * Keeps derived data the same object until its content changes. A store selector returns the data as a JSON string, and
- * strings compare by value. So components render again, and memos recompute, only after a real change.
+ * Gives derived data a stable identity. A store selector returns the data as a JSON string, which compares by value,
+ * and this hook parses it. Components then re-render, and memos recompute, only when the content changes.
  */
 import { useMemo } from 'react';
 

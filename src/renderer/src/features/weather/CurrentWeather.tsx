@@ -1,9 +1,4 @@
-/**
- * Shows the result of the last lookup: the weather, or an error with the last known weather. A lookup is `failed` if
- * the call to Orrery failed, and `done` otherwise. A `done` lookup holds the weather in `answer` or the cluster's error
- * in `refusal`. `answer.way` is the request's path through the cluster. `seen` lists the cities looked up so far,
- * newest first.
- */
+/** Shows the result of the last lookup: the weather, or an error with the last known weather. */
 import { Button, Loader, Skeleton } from '@mantine/core';
 import { IconAlertTriangle } from 'virtual:icons';
 import { OPEN_METEO_ATTRIBUTION, type WeatherSource } from '#protocol/weather-limits.ts';
@@ -248,6 +243,7 @@ export function LookupTrace() {
   );
 }
 
+/** Lists the steps of `way`, the request's path through the cluster. */
 function Steps({ answer: { way, source } }: { answer: WeatherResponse }) {
   const calledOpenMeteo = source === 'open-meteo' && way.worker !== null;
   return (

@@ -1,7 +1,4 @@
-/**
- * Chart of the stored temperatures of the compared cities. `compared` holds their slugs, and `seen` all cities looked
- * up so far.
- */
+/** Chart of the stored temperatures of the cities that the user selected for comparison. */
 import { formatClock, formatDay } from '../../ui/format-clock.ts';
 import { useElementSize } from '@mantine/hooks';
 import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts';

@@ -1,7 +1,4 @@
-/**
- * Weather page: city lookup, the lookup's path through the cluster, and the stored history. In the weather store,
- * `seen` lists the cities looked up so far (null until loaded), and `compared` the slugs of those on the chart.
- */
+/** Weather page: city lookup, the lookup's path through the cluster, and the stored history. */
 import { Autocomplete, Button, PasswordInput, SegmentedControl } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
 import { IconSearch } from 'virtual:icons';
