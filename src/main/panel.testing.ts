@@ -23,7 +23,7 @@ const TIMINGS = {
 export const firstPort = 20_000 + ((process.pid * 40) % 20_000);
 
 type BenchOptions = FakeClusterOptions & {
-  /** The data folder; a new one when absent. */
+  /** The data folder. Defaults to a new folder. */
   home?: string;
   readyTimeoutMs?: number;
   drainTimeoutMs?: PlanTimings['drainTimeoutMs'];

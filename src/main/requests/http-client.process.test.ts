@@ -44,7 +44,7 @@ test.each([
   { headers: { 名前: 'x' } },
   { headers: { 'X-Name': 'a\r\nb' } },
   { body: '!', bodyEncoding: 'base64' as const },
-])('refuses %j as a bad request', (request) =>
+])("rejects %j as a bad request", (request) =>
   expect(() => send(request)).toThrow(expect.objectContaining({ code: 'bad-request' })),
 );
 
@@ -61,7 +61,7 @@ test.each([
 test('an endless response ends at the deadline', async () => {
   server.on('request', (_, response) => {
     response.writeHead(200, { 'Content-Type': 'text/event-stream' });
-    // More than the sockets buffer: once it is written, the client has read the status line.
+    // The body exceeds the socket buffers, so the write completes only after the client has read the status line.
     response.write(Buffer.alloc(64 * 1_048_576), () => deadline.abort());
   });
   expect(await send()).toEqual({ outcome: 'unfinished', status: 200 });

@@ -20,7 +20,7 @@ const REQUEST: ObservedRequest = {
   trace: null,
 };
 
-/** Time with tracing on, and off. */
+/** Total time with tracing on (`followedMs`) and off (`restMs`). */
 let passed: { followedMs: number; restMs: number };
 beforeEach(() => (passed = { followedMs: 0, restMs: 0 }));
 
@@ -54,7 +54,7 @@ test('a quiet project is traced all the time', async () => {
   expect(passed).toEqual({ followedMs: 20_000, restMs: 0 });
 });
 
-test('a busy project is traced part of the time, and the duty cycle is reported', async () => {
+test("a busy project is traced part of the time, and the duty cycle is reported", async () => {
   expect(await follow(40_000, 8)).toBe(0.25);
   expect(passed).toEqual({ followedMs: 8_000, restMs: 18_000 });
 });

@@ -1,4 +1,4 @@
-/** A project with planted weak spots in the usual clients of Node, and a careful website. */
+/** A project with deliberate weak spots in common Node clients, and a resilient website as the negative control. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots, type WeakProject } from './weak-project.testing.ts';
 
@@ -9,7 +9,7 @@ beforeAll(async () => {
 afterAll(() => cinema.close());
 
 const options = { tags: ['registry', 'postgres', 'redis', 'slow'], timeout: RUN_LIMIT_MS };
-test('finds what the usual clients of Node do by default, and blames no careful website', options, async () => {
+test("finds the weak spots in the defaults of common Node clients, and none in the resilient website", options, async () => {
   // Both hang at the same time, and the exit of one must not prevent the recovery of the other.
   const hanging = await cinema.report(['box-office → seats', 'ushers → seats', 'website → cache'], ['hung']);
   expect(weakSpots(hanging)).toEqual({ 'box-office': ['no-timeout'] });

@@ -1,4 +1,6 @@
-/** Checks whose first impression misleads: a caller that is cut off right after it recovered, and a dead tap. */
+/**
+ * Checks that are easy to misjudge: a caller that loses its connection again right after recovering, and a dead tap.
+ */
 import { expect, onTestFinished, test } from 'vitest';
 import { RESILIENCE_FAULTS } from '#core/resilience/faults.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
@@ -16,7 +18,7 @@ test('a caller that reconnects only once has not recovered', { tags: ['slow'], t
   expect([statesOf(report, 'pilot'), report.leftWorking]).toEqual([{ restarted: 'fine' }, true]);
 });
 
-test('a tap that dies is no weak spot of its container', { tags: ['slow'], timeout: RUN_LIMIT_MS }, async () => {
+test("a tap that dies is not reported as a weak spot of its container", { tags: ['slow'], timeout: RUN_LIMIT_MS }, async () => {
   const ferry = await openWeakProject('ferry');
   onTestFinished(() => ferry.close(), RUN_LIMIT_MS);
   const project = new ProjectUnderTest(ferry.client, new AbortController().signal);

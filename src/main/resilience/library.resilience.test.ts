@@ -1,4 +1,4 @@
-/** A project with planted weak spots in its usual clients, and a careful caller. */
+/** A project with deliberate weak spots in common clients, and a resilient caller as the negative control. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots, type WeakProject } from './weak-project.testing.ts';
 
@@ -9,7 +9,7 @@ beforeAll(async () => {
 afterAll(() => library.close());
 
 const options = { tags: ['python-clients', 'postgres', 'redis', 'slow'], timeout: RUN_LIMIT_MS };
-test('finds every weak spot, blames no careful caller, and leaves the project as it was', options, async () => {
+test("finds every weak spot, reports none for the resilient caller, and leaves the project unchanged", options, async () => {
   const before = await library.containers();
   const broken = await library.report(
     ['desk → books', 'catalogue → shelf', 'index → poems', 'reader → poems'],

@@ -9,7 +9,7 @@ beforeAll(async () => {
 afterAll(() => market.close());
 
 test(
-  'finds who leaves no time for a slow answer, and who ends with the service that it calls',
+  "finds a caller whose timeout is too short, and one that exits when its callee fails",
   { timeout: RUN_LIMIT_MS },
   async () => {
     expect(weakSpots(await market.report(['stall → prices', 'auditor → prices'], ['slow', 'refused']))).toEqual({

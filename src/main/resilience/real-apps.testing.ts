@@ -24,7 +24,10 @@ export type RealApp = {
   storedData(): Promise<string>;
 };
 
-/** `settings` selects the application's defaults, or the settings that the report names. It is closed after the test. */
+/**
+ * Opens the application with its default settings, or with the fixes that the report suggests. The application is
+ * closed after the test.
+ */
 export async function openRealApp(app: string, settings: 'default' | 'fixed'): Promise<RealApp> {
   const root = mkdtempSync(path.join(os.tmpdir(), `orrery-${app}-`));
   // Compose names a project after its folder.

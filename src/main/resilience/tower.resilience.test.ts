@@ -1,9 +1,9 @@
-/** Callers that take their time to follow a service to its new address, and one that never does. */
+/** Callers that are slow to follow a service to its new address, and one that never does. */
 import { expect, onTestFinished, test } from 'vitest';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-project.testing.ts';
 
 test(
-  'a cached name and a stream that reconnects pass a restart; datagrams to the old address do not',
+  "a cached DNS name and a reconnecting stream survive a restart; datagrams to the old address do not",
   { tags: ['slow'], timeout: RUN_LIMIT_MS },
   async () => {
     const tower = await openWeakProject('tower');

@@ -24,7 +24,7 @@ export const RUN_LIMIT_MS = 3 * TEST_TIMEOUT_MS;
 export type WeakProject = {
   name: string;
   client: Client;
-  /** Tests these faults on these connections. */
+  /** Runs a resilience test of the given faults on the given connections. */
   report(edges: string[], faults: FaultName[], signal?: AbortSignal): Promise<ResilienceReport>;
   containers(): Promise<string>;
   close(): Promise<void>;

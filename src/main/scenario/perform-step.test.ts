@@ -36,7 +36,7 @@ test.each([
 
 const ready = (node: string, role: string) => ({ ...READY, node, role });
 
-/** Whether a condition holds at once. */
+/** Whether a condition holds immediately, without any further event. */
 async function isTrueOf(until: Condition, snapshot: object): Promise<boolean> {
   const client = {
     call: async () => ({ ...EMPTY_SNAPSHOT, ...snapshot }),
@@ -51,14 +51,14 @@ async function isTrueOf(until: Condition, snapshot: object): Promise<boolean> {
   );
 }
 
-test('no worker is ready only when none is', async () => {
+test("a condition of 0 ready workers holds only if no worker is ready", async () => {
   const nodes = [ready('worker-1', 'worker')];
   expect(await isTrueOf({ kind: 'workers', count: 0 }, { nodes })).toBe(false);
   expect(await isTrueOf({ kind: 'workers', count: 0 }, { nodes: [WORKER] })).toBe(true);
   expect(await isTrueOf({ kind: 'workers', count: 1 }, { nodes })).toBe(true);
 });
 
-test('a copy is not there whose datanode has ended, also before the headnode noticed', async () => {
+test("a replica on an exited datanode counts as missing, even before the headnode notices", async () => {
   const store = { ...EMPTY_STORE, status: { mode: 'linearizable', state: 'serving', waitingFor: [] } };
   const views = [{ shard: 0, epoch: 1, primary: 'datanode-1', members: ['datanode-1', 'datanode-2'] }];
   const [first, second] = [ready('datanode-1', 'datanode'), ready('datanode-2', 'datanode')];
@@ -69,9 +69,9 @@ test('a copy is not there whose datanode has ended, also before the headnode not
 
 test.each([
   ['a master that is held down', { ...DEAD, heldDown: true }],
-  ['a worker that somebody killed', WORKER],
+  ['a worker that the user killed', WORKER],
   [
-    'a service that has done its work',
+    'a service that ran to completion',
     { ...DEAD, role: 'service', tombstone: { ...tombstone, exitCode: 0, by: null } },
   ],
 ])('all nodes are ready: does not wait for %s', async (_, node) => {

@@ -21,7 +21,7 @@ let client: Client;
 
 beforeAll(async () => {
   cpSync(path.resolve(import.meta.dirname, '../../../examples/shop'), folder, { recursive: true });
-  // The load only reads products. Services that only orders need would each cost a container and a tap.
+  // The load only reads products, so remove the services that only orders need. Each would cost a container and a tap.
   const compose = path.join(folder, 'compose.yaml');
   const idle = / {2}(?:packer|queue|visitors):\n(?: {4}.*\n)+/g;
   writeFileSync(compose, readFileSync(compose, 'utf8').replace(idle, ''));
@@ -36,7 +36,7 @@ afterAll(async () => {
 });
 
 test(
-  'a fault on one connection of a project is felt by those who call it, and the project is taken down again',
+  "a fault on one connection affects its callers, and the project is shut down afterwards",
   { tags: ['quick'] },
   async () => {
     const file = path.join(folder, 'slow-store.yaml');
@@ -57,7 +57,7 @@ test(
   },
 );
 
-test('a load test of a project ends with it, and is saved with its limits and with what was broken', async () => {
+test("a load test is recorded with its thresholds and faults, and ends when its project closes", async () => {
   await client.call('projects.open', { path: folder });
   const { nodes, cluster } = await client.call('cluster.picture', undefined);
   const web = nodes.find(({ service }) => service?.service === 'web')?.service;

@@ -24,7 +24,10 @@ async function serve(store: Store): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** `yaml` gets a function that writes a set guarantee. At `losesAt`, the store forgets every element of the guarantee `a`. */
+/**
+ * Runs a scenario. `yaml` builds its text, using a helper that returns the YAML of a set guarantee. At `losesAt`, the
+ * store loses every element of the guarantee named `a`.
+ */
 async function run(
   yaml: (set: (name: string) => string) => string,
   losesAt: 'never' | 'step' | 'fault-ended',
@@ -53,7 +56,7 @@ async function run(
 
 const PAUSE = (time: string): string => `steps: [{ fault: { kind: pause, nodes: worker-1, for: ${time} } }]`;
 
-test('a fault in the last step runs to its end, and a sound store passes', { tags: ['slow'] }, async () => {
+test("a fault in the last step runs to its end, and a correct store passes", { tags: ['slow'] }, async () => {
   const result = await run((set) => `${PAUSE('1s')}\nexpect: { settle: 200ms, guarantees: [${set('a')}] }`, 'never');
   expect(result).toMatchObject({ verdict: 'pass', coverage: { faults: 1, faultsConfirmed: 1 } });
   expect(result.timeline).toContainEqual(

@@ -10,7 +10,7 @@ import { POSTGRES_WITH_STANDBY, StoreProject } from '../failover/store-project.t
 import { createPanel } from '../panel.ts';
 import { runScenario } from './run-scenario.ts';
 
-/** Runs a scenario on the project, whatever its `open` says. The project keeps running. */
+/** Runs a scenario on the project, ignoring the scenario's `open` section. The project keeps running. */
 async function run(project: StoreProject, text: string): Promise<ScenarioResult> {
   const panel = await createPanel({ home: path.join(project.root, 'home'), host: 'web' });
   const client = localClient(panel.handlers);
@@ -36,7 +36,7 @@ describe('Redis Sentinel', { tags: ['redis', 'docker'] }, () => {
   beforeAll(() => project.start('redis-sentinel'));
   afterAll(() => project.remove());
 
-  test('the lesson counts the writes that redis-cli does not find', async () => {
+  test("the count of lost writes in the lesson matches what redis-cli finds", async () => {
     const lesson = path.resolve(import.meta.dirname, '../../../examples/scenarios/redis-lost-writes.yaml');
     const result = await run(project, readFileSync(lesson, 'utf8'));
     expect(unpassed(result)).toEqual([]);

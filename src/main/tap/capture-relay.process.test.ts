@@ -1,4 +1,4 @@
-/** Compares a tap's counts of real programs with their own. */
+/** Compares a tap's request counts with the requests that real programs sent. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import http2 from 'node:http2';
@@ -24,7 +24,7 @@ async function served(server: Server): Promise<CaptureRelay> {
 }
 
 test(
-  'Redis: commands one by one and together, errors among them, and who waits for work',
+  "Redis: single and pipelined commands, errors, and blocking commands",
   { tags: ['redis'] },
   async () => {
     const port = await freePort();
@@ -54,7 +54,7 @@ test(
   },
 );
 
-test('PostgreSQL: log-in, queries of both kinds, errors, and long answers', { tags: ['postgres'] }, async () => {
+test("PostgreSQL: login, simple and extended queries, errors, and large responses", { tags: ['postgres'] }, async () => {
   const postgres = await TestPostgres.create();
   onTestFinished(() => postgres.remove());
   await postgres.start();
@@ -74,7 +74,7 @@ test('PostgreSQL: log-in, queries of both kinds, errors, and long answers', { ta
   expect(overheard.take()).toEqual([none]);
 });
 
-test('gRPC: calls fail by what comes behind their answers, where it is the server’s fault', async () => {
+test("gRPC: a call fails if its trailers report a server error", async () => {
   const server = http2.createServer();
   server.on('stream', (stream, headers) => {
     const status = String(headers[':path']).slice(1);
@@ -94,7 +94,7 @@ test('gRPC: calls fail by what comes behind their answers, where it is the serve
   expect(overheard.take()).toEqual([{ protocol: 'http2', requests: 12, failed: 6, timed: 12 }]);
 });
 
-test.each(['TLSv1.2', 'TLSv1.3'] as const)('%s: requests on kept and on new connections', async (maxVersion) => {
+test.each(['TLSv1.2', 'TLSv1.3'] as const)("%s: requests on keep-alive and on new connections", async (maxVersion) => {
   const overheard = await served(
     https.createServer({ ...SELF_SIGNED, maxVersion }, (_, response) => void response.end('hi')),
   );

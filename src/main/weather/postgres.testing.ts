@@ -16,7 +16,7 @@ export class TestPostgres {
   readonly #asUser: { uid: number; gid: number } | Record<string, never>;
   #server: ChildProcess | null = null;
 
-  /** Makes a database cluster; `start` runs it. Throws when PostgreSQL is not installed. */
+  /** Creates a database cluster, which `start` runs. Throws if PostgreSQL is not installed. */
   static async create(): Promise<TestPostgres> {
     const postgres = new TestPostgres(await freePort());
     const made = spawnSync(

@@ -78,7 +78,7 @@ async function mirrored(cluster: string, city: string, count: number): Promise<R
 }
 
 describe('the mirror', () => {
-  test('makes its schema, copies what is stored in the order of storing, and gives the history back', async () => {
+  test("creates its schema, copies records in storage order, and returns the history", async () => {
     let storedAtMs = Date.now();
     for (const n of [5, 3, 9]) {
       const at = `2026-03-26T00:0${n}:00Z`;
@@ -102,7 +102,7 @@ describe('the mirror', () => {
     expect(await mirror.history('nowhere')).toBeNull();
   });
 
-  test('copies each version exactly once, also over restarts of the panel', async () => {
+  test("copies each version exactly once, even across panel restarts", async () => {
     const mirror = await mirrorOf('versions');
     put('rome', 1, 10);
     await mirrored('versions', 'rome', 1);
@@ -122,7 +122,7 @@ describe('the mirror', () => {
     await expect.poll(() => again.status.mirrored).toBe(before + 1);
   });
 
-  test('of two panels on one database copies each version once', async () => {
+  test("copies each version once when two panels share a database", async () => {
     putMany('lima', 0, 300);
     const both = await Promise.all([mirrorOf('shared'), mirrorOf('shared')]);
     const copied = await mirrored('shared', 'lima', 300);
@@ -131,7 +131,7 @@ describe('the mirror', () => {
     expect(await rowsOf('shared', 'lima')).toHaveLength(300);
   });
 
-  test('waits while the records cannot be read, which is no trouble of the database', async () => {
+  test("waits while the record store is unavailable, without reporting a database error", async () => {
     records.away = true;
     put('dakar', 1);
     const mirror = await mirrorOf('away');
@@ -140,7 +140,7 @@ describe('the mirror', () => {
     expect(await mirrored('away', 'dakar', 1)).toHaveLength(1);
   });
 
-  test('leaves out what is no weather', async () => {
+  test("skips values that are not weather records", async () => {
     records.put('weather/paris/notes', 'rain, I think');
     put('paris', 1);
     const mirror = await mirrorOf('odd');
@@ -149,7 +149,7 @@ describe('the mirror', () => {
   });
 });
 
-test('a record that the database refuses is left out and named, and all others are copied', async () => {
+test("skips and reports records that the database rejects, and copies all others", async () => {
   const cluster = 'refused';
   putMany('minsk', 0, 5);
   const at = '2026-03-26T01:00:00Z';
@@ -165,7 +165,8 @@ test('a record that the database refuses is left out and named, and all others a
   await expect.poll(() => mirror.status).toMatchObject({ state: 'mirroring', trouble: null });
   const { leftOut } = mirror.status;
   expect(leftOut).toMatchObject({ key: expect.stringMatching(/minsk|long/), reason: expect.any(String) });
-  // After reconnecting they are read and rejected again. The second record arrives in a separate round.
+  // After reconnecting, the mirror reads the rejected records again, and must not count them twice. The second new
+  // record arrives in a separate round.
   await postgres.stop();
   await expect.poll(() => mirror.status.state).toBe('lost');
   await postgres.start();
@@ -177,8 +178,8 @@ test('a record that the database refuses is left out and named, and all others a
   expect(mirror.status.leftOut?.count).toBe(leftOut?.count);
 });
 
-describe('when the database goes away', () => {
-  test('records go on, and the mirror catches up in order when it is back', async () => {
+describe("when the database is unavailable", () => {
+  test("record writes continue, and the mirror catches up in order afterwards", async () => {
     const mirror = await mirrorOf('stops');
     put('cairo', 0);
     await mirrored('stops', 'cairo', 1);
@@ -193,7 +194,7 @@ describe('when the database goes away', () => {
     expect(mirror.status).toMatchObject({ state: 'mirroring', trouble: null });
   });
 
-  test('in the middle of copying, by a crash, nothing is lost and nothing doubled', async () => {
+  test("a crash during copying loses and duplicates nothing", async () => {
     putMany('quito', 0, 1_200);
     await mirrorOf('crash');
     await expect
@@ -207,7 +208,7 @@ describe('when the database goes away', () => {
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  test('or was never there, only its state says so', async () => {
+  test("an unreachable address only sets the state to lost", async () => {
     const mirror = await mirrorOf('nowhere');
     await mirror.use('postgres://nobody@127.0.0.1:1/nothing');
     await expect.poll(() => mirror.status).toMatchObject({ state: 'lost', database: '127.0.0.1:1/nothing' });
@@ -216,7 +217,7 @@ describe('when the database goes away', () => {
   });
 });
 
-test('the tables are made once, by several at once', async () => {
+test("concurrent clients can create the tables without conflict", async () => {
   await rows('CREATE DATABASE shared');
   const shared = postgres.url.replace(/postgres$/, 'shared');
   const opened = await Promise.all(Array.from({ length: 3 }, () => PostgresDatabase.open(shared, () => {})));

@@ -20,17 +20,20 @@ const namesIn = (text: string): string[] => {
 
 const all = Object.entries(messages);
 
-test('every language wants the values that English wants', () => {
+test("every translation uses the same placeholders as English", () => {
   const strange = all.filter(([, texts]) => new Set(texts.map((text) => namesIn(text).join())).size > 1);
   expect(strange.map(([key]) => key)).toEqual(['error.todo']);
 });
 
-test('no message is empty or has a straight apostrophe, which would quote in ICU', () => {
+test("no message is empty or has a straight apostrophe, which is an escape character in ICU", () => {
   expect(all.filter(([, texts]) => texts.some((text) => text.trim() === '' || text.includes("'")))).toEqual([]);
 });
 
 describe('glossary', () => {
-  /** "Copy" the verb (clipboard, images) and "answer" the noun of a lesson's question are standard, so they pass. */
+  /**
+   * "Copy" as a verb (clipboard, images) and "answer" as a noun (of a lesson's question) are standard, so they are
+   * allowed.
+   */
   const BANNED = [
     /\b(?:panels?|engines?|mend(?:s|ed)?|time-outs?|look-ups?|under way|pictures?|beats?)\b/i,
     /\bcopies\b|(?:\b(?:a|no|one|any|every|other|the|damaged)|#) copy\b/i,
@@ -52,7 +55,7 @@ describe('glossary', () => {
 });
 
 describe('translate', () => {
-  test('fills values in and counts', () => {
+  test("fills in placeholders and selects plural forms", () => {
     expect(translator(messages, 'en')('bulk.selected', { count: 1 })).toBe('1 node selected');
     expect(translator(messages, 'fr')('bulk.selected', { count: 3 })).toBe('3 nœuds sélectionnés');
     expect(translator(messages, 'es')('action.select-node', { node: 'worker-1' })).toBe('Seleccionar worker-1');
@@ -64,4 +67,4 @@ test.each([
   [['es-MX'], 'es'],
   [['ja'], 'en'],
   [[], 'en'],
-])('of %j we speak %s', (preferred, expected) => expect(preferredLanguage(preferred)).toBe(expected));
+])("the preferred languages %j select %s", (preferred, expected) => expect(preferredLanguage(preferred)).toBe(expected));

@@ -8,16 +8,16 @@ const shown = (text: string): string =>
 
 test.each([
   ['a progress bar keeps its last state', '10 %\r50 %\r100 %', '100 %'],
-  ['what a shorter text leaves of a longer one stays, as in a terminal', '100 %\r5', '500 %'],
-  ['unless the line is erased', '100 %\r\u001B[K5 %', '5 %'],
-  ['backspaces and moves', 'abc\b\bX\u001B[1GY\u001B[2CZ', 'YXcZ'],
+  ['a shorter text overwrites only the start of a longer one', '100 %\r5', '500 %'],
+  ['erasing the line removes the old text', '100 %\r\u001B[K5 %', '5 %'],
+  ['backspaces and cursor movements', 'abc\b\bX\u001B[1GY\u001B[2CZ', 'YXcZ'],
   ['titles and links are left out', '\u001B]0;title\u0007a\u001B]8;;http://x\u001B\\link\u001B]8;;\u001B\\', 'alink'],
-  ['signs beyond the first plane are one sign', 'a🙂\rb', 'b🙂'],
+  ['a surrogate pair takes one cell', 'a🙂\rb', 'b🙂'],
 ])('%s', (_, text, expected) => {
   expect(shown(text)).toBe(expected);
 });
 
-test('colours become those of the theme', () => {
+test("ANSI colours map to theme colours", () => {
   const colours = (text: string) => terminalLine(text).map(({ text, colour }) => [text, colour]);
   expect(colours('\u001B[31mred\u001B[0m plain \u001B[1;92mgreen')).toEqual([
     ['red', 'error'],
@@ -31,7 +31,7 @@ test('colours become those of the theme', () => {
   ]);
 });
 
-test('text cannot turn the direction of what follows', () => {
+test("bidi control characters are escaped", () => {
   expect(escapeBidi('\u202Etxt.exe')).toBe('[U+202E]txt.exe');
   expect(shown('\u202Etxt.exe')).toBe('[U+202E]txt.exe');
 });

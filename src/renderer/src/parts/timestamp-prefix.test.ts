@@ -16,14 +16,14 @@ test.each([
 });
 
 test.each([
-  ['another time than that of the line', '2026-05-03T09:07:00Z next run'],
-  ['no time', 'ready at 2026-05-03T12:00:01Z'],
+  ['a timestamp far from the time of the line', '2026-05-03T09:07:00Z next run'],
+  ['a timestamp later in the line', 'ready at 2026-05-03T12:00:01Z'],
 ])('%s stays', (_, line) => {
   expect(rest(line)).toBe(line);
   expect(rest('2026-05-03T12:00:01Z up', null)).toBe('2026-05-03T12:00:01Z up');
 });
 
-test('colours stay where they were', () => {
+test("removing the prefix preserves the styles of the remaining text", () => {
   const piece = (text: string, isBold = false) => ({ text, isBold, colour: null });
   expect(withoutPrefix([piece('12:0'), piece('0 INFO', true), piece(' up')], 6)).toEqual([
     piece('INFO', true),

@@ -10,7 +10,7 @@ const silentClient = (): Client => ({
   close: () => {},
 });
 
-test('what a page follows comes from whatever feeds the window, and from no other any more', () => {
+test("a page feed switches to the new client, and its old subscription is aborted", () => {
   vi.stubGlobal('reportError', vi.fn());
   const [panel, recording] = [silentClient(), silentClient()];
   const feed = vi.fn(async () => {});

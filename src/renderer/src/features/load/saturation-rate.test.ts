@@ -25,18 +25,18 @@ const second = (at: number, offered: number, latencyMs: number, failed = 0): Loa
   ready: null,
 });
 
-test('the rate at which it gives way is the first of three bad seconds, slow or failing', () => {
+test("the saturation rate is the rate in the first of three consecutive slow or failing seconds", () => {
   const rising = [100, 200, 300, 400, 500, 600].map((rate, at) => second(at, rate, rate >= 400 ? 900 : 20));
   expect(saturationRate(rising)).toBe(400);
   const failing = [100, 200, 300, 400].map((rate, at) => second(at, rate, 20, rate >= 200 ? 10 : 0));
   expect(saturationRate(failing)).toBe(200);
 });
 
-test('one slow second is not the end, and a target that keeps up has none', () => {
+test("a single slow second is not saturation", () => {
   expect(saturationRate([second(0, 100, 20), second(1, 200, 900), second(2, 300, 20), second(3, 400, 20)])).toBeNull();
 });
 
-test('a target that no longer answers has given way, also when the run was stopped before any timeout', () => {
+test("an unresponsive target is saturated, even if the run stopped before any timeout", () => {
   const rows = [100, 200, 300, 400, 500].map((rate, at) => second(at, rate, 20));
   const silent = rows.map((row) => (row.second < 2 ? row : { ...row, ok: 0, intended: [] }));
   expect(saturationRate(silent)).toBe(300);
