@@ -65,6 +65,11 @@ test.each([
   ['was never measured', faultEvents([]), 'its effect was not measured'],
   ['met no traffic', faultEvents([passed(0, 0)]), 'its effect was not measured'],
   ['let packets through', faultEvents([passed(0, 20), passed(5, 20)]), 'its effect was not measured'],
+  [
+    'dropped far fewer packets than requested',
+    faultEvents([{ subject: 'a→b', quantity: 'loss', asked: 0.5, found: 0.01, ok: false, of: 1_000 }]),
+    'its effect was not measured',
+  ],
   ['was healed by the user', faultEvents([passed(0, 20)], { reason: 'healed' }), 'ended from outside'],
   ['vanished with its system', faultEvents([passed(0, 20)], null), 'ended from outside'],
   ['failed', faultEvents([passed(0, 20)], { reason: 'failed', why: 'no tap' }), 'the fault failed: no tap'],
@@ -79,13 +84,13 @@ test.each([
 test.each([
   [{ unrecovered: ['a'] }, 'a did not become ready again'],
   [{ guarantees: [kept(8_000)] }, 'No write was acknowledged before the fault of step 1 ended'],
-])("a guarantee is inconclusive with %j", (change, reason) => {
+])('a guarantee is inconclusive with %j', (change, reason) => {
   const { judged, guarantees } = conclude(scenario, { ...RUN, ...change });
   expect(overallVerdict(judged)).toBe('inconclusive');
   expect(guarantees).toMatchObject([{ verdict: 'unknown', reason: expect.stringContaining(reason) }]);
 });
 
-test("measurements from a halted run do not pass", () => {
+test('measurements from a halted run do not pass', () => {
   const [errors] = conclude(scenario, { ...RUN, halt: 'failure' }).judged;
   expect(errors).toMatchObject({ verdict: 'inconclusive', reason: 'cut-short' });
 });

@@ -26,11 +26,10 @@ export function whyUnconfirmed(
 }
 
 /**
- * Whether a measurement shows that the fault had an effect. It does if it matches the fault's size (`ok`), or if at
- * least one message was affected. `of` is the number of messages that the fault could have affected.
+ * Whether a measurement shows that the fault had an effect. `of` is the number of messages that the fault could have
+ * affected. If they are too few to check the fault's size, `ok` is null, and one affected message is enough.
  */
-const showsEffect = ({ ok, of, found }: Measure): boolean =>
-  of !== 0 && (ok === true || (of !== undefined && (found ?? 0) > 0));
+const showsEffect = ({ ok, of, found }: Measure): boolean => of !== 0 && (ok ?? (of !== undefined && (found ?? 0) > 0));
 
 /** Whether messages got through although the fault should have blocked them all. */
 const isLeak = ({ quantity, asked, ok }: Measure): boolean => quantity === 'passed' && asked === 0 && ok === false;
