@@ -36,9 +36,10 @@ export const ofType = <Type extends Payload['type']>(events: readonly FailureEve
 
 /**
  * The causes of death that apply to nodes that Orrery runs. The other causes apply only to external programs, which do
- * not always send heartbeats.
+ * not always send heartbeats. `replaced` is left out too: it follows every restart, even of a cluster that was stopped
+ * on purpose.
  */
-const OWN_DEATH_CAUSES: ReadonlySet<DeathCause> = new Set(['engine', 'phi-and-probe', 'replaced'] as const);
+const OWN_DEATH_CAUSES: ReadonlySet<DeathCause> = new Set(['engine', 'phi-and-probe'] as const);
 
 /** The node whose death an event reports; null for other events, and for a node that was removed on purpose. */
 export function deadNodeOf(event: JournalEvent): string | null {

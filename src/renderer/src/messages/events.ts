@@ -162,6 +162,11 @@ export const events = {
     '{node} suspect (dernier battement {silent} plus tôt)',
     '{node} sospechoso (último latido {silent} antes)',
   ],
+  'event.member-replaced': [
+    '{node} rejoined after a restart',
+    '{node} est revenu après un redémarrage',
+    '{node} se reincorporó tras un reinicio',
+  ],
   'event.member-dead': [
     '{node} declared dead: {cause}',
     '{node} déclaré mort : {cause}',

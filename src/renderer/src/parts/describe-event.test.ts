@@ -6,8 +6,8 @@ import { describeEvent } from './describe-event.ts';
 
 const told = (body: JournalBody) => describeEvent({ body });
 
-describe("event descriptions", () => {
-  test("a killed node is an error that links to the node", () => {
+describe('event descriptions', () => {
+  test('a killed node is an error that links to the node', () => {
     expect(told({ type: 'node-exited', node: 'worker-2', cause: 'killed', exitCode: 137, atMs: 0 })).toEqual({
       text: 'worker-2 killed, exit code 137',
       node: 'worker-2',
@@ -16,17 +16,17 @@ describe("event descriptions", () => {
     });
   });
 
-  test("an unobserved exit has no exit code", () => {
+  test('an unobserved exit has no exit code', () => {
     const unseen = { type: 'node-exited', node: 'worker-2', cause: 'unknown', exitCode: -1, atMs: 0 } as const;
     expect(told(unseen)?.text).toBe('worker-2 ended, reason unknown');
     expect(told({ ...unseen, cause: 'removed' })?.text).toBe('worker-2 removed');
   });
 
-  test("a deliberately removed node has the plain tone", () => {
+  test('a deliberately removed node has the plain tone', () => {
     expect(told({ type: 'node-exited', node: 'worker-2', cause: 'removed', exitCode: 0, atMs: 0 })?.tone).toBe('plain');
   });
 
-  test("a monitor event is described from its own fields", () => {
+  test('a monitor event is described from its own fields', () => {
     const event = { type: 'member-suspect', node: 'datanode-1', incarnation: 7, phi: 8.31, silentMs: 2_640 } as const;
     expect(told({ type: 'monitor-event', monitor: 'headnode', hlc: '1', event })).toMatchObject({
       text: 'datanode-1 suspect: silent for 2.64 s, φ 8.3',
@@ -34,13 +34,13 @@ describe("event descriptions", () => {
     });
   });
 
-  test("a repair from an older journal keeps its free-text reason", () => {
+  test('a repair from an older journal keeps its free-text reason', () => {
     const old = { type: 'repair-abandoned', shard: 3, to: 'datanode-2', repair: 'r1', reason: 'worker-1 is dead' };
     const event = old as unknown as MonitorEvent;
     expect(told({ type: 'monitor-event', monitor: 'headnode', hlc: '1', event })?.text).toContain('worker-1 is dead');
   });
 
-  test("a rebalancing transfer has the plain tone, and a repair has the warning tone", () => {
+  test('a rebalancing transfer has the plain tone, and a repair has the warning tone', () => {
     const toneOf = (code: 'rebalanced' | 'short') => {
       const event = { type: 'repair-started', shard: 3, from: 'a', to: 'b', repair: 'r1', reason: { code } } as const;
       return told({ type: 'monitor-event', monitor: 'headnode', hlc: '1', event })?.tone;
@@ -48,7 +48,7 @@ describe("event descriptions", () => {
     expect([toneOf('rebalanced'), toneOf('short')]).toEqual(['plain', 'retry']);
   });
 
-  test("a request event links to the request", () => {
+  test('a request event links to the request', () => {
     const request = {
       id: 'r1',
       kind: 'calculate',
@@ -67,7 +67,7 @@ describe("event descriptions", () => {
     });
   });
 
-  test("a periodic monitor snapshot has no description", () => {
+  test('a periodic monitor snapshot has no description', () => {
     expect(told({ type: 'monitor-picture', monitor: 'master', members: [], views: [] })).toBeNull();
   });
 });
@@ -83,12 +83,19 @@ describe.each([
 
   test.each([
     ['engine', 'the runtime reported its exit'],
-    ['replaced', 'replaced by a new incarnation'],
     ['health-check', 'its health check failed'],
     ['silence', 'heartbeat timeout'],
     ['hung-up', 'its connection was closed'],
   ] as const)('a death by %s does not cite φ', (cause, text) => {
     expect(textOf({ type: 'member-dead', ...base, cause })).toBe(`${node} declared dead: ${text}`);
+  });
+
+  test('a restart is not shown as a failure, because every node of a kept cluster restarts', () => {
+    const event = { type: 'member-dead', ...base, cause: 'replaced' } as const;
+    expect(told({ type: 'monitor-event', monitor, hlc: '1', event })).toMatchObject({
+      tone: 'plain',
+      text: `${node} rejoined after a restart`,
+    });
   });
 
   test('a death by silence cites φ and the probe', () => {
@@ -97,7 +104,7 @@ describe.each([
     );
   });
 
-  test("a suspicion cites silence only at or above the threshold", () => {
+  test('a suspicion cites silence only at or above the threshold', () => {
     const suspect = { type: 'member-suspect', ...base, judged } as const;
     expect(textOf({ ...suspect, phi: 7.9 })).toBe(`${node} suspect: its connection was closed`);
     expect(textOf({ ...suspect, phi: 8 })).toBe(`${node} suspect: silent for 619 ms, φ 8.0`);

@@ -258,6 +258,7 @@ function describeMember(event: MonitorEvent): EventText | null {
     case 'stop-requested':
       return describe('retry', event.type);
     case 'member-dead':
+      if (event.cause === 'replaced') return describe('plain', 'member-replaced');
       if (event.cause === 'phi-and-probe') return describe('error', 'member-dead-silent');
       return describe('error', event.type, { cause: t(`verdict.cause.${event.cause}`) });
     case 'disk-trouble':
