@@ -83,7 +83,7 @@ function Phase() {
 }
 
 function RunningFor({ sinceMs }: { sinceMs: number }) {
-  const minutes = Math.floor((useNowMs(60_000) - sinceMs) / 60_000);
+  const minutes = Math.floor((useNowMs(10_000) - sinceMs) / 60_000);
   if (minutes < 1) return null;
   const text = minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
   return <span className={`dim ${styles['spare']}`}>{t('age.since', { age: text })}</span>;

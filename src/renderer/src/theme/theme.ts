@@ -44,6 +44,7 @@ export const cssVariables: CSSVariablesResolver = () => {
     '--mantine-color-default-border': 'var(--line-strong)',
     '--mantine-color-error': 'var(--error)',
     '--mantine-color-red-outline': 'var(--error)',
+    '--mantine-color-red-light-color': 'var(--error)',
     '--mantine-color-anchor': 'var(--accent)',
     '--mantine-primary-color-filled': 'var(--accent)',
     '--mantine-primary-color-filled-hover': 'var(--accent)',

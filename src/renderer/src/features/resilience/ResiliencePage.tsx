@@ -156,8 +156,11 @@ function BaselineButtons({ report }: { report: ResilienceReport }) {
   );
 }
 
-/** Progress bar and Stop button. `done` counts the finished checks, and `of` all of them. */
-function Running({ progress: { step, done, of, leftMs } }: { progress: ResilienceProgress }) {
+/** Progress bar and Stop button. */
+function Running({ progress: { step, report, leftMs } }: { progress: ResilienceProgress }) {
+  // Count the table's cells. `progress.done` counts trials, and one trial can fill several cells.
+  const done = report?.rows.flatMap(({ cells }) => cells).length ?? 0;
+  const of = report === undefined ? 0 : report.rows.length * report.faults.length;
   return (
     <div className="row">
       <Button variant="default" onClick={onSingleClick(stopResilience)}>
