@@ -63,7 +63,7 @@ test('concurrent writers do not mix their content', async () => {
   expect(contents()).toEqual([expect.stringMatching(/^(a{8}|b{3})$/)]);
 });
 
-test("a file that stays locked fails after the retries, and other errors fail at once", async () => {
+test('a file that stays locked fails after the retries, and other errors fail at once', async () => {
   pretendPlatform('win32');
   const missing = vi.fn<() => Promise<void>>(() => Promise.reject(failure('ENOENT')));
   await expect(retryWhileLocked(missing)).rejects.toMatchObject({ code: 'ENOENT' });
@@ -75,7 +75,7 @@ test("a file that stays locked fails after the retries, and other errors fail at
   expect(await outcome).toMatchObject({ code: 'EBUSY' });
 });
 
-test("a failed folder sync is ignored on Windows, and is an error elsewhere", async () => {
+test('a failed folder sync is ignored on Windows, and is an error elsewhere', async () => {
   const { open } = fs.promises;
   vi.spyOn(fs.promises, 'open').mockImplementation(async (name, ...rest) => {
     const handle = await open(name, ...rest);

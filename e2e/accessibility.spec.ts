@@ -4,7 +4,10 @@ import { PAGE_NAMES } from './pages/orrery-window.ts';
 import { expectAccessible, PART } from './support/accessible.ts';
 import { expectAllTexts } from './support/texts.ts';
 
-test('every page passes the accessibility checks in both themes and has no missing text', async ({ window, shared: { api } }) => {
+test('every page passes the accessibility checks in both themes and has no missing text', async ({
+  window,
+  shared: { api },
+}) => {
   // Checks twelve pages in two themes each.
   test.slow();
   const { page, calculator, record } = window;

@@ -1,7 +1,10 @@
 /** Demo traffic: on for a new user, remembered when paused, and without a trace in the cluster's data. */
 import { expect, navigate, test } from './fixtures.ts';
 
-test('a new user sees demo traffic, which stores nothing and pauses during a load test', async ({ own, openWindow }) => {
+test('a new user sees demo traffic, which stores nothing and pauses during a load test', async ({
+  own,
+  openWindow,
+}) => {
   const { panel, api } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   const { page } = window;

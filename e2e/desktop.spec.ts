@@ -108,10 +108,7 @@ test('links and recordings open in the existing window, and a cancelled save is 
   });
 });
 
-test('quitting asks for confirmation, and Enter keeps the cluster for the next start', async ({
-  own,
-  openWindow,
-}) => {
+test('quitting asks for confirmation, and Enter keeps the cluster for the next start', async ({ own, openWindow }) => {
   const { panel, report } = await own.start({ args: SMALL });
   const application = applicationOf(panel);
   const window = await openWindow(panel);

@@ -1,10 +1,7 @@
 /** Autoscaling: the number of workers, the reason for each decision, and the benefit of the standby. */
 import { expect, test } from './fixtures.ts';
 
-test('the autoscaler keeps a standby, promotes it under load and logs the reason', async ({
-  own,
-  openWindow,
-}) => {
+test('the autoscaler keeps a standby, promotes it under load and logs the reason', async ({ own, openWindow }) => {
   const { panel, api } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   await window.open('Autoscaling');

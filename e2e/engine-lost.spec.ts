@@ -6,7 +6,10 @@ import { containersOf, docker } from './support/docker.ts';
 
 const ENGINE = '/var/run/docker.sock';
 
-test('the window reports a Docker outage, keeps the graph, and recovers afterwards @docker', async ({ own, openWindow }) => {
+test('the window reports a Docker outage, keeps the graph, and recovers afterwards @docker', async ({
+  own,
+  openWindow,
+}) => {
   const socket = new CutSocket(path.join(own.home, 'docker.sock'), ENGINE);
   await socket.restore();
   try {

@@ -28,7 +28,9 @@ async function expectAllPagesReadable(page: Page): Promise<void> {
   await expect(page.getByTestId('fault-bar'), 'the fault is still active').toBeVisible();
 }
 
-test('the check finds each kind of defect, and accepts deliberate overlaps and clipping', async ({ window: { page } }) => {
+test('the check finds each kind of defect, and accepts deliberate overlaps and clipping', async ({
+  window: { page },
+}) => {
   await watchCanvasText(page);
   const defectsOf = async (html: string, draw: [text: string, x: number][] = []): Promise<string[]> => {
     await page.evaluate(

@@ -1,7 +1,10 @@
 /** Request latency, the trace of a slow request, and the events at that time. */
 import { expect, test } from './fixtures.ts';
 
-test('a request links to its trace, and a chart point to the events at that time', async ({ window, shared: { api } }) => {
+test('a request links to its trace, and a chart point to the events at that time', async ({
+  window,
+  shared: { api },
+}) => {
   const { page, latency, calculator } = window;
   await api.calculate('6 * 7');
   await window.open('Topology');

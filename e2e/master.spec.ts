@@ -1,10 +1,7 @@
 /** Failure of the master. */
 import { expect, test } from './fixtures.ts';
 
-test('a killed master restarts with its tasks, unless it is held down', async ({
-  own,
-  openWindow,
-}) => {
+test('a killed master restarts with its tasks, unless it is held down', async ({ own, openWindow }) => {
   const { panel, report, api } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
   const window = await openWindow(panel);
   const { topology, inspector, calculator, timeline } = window;

@@ -4,10 +4,7 @@ import { expect, navigate, test } from './fixtures.ts';
 
 test.afterEach(({ tab }) => tab?.renew());
 
-test('aborted requests for the page, its script and the session key are retried', async ({
-  window,
-  shared,
-}) => {
+test('aborted requests for the page, its script and the session key are retried', async ({ window, shared }) => {
   const { page } = window;
   const asked: string[] = [];
   const isFirst = (url: string): boolean => {

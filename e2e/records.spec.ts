@@ -32,10 +32,7 @@ test('a record stays readable when a datanode is killed, and regains its replica
   }).toPass();
 });
 
-test('the Records page lists a record with its replicas, and deletes it', async ({
-  window,
-  shared: { api },
-}) => {
+test('the Records page lists a record with its replicas, and deletes it', async ({ window, shared: { api } }) => {
   await api.put('fruit/apple', 'red');
   await window.open('Records');
   await window.records.refresh.click();
@@ -67,9 +64,7 @@ test('Go to key stays within the typed prefix', async ({ window, shared: { api }
   await expect(window.records.row('went/cherry')).toBeHidden();
 });
 
-test('an invalid key shows an error, and the copied curl command reads the record @curl', async ({
-  window,
-}) => {
+test('an invalid key shows an error, and the copied curl command reads the record @curl', async ({ window }) => {
   const { record } = window;
   const put = record.form.getByRole('button', { name: 'Put' });
   await record.form.getByRole('textbox', { name: 'Key' }).fill('k'.repeat(600));
@@ -87,10 +82,7 @@ test('an invalid key shows an error, and the copied curl command reads the recor
   expect(stdout.slice(stdout.indexOf('\r\n\r\n') + 4)).toBe('quotes \' and " too');
 });
 
-test('a record is read, conditionally written, verified, deleted and restored', async ({
-  window,
-  shared: { api },
-}) => {
+test('a record is read, conditionally written, verified, deleted and restored', async ({ window, shared: { api } }) => {
   const { records } = window;
   await window.open('Records');
   await records.create('desk/lamp', '{"on":true}');
@@ -124,7 +116,9 @@ test('a record is read, conditionally written, verified, deleted and restored', 
   expect(await api.get('desk/lamp')).toMatchObject({ value: 'dimmed', version: '"5"' });
 });
 
-test('a dead datanode’s shards become under-replicated and are repaired, with each step explained', async ({ window }) => {
+test('a dead datanode’s shards become under-replicated and are repaired, with each step explained', async ({
+  window,
+}) => {
   const { records, inspector, topology } = window;
   await window.open('Records');
   await records.showShards();

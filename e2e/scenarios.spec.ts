@@ -15,7 +15,10 @@ lesson:
   en: { name: My own lesson, predict: Is it noticed?, choices: ['No', 'Yes'], explain: Its heartbeats are missing. }
 `;
 
-test('the running system is saved as a scenario; a scenario is predicted, run and explained', async ({ own, openWindow }) => {
+test('the running system is saved as a scenario; a scenario is predicted, run and explained', async ({
+  own,
+  openWindow,
+}) => {
   const { panel } = await own.start({ args: ['--workers', '2', '--datanodes', '1'] });
   const window = await openWindow(panel);
   const { page } = window;

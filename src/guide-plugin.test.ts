@@ -17,7 +17,7 @@ test('every link in the guide leads to one of its files', () => {
   expect(broken).toEqual([]);
 });
 
-test("the guide is the same when paths use backslashes", () => {
+test('the guide is the same when paths use backslashes', () => {
   const expected = guideFiles();
   const nested = expected.filter(({ fileName }) => /^guide\/[^/]+\/[^/]+\.html$/.test(fileName));
   expect(nested.length).toBeGreaterThan(0);

@@ -7,7 +7,7 @@ const steps = fc.array(
   { maxLength: 600 },
 );
 
-test("has the same entries as a Map, in the same order", () => {
+test('has the same entries as a Map, in the same order', () => {
   fc.assert(
     fc.property(steps, (all) => {
       const map = new ChurnMap<number, number>();
@@ -31,7 +31,7 @@ test("has the same entries as a Map, in the same order", () => {
   );
 });
 
-test("iteration skips an entry that is deleted meanwhile, even after heavy churn", () => {
+test('iteration skips an entry that is deleted meanwhile, even after heavy churn', () => {
   const map = new ChurnMap<number, string>();
   for (let n = 0; n < 1_000; n++) {
     map.set(n, 'old');

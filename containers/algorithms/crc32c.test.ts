@@ -12,7 +12,7 @@ test.each([
   expect(crc32c(bytes)).toBe(expected);
 });
 
-test("any flipped bit changes the checksum", () => {
+test('any flipped bit changes the checksum', () => {
   const bytes = new TextEncoder().encode('a record');
   const before = crc32c(bytes);
   for (let bit = 0; bit < bytes.length * 8; bit++) {

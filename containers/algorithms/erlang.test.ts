@@ -27,7 +27,7 @@ describe('erlangC', () => {
     expect(erlangC(servers, load)).toBeCloseTo(waits, 3);
   });
 
-  test("adding a server never raises the probability of waiting", () => {
+  test('adding a server never raises the probability of waiting', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 200 }), fc.double({ min: 0, max: 200, noNaN: true }), (servers, load) => {
         expect(erlangC(servers + 1, load)).toBeLessThanOrEqual(erlangC(servers, load) + 1e-12);
@@ -36,7 +36,7 @@ describe('erlangC', () => {
   });
 });
 
-test("lateRatio matches the closed form of M/M/n for exponential service times", () => {
+test('lateRatio matches the closed form of M/M/n for exponential service times', () => {
   const [ratePerS, meanMs, servers, thresholdMs] = [50, 100, 7, 400];
   const mu = 1 / meanMs;
   const theta = servers * mu - ratePerS / 1_000;
@@ -62,13 +62,13 @@ describe('serversNeeded', () => {
     expect(serversNeeded(ratePerS, service, thresholdMs)).toBe(servers);
   });
 
-  test("returns null when the service time alone exceeds the threshold", () => {
+  test('returns null when the service time alone exceeds the threshold', () => {
     expect(lateWithoutQueueing(exponential(200), 500)).toBeGreaterThan(0.05);
     expect(serversNeeded(1, exponential(200), 500)).toBeNull();
     expect(serversNeeded(1, constant(501), 500)).toBeNull();
   });
 
-  test("returns the smallest count that meets the threshold", () => {
+  test('returns the smallest count that meets the threshold', () => {
     fc.assert(
       fc.property(fc.double({ min: 0.1, max: 300, noNaN: true }), fc.integer({ min: 1, max: 150 }), (rate, meanMs) => {
         const service = exponential(meanMs);
@@ -81,7 +81,7 @@ describe('serversNeeded', () => {
   });
 });
 
-test("rateSustained is the rate above which another server is needed", () => {
+test('rateSustained is the rate above which another server is needed', () => {
   const service = exponential(100);
   const rate = rateSustained(service, 5, 500);
   expect(serversNeeded(rate * 0.98, service, 500)).toBe(5);

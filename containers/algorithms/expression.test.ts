@@ -67,7 +67,7 @@ describe('expressions', () => {
     ['10**309', 'failed: overflow'],
     ['(-8)**(1/3)', 'failed: this power has no real value'],
     [`${'('.repeat(101)}1${')'.repeat(101)}`, 'failed: nested deeper'],
-  ])("%s gives %s", (text, expected) => {
+  ])('%s gives %s', (text, expected) => {
     expect(compute(text)).toContain(expected);
   });
 
@@ -93,7 +93,7 @@ describe('expressions', () => {
     ['1,000 * 2', '1,000 can be read in two ways'],
     ['1+1; process.exit()', 'holds a character'],
     ['1'.repeat(EXPRESSION_LENGTH_MAX + 1), 'longer than'],
-  ])("%j is rejected: %s", (text, expected) => {
+  ])('%j is rejected: %s', (text, expected) => {
     expect(compute(text)).toMatch(/^refused: /);
     expect(compute(text)).toContain(expected);
   });
@@ -123,7 +123,7 @@ describe('expressions', () => {
     );
   });
 
-  test("never throws or hangs on random input", () => {
+  test('never throws or hangs on random input', () => {
     const alphabet = fc.constantFrom(...'0123456789+-*/(). '.split(''));
     fc.assert(
       fc.property(fc.string({ unit: alphabet, maxLength: 60 }), (text) => {

@@ -33,12 +33,12 @@ describe('histogram', () => {
     }
   });
 
-  test("clamps NaN, negative and infinite values", () => {
+  test('clamps NaN, negative and infinite values', () => {
     expect([Number.NaN, -1, 0, 0.4].map(bucketOf)).toEqual([0, 0, 0, 0]);
     expect(bucketOf(Number.POSITIVE_INFINITY)).toBe(bucketOf(2 ** 36 - 1));
   });
 
-  test("computes the same quantiles as a sorted list, within the width of a bucket", () => {
+  test('computes the same quantiles as a sorted list, within the width of a bucket', () => {
     fc.assert(
       fc.property(
         fc.array(value, { minLength: 1, maxLength: 60 }),

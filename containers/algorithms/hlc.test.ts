@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { Hlc, formatHlc, HLC_AHEAD_MS_MAX, parseHlc } from './hlc.ts';
 
 describe('hybrid logical clock', () => {
-  test("increases even if wall time stands still or goes back", () => {
+  test('increases even if wall time stands still or goes back', () => {
     const hlc = new Hlc('a');
     const stamps = [hlc.tick(100), hlc.tick(100), hlc.tick(90), hlc.tick(101)];
     expect([...stamps].sort()).toEqual(stamps);
@@ -11,7 +11,7 @@ describe('hybrid logical clock', () => {
     expect(parseHlc(stamps[3] ?? '')).toEqual({ wallMs: 101, counter: 0, node: 'a' });
   });
 
-  test("timestamps sort as strings in the same order as their parts", () => {
+  test('timestamps sort as strings in the same order as their parts', () => {
     const parts = fc.record({
       wallMs: fc.nat({ max: 2 ** 48 - 1 }),
       counter: fc.nat({ max: 0xffff }),
@@ -27,7 +27,7 @@ describe('hybrid logical clock', () => {
     );
   });
 
-  test("rejects a timestamp too far ahead and keeps its own time", () => {
+  test('rejects a timestamp too far ahead and keeps its own time', () => {
     const hlc = new Hlc('a');
     const before = hlc.tick(1_000);
     const far = formatHlc({ wallMs: 1_000 + HLC_AHEAD_MS_MAX + 1, counter: 0, node: 'b' });
@@ -37,7 +37,7 @@ describe('hybrid logical clock', () => {
     expect(parseHlc(hlc.receive(near, 1_000))).toEqual({ wallMs: 1_000 + HLC_AHEAD_MS_MAX, counter: 8, node: 'a' });
   });
 
-  test("rejects malformed timestamps", () => {
+  test('rejects malformed timestamps', () => {
     for (const bad of ['', 'x', '0000000000640000', '000000000064000g@a', '0000000000640000@']) {
       expect(() => parseHlc(bad)).toThrow(expect.objectContaining({ code: 'bad-request' }));
     }
@@ -48,12 +48,12 @@ describe('hybrid logical clock', () => {
     expect(parseHlc(hlc.tick(5))).toEqual({ wallMs: 6, counter: 0, node: 'a' });
   });
 
-  test("continues after its last timestamp from before a restart", () => {
+  test('continues after its last timestamp from before a restart', () => {
     const last = formatHlc({ wallMs: 9_000, counter: 3, node: 'a' });
     expect(new Hlc('a', last).tick(10) > last).toBe(true);
   });
 
-  test("preserves causal order among nodes with skewed clocks, and stays within the skew", () => {
+  test('preserves causal order among nodes with skewed clocks, and stays within the skew', () => {
     const nodes = ['a', 'b', 'c', 'd'];
     const skews = fc.array(fc.integer({ min: -200, max: 200 }), { minLength: 4, maxLength: 4 });
     const moves = fc.array(

@@ -69,40 +69,40 @@ function randomHistory(random: SeededRandom): RegisterOperation[] {
 }
 
 describe('linearizability', () => {
-  test("a read sees the preceding write, and may miss a concurrent one", () => {
+  test('a read sees the preceding write, and may miss a concurrent one', () => {
     expect(verdictOf(operation(0, 1, put('a')), operation(2, 3, get('a')))).toBe('linearizable');
     expect(verdictOf(operation(0, 1, put('a')), operation(2, 9, put('b')), operation(3, 4, get('a')))).toBe(
       'linearizable',
     );
   });
 
-  test("a stale read after a completed write is a violation", () => {
+  test('a stale read after a completed write is a violation', () => {
     expect(verdictOf(operation(0, 1, put('a')), operation(2, 3, put('b')), operation(4, 5, get('a')))).toBe(
       'violation',
     );
     expect(verdictOf(operation(0, 1, put('a')), operation(2, 3, get(null)))).toBe('violation');
   });
 
-  test("two reads may not go back in time during a concurrent write", () => {
+  test('two reads may not go back in time during a concurrent write', () => {
     expect(verdictOf(operation(0, 9, put('a')), operation(1, 2, get('a')), operation(3, 4, get(null)))).toBe(
       'violation',
     );
   });
 
-  test("a write without a response may take effect late, or never", () => {
+  test('a write without a response may take effect late, or never', () => {
     const lost = operation(0, Infinity, { kind: 'put', value: 'a', outcome: 'info' });
     expect(verdictOf(lost, operation(5, 6, get(null)), operation(7, 8, get('a')))).toBe('linearizable');
     expect(verdictOf(lost, operation(5, 6, get('a')), operation(7, 8, get(null)))).toBe('violation');
   });
 
-  test("only one of two compare-and-sets from the same value can succeed", () => {
+  test('only one of two compare-and-sets from the same value can succeed', () => {
     const set = (value: string): RegisterInput => ({ kind: 'compare-and-set', expected: null, value, outcome: 'ok' });
     expect(verdictOf(operation(0, 5, set('a')), operation(1, 6, set('b')))).toBe('violation');
     const refused: RegisterInput = { kind: 'compare-and-set', expected: null, value: 'b', outcome: 'failed' };
     expect(verdictOf(operation(0, 5, set('a')), operation(1, 6, refused))).toBe('linearizable');
   });
 
-  test("keys are checked separately, and violations are listed first", () => {
+  test('keys are checked separately, and violations are listed first', () => {
     const verdicts = checkRegisterHistory([
       { ...operation(0, 1, put('a')), key: 'good' },
       { ...operation(0, 1, get('x')), key: 'bad' },
@@ -113,7 +113,7 @@ describe('linearizability', () => {
     ]);
   });
 
-  test("a search that exceeds the step limit ends as unknown, never as a pass", () => {
+  test('a search that exceeds the step limit ends as unknown, never as a pass', () => {
     const writes = Array.from({ length: 12 }, (_, at) => operation(0, 100, put(`v${at}`)));
     const history = [...writes, operation(101, 102, get('nobody wrote this'))];
     expect(checkLinearizable(registerModel, history, 100).result).toBe('unknown');
@@ -138,7 +138,7 @@ describe('linearizability', () => {
     expect(counts.violation).toBeGreaterThan(4_000);
   });
 
-  test("500 operations on a key with 5 indeterminate writes are checked in few steps", () => {
+  test('500 operations on a key with 5 indeterminate writes are checked in few steps', () => {
     const random = createRandom('long');
     const history: RegisterOperation[] = [];
     let value: string | null = null;
@@ -158,7 +158,7 @@ describe('linearizability', () => {
     expect(verdict?.steps).toBeLessThan(5_000);
   });
 
-  test("30 indeterminate writes are checked in few steps, even if deletes report whether the record existed", () => {
+  test('30 indeterminate writes are checked in few steps, even if deletes report whether the record existed', () => {
     const unanswered = Array.from({ length: 30 }, (_, at) =>
       operation(20 + at, Infinity, {
         kind: at % 3 === 0 ? 'delete' : 'put',

@@ -60,7 +60,7 @@ describe('phi', () => {
 });
 
 describe('detector', () => {
-  test("with regular heartbeats, routing stops after about 2 s of silence and suspicion starts after about 4 s", () => {
+  test('with regular heartbeats, routing stops after about 2 s of silence and suspicion starts after about 4 s', () => {
     const { detector, lastMs } = regular(50);
     const at = (silentMs: number) => readPhi(detector, lastMs + silentMs, settings);
     expect(at(1_900).phiRoute).toBeLessThan(8);
@@ -69,7 +69,7 @@ describe('detector', () => {
     expect(at(4_200).phiDead).toBeGreaterThanOrEqual(8);
   });
 
-  test("the first heartbeat has no gap and leaves the statistics unchanged", () => {
+  test('the first heartbeat has no gap and leaves the statistics unchanged', () => {
     const detector = createDetector(settings, 0);
     expect(recordBeat(detector, 1, 5, settings)).toEqual({ gapMs: null });
     expect(detector.meanMs).toBe(1_000);
@@ -84,7 +84,7 @@ describe('detector', () => {
     expect(detector).toEqual(before);
   });
 
-  test("a gap beyond the dead threshold is left out of the history, but a long one below it is recorded", () => {
+  test('a gap beyond the dead threshold is left out of the history, but a long one below it is recorded', () => {
     const { detector, lastMs } = regular(20);
     const { meanMs } = detector;
     // The gap is left out even though another message arrived in between.
@@ -95,7 +95,7 @@ describe('detector', () => {
     expect(detector.meanMs).toBeGreaterThan(meanMs);
   });
 
-  test("limits the history to the window size", () => {
+  test('limits the history to the window size', () => {
     const { detector } = regular(500, 700);
     expect(detector.gapsMs).toHaveLength(settings.windowSize);
     expect(detector.meanMs).toBeCloseTo(700);
@@ -103,14 +103,14 @@ describe('detector', () => {
     expect(readPhi(detector, 0, settings).sigmaMs).toBe(settings.sigmaMinMs);
   });
 
-  test("a pause of the monitor itself does not raise suspicion", () => {
+  test('a pause of the monitor itself does not raise suspicion', () => {
     const { detector, lastMs } = regular(20);
     const wokenMs = lastMs + 3_600_500;
     discountLocalPause(detector, 3_600_000);
     expect(readPhi(detector, wokenMs, settings).phiRoute).toBeLessThan(8);
   });
 
-  test("another message resets the silence without changing the history", () => {
+  test('another message resets the silence without changing the history', () => {
     const { detector, lastMs } = regular(20);
     const { gapsMs } = structuredClone(detector);
     recordSignOfLife(detector, lastMs + 1_500);

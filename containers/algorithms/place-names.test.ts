@@ -11,7 +11,7 @@ const wanted = (city: string, more: Partial<PlaceQuery> = {}): PlaceQuery => ({
   ...more,
 });
 
-describe("placeSlug", () => {
+describe('placeSlug', () => {
   test.each([
     ['São Paulo', 'sao-paulo'],
     ['Tromsø', 'tromso'],
@@ -26,7 +26,7 @@ describe("placeSlug", () => {
     expect(placeSlug(name)).toBe(slug);
   });
 
-  test("has a maximum length", () => {
+  test('has a maximum length', () => {
     expect(placeSlug('ab '.repeat(500)).length).toBeLessThanOrEqual(80);
   });
 });
@@ -39,28 +39,28 @@ test('a comma splits city and hint', () => {
 
 describe('a hint', () => {
   const [paris] = findDemoCities('Paris');
-  test.each(['FR', 'france', 'Francia', 'Frankreich', 'ile de france'])("%s matches Paris", (hint) => {
+  test.each(['FR', 'france', 'Francia', 'Frankreich', 'ile de france'])('%s matches Paris', (hint) => {
     expect(paris !== undefined && matchesHint(paris, hint)).toBe(true);
   });
-  test("for a place in another country does not match Paris", () => {
+  test('for a place in another country does not match Paris', () => {
     expect(paris !== undefined && matchesHint(paris, 'Texas')).toBe(false);
   });
-  test("with a country code is translated, unless the code is unknown", () => {
+  test('with a country code is translated, unless the code is unknown', () => {
     expect(countryName('?')).toBe('?');
     expect(countryName('DE', 'es')).toBe('Alemania');
   });
 });
 
-describe("choosePlace", () => {
+describe('choosePlace', () => {
   const paris = findDemoCities('paris');
 
-  test("picks the most populous place and lists all with the same name", () => {
+  test('picks the most populous place and lists all with the same name', () => {
     const choice = choosePlace(paris, wanted('Paris'));
     expect(choice).toMatchObject({ chosen: { country_code: 'FR' }, slug: 'paris' });
     expect(choice?.alternatives.map(({ country_code }) => country_code)).toEqual(['FR', 'US', 'CA']);
   });
 
-  test("gives distinct slugs to places of equal or unknown population", () => {
+  test('gives distinct slugs to places of equal or unknown population', () => {
     const ashford = (region: string, latitude: number): GeoPlace => {
       return { city: 'Ashford', region, country: '', country_code: 'US', latitude, longitude: -80, population: 0 };
     };
@@ -69,7 +69,7 @@ describe("choosePlace", () => {
     expect(['Alabama', 'Washington'].map(slugOf)).toEqual(['ashford', 'ashford-us-washington']);
   });
 
-  test("filters by a hint, and qualifies the slug of a smaller place", () => {
+  test('filters by a hint, and qualifies the slug of a smaller place', () => {
     expect(choosePlace(paris, wanted('Paris', { hint: 'Texas' }))).toMatchObject({
       chosen: { region: 'Texas' },
       slug: 'paris-us-texas',
@@ -78,13 +78,13 @@ describe("choosePlace", () => {
     expect(choosePlace(paris, wanted('Paris', { hint: 'Spain' }))).toBeNull();
   });
 
-  test("picks the nearest place to the coordinates, if it is close enough", () => {
+  test('picks the nearest place to the coordinates, if it is close enough', () => {
     const near = { latitude: 43.3, longitude: -80.2 };
     expect(choosePlace(paris, wanted('Paris', { near }))?.chosen.region).toBe('Ontario');
     expect(choosePlace(paris, wanted('Paris', { near: { latitude: 0, longitude: 0 } }))).toBeNull();
   });
 
-  test("accepts the best search match even if its name is in another language", () => {
+  test('accepts the best search match even if its name is in another language', () => {
     const place = (city: string, population: number): GeoPlace => ({
       city,
       population,
@@ -100,12 +100,12 @@ describe("choosePlace", () => {
   });
 });
 
-test("distanceKm gives the distance from Paris to London", () => {
+test('distanceKm gives the distance from Paris to London', () => {
   expect(distanceKm({ latitude: 48.85, longitude: 2.35 }, { latitude: 51.51, longitude: -0.13 })).toBeCloseTo(343, -1);
 });
 
 describe('the bundled cities', () => {
-  test("have valid coordinates, populations and country names", () => {
+  test('have valid coordinates, populations and country names', () => {
     expect(demoCities().length).toBeGreaterThanOrEqual(150);
     for (const city of demoCities()) {
       expect(Math.abs(city.latitude), city.city).toBeLessThanOrEqual(90);
@@ -126,13 +126,13 @@ describe('the bundled cities', () => {
     expect(findDemoCities(typed)[0]?.city).toBe(city);
   });
 
-  test("are suggested by prefix, most populous first", () => {
+  test('are suggested by prefix, most populous first', () => {
     expect(suggestCities('san', 3).map(({ city }) => city)).toEqual(['Santiago', 'Santo Domingo', 'Sanaa']);
     expect(suggestCities('', 5)).toEqual([]);
   });
 });
 
-describe("the demo weather model", () => {
+describe('the demo weather model', () => {
   const january = Date.UTC(2026, 0, 17, 12);
   const july = Date.UTC(2026, 6, 17, 12);
   const mean = (latitude: number, atMs: number): number => {
@@ -141,7 +141,7 @@ describe("the demo weather model", () => {
     return sum / 20;
   };
 
-  test("has seasons, reversed in the south, and a warm equator", () => {
+  test('has seasons, reversed in the south, and a warm equator', () => {
     expect(mean(55, july) - mean(55, january)).toBeGreaterThan(15);
     expect(mean(-35, january) - mean(-35, july)).toBeGreaterThan(8);
     expect(Math.abs(mean(1, january) - mean(1, july))).toBeLessThan(5);
@@ -158,13 +158,13 @@ describe("the demo weather model", () => {
     expect(difference / 20).toBeGreaterThan(3);
   });
 
-  test("distinguishes day from night", () => {
+  test('distinguishes day from night', () => {
     expect(demoWeather(48, 0, Date.UTC(2026, 5, 1, 12)).is_day).toBe(true);
     expect(demoWeather(48, 0, Date.UTC(2026, 5, 1, 0)).is_day).toBe(false);
     expect(demoWeather(78, 15, Date.UTC(2026, 5, 20, 0)).is_day).toBe(true);
   });
 
-  test("is deterministic, and plausible everywhere", () => {
+  test('is deterministic, and plausible everywhere', () => {
     expect(demoWeather(10, 20, 5e11)).toEqual(demoWeather(10, 20, 5e11));
     for (let at = 0; at < 400; at++) {
       const { temperature_c, humidity_percent, wind_kmh } = demoWeather((at % 180) - 90, at, at * 9e8);

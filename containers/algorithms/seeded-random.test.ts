@@ -9,7 +9,7 @@ describe('seeded random', () => {
     expect(draw(createRandom(7), 5)).not.toEqual(draw(createRandom(8), 5));
   });
 
-  test("the sequence of a seed never changes, so that old seeds still replay", () => {
+  test('the sequence of a seed never changes, so that old seeds still replay', () => {
     expect(
       Array.from(
         { length: 4 },
@@ -51,7 +51,7 @@ describe('seeded random', () => {
     expect(chiSquare).toBeLessThan(37.7);
   });
 
-  test("exponential has the requested mean, and pick returns an item of the list", () => {
+  test('exponential has the requested mean, and pick returns an item of the list', () => {
     const random = createRandom('mean');
     const sum = Array.from({ length: 20_000 }, () => random.exponential(5)).reduce((a, b) => a + b, 0);
     expect(sum / 20_000).toBeCloseTo(5, 0);

@@ -22,7 +22,7 @@ const CHANGED: Record<Release, RegExp[]> = {
   a295cf7c: [/settings\.maximum: /],
 };
 
-test.for(Object.keys(CALLS) as Release[])("responses are compatible with release %s", async (release) => {
+test.for(Object.keys(CALLS) as Release[])('responses are compatible with release %s', async (release) => {
   const file = path.join(import.meta.dirname, `${release}.json`);
   const then = JSON.parse(await readFile(file, 'utf8')) as Answer[];
   const now = await playCalls(release);

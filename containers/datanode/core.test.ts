@@ -9,7 +9,7 @@ beforeEach(() => {
 });
 
 describe('a write', () => {
-  test("goes to all followers at once, and is acknowledged when it is durable on them and on the primary", () => {
+  test('goes to all followers at once, and is acknowledged when it is durable on them and on the primary', () => {
     bench.lead();
     const token = bench.put('a', '1');
     expect(bench.takeSent()).toEqual(['prepare datanode-2', 'prepare datanode-3']);
@@ -25,7 +25,7 @@ describe('a write', () => {
     });
   });
 
-  test("is not acknowledged until every follower has acked", () => {
+  test('is not acknowledged until every follower has acked', () => {
     bench.lead();
     const token = bench.put('a', '1');
     bench.sync();
@@ -38,7 +38,7 @@ describe('a write', () => {
     });
   });
 
-  test("needs enough members, disk space and the right epoch", () => {
+  test('needs enough members, disk space and the right epoch', () => {
     bench.lead([ME]);
     expect(bench.responses.get(bench.put('a', '1'))).toEqual({
       t: 'refused',
@@ -57,7 +57,7 @@ describe('a write', () => {
     expect(bench.responses.get(bench.put('a', '2'))).toMatchObject({ t: 'refused', code: 'disk-full' });
   });
 
-  test("is rejected when too many bytes are pending", () => {
+  test('is rejected when too many bytes are pending', () => {
     bench.state.settings.pendingBytesMax = 1_000;
     bench.lead();
     const large = 'x'.repeat(700);
@@ -69,7 +69,7 @@ describe('a write', () => {
     expect(bench.write('b', large)).toMatchObject({ t: 'done' });
   });
 
-  test("with a known opId gets the original response, even while that is in flight; a different body is a conflict", () => {
+  test('with a known opId gets the original response, even while that is in flight; a different body is a conflict', () => {
     bench.lead();
     const first = bench.put('a', '1', { opId: 'once' });
     const twin = bench.put('a', '1', { opId: 'once' });
@@ -86,7 +86,7 @@ describe('a write', () => {
     expect(bench.shard.last).toBe(3);
   });
 
-  test("with a gateway’s retry id expires from deduplication sooner than one with a client’s id", () => {
+  test('with a gateway’s retry id expires from deduplication sooner than one with a client’s id', () => {
     bench.lead();
     bench.write('a', '1', { opId: '~mine' });
     bench.write('a', '2', { opId: 'theirs' });
@@ -98,7 +98,7 @@ describe('a write', () => {
     expect(bench.shard.operations.size).toBe(0);
   });
 
-  test("made while the clock was a day ahead still expires from deduplication", () => {
+  test('made while the clock was a day ahead still expires from deduplication', () => {
     bench.nowMs += 86_400_000;
     bench.lead();
     bench.write('a', '1', { opId: '~mine' });
@@ -112,7 +112,7 @@ describe('a write', () => {
     expect([...bench.shard.records.keys()]).toEqual(['b']);
   });
 
-  test("with a failed precondition is rejected only after the conflicting write commits", () => {
+  test('with a failed precondition is rejected only after the conflicting write commits', () => {
     bench.lead();
     bench.write('a', '1');
     const uncommitted = bench.put('a', '2');
@@ -138,7 +138,7 @@ describe('a write', () => {
       expect(bench.responses.get(token)).toMatchObject({ code: 'precondition-failed', details: { version: 0 } });
   });
 
-  test("after a delete continues the version numbers, even if the tombstone was dropped", () => {
+  test('after a delete continues the version numbers, even if the tombstone was dropped', () => {
     bench.lead();
     bench.write('a', '1');
     const gone = bench.request({ t: 'delete', shard: 0, epoch: 1, key: 'a', opId: '' });
@@ -152,7 +152,7 @@ describe('a write', () => {
 });
 
 describe('a read', () => {
-  test("waits for every follower to confirm the epoch, and returns only committed data", () => {
+  test('waits for every follower to confirm the epoch, and returns only committed data', () => {
     bench.lead();
     bench.write('a', '1');
     bench.put('a', '2');
@@ -166,7 +166,7 @@ describe('a read', () => {
     expect(bench.responses.get(token)).toMatchObject({ t: 'value', entry: { version: 1 } });
   });
 
-  test("that arrives during a confirmation round is batched into the next one", () => {
+  test('that arrives during a confirmation round is batched into the next one', () => {
     bench.lead();
     bench.get('a');
     const late = [bench.get('a'), bench.get('b')];
@@ -178,7 +178,7 @@ describe('a read', () => {
     expect(late.map((token) => bench.responses.get(token)?.t)).toEqual(['absent', 'absent']);
   });
 
-  test("is redirected when a follower knows a newer view", () => {
+  test('is redirected when a follower knows a newer view', () => {
     bench.lead();
     const token = bench.get('a');
     bench.from('datanode-2', { t: 'nack', shard: 0, epoch: 2, last: 0, reason: 'epoch' });
@@ -187,7 +187,7 @@ describe('a read', () => {
     expect(bench.reports).toEqual([{ t: 'ask-views', epochSum: null }]);
   });
 
-  test("of several shards reports a shard as missing if it moves away before the confirmation", () => {
+  test('of several shards reports a shard as missing if it moves away before the confirmation', () => {
     bench.state.settings.minInSync = 1;
     bench.lead();
     bench.dispatch({ kind: 'views', views: [{ ...view(1, [ME]), shard: 1 }] });
@@ -204,7 +204,7 @@ describe('a read', () => {
     expect(bench.responses.get(token)).toMatchObject({ t: 'page', entries: [], missing: [1] });
   });
 
-  test("of a list with values names the record whose only replica is corrupt", () => {
+  test('of a list with values names the record whose only replica is corrupt', () => {
     bench.state.settings.minInSync = 1;
     bench.lead([ME]);
     bench.put('a', 'sound');
@@ -219,7 +219,7 @@ describe('a read', () => {
     expect(bench.responses.get(bench.request({ ...list, withValues: true }))).toEqual(refused);
   });
 
-  test("also needs confirmation from a new replica that has caught up", () => {
+  test('also needs confirmation from a new replica that has caught up', () => {
     bench.lead();
     bench.dispatch({ kind: 'learn', shard: 0, epoch: 1, node: 'datanode-4', store: 'disk-4' });
     bench.from('datanode-4', { t: 'learned', shard: 0, epoch: 1, base: 0, number: 0 });

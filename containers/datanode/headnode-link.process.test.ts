@@ -20,7 +20,7 @@ afterEach(async () => {
   for (const clean of cleanups.splice(0).reverse()) await clean();
 });
 
-test("repeated corruption reports are resent as one after a reconnect", async () => {
+test('repeated corruption reports are resent as one after a reconnect', async () => {
   const heard: FrameHead[] = [];
   const peers: FrameConnection[] = [];
   let joined = Promise.withResolvers<void>();

@@ -62,7 +62,7 @@ function isRefused(message: StoreMessage): boolean {
 }
 
 test.each<StoreMessage>([...requests, ...messages, ...orders])(
-  "$t with any one invalid field does not crash the datanode",
+  '$t with any one invalid field does not crash the datanode',
   (message) => {
     expect(isRefused(message)).toBe(false);
     let refused = 0;
@@ -74,7 +74,7 @@ test.each<StoreMessage>([...requests, ...messages, ...orders])(
   },
 );
 
-test("an unknown message type is rejected", () => {
+test('an unknown message type is rejected', () => {
   for (const t of ['nothing', 'constructor', '__proto__', '']) {
     expect(() => fromWire({ head: { t }, body: new Uint8Array() }), t).toThrow(OrreryError);
   }

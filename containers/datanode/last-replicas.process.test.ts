@@ -22,7 +22,7 @@ async function lastMember(): Promise<string> {
   return picture?.kind === 'picture' ? (picture.views[0]?.members[0] ?? '') : '';
 }
 
-test("a damaged volume is not quarantined while no other node has its records", async () => {
+test('a damaged volume is not quarantined while no other node has its records', async () => {
   await cluster.start('headnode');
   await Promise.all(DATANODES.map((node) => cluster.start(node)));
   await cluster.replicated(2);

@@ -23,7 +23,7 @@ function remove(bench: DatanodeRig, key: string): unknown {
   return bench.responses.get(token);
 }
 
-test("with full memory, only writes that grow a record are rejected, and deletes free memory", () => {
+test('with full memory, only writes that grow a record are rejected, and deletes free memory', () => {
   const bench = full();
   expect(bench.shard.liveRecords).toBeLessThan(11);
   expect(bench.write('new', '1')).toMatchObject({ t: 'refused', code: 'store-full', details: { node: ME } });
@@ -34,7 +34,7 @@ test("with full memory, only writes that grow a record are rejected, and deletes
   expect(bench.write('new', '1')).toMatchObject({ t: 'done' });
 });
 
-test("overwrites use bounded memory while a follower does not acknowledge", () => {
+test('overwrites use bounded memory while a follower does not acknowledge', () => {
   const bench = full();
   const { memory, settings } = bench.state;
   const responses = Array.from({ length: 50 }, () => bench.responses.get(bench.put('key 1', text)));
@@ -46,7 +46,7 @@ test("overwrites use bounded memory while a follower does not acknowledge", () =
   expect(bench.write('key 1', text)).toMatchObject({ t: 'done' });
 });
 
-test("a follower reports full memory, and its primary rejects growth until the report is cleared or expires", () => {
+test('a follower reports full memory, and its primary rejects growth until the report is cleared or expires', () => {
   const follower = full();
   follower.dispatch({ kind: 'views', views: [view(2, [ME, ...OTHERS], 'datanode-2')] });
   follower.sent = [];
@@ -65,7 +65,7 @@ test("a follower reports full memory, and its primary rejects growth until the r
   expect(primary.write('b', '1')).toMatchObject({ t: 'done' });
 });
 
-test("memory full of tombstones and deduplication entries is freed when they expire", () => {
+test('memory full of tombstones and deduplication entries is freed when they expire', () => {
   const bench = new DatanodeRig();
   bench.state.settings.memoryBytesMax = 100_000;
   bench.lead();
@@ -82,7 +82,7 @@ test("memory full of tombstones and deduplication entries is freed when they exp
   expect(bench.write('new', '1')).toMatchObject({ t: 'done' });
 });
 
-test("records can still be deleted when disk space is low", () => {
+test('records can still be deleted when disk space is low', () => {
   const bench = new DatanodeRig();
   bench.lead();
   bench.write('a', '1');
@@ -91,7 +91,7 @@ test("records can still be deleted when disk space is low", () => {
   expect(remove(bench, 'a')).toMatchObject({ t: 'done' });
 });
 
-test("small records that pin large shared buffers are compacted", () => {
+test('small records that pin large shared buffers are compacted', () => {
   const bench = new DatanodeRig();
   bench.lead();
   for (let at = 0; at < 200; at++) bench.write(at % 20 === 0 ? `kept ${at}` : 'hot', 'v'.repeat(300));
@@ -104,7 +104,7 @@ test("small records that pin large shared buffers are compacted", () => {
   expect(buffers()).toBeLessThan(3);
 });
 
-test("overwriting one record repeatedly never fills the disk", async () => {
+test('overwriting one record repeatedly never fills the disk', async () => {
   const bench = new DatanodeRig();
   bench.lead();
   const disk = new MemoryDisk();
@@ -124,7 +124,7 @@ test("overwriting one record repeatedly never fills the disk", async () => {
   expect(Math.max(...sizes)).toBeLessThan(500_000);
 });
 
-test("the log kept for a stalled transfer is bounded, and the next learn command restarts the transfer", () => {
+test('the log kept for a stalled transfer is bounded, and the next learn command restarts the transfer', () => {
   const bench = new DatanodeRig();
   bench.state.settings.pendingBytesMax = 50_000;
   bench.lead();
@@ -140,7 +140,7 @@ test("the log kept for a stalled transfer is bounded, and the next learn command
   expect(bench.takeSent()).toEqual(['learn-begin datanode-4']);
 });
 
-test("unconfirmed reads do not pile up, and reads are served again once followers confirm", () => {
+test('unconfirmed reads do not pile up, and reads are served again once followers confirm', () => {
   const bench = new DatanodeRig();
   bench.lead();
   const tokens = Array.from({ length: 100 }, () => {

@@ -12,7 +12,7 @@ function copyOfTwo() {
   return [...chunksOf(bench.shard, { chunkBytes: 1, chunkOperations: 100 })];
 }
 
-test("a snapshot taken mid-transfer keeps the received chunks, and the rest of the log completes the replica", () => {
+test('a snapshot taken mid-transfer keeps the received chunks, and the rest of the log completes the replica', () => {
   const [first, second] = copyOfTwo();
   if (first === undefined || second === undefined) throw new Error('the copy has two chunks');
   const learner = new DatanodeRig();

@@ -5,7 +5,7 @@ import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 
 const gap = (last: number): PeerMessage => ({ t: 'nack', shard: 0, epoch: 1, last, reason: 'gap' });
 
-test("repeated nacks for one gap cause one resend, and another only after the resend timeout", () => {
+test('repeated nacks for one gap cause one resend, and another only after the resend timeout', () => {
   const bench = new DatanodeRig();
   bench.lead();
   for (const value of ['1', '2', '3', '4']) bench.put('a', value);
@@ -19,7 +19,7 @@ test("repeated nacks for one gap cause one resend, and another only after the re
   expect(bench.takeSent()).toEqual(Array.from({ length: 3 }, () => 'prepare datanode-2'));
 });
 
-test("a follower with a full disk nacks every entry with disk-full, never with gap", () => {
+test('a follower with a full disk nacks every entry with disk-full, never with gap', () => {
   const leader = new DatanodeRig();
   leader.lead();
   leader.put('a', '1');
@@ -36,7 +36,7 @@ test("a follower with a full disk nacks every entry with disk-full, never with g
   expect(follower.sent.map(({ message }) => 'reason' in message && message.reason)).toEqual(['disk-full', 'disk-full']);
 });
 
-test("a write committed after the view shrank is acknowledged only once there are enough replicas", () => {
+test('a write committed after the view shrank is acknowledged only once there are enough replicas', () => {
   const bench = new DatanodeRig();
   bench.lead();
   const first = bench.put('a', '1', { opId: 'once' });

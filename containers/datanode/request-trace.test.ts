@@ -28,7 +28,7 @@ function ackOf(node: string, message: PeerMessage): PeerMessage | undefined {
   return replica.sent.find(({ message: { t } }) => t === 'ack')?.message;
 }
 
-test("a traced write yields one span tree, with a span for each follower and each fsync", () => {
+test('a traced write yields one span tree, with a span for each follower and each fsync', () => {
   bench.lead();
   const token = bench.request({ ...PUT, trace: CONTEXT });
   const sent = prepares(bench);
@@ -55,7 +55,7 @@ test("a traced write yields one span tree, with a span for each follower and eac
   }
 });
 
-test("an untraced write carries no trace context and reports no spans", () => {
+test('an untraced write carries no trace context and reports no spans', () => {
   bench.lead();
   const token = bench.request(PUT);
   const [sent] = prepares(bench);

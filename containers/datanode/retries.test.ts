@@ -10,7 +10,7 @@ const ids = fc.oneof(
   fc.constantFrom('~a', '~a.', '~a.01', '~a.1.2', '~a.A', '~node-1#7', `~a.${'z'.repeat(30)}`),
 );
 
-test("retries are found until they expire, oldest first, as in a reference model", () => {
+test('retries are found until they expire, oldest first, as in a reference model', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(ids, fc.nat(9)), { maxLength: 60 }), (steps) => {
       const retries = new Retries();
@@ -33,7 +33,7 @@ test("retries are found until they expire, oldest first, as in a reference model
   );
 });
 
-test("the table stays small over time, and can be iterated while rows expire", () => {
+test('the table stays small over time, and can be iterated while rows expire', () => {
   const retries = new Retries();
   const seen: number[] = [];
   const reading = retries.values();

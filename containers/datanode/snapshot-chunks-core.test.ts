@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DatanodeRig } from './datanode.testing.ts';
 import { beginTransfer, nextChunk } from './snapshot-chunks-core.ts';
 
-test("a transfer includes exactly the operations known at its start, despite concurrent writes", () => {
+test('a transfer includes exactly the operations known at its start, despite concurrent writes', () => {
   const bench = new DatanodeRig();
   bench.lead();
   for (let at = 0; at < 6; at++) bench.write('a', `${at}`, { opId: `named ${at}` });

@@ -6,7 +6,7 @@ import { Compaction, damageOf, guardLog } from './storage.ts';
 
 const entry = new Uint8Array([1, 2, 3]);
 
-test("a full disk is reported once, and the affected appends never settle", async () => {
+test('a full disk is reported once, and the affected appends never settle', async () => {
   const disk = new MemoryDisk();
   const log = await openLog({ disk, folder: '/log' });
   const told: string[] = [];
@@ -22,14 +22,14 @@ test("a full disk is reported once, and the affected appends never settle", asyn
   expect([told, settled]).toEqual([['disk-full'], []]);
 });
 
-test("other disk errors are propagated", async () => {
+test('other disk errors are propagated', async () => {
   const disk = new MemoryDisk();
   const guarded = guardLog(await openLog({ disk, folder: '/log' }), () => undefined);
   disk.fail({ op: 'sync', code: 'EIO' });
   await expect(guarded.append([entry])).rejects.toMatchObject({ code: 'log-corrupt' });
 });
 
-test("a damaged snapshot is replaced from memory, even if nothing was written since", async () => {
+test('a damaged snapshot is replaced from memory, even if nothing was written since', async () => {
   const disk = new MemoryDisk();
   const bench = new DatanodeRig();
   bench.lead();
@@ -45,7 +45,7 @@ test("a damaged snapshot is replaced from memory, even if nothing was written si
   expect(await damageOf(log)).toBeNull();
 });
 
-test("a failed snapshot is retried after a backoff", async () => {
+test('a failed snapshot is retried after a backoff', async () => {
   const disk = new MemoryDisk();
   const { state } = new DatanodeRig();
   const compaction = new Compaction(await openLog({ disk, folder: '/log' }), state, 1e9);

@@ -27,7 +27,7 @@ describe('a follower', () => {
     bench.sent = [];
   }
 
-  test("acknowledges an entry only once it is on disk", () => {
+  test('acknowledges an entry only once it is on disk', () => {
     follower();
     bench.from('datanode-2', prepared(1, 1));
     expect(bench.sent).toEqual([]);
@@ -37,7 +37,7 @@ describe('a follower', () => {
     ]);
   });
 
-  test("rejects an older epoch, reports a gap, and ignores duplicates", () => {
+  test('rejects an older epoch, reports a gap, and ignores duplicates', () => {
     follower(2);
     bench.from('datanode-2', prepared(1, 1));
     expect(bench.sent[0]?.message).toMatchObject({ t: 'nack', epoch: 2, reason: 'epoch' });
@@ -50,14 +50,14 @@ describe('a follower', () => {
     expect(bench.log).toHaveLength(2);
   });
 
-  test("ignores entries of an epoch that it has not reconciled", () => {
+  test('ignores entries of an epoch that it has not reconciled', () => {
     bench.dispatch({ kind: 'views', views: [view(1, [ME, ...OTHERS], 'datanode-2')] });
     bench.from('datanode-2', prepared(1, 1));
     bench.sync();
     expect(bench.shard.last).toBe(0);
   });
 
-  test("truncates the entries that a new primary lacks and keeps the rest", () => {
+  test('truncates the entries that a new primary lacks and keeps the rest', () => {
     follower();
     for (let seq = 1; seq <= 3; seq++) bench.from('datanode-2', prepared(seq, 1));
     bench.sync();
@@ -75,7 +75,7 @@ describe('a follower', () => {
     expect([bench.shard.last, bench.shard.durable]).toEqual([2, 2]);
   });
 
-  test("reports that it is missing committed entries", () => {
+  test('reports that it is missing committed entries', () => {
     bench.from('datanode-3', {
       t: 'reconcile',
       view: view(4, [ME, 'datanode-3'], 'datanode-3'),
@@ -85,7 +85,7 @@ describe('a follower', () => {
     expect(bench.sent[0]?.message).toMatchObject({ t: 'reconciled', lacks: true });
   });
 
-  test("with a full disk rejects entries but still confirms reads", () => {
+  test('with a full disk rejects entries but still confirms reads', () => {
     follower();
     bench.dispatch({ kind: 'disk', state: 'failed' });
     bench.from('datanode-2', prepared(1, 1));
@@ -94,7 +94,7 @@ describe('a follower', () => {
     expect(bench.sent[1]?.message).toEqual({ t: 'confirmed', shard: 0, epoch: 1, round: 5 });
   });
 
-  test("becomes primary and commits its whole log once all members have it", () => {
+  test('becomes primary and commits its whole log once all members have it', () => {
     follower();
     for (let seq = 1; seq <= 2; seq++) bench.from('datanode-2', prepared(seq, 1));
     bench.sync();
@@ -116,14 +116,14 @@ describe('a follower', () => {
 });
 
 describe('a view change', () => {
-  test("to another primary leaves the outcome of a pending write unknown", () => {
+  test('to another primary leaves the outcome of a pending write unknown', () => {
     bench.lead();
     const token = bench.put('a', '1');
     bench.dispatch({ kind: 'views', views: [view(2, [ME, ...OTHERS], 'datanode-2')] });
     expect(bench.responses.get(token)).toMatchObject({ t: 'unsure' });
   });
 
-  test("that keeps the primary lets a pending write complete", () => {
+  test('that keeps the primary lets a pending write complete', () => {
     bench.lead();
     const token = bench.put('a', '1');
     bench.dispatch({ kind: 'views', views: [view(2, [ME, 'datanode-2'])] });
@@ -132,7 +132,7 @@ describe('a view change', () => {
     expect(bench.responses.get(token)).toMatchObject({ t: 'done', replicas: [ME, 'datanode-2'] });
   });
 
-  test("that removes this node drops its data", () => {
+  test('that removes this node drops its data', () => {
     bench.lead();
     bench.write('a', '1');
     bench.dispatch({ kind: 'views', views: [view(2, OTHERS, 'datanode-2')] });
@@ -149,8 +149,8 @@ describe('a view change', () => {
   });
 });
 
-describe("an unresponsive follower", () => {
-  test("gets the entry again, and is then reported to the headnode", () => {
+describe('an unresponsive follower', () => {
+  test('gets the entry again, and is then reported to the headnode', () => {
     bench.lead();
     bench.put('a', '1');
     bench.sync();
@@ -164,7 +164,7 @@ describe("an unresponsive follower", () => {
     expect(bench.reports).toEqual([{ t: 'complain', shard: 0, epoch: 1, node: 'datanode-3', reason: 'silent' }]);
   });
 
-  test("gets all unacknowledged messages again as soon as it reconnects", () => {
+  test('gets all unacknowledged messages again as soon as it reconnects', () => {
     bench.lead();
     bench.put('a', '1');
     bench.get('a');
@@ -173,7 +173,7 @@ describe("an unresponsive follower", () => {
     expect(bench.takeSent()).toEqual(['prepare datanode-2', 'confirm datanode-2']);
   });
 
-  test("may confirm a resent round late, but an old round’s confirmation is ignored", () => {
+  test('may confirm a resent round late, but an old round’s confirmation is ignored', () => {
     bench.lead();
     const first = bench.get('a');
     const confirmed = { t: 'confirmed', shard: 0, epoch: 1, round: bench.state.lastRound } as const;
@@ -197,7 +197,7 @@ describe('a restart', () => {
     return state;
   };
 
-  test("recovers what was synced, and never resumes an old epoch", () => {
+  test('recovers what was synced, and never resumes an old epoch', () => {
     bench.lead();
     bench.write('a', '1', { opId: 'once' });
     bench.write('b', '2');
@@ -227,7 +227,7 @@ describe('a restart', () => {
     }
   });
 
-  test("discards a partly received snapshot", () => {
+  test('discards a partly received snapshot', () => {
     bench.from('datanode-2', {
       t: 'learn-begin',
       view: view(3, OTHERS, 'datanode-2'),
@@ -241,7 +241,7 @@ describe('a restart', () => {
     expect([state.shards.get(0)?.role, state.shards.get(0)?.epoch]).toEqual(['absent', 3]);
   });
 
-  test("rejects a log with a gap or a malformed entry", () => {
+  test('rejects a log with a gap or a malformed entry', () => {
     bench.lead();
     bench.write('a', '1');
     bench.write('b', '2');

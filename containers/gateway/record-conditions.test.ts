@@ -38,11 +38,11 @@ describe('writes', () => {
     [{ 'content-range': 'bytes 0-1/4' }, 'bad-request'],
     [{ 'content-encoding': 'gzip' }, 'unsupported-encoding'],
     [{ 'content-encoding': 'identity, br' }, 'unsupported-encoding'],
-  ])("%j is rejected", (headers, code) => {
+  ])('%j is rejected', (headers, code) => {
     expect(() => checkContentHeaders(headers)).toThrow(expect.objectContaining({ code }));
   });
 
-  test("identity encoding is accepted, and If-Unmodified-Since applies only if valid and without If-Match", () => {
+  test('identity encoding is accepted, and If-Unmodified-Since applies only if valid and without If-Match', () => {
     expect(() => checkContentHeaders({ 'content-encoding': 'Identity' })).not.toThrow();
     expect(hasTimeCondition({ 'if-unmodified-since': same })).toBe(true);
     expect(hasTimeCondition({ 'if-unmodified-since': same, 'if-match': '"3"' })).toBe(false);

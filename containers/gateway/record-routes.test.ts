@@ -50,7 +50,7 @@ async function put(value: string, headers: Record<string, string>): Promise<numb
   }
 }
 
-test("a retried write with If-Unmodified-Since succeeds again despite its own change", async () => {
+test('a retried write with If-Unmodified-Since succeeds again despite its own change', async () => {
   await put('1', {});
   bench.nowMs += 5_000;
   const headers = { 'if-unmodified-since': SINCE, 'idempotency-key': 'once' };
@@ -60,12 +60,12 @@ test("a retried write with If-Unmodified-Since succeeds again despite its own ch
   expect(bench.shard.records.get('a')?.version).toBe(2);
 });
 
-test("If-Unmodified-Since does not overwrite a concurrently created record", async () => {
+test('If-Unmodified-Since does not overwrite a concurrently created record', async () => {
   between = () => void bench.write('a', 'theirs');
   expect(await put('mine', { 'if-unmodified-since': SINCE })).toBe(412);
 });
 
-test("a bulk write applies records with the same key in order, even if the first is slow", async () => {
+test('a bulk write applies records with the same key in order, even if the first is slow', async () => {
   const written: string[] = [];
   const slowly: Partial<RecordClient> = {
     async put({ value }) {

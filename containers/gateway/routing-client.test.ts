@@ -32,7 +32,7 @@ function setUp() {
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("concurrent reads are limited to what the connection can buffer, and all complete", async () => {
+test('concurrent reads are limited to what the connection can buffer, and all complete', async () => {
   const { open, records } = setUp();
   const reads = Promise.all(Array.from({ length: 1_000 }, (_, at) => records.get(`a/${at}`)));
   let answered = 0;
@@ -49,7 +49,7 @@ test("concurrent reads are limited to what the connection can buffer, and all co
   expect(new Set(await reads)).toEqual(new Set([null]));
 });
 
-test("a queued read is not sent after it times out", async () => {
+test('a queued read is not sent after it times out', async () => {
   const { clock, open, records } = setUp();
   const reads = Array.from({ length: 200 }, (_, at) => records.get(`a/${at}`, newTrace()).catch(String));
   await settled();

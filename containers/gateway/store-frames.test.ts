@@ -48,13 +48,13 @@ test.each<StoreMessage>([
     addresses: { 'datanode-1': 'h:1' },
   },
   { t: 'add', shard: 3, epoch: 2, node: 'datanode-4', store: 'its disk', records: 1, bytes: 7 },
-])("$t survives a round trip", (message) => {
+])('$t survives a round trip', (message) => {
   const arrived = travel(message, { withValues: true });
   // The value of a put may share the frame's memory: the primary copies it when it encodes the write.
   expect(arrived.t === 'put' ? { ...arrived, value: copyOf(arrived.value) } : arrived).toEqual(message);
 });
 
-test("a page without values reports their sizes", () => {
+test('a page without values reports their sizes', () => {
   const page = travel({ t: 'page', entries: [entry], sizes: [7], more: false, missing: [5] });
   expect(page).toMatchObject({
     sizes: [7],
@@ -64,13 +64,13 @@ test("a page without values reports their sizes", () => {
   });
 });
 
-test("a value corrupted in transit is rejected", () => {
+test('a value corrupted in transit is rejected', () => {
   const { head, body } = toWire({ t: 'prepare', epoch: 2, committed: 8, entry });
   const damaged = copyOf(body ?? new Uint8Array());
   damaged[damaged.length - 1] = 0;
   expect(() => fromWire({ head, body: damaged })).toThrow('checksum');
 });
 
-test.each(['value', 'learn-chunk', 'reconcile', 'views'])("%s with a malformed body is rejected", (t) => {
+test.each(['value', 'learn-chunk', 'reconcile', 'views'])('%s with a malformed body is rejected', (t) => {
   expect(() => fromWire({ head: { t }, body: Uint8Array.from([1, 2]) })).toThrow('not valid');
 });

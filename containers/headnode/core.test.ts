@@ -12,8 +12,8 @@ function running(nodes = THREE): void {
   rig.effects = [];
 }
 
-describe("the initial views", () => {
-  test("wait for the nodes to join, then give every shard three replicas, including its primary", () => {
+describe('the initial views', () => {
+  test('wait for the nodes to join, then give every shard three replicas, including its primary', () => {
     rig.hello('datanode-1');
     rig.pass(5_000, ['datanode-1']);
     expect(rig.views).toEqual([]);
@@ -30,7 +30,7 @@ describe("the initial views", () => {
     expect(led.toSorted()).toEqual([2, 3, 3]);
   });
 
-  test("are created with two nodes if no third joins; a late third gets replicas at once", () => {
+  test('are created with two nodes if no third joins; a late third gets replicas at once', () => {
     running(['datanode-1', 'datanode-2']);
     expect(rig.views.every(({ members }) => members.length === 2)).toBe(true);
     rig.hello('datanode-3');
@@ -38,7 +38,7 @@ describe("the initial views", () => {
     expect(rig.ofKind('send').length).toBe(2);
   });
 
-  test("are persisted before they are announced", () => {
+  test('are persisted before they are announced', () => {
     for (const node of THREE) rig.hello(node);
     rig.nowMs += 1_000;
     const { effects } = stepHeadnode(rig.state, { kind: 'tick' }, rig.nowMs);
@@ -46,13 +46,13 @@ describe("the initial views", () => {
     expect(rig.state.announced.size).toBe(0);
   });
 
-  test("are not created over the data of a cluster whose views were lost", () => {
+  test('are not created over the data of a cluster whose views were lost', () => {
     for (const node of THREE) rig.hello(node, { epoch: 4 });
     rig.pass(10_000, THREE);
     expect(rig.views).toEqual([]);
   });
 
-  test("are not created for an existing store, even if the first datanodes to join are empty", () => {
+  test('are not created for an existing store, even if the first datanodes to join are empty', () => {
     const again = new Rig({ storeExists: true });
     for (const node of THREE) again.hello(node);
     again.pass(10_000, THREE);
@@ -61,7 +61,7 @@ describe("the initial views", () => {
     expect(again.events.at(-1)).toEqual({ type: 'views-lost', waitingFor: ['all datanodes'] });
   });
 
-  test("wait up to a minute for all expected datanodes, since one with records starts last", () => {
+  test('wait up to a minute for all expected datanodes, since one with records starts last', () => {
     const again = new Rig({ datanodes: 4 });
     for (const node of THREE) again.hello(node);
     again.pass(20_000, THREE);
@@ -75,18 +75,21 @@ describe("the initial views", () => {
     expect(fresh.views).toHaveLength(8);
   });
 
-  test.each([1, 7])("are not created over existing data after a second restart, when datanode-%i joins first", (first) => {
-    for (const node of THREE) rig.hello(node, { epoch: 4 });
-    const again = new Rig();
-    for (const entry of rig.log) replayHeadnode(again.state, entry, again.nowMs);
-    for (const at of [0, 1, 2]) again.hello(`datanode-${first + at}`, { epoch: first === 1 ? 4 : 0 });
-    again.pass(10_000);
-    expect(again.views).toEqual([]);
-  });
+  test.each([1, 7])(
+    'are not created over existing data after a second restart, when datanode-%i joins first',
+    (first) => {
+      for (const node of THREE) rig.hello(node, { epoch: 4 });
+      const again = new Rig();
+      for (const entry of rig.log) replayHeadnode(again.state, entry, again.nowMs);
+      for (const at of [0, 1, 2]) again.hello(`datanode-${first + at}`, { epoch: first === 1 ? 4 : 0 });
+      again.pass(10_000);
+      expect(again.views).toEqual([]);
+    },
+  );
 });
 
 describe('membership', () => {
-  test("a silent node is suspect until its next heartbeat, and dead only if a probe fails", () => {
+  test('a silent node is suspect until its next heartbeat, and dead only if a probe fails', () => {
     running();
     rig.pass(3_000, ['datanode-1', 'datanode-2']);
     expect(rig.kinds()).toEqual(['member-suspect']);
@@ -105,7 +108,7 @@ describe('membership', () => {
     expect(rig.views.every(({ members }) => !members.includes('datanode-3'))).toBe(true);
   });
 
-  test("an exit reported by the engine marks a node dead, unless it predates the current process", () => {
+  test('an exit reported by the engine marks a node dead, unless it predates the current process', () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS - 1 });
     expect(rig.kinds()).toEqual([]);
@@ -117,7 +120,7 @@ describe('membership', () => {
     }
   });
 
-  test("a dead incarnation is rejected, and the node must rejoin with a higher one", () => {
+  test('a dead incarnation is rejected, and the node must rejoin with a higher one', () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS + 1 });
     rig.effects = [];
@@ -138,7 +141,7 @@ describe('membership', () => {
     expect(rig.state.members.get('datanode-1')?.health).toBe('ready');
   });
 
-  test("a paused headnode suspects no node when it resumes", () => {
+  test('a paused headnode suspects no node when it resumes', () => {
     running();
     rig.nowMs += 3_600_000;
     rig.dispatch({ kind: 'tick' });
@@ -147,7 +150,7 @@ describe('membership', () => {
     expect(rig.kinds()).toEqual([]);
   });
 
-  test("a node is suspect as soon as it disconnects, and trusted when it reconnects", () => {
+  test('a node is suspect as soon as it disconnects, and trusted when it reconnects', () => {
     running();
     rig.dispatch({ kind: 'disconnected', node: 'datanode-2', incarnation: START_MS });
     rig.hello('datanode-2');
@@ -155,7 +158,7 @@ describe('membership', () => {
     expect(rig.views.every(({ epoch }) => epoch === 1)).toBe(true);
   });
 
-  test("a node that missed an announcement gets all views after its next heartbeat", () => {
+  test('a node that missed an announcement gets all views after its next heartbeat', () => {
     running();
     rig.beat('datanode-1');
     const [sent] = rig.ofKind('send-views');
@@ -163,8 +166,8 @@ describe('membership', () => {
   });
 });
 
-describe("a restarted node", () => {
-  test("is no longer a primary, and its shards get new epochs with the same members", () => {
+describe('a restarted node', () => {
+  test('is no longer a primary, and its shards get new epochs with the same members', () => {
     running();
     const before = new Map(rig.views.map((view) => [view.shard, view]));
     rig.hello('datanode-1', { incarnation: START_MS + 5 });
@@ -175,7 +178,7 @@ describe("a restarted node", () => {
     }
   });
 
-  test("that lost its disk is removed from its views and gets new replicas at once", () => {
+  test('that lost its disk is removed from its views and gets new replicas at once', () => {
     running();
     rig.hello('datanode-1', { incarnation: START_MS + 5, store: 'a new disk' });
     expect(rig.views.every(({ members }) => members.length === 2 && !members.includes('datanode-1'))).toBe(true);
@@ -183,7 +186,7 @@ describe("a restarted node", () => {
     expect(rig.ofKind('send').length).toBeGreaterThan(0);
   });
 
-  test("stays in a view as its last member; if it lost its disk, the shard is lost rather than empty", () => {
+  test('stays in a view as its last member; if it lost its disk, the shard is lost rather than empty', () => {
     running();
     for (const node of THREE) rig.dispatch({ kind: 'engine-event', node, type: 'exited', atMs: START_MS + 1 });
     const [last] = rig.views[0]?.members ?? [];
@@ -203,7 +206,7 @@ describe('repair', () => {
   }
   const ALIVE = ['datanode-1', 'datanode-2', 'datanode-4'];
 
-  test("waits for the lost node to return, then re-replicates to another node", () => {
+  test('waits for the lost node to return, then re-replicates to another node', () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-3', type: 'exited', atMs: START_MS + 1 });
     rig.nowMs += 200;
@@ -216,7 +219,7 @@ describe('repair', () => {
     expect(rig.ofKind('send').length).toBeGreaterThan(0);
   });
 
-  test("runs at most two transfers per node, and resends the commands", () => {
+  test('runs at most two transfers per node, and resends the commands', () => {
     wounded();
     rig.pass(5_200, ALIVE);
     expect(rig.state.joins.size).toBe(2);
@@ -245,7 +248,7 @@ describe('repair', () => {
     ]);
   });
 
-  test("rejects a replica on a replaced disk with a new epoch, even if the headnode forgot the transfer", () => {
+  test('rejects a replica on a replaced disk with a new epoch, even if the headnode forgot the transfer', () => {
     wounded();
     rig.pass(5_200, ALIVE);
     const join = [...rig.state.joins.values()][0];
@@ -259,7 +262,7 @@ describe('repair', () => {
     expect(view?.members).not.toContain(node);
   });
 
-  test("aborts a transfer to a dead node with a new epoch, so that the primary stops waiting", () => {
+  test('aborts a transfer to a dead node with a new epoch, so that the primary stops waiting', () => {
     wounded();
     rig.pass(5_200, ALIVE);
     const join = [...rig.state.joins.values()][0];
@@ -269,7 +272,7 @@ describe('repair', () => {
     expect([view?.epoch, view?.members.includes('datanode-4')]).toEqual([join.epoch + 1, false]);
   });
 
-  test("removes a member that the primary keeps reporting as silent, unless only two are left", () => {
+  test('removes a member that the primary keeps reporting as silent, unless only two are left', () => {
     running();
     const [view] = rig.views;
     if (view === undefined) throw new Error('no view');
@@ -294,7 +297,7 @@ describe('repair', () => {
     expect(rig.state.views.get(shard)?.members).toContain(other);
   });
 
-  test("draining moves replicas to another node first; the node leaves once it holds none", () => {
+  test('draining moves replicas to another node first; the node leaves once it holds none', () => {
     running([...THREE, 'datanode-4']);
     rig.dispatch({ kind: 'drain', node: 'datanode-1' });
     const nodes = [...THREE, 'datanode-4'];
@@ -309,7 +312,7 @@ describe('repair', () => {
     expect(rig.views.every(({ members }) => members.length === 3 && !members.includes('datanode-1'))).toBe(true);
   });
 
-  test("remembers only the last 1,000 departed datanodes, plus those that are still in a view", () => {
+  test('remembers only the last 1,000 departed datanodes, plus those that are still in a view', () => {
     running();
     for (const node of THREE) rig.dispatch({ kind: 'engine-event', node, type: 'exited', atMs: START_MS + 1 });
     const holders = new Set(rig.views.flatMap(({ members }) => members));
@@ -325,7 +328,7 @@ describe('repair', () => {
     expect(rig.ofKind('send')).toMatchObject([{ to: 'datanode-4', message: { t: 'outdated', known: START_MS } }]);
   });
 
-  test("removes a node with a full disk from views that have enough other members", () => {
+  test('removes a node with a full disk from views that have enough other members', () => {
     running();
     rig.receive('datanode-2', { t: 'disk-trouble', code: 'disk-full', reason: 'no space' });
     expect(rig.kinds()[0]).toBe('disk-trouble');
@@ -334,8 +337,8 @@ describe('repair', () => {
   });
 });
 
-describe("a headnode restart", () => {
-  test("restores the views, and the known members as suspect", () => {
+describe('a headnode restart', () => {
+  test('restores the views, and the known members as suspect', () => {
     running();
     rig.dispatch({ kind: 'engine-event', node: 'datanode-1', type: 'exited', atMs: START_MS + 1 });
     for (const entries of [rig.log, headnodeEntries(rig.state)]) {
@@ -346,7 +349,7 @@ describe("a headnode restart", () => {
     }
   });
 
-  test("keeps the epochs if a node kept running, and bumps them if a node restarted meanwhile", () => {
+  test('keeps the epochs if a node kept running, and bumps them if a node restarted meanwhile', () => {
     running();
     const again = new Rig();
     for (const entry of rig.log) replayHeadnode(again.state, entry, again.nowMs);

@@ -59,7 +59,7 @@ function flipInterior(node: string): void {
   writeFileSync(path, bytes, { flag: 'r+' });
 }
 
-describe("on-demand verification", () => {
+describe('on-demand verification', () => {
   test("reports each replica's version and checksum, for a record and for a shard", async () => {
     const response = await verify({ key: 'kept/key-3' });
     expect(response).toMatchObject({ key: 'kept/key-3', isSound: true });
@@ -79,7 +79,7 @@ describe("on-demand verification", () => {
 });
 
 describe('a damaged disk', () => {
-  test("mid-log corruption at runtime: the scrub finds it and rewrites the log each time, with no data loss", async () => {
+  test('mid-log corruption at runtime: the scrub finds it and rewrites the log each time, with no data loss', async () => {
     for (let times = 1; times <= 3; times++) {
       const found = await cluster.listen('corruption-found', 'datanode-3');
       flipInterior('datanode-3');
@@ -95,7 +95,7 @@ describe('a damaged disk', () => {
     await expectAll();
   });
 
-  test("mid-log corruption at startup: the volume is quarantined, reported and re-replicated", async () => {
+  test('mid-log corruption at startup: the volume is quarantined, reported and re-replicated', async () => {
     await cluster.kill('datanode-2');
     flipInterior('datanode-2');
     const found = event('corruption-found');
@@ -108,7 +108,7 @@ describe('a damaged disk', () => {
     for (let shard = 0; shard < 8; shard++) expect(await verify({ shard })).toMatchObject({ isSound: true });
   });
 
-  test("a torn tail is truncated: the node keeps its identity and all acknowledged writes", async () => {
+  test('a torn tail is truncated: the node keeps its identity and all acknowledged writes', async () => {
     await cluster.kill('datanode-1');
     const path = segmentOf('datanode-1');
     const entries = readFileSync(path).subarray(0, scanEntries(readFileSync(path)).validBytes);
@@ -124,7 +124,7 @@ describe('a damaged disk', () => {
 });
 
 describe('a headnode that lost its disk', () => {
-  test("rebuilds the views from block reports", async () => {
+  test('rebuilds the views from block reports', async () => {
     await cluster.kill('headnode');
     cluster.wipe('headnode');
     await cluster.start('headnode');
@@ -132,7 +132,7 @@ describe('a headnode that lost its disk', () => {
     expect((await put('kept/after', 'x')).status).toBe(201);
   });
 
-  test("creates no new store on wiped datanodes, so the last replica can still be recovered", async () => {
+  test('creates no new store on wiped datanodes, so the last replica can still be recovered', async () => {
     for (const node of ['headnode', ...DATANODES]) await cluster.kill(node);
     for (const node of ['headnode', 'datanode-1', 'datanode-2']) cluster.wipe(node);
     await cluster.start('headnode', { ORRERY_STORE_EXISTS: 'yes' });
@@ -147,7 +147,7 @@ describe('a headnode that lost its disk', () => {
     await cluster.replicated(3);
   });
 
-  test("responds 503 and names a missing member, until the operator requests unsafe recovery", async () => {
+  test('responds 503 and names a missing member, until the operator requests unsafe recovery', async () => {
     await cluster.kill('datanode-2');
     await cluster.kill('headnode');
     cluster.wipe('headnode');
@@ -176,7 +176,7 @@ describe('a headnode that lost its disk', () => {
   });
 });
 
-test("eventual mode is reported in every response and in the snapshot", async () => {
+test('eventual mode is reported in every response and in the snapshot', async () => {
   const eventual = new ProcessCluster({ ORRERY_SHARDS: '8', ORRERY_STORE_MODE: 'eventual' });
   onTestFinished(() => eventual.stop());
   await eventual.start('headnode');

@@ -26,7 +26,7 @@ async function detector(change?: unknown): Promise<{ status: number; json: unkno
   return { status: response.status, json: await response.json() };
 }
 
-test("a new heartbeat interval is used by datanodes, reported on the stream, and survives kill -9 of the headnode", async () => {
+test('a new heartbeat interval is used by datanodes, reported on the stream, and survives kill -9 of the headnode', async () => {
   await beatsEvery(200);
   expect(await detector({ heartbeatIntervalMs: 1 })).toMatchObject({ status: 422 });
   const wanted = { heartbeatIntervalMs: 800, thresholdRoute: 6, pauseMs: 1_500 };

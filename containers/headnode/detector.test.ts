@@ -12,7 +12,7 @@ function setUp(): HeadnodeRig {
 }
 const suspected = (rig: HeadnodeRig) => rig.events.filter(({ type }) => type === 'member-suspect');
 
-test("a parameter change is logged and makes no node suspect, but later silence does", () => {
+test('a parameter change is logged and makes no node suspect, but later silence does', () => {
   const rig = setUp();
   rig.pass(20_000, [NODE]);
   rig.dispatch({ kind: 'set-detector', change: CHANGE });
@@ -24,7 +24,7 @@ test("a parameter change is logged and makes no node suspect, but later silence 
   expect(suspected(rig)).toHaveLength(1);
 });
 
-test("a datanode is probed at the dead threshold, not at the suspect threshold", () => {
+test('a datanode is probed at the dead threshold, not at the suspect threshold', () => {
   const rig = setUp();
   rig.pass(20_000, [NODE]);
   rig.dispatch({ kind: 'set-detector', change: { thresholdDead: 60 } });
@@ -35,7 +35,7 @@ test("a datanode is probed at the dead threshold, not at the suspect threshold",
   expect(rig.ofKind('probe')).toHaveLength(1);
 });
 
-test("changed parameters survive a crash, with or without a snapshot; defaults are not persisted", () => {
+test('changed parameters survive a crash, with or without a snapshot; defaults are not persisted', () => {
   const rig = setUp();
   const { state, log } = rig;
   expect(headnodeEntries(state).map(({ kind }) => kind)).toEqual(['views', 'member']);

@@ -35,7 +35,7 @@ async function put(key: string, body: string): Promise<RecordPutResponse> {
 }
 
 test(
-  "a node with a full disk is reported and removed from the views, loses no acknowledged write, and rejoins once space is freed",
+  'a node with a full disk is reported and removed from the views, loses no acknowledged write, and rejoins once space is freed',
   { tags: ['namespaces'] },
   async () => {
     for (const key of keys) await put(key, 'before');

@@ -7,7 +7,7 @@ const cluster = new ProcessCluster({}, (node) =>
 );
 afterEach(() => cluster.stop());
 
-test("excess writes waiting for a datanode are rejected, and do not crash the headnode", async () => {
+test('excess writes waiting for a datanode are rejected, and do not crash the headnode', async () => {
   await cluster.start('headnode');
   const body = 'x'.repeat(60_000);
   const responses = await Promise.all(

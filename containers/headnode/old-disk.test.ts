@@ -3,7 +3,7 @@ import type { VirtualLog } from '../sim/virtual-log.ts';
 import { StoreCluster } from './store-cluster.testing.ts';
 
 test.each(['datanode-1', 'datanode-2', 'datanode-3'])(
-  "no record is lost when %s starts first after an outage, with an outdated disk",
+  'no record is lost when %s starts first after an outage, with an outdated disk',
   (node) => {
     const cluster = new StoreCluster({ seed: 5, datanodes: 3, shards: 4 });
     cluster.runUntil(() => cluster.views.size === 4 && cluster.isWhole, 10_000);

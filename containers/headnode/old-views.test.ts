@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { StoreCluster } from './store-cluster.testing.ts';
 
-test("a headnode that restarts with an outdated disk rebuilds the views from the datanodes", () => {
+test('a headnode that restarts with an outdated disk rebuilds the views from the datanodes', () => {
   const cluster = new StoreCluster({ seed: 5, datanodes: 4, shards: 4 });
   cluster.runUntil(() => cluster.views.size === 4 && cluster.isWhole, 10_000);
   const { disk } = cluster.world.node('headnode');

@@ -53,8 +53,8 @@ function peersOf(lostTo?: string[]) {
   return { peers, events, join, state: service.state };
 }
 
-describe("a connecting datanode", () => {
-  test("receives announcements only after its hello is handled", async () => {
+describe('a connecting datanode', () => {
+  test('receives announcements only after its hello is handled', async () => {
     const { peers, events, join } = peersOf();
     const connection = join('datanode');
     peers.broadcast({ t: 'views', views: [], addresses: {} });
@@ -65,7 +65,7 @@ describe("a connecting datanode", () => {
     expect(connection.sent).toEqual(['views']);
   });
 
-  test("is rejected if its disk has a newer epoch than the headnode knows", () => {
+  test('is rejected if its disk has a newer epoch than the headnode knows', () => {
     const { peers, state } = peersOf();
     state.views.set(0, { shard: 0, epoch: 3, primary: 'datanode-2', members: ['datanode-2'] });
     const hello = (epoch: number) => ({ node: 'datanode-1', role: 'datanode', info: { ...INFO, epoch } }) as never;
@@ -75,14 +75,14 @@ describe("a connecting datanode", () => {
     expect(() => peers.accept(new FakeConnection(), hello(3))).not.toThrow();
   });
 
-  test("is ignored if it disconnects before its hello is handled", async () => {
+  test('is ignored if it disconnects before its hello is handled', async () => {
     const { events, join } = peersOf();
     join('datanode').close();
     await Promise.resolve();
     expect(events).toEqual([]);
   });
 
-  test("replaces its earlier connection without a disconnect event", async () => {
+  test('replaces its earlier connection without a disconnect event', async () => {
     const { events, join } = peersOf();
     const first = join('datanode');
     await Promise.resolve();

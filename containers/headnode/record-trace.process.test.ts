@@ -39,7 +39,7 @@ function expectOneTree(spans: readonly TraceSpan[]): void {
   expect(spans.filter(({ parent }) => parent !== CALLER && !ids.has(parent ?? ''))).toEqual([]);
 }
 
-test("each client-sampled request yields one connected span tree from the client to the replicas", async () => {
+test('each client-sampled request yields one connected span tree from the client to the replicas', async () => {
   const [put = [], get = []] = await spansOf({
     ['a'.repeat(32)]: { method: 'PUT', body: 'mango' },
     ['b'.repeat(32)]: { method: 'GET' },

@@ -49,7 +49,7 @@ function ofType<Type extends MonitorEvent['type']>(
 }
 
 describe('repair', () => {
-  test("links its events by id: start with the cause, view change, finish", () => {
+  test('links its events by id: start with the cause, view change, finish', () => {
     const cluster = booted({ datanodes: 4 });
     fill(cluster);
     cluster.crash('datanode-2', { told: true });
@@ -67,7 +67,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test("places replicas on different hosts, also after a host is lost", () => {
+  test('places replicas on different hosts, also after a host is lost', () => {
     const hostOf = (node: string) => `host-${Number(node.slice('datanode-'.length)) % 4}`;
     const cluster = booted({ datanodes: 8, shards: 16, domainOf: hostOf });
     const hosts = () => [...cluster.views.values()].map(({ members }) => new Set(members.map(hostOf)).size);
@@ -81,7 +81,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test("abandons a transfer whose target dies, reports it, and retries with another node", () => {
+  test('abandons a transfer whose target dies, reports it, and retries with another node', () => {
     const cluster = booted({ datanodes: 5, datanode: { transferBytesPerS: 10_000 } });
     fill(cluster);
     cluster.crash('datanode-1', { told: true });
@@ -94,7 +94,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test("stalled transfers between two nodes do not block other transfers", () => {
+  test('stalled transfers between two nodes do not block other transfers', () => {
     const cluster = booted({ shards: 16 });
     fill(cluster);
     cluster.crash('datanode-3', { told: true, wipe: true });
@@ -109,7 +109,7 @@ describe('repair', () => {
     expectAll(cluster);
   });
 
-  test("transfers respect the bandwidth limit", () => {
+  test('transfers respect the bandwidth limit', () => {
     const cluster = booted({ datanodes: 3, shards: 1, datanode: { transferBytesPerS: 20_000, chunkBytes: 1_000 } });
     const bytes = 30_000;
     for (let at = 0; at < 30; at++) put(cluster, `large-${at}`, 'x'.repeat(bytes / 30));
@@ -124,7 +124,7 @@ describe('repair', () => {
     expect(finished?.tookMs).toBeLessThan(4_000);
   });
 
-  test("a new node gets its share of replicas and primaries, and no shard is under-replicated meanwhile", () => {
+  test('a new node gets its share of replicas and primaries, and no shard is under-replicated meanwhile', () => {
     const cluster = booted({ shards: 16, headnode: { rebalanceDelayMs: 1_000 } });
     const clients = cluster.work(2);
     cluster.add('datanode-4');
@@ -163,7 +163,7 @@ describe('scrub', () => {
     return { primary: view.primary, secondaries: view.members.filter((node) => node !== view.primary) };
   };
 
-  test("a corrupt value on a follower is detected, reported and restored from a good replica", () => {
+  test('a corrupt value on a follower is detected, reported and restored from a good replica', () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 1_000 } });
     fill(cluster);
     const [node = ''] = viewOf(cluster, 'key-7').secondaries;
@@ -179,7 +179,7 @@ describe('scrub', () => {
     expectAll(cluster);
   });
 
-  test("a corrupt value on the primary is never served: a new primary returns the good one", () => {
+  test('a corrupt value on the primary is never served: a new primary returns the good one', () => {
     const cluster = booted();
     fill(cluster);
     const { primary } = viewOf(cluster, 'key-7');
@@ -191,7 +191,7 @@ describe('scrub', () => {
     expect(viewOf(cluster, 'key-7').primary).not.toBe(primary);
   });
 
-  test("a corrupt value on the last replica is withheld with record-corrupt", () => {
+  test('a corrupt value on the last replica is withheld with record-corrupt', () => {
     const cluster = booted();
     fill(cluster);
     const { primary, secondaries } = viewOf(cluster, 'key-7');
@@ -204,7 +204,7 @@ describe('scrub', () => {
     expect(ofType(cluster, 'corruption-found')).toMatchObject([{ node: primary, remedy: 'withheld' }]);
   });
 
-  test("a diverged replica is replaced even if all its checksums are valid", () => {
+  test('a diverged replica is replaced even if all its checksums are valid', () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 1_000 } });
     fill(cluster);
     const [node = ''] = viewOf(cluster, 'key-7').secondaries;
@@ -217,7 +217,7 @@ describe('scrub', () => {
     expect(cluster.datanodes.get(node)?.shards.get(shardOf('key-7', SHARDS))?.records.has('key-7')).toBe(true);
   });
 
-  test("reports no corruption on healthy replicas during writes", () => {
+  test('reports no corruption on healthy replicas during writes', () => {
     const cluster = booted({ datanode: { scrubIntervalMs: 200 } });
     const clients = cluster.work(4);
     const passes = new Set<string>();
@@ -239,7 +239,7 @@ describe('a headnode that lost its disk', () => {
     cluster.start('headnode');
   };
 
-  test("rebuilds the views with no data loss once all datanodes report", () => {
+  test('rebuilds the views with no data loss once all datanodes report', () => {
     const cluster = booted({ datanodes: 4 });
     fill(cluster);
     loseHeadnode(cluster);
@@ -251,7 +251,7 @@ describe('a headnode that lost its disk', () => {
     expect(put(cluster, 'after', 'x').t).toBe('done');
   });
 
-  test("creates no views on empty nodes while the nodes with the data are paused", () => {
+  test('creates no views on empty nodes while the nodes with the data are paused', () => {
     const cluster = booted({ datanodes: 6, shards: 1 });
     put(cluster, 'key', 'value');
     const holders = cluster.views.get(0)?.members ?? [];
@@ -264,7 +264,7 @@ describe('a headnode that lost its disk', () => {
     expect(get(cluster, 'key')).toBe('value');
   });
 
-  test("names a member that has not reported, and waits for it", () => {
+  test('names a member that has not reported, and waits for it', () => {
     const cluster = booted();
     fill(cluster);
     cluster.crash('datanode-2');
@@ -277,7 +277,7 @@ describe('a headnode that lost its disk', () => {
     expectAll(cluster);
   });
 
-  test("proceeds without a missing member on unsafe recovery, and emits an event", () => {
+  test('proceeds without a missing member on unsafe recovery, and emits an event', () => {
     const cluster = booted();
     fill(cluster);
     cluster.crash('datanode-2');
@@ -293,7 +293,7 @@ describe('a headnode that lost its disk', () => {
   });
 
   test.each(Array.from({ length: 8 }, (_, at) => at + 1))(
-    "stays linearizable after random crashes, seed %d",
+    'stays linearizable after random crashes, seed %d',
     (seed) => {
       const cluster = booted({ seed, datanodes: 4 });
       const clients = cluster.work(4);
@@ -314,7 +314,7 @@ describe('a headnode that lost its disk', () => {
     },
   );
 
-  test("a shard with no surviving replica stays unavailable until the operator recreates it", () => {
+  test('a shard with no surviving replica stays unavailable until the operator recreates it', () => {
     const cluster = booted();
     fill(cluster);
     for (const node of cluster.names) cluster.crash(node, { wipe: true });
@@ -328,10 +328,10 @@ describe('a headnode that lost its disk', () => {
   });
 });
 
-describe("eventual mode", () => {
+describe('eventual mode', () => {
   const eventual = { mode: 'eventual' } as const;
 
-  test("one replica acknowledges a write while another serves the old value: not linearizable", () => {
+  test('one replica acknowledges a write while another serves the old value: not linearizable', () => {
     const cluster = booted({ shards: 1, datanode: eventual });
     const history: RegisterOperation[] = [];
     const noted = (input: () => RegisterInput): void => {
@@ -364,7 +364,7 @@ describe("eventual mode", () => {
     expect(checkRegisterHistory(history).map(({ result }) => result)).toEqual(['violation']);
   });
 
-  test("an acknowledged write can be lost with the only replica that had it", () => {
+  test('an acknowledged write can be lost with the only replica that had it', () => {
     const cluster = booted({ shards: 1, datanode: eventual });
     put(cluster, 'k', 'old');
     cluster.run(2_000);
@@ -378,7 +378,7 @@ describe("eventual mode", () => {
     expect(get(cluster, 'k')).toBe('old');
   });
 
-  test("the same partition causes no stale read or early acknowledgement in linearizable mode", () => {
+  test('the same partition causes no stale read or early acknowledgement in linearizable mode', () => {
     const cluster = booted({ shards: 1 });
     put(cluster, 'k', 'old');
     cluster.run(2_000);

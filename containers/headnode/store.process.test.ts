@@ -36,7 +36,7 @@ async function list(query: string): Promise<RecordListResponse> {
 }
 
 describe('the record API', () => {
-  test("PUT creates, then replaces; GET returns the bytes and content type", { tags: ['quick'] }, async () => {
+  test('PUT creates, then replaces; GET returns the bytes and content type', { tags: ['quick'] }, async () => {
     const bytes = Uint8Array.from({ length: 300 }, (_, at) => at % 256);
     const created = await put('fruit/mango', bytes, { 'Content-Type': 'application/x-fruit' });
     expect(created.status).toBe(201);
@@ -55,7 +55,7 @@ describe('the record API', () => {
     expect(await (await cluster.request('/records/fruit/mango')).text()).toBe('');
   });
 
-  test("headers that change the meaning of a request are honoured or rejected", async () => {
+  test('headers that change the meaning of a request are honoured or rejected', async () => {
     const since = 'Thu, 01 Jan 2026 00:00:00 GMT';
     await put('meant', 'whole');
     const ask = async (method: string, headers: Record<string, string>): Promise<number> => {
@@ -72,14 +72,14 @@ describe('the record API', () => {
     expect(await ask('PUT', { 'If-Unmodified-Since': new Date(Date.now() + 60_000).toUTCString() })).toBe(200);
   });
 
-  test("HEAD returns the headers without the body", async () => {
+  test('HEAD returns the headers without the body', async () => {
     await put('headed', 'twelve bytes');
     const head = await cluster.request('/records/headed', { method: 'HEAD' });
     expect([head.status, head.headers.get('content-length'), head.headers.get('etag')]).toEqual([200, '12', '"1"']);
     expect((await cluster.request('/records/none', { method: 'HEAD' })).status).toBe(404);
   });
 
-  test("DELETE returns 204, then 404; version numbers continue afterwards", async () => {
+  test('DELETE returns 204, then 404; version numbers continue afterwards', async () => {
     await put('gone', 'x');
     expect((await cluster.request('/records/gone', { method: 'DELETE' })).status).toBe(204);
     expect(await codeOf(await cluster.request('/records/gone', { method: 'DELETE' }))).toEqual([
@@ -105,7 +105,7 @@ describe('the record API', () => {
     expect(await (await cluster.request('/records/cas')).text()).toBe('3');
   });
 
-  test("a write with an Idempotency-Key is applied once", async () => {
+  test('a write with an Idempotency-Key is applied once', async () => {
     const headers = { 'Idempotency-Key': 'order 17' };
     const first = await put('once', 'a', headers);
     await put('once', 'b');
@@ -115,7 +115,7 @@ describe('the record API', () => {
     expect(await codeOf(other)).toEqual([409, 'conflict', true]);
   });
 
-  test("lists in key order, page by page, with values on request", async () => {
+  test('lists in key order, page by page, with values on request', async () => {
     const keys = ['list/a', 'list/b', 'list/b/c', 'list/é', 'list/😀', 'list/ﬀ'];
     for (const key of keys.toReversed())
       await put(encodeURIComponent(key), `{"k":"${key}"}`, { 'Content-Type': 'application/json' });
@@ -142,7 +142,7 @@ describe('the record API', () => {
     expect((await list('prefix=list/&contains=%C3%A9')).records.map(({ key }) => key)).toEqual(['list/é']);
   });
 
-  test("a list with large values is split into pages that fit", async () => {
+  test('a list with large values is split into pages that fit', async () => {
     // One shard holds more than a page and the others little. Their keys past the page boundary must wait for the next
     // page.
     await cluster.primariesOn(DATANODES);
@@ -168,7 +168,7 @@ describe('the record API', () => {
     expect(pages).toBeGreaterThan(0);
   });
 
-  test("a bulk write returns one result per record, valid or not", async () => {
+  test('a bulk write returns one result per record, valid or not', async () => {
     const records = [
       { key: 'bulk/text', value: 'words' },
       { key: 'bulk/json', value: { a: [1, null] } },
@@ -194,7 +194,7 @@ describe('the record API', () => {
     ]);
   });
 
-  test("listed records can be bulk-written back unchanged", async () => {
+  test('listed records can be bulk-written back unchanged', async () => {
     const { records } = await list('prefix=bulk/&values=true');
     const copies = records.map(({ key, value, valueBase64, contentType }) => ({
       key: `copy/${key}`,
@@ -239,11 +239,11 @@ describe('the record API', () => {
     ['bulk of nothing', '/records', { method: 'POST', body: '{"records":[]}' }, [422, 'unprocessable']],
     ['another method', '/records/x', { method: 'POST', body: 'x' }, [405, 'method-not-allowed']],
     ['control without the secret', '/control/drain', { method: 'POST', body: '{}' }, [401, 'unauthorized']],
-  ])("rejects: %s", async (_, path, init, expected) => {
+  ])('rejects: %s', async (_, path, init, expected) => {
     expect(await codeOf(await cluster.request(path, init))).toEqual([...expected, true]);
   });
 
-  test("rejects a path or a bulk key that is not valid UTF-8", async () => {
+  test('rejects a path or a bulk key that is not valid UTF-8', async () => {
     expect((await cluster.request('/records/%ff')).status).toBe(400);
     const response = await cluster.request('/records', {
       method: 'POST',
@@ -252,7 +252,7 @@ describe('the record API', () => {
     expect(((await response.json()) as { results: { code: string }[] }).results[0]?.code).toBe('bad-key');
   });
 
-  test("serves OpenAPI, health and metrics", async () => {
+  test('serves OpenAPI, health and metrics', async () => {
     const openapi = (await (await cluster.request('/openapi.json')).json()) as { paths: Record<string, unknown> };
     expect(Object.keys(openapi.paths).some((path) => path.startsWith('/records/'))).toBe(true);
     const health = (await (await cluster.request('/health')).json()) as { status: string; members: unknown };
@@ -262,7 +262,7 @@ describe('the record API', () => {
     );
   });
 
-  test("the stream reports client, datanode and replication traffic, latencies and traces", async () => {
+  test('the stream reports client, datanode and replication traffic, latencies and traces', async () => {
     const seen = await cluster.follow((line, all) => {
       if (all.length === 1) void put('watched', 'x').catch(() => undefined);
       return (
@@ -284,7 +284,7 @@ describe('the record API', () => {
 });
 
 describe('through the master', () => {
-  test("serves the same API with its own routing, even while the headnode is down", async () => {
+  test('serves the same API with its own routing, even while the headnode is down', async () => {
     await put('routed', 'by the headnode');
     await cluster.start('master');
     const master = cluster.httpOf('master');
@@ -310,7 +310,7 @@ describe('when nodes die', () => {
   });
 
   test(
-    "kill -9 of one of three loses no acknowledged write; writes continue, and a restart restores three replicas",
+    'kill -9 of one of three loses no acknowledged write; writes continue, and a restart restores three replicas',
     { tags: ['quick'] },
     async () => {
       await cluster.kill('datanode-2');
@@ -335,7 +335,7 @@ describe('when nodes die', () => {
     },
   );
 
-  test("silence and a failed probe mark a node dead without a report from the engine", async () => {
+  test('silence and a failed probe mark a node dead without a report from the engine', async () => {
     onTestFinished(await cluster.detectFailures());
     const dead = await cluster.listen('member-dead', 'datanode-3');
     await cluster.kill('datanode-3');
@@ -345,7 +345,7 @@ describe('when nodes die', () => {
     await cluster.replicated(3);
   });
 
-  test("a node that lost its disk rejoins empty and is re-replicated", async () => {
+  test('a node that lost its disk rejoins empty and is re-replicated', async () => {
     await cluster.kill('datanode-1');
     cluster.wipe('datanode-1');
     await cluster.start('datanode-1');
@@ -353,7 +353,7 @@ describe('when nodes die', () => {
     expect(await readAll()).toEqual(keys);
   });
 
-  test("every record survives a restart of all nodes", async () => {
+  test('every record survives a restart of all nodes', async () => {
     for (const node of [...DATANODES, 'headnode']) expect(await cluster.terminate(node)).toBe(0);
     await cluster.start('headnode');
     await Promise.all(DATANODES.map((node) => cluster.start(node)));
@@ -361,14 +361,14 @@ describe('when nodes die', () => {
     expect(await put('kept/after', 'x')).toMatchObject({ status: 201 });
   });
 
-  test("a killed headnode recovers all views", async () => {
+  test('a killed headnode recovers all views', async () => {
     await cluster.kill('headnode');
     await cluster.start('headnode');
     expect(await readAll()).toEqual(keys);
     expect(await put('kept/later', 'x')).toMatchObject({ status: 201 });
   });
 
-  test("a paused primary is replaced, and rejoins cleanly", async () => {
+  test('a paused primary is replaced, and rejoins cleanly', async () => {
     await cluster.replicated(3);
     onTestFinished(await cluster.detectFailures());
     const dead = await cluster.listen('member-dead', 'datanode-2');
@@ -382,7 +382,7 @@ describe('when nodes die', () => {
     expect(await readAll()).toEqual(keys);
   });
 
-  test("a drained datanode moves its replicas to a spare node and leaves", async () => {
+  test('a drained datanode moves its replicas to a spare node and leaves', async () => {
     await cluster.start('datanode-4');
     const left = await cluster.listen('member-left', 'datanode-1');
     expect((await cluster.control('POST', '/control/drain', { node: 'datanode-1' })).status).toBe(202);

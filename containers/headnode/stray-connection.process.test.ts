@@ -26,7 +26,7 @@ async function dialAndHangUp(port: number, node: string): Promise<void> {
   await closed;
 }
 
-test("a datanode still responds to a primary that opened and closed a second connection", async () => {
+test('a datanode still responds to a primary that opened and closed a second connection', async () => {
   for (const node of ['datanode-1', 'datanode-2']) await dialAndHangUp(cluster.portOf('datanode-3', 'frames'), node);
   // The keys cover every shard. An unresponsive member would be removed from the view and the write would still
   // succeed, so check the replica count.

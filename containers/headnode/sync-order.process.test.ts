@@ -53,7 +53,7 @@ function syncBehind(calls: readonly Call[], { on, endS }: Call): Call | undefine
   return calls.find((call) => /^f(data)?sync$/.test(call.name) && call.on === on && call.startS >= endS);
 }
 
-test("a PUT is acknowledged only after every replica has synced it", async () => {
+test('a PUT is acknowledged only after every replica has synced it', async () => {
   const keys = Array.from({ length: 40 }, (_, at) => `traced-${String(at).padStart(3, '0')}.`);
   const put = async (key: string): Promise<void> => {
     const response = await cluster.request(`/records/${key}`, { method: 'PUT', body: `value of ${key}` });

@@ -10,7 +10,7 @@ describe('steady time', () => {
     return { now, clock, setWall: (ms: number) => (wallMs = ms), wall: () => wallMs };
   };
 
-  test("starts at wall-clock time and advances with the monotonic clock", () => {
+  test('starts at wall-clock time and advances with the monotonic clock', () => {
     const { now, clock } = setUp();
     clock.advance(250);
     expect(now()).toBe(1_000_250);
@@ -23,7 +23,7 @@ describe('steady time', () => {
     expect(now()).toBe(1_000_010);
   });
 
-  test("catches up with the wall clock after the machine sleeps", () => {
+  test('catches up with the wall clock after the machine sleeps', () => {
     const { now, setWall } = setUp();
     setWall(1_600_000);
     expect(now()).toBe(1_600_000);
@@ -44,7 +44,7 @@ describe('the system clock', () => {
     expect(fired).toEqual(['kept']);
   });
 
-  test("supports delays of several months", () => {
+  test('supports delays of several months', () => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
     const dayMs = 86_400_000;

@@ -47,7 +47,7 @@ async function memoryLog() {
 }
 
 describe('core driver', () => {
-  test("executes effects in order, then self events, and passes the current time to the core", () => {
+  test('executes effects in order, then self events, and passes the current time to the core', () => {
     const { driver, said, clock } = setUp();
     clock.advance(5);
     const again: Effect = { kind: 'self', event: { name: 'second', effects: [say('from self')] } };
@@ -56,7 +56,7 @@ describe('core driver', () => {
     expect(driver.state.seen).toEqual(['first@105', 'second@105']);
   });
 
-  test("never re-enters the core", () => {
+  test('never re-enters the core', () => {
     const { driver, said, hooks } = setUp();
     hooks.onSay = (text) => {
       if (text === 'a') driver.dispatch({ name: 'inner', effects: [say('inner')] });
@@ -65,7 +65,7 @@ describe('core driver', () => {
     expect(said).toEqual(['a', 'b', 'inner']);
   });
 
-  test("executes effects that depend on a write in order once it is durable, and the rest at once", async () => {
+  test('executes effects that depend on a write in order once it is durable, and the rest at once', async () => {
     const { disk, log } = await memoryLog();
     const { driver, said } = setUp(log);
     driver.dispatch({
@@ -86,13 +86,13 @@ describe('core driver', () => {
     expect(entries).toEqual(['1', '2', '3']);
   });
 
-  test("executes effects that depend on a write at once if there is no log", () => {
+  test('executes effects that depend on a write at once if there is no log', () => {
     const { driver, said } = setUp();
     driver.dispatch({ name: 'a', effects: [persist('x', [say('then')]), say('after')] });
     expect(said).toEqual(['then', 'after']);
   });
 
-  test("appends all earlier entries to the log before executing an effect", async () => {
+  test('appends all earlier entries to the log before executing an effect', async () => {
     const { log } = await memoryLog();
     const { driver, hooks } = setUp(log);
     const indexes: number[] = [];
@@ -104,7 +104,7 @@ describe('core driver', () => {
     await expect.poll(() => indexes).toEqual([1, 3]);
   });
 
-  test("stops permanently when the log fails, and acknowledges nothing that is not durable", async () => {
+  test('stops permanently when the log fails, and acknowledges nothing that is not durable', async () => {
     const { disk, log } = await memoryLog();
     const { driver, said, fatal } = setUp(log);
     disk.fail({ op: 'write', code: 'ENOSPC' });
@@ -122,7 +122,7 @@ describe('core driver', () => {
     expect(fatal.map(({ code, details }) => [code, details['reason']])).toEqual([['internal', 'a bug']]);
   });
 
-  test("does nothing after it is closed", async () => {
+  test('does nothing after it is closed', async () => {
     const { log } = await memoryLog();
     const { driver, said } = setUp(log);
     driver.dispatch({ name: 'a', effects: [persist('x', [say('too late')])] });

@@ -12,7 +12,7 @@ const step = (told: Partial<ExternalStep>): ExternalStep => ({
   ...told,
 });
 
-test("keeps the newest steps of external programs under a flood, and counts the dropped ones", () => {
+test('keeps the newest steps of external programs under a flood, and counts the dropped ones', () => {
   const steps = new ExternalSteps();
   expect(steps.take()).toEqual({});
   for (let atMs = 0; atMs < EXTERNAL_STEPS_PER_SAMPLE + 7; atMs++) steps.note(step({ external: 'socket', atMs }));

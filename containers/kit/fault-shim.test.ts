@@ -26,13 +26,13 @@ function setUp(random = (): number => 0.5) {
 }
 
 describe('fault shim', () => {
-  test("passes every frame when there are no rules", () => {
+  test('passes every frame when there are no rules', () => {
     const { shim } = setUp();
     expect(shim.idle).toBe(true);
     expect(shim.admit('b', 'in')).toBe(PASS);
   });
 
-  test("applies a rule only to its peer and direction", () => {
+  test('applies a rule only to its peer and direction', () => {
     const { shim } = setUp();
     shim.set(loss({ direction: 'in' }));
     expect(shim.admit('b', 'in').copies).toBe(0);
@@ -42,7 +42,7 @@ describe('fault shim', () => {
     expect(shim.admit('c', 'out').copies).toBe(0);
   });
 
-  test("sums delays, adds jitter, and drops frames by probability", () => {
+  test('sums delays, adds jitter, and drops frames by probability', () => {
     const draws = [1, 0, 0.49, 0.5];
     const { shim } = setUp(() => draws.shift() ?? 0);
     shim.set(delay({ effect: { kind: 'delay', delayMs: 100, jitterMs: 20 } }));
@@ -53,7 +53,7 @@ describe('fault shim', () => {
     expect([shim.admit('b', 'in').copies, shim.admit('b', 'in').copies]).toEqual([0, 1]);
   });
 
-  test("expires rules on time, and keeps their counts", () => {
+  test('expires rules on time, and keeps their counts', () => {
     const { clock, shim, ended } = setUp();
     shim.set(delay({ endsAtMs: 50 }));
     shim.set(delay({ peer: 'c', endsAtMs: 80 }));
@@ -71,7 +71,7 @@ describe('fault shim', () => {
     shim.heal('unknown');
   });
 
-  test("replaces a rule of the same fault, so that it can be extended", () => {
+  test('replaces a rule of the same fault, so that it can be extended', () => {
     const { clock, shim, ended } = setUp();
     shim.set(delay({ endsAtMs: 50 }));
     shim.set(delay({ endsAtMs: 150 }));
@@ -82,7 +82,7 @@ describe('fault shim', () => {
     expect(ended()).toEqual(['slow b']);
   });
 
-  test("overlapping faults on one edge compose, and heal independently", () => {
+  test('overlapping faults on one edge compose, and heal independently', () => {
     const { shim } = setUp();
     shim.set(delay({ fault: 'one' }, 100));
     shim.set(delay({ fault: 'two' }, 30));
@@ -97,7 +97,7 @@ describe('fault shim', () => {
     expect(shim.admit('b', 'out')).toBe(PASS);
   });
 
-  test("slow-disk delays add up and do not affect frames", () => {
+  test('slow-disk delays add up and do not affect frames', () => {
     const { clock, shim } = setUp();
     const slow = (fault: string, delayMs: number): FaultRule => ({
       ...delay({ fault, peer: '*', endsAtMs: 100 }),
@@ -129,7 +129,7 @@ describe('a lane through the shim', () => {
     expect(clock.waiting).toBe(0);
   });
 
-  test("flushes delayed frames before the next one once the fault has ended", () => {
+  test('flushes delayed frames before the next one once the fault has ended', () => {
     const { clock, shim } = setUp();
     shim.set(delay({}, 5_000));
     const lane = new ShimLane(shim, clock, 'out');
@@ -143,7 +143,7 @@ describe('a lane through the shim', () => {
     expect(clock.waiting).toBe(0);
   });
 
-  test("drops delayed frames if a partition begins", () => {
+  test('drops delayed frames if a partition begins', () => {
     const { clock, shim } = setUp();
     shim.set(delay());
     const lane = new ShimLane(shim, clock, 'out');
@@ -165,7 +165,7 @@ describe('a lane through the shim', () => {
     expect(passed).toEqual(['a', 'a', 'b', 'b']);
   });
 
-  test("applies a rule change to the very next frame", () => {
+  test('applies a rule change to the very next frame', () => {
     const { clock, shim } = setUp();
     const lane = new ShimLane(shim, clock, 'in');
     const passed: string[] = [];
@@ -177,7 +177,7 @@ describe('a lane through the shim', () => {
     expect(passed).toEqual(['before', 'after']);
   });
 
-  test("discards delayed frames when cleared", () => {
+  test('discards delayed frames when cleared', () => {
     const { clock, shim } = setUp();
     shim.set(delay());
     const lane = new ShimLane(shim, clock, 'in');

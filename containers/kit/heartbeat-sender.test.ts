@@ -38,7 +38,7 @@ function setUp() {
 }
 
 describe('heartbeats', () => {
-  test("are sent immediately and then at every interval", () => {
+  test('are sent immediately and then at every interval', () => {
     const { clock, sender } = setUp();
     const { connection, sent } = fakeConnection(() => null);
     sender.start(connection, 250);
@@ -84,7 +84,7 @@ describe('heartbeats', () => {
     expect([first.sent.length, second.sent.length]).toEqual([9, 2]);
   });
 
-  test("stop when the connection is lost, and continue their sequence on a new one", () => {
+  test('stop when the connection is lost, and continue their sequence on a new one', () => {
     const { clock, sender } = setUp();
     const first = fakeConnection(() => null);
     const second = fakeConnection(() => null);

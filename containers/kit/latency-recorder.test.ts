@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { bucketOf, quantile } from '../algorithms/histogram.ts';
 import { LatencyRecorder } from './latency-recorder.ts';
 
-test("take returns the latencies recorded since the previous call", () => {
+test('take returns the latencies recorded since the previous call', () => {
   const recorder = new LatencyRecorder();
   for (const durationMs of [12, 1.5, 12]) recorder.record('task-sync', durationMs);
   recorder.record('record-put', 3);
@@ -25,7 +25,7 @@ test("take returns the latencies recorded since the previous call", () => {
   expect(recorder.take()).toEqual({ latencies: [], nodeLatencies: [] });
 });
 
-test("latencies are kept per kind and per node, with node latency separate from request latency", () => {
+test('latencies are kept per kind and per node, with node latency separate from request latency', () => {
   const recorder = new LatencyRecorder();
   recorder.record('task-sync', 20, 'echo');
   recorder.record('task-sync', 5, 'work');

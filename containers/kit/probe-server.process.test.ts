@@ -26,7 +26,7 @@ async function serve(ready: () => boolean): Promise<string> {
 }
 
 describe('probe port', () => {
-  test("returns the process identity, with status 503 until it is ready", async () => {
+  test('returns the process identity, with status 503 until it is ready', async () => {
     let ready = false;
     const url = await serve(() => ready);
     const starting = await fetch(url);
@@ -38,13 +38,13 @@ describe('probe port', () => {
     expect([head.status, await head.text()]).toEqual([200, '']);
   });
 
-  test("returns 404 for other requests", async () => {
+  test('returns 404 for other requests', async () => {
     const url = await serve(() => true);
     expect((await fetch(`${url}/secret`)).status).toBe(404);
     expect((await fetch(url, { method: 'POST', body: 'x' })).status).toBe(404);
   });
 
-  test("accepts fault commands only with the secret", async () => {
+  test('accepts fault commands only with the secret', async () => {
     const url = await serve(() => false);
     const order = { node: 'worker-1', address: new URL(url).host, order: { do: 'list' } } as const;
     expect(await sendFaultCommand({ ...order, secret: 's3cret' })).toMatchObject({ syncsMs: [1] });
@@ -55,7 +55,7 @@ describe('probe port', () => {
     expect((await fetch(`${url}/faults`, { headers })).status).toBe(404);
   });
 
-  test("rejects cross-site pages and foreign hosts", async () => {
+  test('rejects cross-site pages and foreign hosts', async () => {
     const port = Number(new URL(await serve(() => true)).port);
     const ask = (headers: string) => talk(port, (write) => write(`GET / HTTP/1.1\r\n${headers}\r\n\r\n`));
     expect(await ask(`Host: 127.0.0.1:${port}`)).toContain('200 OK');
@@ -63,7 +63,7 @@ describe('probe port', () => {
     expect(await ask(`Host: 127.0.0.1:${port}\r\nOrigin: https://evil.test`)).toContain('403 Forbidden');
   });
 
-  test("accepts a fragmented request, and disconnects an oversized one", async () => {
+  test('accepts a fragmented request, and disconnects an oversized one', async () => {
     const url = await serve(() => true);
     const port = Number(new URL(url).port);
     const pieces = await talk(port, async (write) => {

@@ -48,12 +48,12 @@ function run(
 const RUNNING = `setInterval(() => {}, 1000); context.logMessage('info', 'ready to serve', { port: 7401, note: 'two words' });`;
 
 describe('a role', () => {
-  test("that awaits a start signal exits silently if its parent is already gone", async () => {
+  test('that awaits a start signal exits silently if its parent is already gone', async () => {
     const { ended } = run(RUNNING, { ...good, ORRERY_AWAIT_GO: '1' });
     expect(await ended).toEqual({ code: 0, stdout: '', stderr: '' });
   });
 
-  test("stops on SIGTERM, and logs its lifecycle in readable lines", async () => {
+  test('stops on SIGTERM, and logs its lifecycle in readable lines', async () => {
     const { child, ended, said } = run(
       `${RUNNING} return { stop: async () => context.logMessage('info', 'put away') };`,
     );
@@ -71,7 +71,7 @@ describe('a role', () => {
     expect(lines[1]).toMatch(/^\d{4}-\d\d-\d\dT[\d:.]+Z info worker-1 ready to serve port=7401 note="two words"$/);
   });
 
-  test("stops on a request over its control pipe, the Windows substitute for SIGTERM", async () => {
+  test('stops on a request over its control pipe, the Windows substitute for SIGTERM', async () => {
     const pipe = join(process.platform === 'win32' ? '\\\\.\\pipe' : folder, `orrery-role-${process.pid}`);
     const body = `${RUNNING} return { stop: async () => context.logMessage('info', 'put away') };`;
     const { ended, said } = run(body, { ...good, ORRERY_CONTROL_PIPE: pipe });
@@ -89,7 +89,7 @@ describe('a role', () => {
     expect((await ended).code).toBe(0);
   });
 
-  test("exits with 1 on a fatal error, an uncaught exception or an unhandled rejection", async () => {
+  test('exits with 1 on a fatal error, an uncaught exception or an unhandled rejection', async () => {
     for (const body of [
       `context.fatal(new Error('broken')); return { stop: async () => {} };`,
       `setTimeout(() => { throw new Error('broken'); }); return { stop: async () => {} };`,
@@ -103,7 +103,7 @@ describe('a role', () => {
     }
   });
 
-  test("exits with 78 on bad configuration, and names the variable", async () => {
+  test('exits with 78 on bad configuration, and names the variable', async () => {
     const { ORRERY_SECRET: _, ...incomplete } = good;
     const missing = await run(RUNNING, incomplete).ended;
     expect([missing.code, missing.stdout]).toEqual([78, '']);

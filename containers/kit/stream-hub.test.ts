@@ -55,7 +55,7 @@ function setUp() {
 }
 
 describe('the stream', () => {
-  test("begins with hello and a snapshot, then events", async () => {
+  test('begins with hello and a snapshot, then events', async () => {
     const { hub, join } = setUp();
     expect(hub.route).toMatchObject({ method: 'GET', path: '/stream', control: true });
     const early = await join();
@@ -77,7 +77,7 @@ describe('the stream', () => {
     expect(new Set(stamps).size).toBe(2);
   });
 
-  test("samples only while there are subscribers, and discards the idle period", async () => {
+  test('samples only while there are subscribers, and discards the idle period', async () => {
     const { clock, join, samples } = setUp();
     clock.advance(10 * SAMPLE_INTERVAL_MS);
     expect(samples()).toBe(0);
@@ -96,7 +96,7 @@ describe('the stream', () => {
     expect(clock.waiting).toBe(0);
   });
 
-  test("disconnects a consumer that does not read, without affecting the others", async () => {
+  test('disconnects a consumer that does not read, without affecting the others', async () => {
     const { hub, join } = setUp();
     const unread = { bytes: 0 };
     const slow = await join(unread);
@@ -109,7 +109,7 @@ describe('the stream', () => {
     expect(fast.kinds()).toHaveLength(4);
   });
 
-  test("ends for all consumers when the hub closes", async () => {
+  test('ends for all consumers when the hub closes', async () => {
     const { clock, hub, join } = setUp();
     const consumer = await join();
     hub.close();

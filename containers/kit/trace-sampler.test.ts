@@ -24,7 +24,7 @@ const spread = (count: number) => [
   },
 ];
 
-test("failed and client-requested traces are kept, up to a limit per interval", () => {
+test('failed and client-requested traces are kept, up to a limit per interval', () => {
   const sampler = new TraceSampler(() => 1);
   for (let n = 0; n < 30; n++) if (choose(sampler, 1, 'failed') === 'error') sampler.keep(part('error', 1));
   expect(choose(sampler, 1, 'asked')).toBe('asked');
@@ -32,14 +32,14 @@ test("failed and client-requested traces are kept, up to a limit per interval", 
   expect(choose(sampler, 1, 'failed')).toBe('error');
 });
 
-test("failed traces are still kept after client-requested ones reach their limit", () => {
+test('failed traces are still kept after client-requested ones reach their limit', () => {
   const sampler = new TraceSampler(() => 1);
   for (let n = 0; n < 30; n++) if (choose(sampler, 1, 'asked') === 'asked') sampler.keep(part('asked', 1));
   expect(sampler.choose('task-sync', 1, true, true)).toBe('error');
   expect(sampler.choose('task-sync', 1, false, true)).toBeNull();
 });
 
-test("a trace is slow if it exceeds the recent p95 of its series; none is slow without data", () => {
+test('a trace is slow if it exceeds the recent p95 of its series; none is slow without data', () => {
   const sampler = new TraceSampler(() => 1);
   expect(choose(sampler, 10_000)).toBeNull();
   sampler.take(spread(1));
@@ -50,7 +50,7 @@ test("a trace is slow if it exceeds the recent p95 of its series; none is slow w
   expect(choose(sampler, 97)).toBeNull();
 });
 
-test("the slowest traces are kept when too many are slow", () => {
+test('the slowest traces are kept when too many are slow', () => {
   const sampler = new TraceSampler(() => 1);
   sampler.take(spread(1));
   for (let ms = 101; ms <= 140; ms++) if (choose(sampler, ms) === 'slow') sampler.keep(part('slow', ms));
@@ -58,7 +58,7 @@ test("the slowest traces are kept when too many are slow", () => {
   expect(kept.sort((a, b) => a - b)).toEqual([131, 132, 133, 134, 135, 136, 137, 138, 139, 140]);
 });
 
-test("about one in a hundred other traces is kept", () => {
+test('about one in a hundred other traces is kept', () => {
   const sampler = new TraceSampler(createRandom('traces').next);
   let chosen = 0;
   for (let n = 0; n < 20_000; n++) if (choose(sampler, 1) !== null) chosen++;

@@ -3,7 +3,7 @@ import { atTurnEnd } from './turn-end.ts';
 
 const turnOver = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
 
-test("runs deferred callbacks in order in one turn, including those added meanwhile", async () => {
+test('runs deferred callbacks in order in one turn, including those added meanwhile', async () => {
   const done: string[] = [];
   atTurnEnd(() => {
     done.push('orders');

@@ -49,7 +49,7 @@ describe('a master and two workers', () => {
   });
   afterAll(() => cluster.close());
 
-  test("compute tasks, report the worker, and reject invalid requests", { tags: ['quick'] }, async () => {
+  test('compute tasks, report the worker, and reject invalid requests', { tags: ['quick'] }, async () => {
     const finished = await submit({ payload: '4 * (2 + 3)' }, '?wait=120s');
     expect(finished).toMatchObject({ status: 200, json: { status: 'done', result: '20' } });
     expect(['worker-1', 'worker-2']).toContain(finished.json.assigned_to);
@@ -91,7 +91,7 @@ describe('a master and two workers', () => {
     expect(await ask('/control/drain', { body: { node: 'none' }, secret: SECRET })).toMatchObject({ status: 404 });
   });
 
-  test("the stream reports heartbeats and latencies", async () => {
+  test('the stream reports heartbeats and latencies', async () => {
     const response = await fetch(`${cluster.url}/stream`, {
       headers: { Authorization: `Bearer ${SECRET}` },
     });
@@ -109,7 +109,7 @@ describe('a master and two workers', () => {
     expect(picture).toMatchObject({ kind: 'picture', members: [{ health: 'ready' }, { health: 'ready' }] });
   });
 
-  test("fault commands reach the master and its workers, and their effect is measured", async () => {
+  test('fault commands reach the master and its workers, and their effect is measured', async () => {
     const order = async (node: string, asked: NodeFaultCommand): Promise<FaultResponse> => {
       const response = await ask('/control/faults', { body: { node, order: asked }, secret: SECRET });
       expect(response.status).toBe(200);
@@ -142,7 +142,7 @@ describe('a master and two workers', () => {
     expect(await ask('/control/faults', { body: unknown })).toMatchObject({ status: 401 });
   });
 
-  test("an exit reported by the engine marks a worker dead at once", async () => {
+  test('an exit reported by the engine marks a worker dead at once', async () => {
     const [worker] = workers;
     worker?.child.kill('SIGKILL');
     await worker?.ended;
@@ -152,7 +152,7 @@ describe('a master and two workers', () => {
   });
 });
 
-describe("nodes that exit", () => {
+describe('nodes that exit', () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
@@ -169,7 +169,7 @@ describe("nodes that exit", () => {
     expect(await outcomeOf(json.taskId)).toMatchObject({ status: 'done', assigned_to: 'worker-2', attempts: 2 });
   });
 
-  test("tasks acknowledged with 201 survive a kill of the master and complete", { tags: ['quick'] }, async () => {
+  test('tasks acknowledged with 201 survive a kill of the master and complete', { tags: ['quick'] }, async () => {
     const master = await startMaster();
     const ids: string[] = [];
     for (let n = 0; n < 20; n++) ids.push((await submit({ payload: `${n} * 2` })).json.taskId as string);
@@ -182,7 +182,7 @@ describe("nodes that exit", () => {
     expect(results.map(({ result }) => result)).toEqual(ids.map((_, n) => String(n * 2)));
   });
 
-  test("a worker keeps its task across a kill and restart of the master, and runs it once", async () => {
+  test('a worker keeps its task across a kill and restart of the master, and runs it once', async () => {
     const master = await startMaster();
     await startWorker('worker-1', master);
     const { json } = await submit({ kind: 'work', payload: { serviceMs: 1_500 } });
@@ -194,7 +194,7 @@ describe("nodes that exit", () => {
     expect(await outcomeOf(json.taskId)).toMatchObject({ status: 'done', assigned_to: 'worker-1', attempts: 1 });
   });
 
-  test("SIGTERM: a worker finishes its running task, and all nodes exit with 0", async () => {
+  test('SIGTERM: a worker finishes its running task, and all nodes exit with 0', async () => {
     const master = await startMaster();
     const worker = await startWorker('worker-1', master);
     const { json } = await submit({ kind: 'work', payload: { serviceMs: 500 } });
@@ -206,7 +206,7 @@ describe("nodes that exit", () => {
     expect(await master.ended).toBe(0);
   });
 
-  test("SIGTERM: a worker gets no new tasks, so no attempt is wasted", async () => {
+  test('SIGTERM: a worker gets no new tasks, so no attempt is wasted', async () => {
     const master = await startMaster();
     const worker = await startWorker('worker-1', master);
     const tasks = Array.from({ length: 40 }, () => ({ kind: 'work', payload: { serviceMs: 300 } }));

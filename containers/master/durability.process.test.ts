@@ -14,7 +14,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-test("no 2xx is sent before the fdatasync that covers its entry has returned", { tags: ['strace'] }, async () => {
+test('no 2xx is sent before the fdatasync that covers its entry has returned', { tags: ['strace'] }, async () => {
   const trace = join(cluster.folder, 'trace.txt');
   const calls = 'trace=fdatasync,write,writev,pwrite64,sendto,sendmsg';
   const master = await cluster.startMaster(['strace', '-f', '-tt', '-s', '65536', '-e', calls, '-o', trace]);
@@ -68,7 +68,7 @@ async function enqueue(told: Told, client: number, isOver: () => boolean): Promi
   }
 }
 
-test("with repeated master kills under load, no acknowledged task is lost and every batch ends once", async () => {
+test('with repeated master kills under load, no acknowledged task is lost and every batch ends once', async () => {
   const KILLS = 4;
   let master: NodeProcess = await cluster.startMaster();
   await Promise.all([cluster.startWorker('worker-1'), cluster.startWorker('worker-2')]);
@@ -111,7 +111,7 @@ test("with repeated master kills under load, no acknowledged task is lost and ev
   }
 });
 
-test("a master killed after a snapshot recovers both the snapshot and later entries", async () => {
+test('a master killed after a snapshot recovers both the snapshot and later entries', async () => {
   const BATCHES = 51;
   const master = await cluster.startMaster();
   await cluster.startWorker('worker-1', 64);

@@ -18,7 +18,7 @@ beforeEach(async () => {
 });
 afterEach(() => cluster.close());
 
-test("large batches that exceed memory are rejected, and succeed on a later retry", async () => {
+test('large batches that exceed memory are rejected, and succeed on a later retry', async () => {
   const master = await cluster.startMaster(heap(30));
   const batches = Array.from({ length: 8 }, (_, mark) => batch(mark));
   const first = await Promise.all(batches.map((body) => cluster.request('/tasks/batch', body)));
@@ -37,7 +37,7 @@ test("large batches that exceed memory are rejected, and succeed on a later retr
   expect(master.child.exitCode).toBeNull();
 });
 
-test("a log larger than memory is replayed, and all of its tasks complete", async () => {
+test('a log larger than memory is replayed, and all of its tasks complete', async () => {
   const large = await cluster.startMaster();
   for (let mark = 0; mark < LOGGED; mark++)
     expect((await cluster.request('/tasks/batch', batch(mark))).status).toBe(201);
@@ -52,7 +52,7 @@ test("a log larger than memory is replayed, and all of its tasks complete", asyn
   expect(small.child.exitCode).toBeNull();
 });
 
-test("a log write failure gives the waiting client an unknown outcome", async () => {
+test('a log write failure gives the waiting client an unknown outcome', async () => {
   // No file may grow beyond half a megabyte: the write fails in the middle.
   const master = await cluster.startMaster(['sh', '-c', 'ulimit -f 1000; exec "$0" "$@"']);
   const response = await cluster.request('/tasks/batch', batch(0));

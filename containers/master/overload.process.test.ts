@@ -64,7 +64,7 @@ function startFlaky(node: string, onOrder: () => void): Promise<void> {
   });
 }
 
-test("when half of all executions fail, retries add at most 25 percent more executions", async () => {
+test('when half of all executions fail, retries add at most 25 percent more executions', async () => {
   await cluster.startMaster();
   let executions = 0;
   const count = (): void => {
@@ -84,7 +84,7 @@ test("when half of all executions fail, retries add at most 25 percent more exec
   expect(done).toBeGreaterThan(0.5 * requests);
 });
 
-test("a request that cannot meet its deadline is rejected with Retry-After, and accepted after the backlog", async () => {
+test('a request that cannot meet its deadline is rejected with Retry-After, and accepted after the backlog', async () => {
   await cluster.startMaster();
   await cluster.request('/control/detector', TOLERANT_DETECTOR);
   await cluster.startWorker('worker-1', 1);

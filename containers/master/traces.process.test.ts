@@ -46,7 +46,7 @@ async function partsOf(traces: readonly string[], send: () => Promise<unknown>):
   return found;
 }
 
-test("each request that its client sampled yields one connected trace from the client to the worker", async () => {
+test('each request that its client sampled yields one connected trace from the client to the worker', async () => {
   await cluster.startMaster();
   await cluster.startWorker('worker-1');
   const traces = [traceId(1), traceId(2)];

@@ -32,13 +32,13 @@ function firstProbe(
 const member = (health: MonitoredNode['health'] = 'ready') =>
   createMember({ node: 'node-1', incarnation: 1, health }, 0, PHI);
 
-test("a probe is triggered by the dead threshold, not the suspicion threshold", () => {
+test('a probe is triggered by the dead threshold, not the suspicion threshold', () => {
   const usual = firstProbe(member(), PHI, 10_000, 60_000) ?? expect.fail('never probed');
   const late = firstProbe(member(), { ...PHI, thresholdDead: 60 }, 10_000, 60_000) ?? expect.fail('never probed');
   expect(late).toBeGreaterThan(usual + 1_000);
 });
 
-test("a failed probe declares a node dead only while the silence still exceeds the threshold", () => {
+test('a failed probe declares a node dead only while the silence still exceeds the threshold', () => {
   const silent = member();
   const atMs = firstProbe(silent, PHI, 0, 60_000) ?? expect.fail('never probed');
   const phi = { ...PHI, thresholdDead: 60 };
@@ -57,7 +57,7 @@ test("a silent draining node is probed, and stays draining until the probe's res
   expect(leaving.health).toBe('draining');
 });
 
-test("a hello is classified by its incarnation as outdated, known or new", () => {
+test('a hello is classified by its incarnation as outdated, known or new', () => {
   const known = createMember({ node: 'node-1', incarnation: 5, health: 'ready' }, 0, PHI);
   expect([4, 5, 6].map((incarnation) => admit(known, incarnation, 100))).toEqual(['outdated', 'known', 'new']);
   expect(applyExit(known, 4, 100, PHI)).toBeNull();
@@ -65,7 +65,7 @@ test("a hello is classified by its incarnation as outdated, known or new", () =>
   expect([5, 6].map((incarnation) => admit(known, incarnation, 100))).toEqual(['outdated', 'new']);
 });
 
-test("a pause of the monitor does not count as silence of its nodes", () => {
+test('a pause of the monitor does not count as silence of its nodes', () => {
   const node = member();
   const membership = { members: new Map([[node.node, node]]), lastTickMs: 0 };
   expect(detectLocalPause(membership, { isTick: false, tickIntervalMs: 250 }, 3_600_000)).toBe(3_599_750);

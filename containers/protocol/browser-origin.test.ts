@@ -8,7 +8,7 @@ test.each([
   ['a program inside the network', { host: 'master:8080' }],
   ['the address bar', { host, 'sec-fetch-site': 'none' }],
   ['a same-origin page', { host, origin: `http://${host}`, 'sec-fetch-site': 'same-origin' }],
-])("a request from %s is allowed", (_, headers) => {
+])('a request from %s is allowed', (_, headers) => {
   expect(foreignPage(headers)).toBeNull();
 });
 
@@ -20,6 +20,6 @@ test.each([
   ['a DNS-rebound name', { host: 'evil.example', origin: 'http://evil.example', 'sec-fetch-site': 'same-origin' }],
   ['a DNS-rebound name without an origin', { host: 'evil.example', 'sec-fetch-site': 'same-origin' }],
   ['an old browser', { host, origin: 'http://evil.example' }],
-])("a request from %s is rejected", (_, headers) => {
+])('a request from %s is rejected', (_, headers) => {
   expect(foreignPage(headers)).not.toBeNull();
 });

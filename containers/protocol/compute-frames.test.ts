@@ -20,19 +20,19 @@ describe('results', () => {
     { ok: true, result: 'x'.repeat(RESULT_LENGTH_MAX) },
     { ok: false, error: 'no', retry: true },
     { ok: false, error: 'x'.repeat(ERROR_LENGTH_MAX), retry: false },
-  ])("survive a round trip", (outcome) => {
+  ])('survive a round trip', (outcome) => {
     const results = [GOOD, { ...GOOD, task: 'x'.repeat(TASK_ID_LENGTH_MAX), outcome }, GOOD];
     expect(decodeResults(sent(encodeResults(results)))).toEqual(results);
     for (const result of results) expect(taskResult.safeParse(result).success).toBe(true);
   });
 
-  test("keep their start time if they are traced", () => {
+  test('keep their start time if they are traced', () => {
     const results = [{ ...GOOD, startedAtMs: 1_700_000_000_000.25 }, GOOD];
     expect(decodeResults(sent(encodeResults(results)))).toEqual(results);
     expect(() => decodeResults(FLAT.with(3, [0.5, 'now'] as unknown as string))).toThrow('malformed');
   });
 
-  test("are limited to the maximum count", () => {
+  test('are limited to the maximum count', () => {
     const most = Array.from({ length: RESULTS_MAX }, () => GOOD);
     expect(decodeResults(encodeResults(most))).toHaveLength(RESULTS_MAX);
     expect(() => decodeResults(encodeResults([...most, GOOD]))).toThrow('malformed');
@@ -55,13 +55,13 @@ describe('results', () => {
       ['a', 1, 2, 0.5, 'x'.repeat(ERROR_LENGTH_MAX + 1), false],
       ['a', 1, 2, 0.5, 'no', 1],
     ].map((list): [unknown] => [list]),
-  ])("%j are rejected", (list) => {
+  ])('%j are rejected', (list) => {
     expect(() => decodeResults(list)).toThrow('malformed');
   });
 });
 
-describe("assignments", () => {
-  test("survive a round trip", () => {
+describe('assignments', () => {
+  test('survive a round trip', () => {
     const orders: TaskAssignment[] = [
       { task: 'a', kind: 'calculator', payload: '1 + 1', token: [3, 7] },
       { task: 'b', kind: 'calculator', payload: { operation: 'addition', operands: [1, 2] }, token: [3, 8] },
@@ -82,7 +82,7 @@ describe("assignments", () => {
     [['a', 'echo', 'x', -1, 1, null]],
     [['a', 'echo', 'x', 1, '1', null]],
     [['a', 'echo', 'x', 1, 1, 'soon']],
-  ])("%j are rejected", (list) => {
+  ])('%j are rejected', (list) => {
     expect(() => decodeAssignments(list)).toThrow('malformed');
   });
 });

@@ -4,7 +4,7 @@ import { readEnvironment } from './config.ts';
 const good = { ORRERY_CLUSTER: 'c', ORRERY_NODE: 'worker-1', ORRERY_ROLE: 'worker', ORRERY_SECRET: '0123456789abcdef' };
 
 describe('the environment of a node', () => {
-  test("has defaults, and numeric variables are parsed", () => {
+  test('has defaults, and numeric variables are parsed', () => {
     const given = { ORRERY_PORT_LINES: '0', ORRERY_CONCURRENCY: '1e3', ORRERY_MASTER: 'master:7400' };
     expect(readEnvironment({ ...good, ...given })).toMatchObject({
       ...good,
@@ -19,7 +19,7 @@ describe('the environment of a node', () => {
     });
   });
 
-  test("treats an empty number as unset, because Compose passes unset variables as empty", () => {
+  test('treats an empty number as unset, because Compose passes unset variables as empty', () => {
     const given = { ORRERY_PORT_HTTP: '', ORRERY_REREPLICATION_DELAY_MS: ' ' };
     expect(readEnvironment({ ...good, ...given })).toMatchObject({
       ORRERY_PORT_HTTP: 5_000,
@@ -39,7 +39,7 @@ describe('the environment of a node', () => {
     ['ORRERY_HOST_GATEWAY', '', 'must have at least 1 characters'],
     ['ORRERY_STORE_MODE', 'sometimes', 'must be one of linearizable, eventual'],
     ['ORRERY_WEATHER_FORECAST_URL', 'ftp://x', 'must be like https://host/path'],
-  ])("%s set to %s is rejected with an error that names the variable", (name, value, reason) => {
+  ])('%s set to %s is rejected with an error that names the variable', (name, value, reason) => {
     expect(() => readEnvironment({ ...good, [name]: value })).toThrow(
       expect.objectContaining({ code: 'bad-config', details: { reason: `${name} ${reason}` } }),
     );

@@ -20,7 +20,7 @@ const fields: fc.Arbitrary<WriteFields> = fc.record({
 });
 
 describe('a write', () => {
-  test("survives a round trip", () => {
+  test('survives a round trip', () => {
     fc.assert(
       fc.property(fields, (write) => {
         const encoded = encodeWrite(write);
@@ -51,7 +51,7 @@ describe('a write', () => {
     expect([...encoded.value]).toEqual([1, 2, 3]);
   });
 
-  test("that is truncated, extended or in another format is rejected", () => {
+  test('that is truncated, extended or in another format is rejected', () => {
     fc.assert(
       fc.property(fields, fc.nat(), (write, where) => {
         const { bytes } = encodeWrite(write);
@@ -64,7 +64,7 @@ describe('a write', () => {
 });
 
 describe('packing', () => {
-  test("survives a round trip", () => {
+  test('survives a round trip', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 30 }), { maxLength: 10 }), (parts) => {
         expect(unpack(pack(parts))).toEqual(parts);
@@ -72,14 +72,14 @@ describe('packing', () => {
     );
   });
 
-  test("rejects truncated input", () => {
+  test('rejects truncated input', () => {
     const packed = pack([new Uint8Array(3)]);
     expect(() => unpack(packed.subarray(0, 6))).toThrow('malformed');
     expect(() => unpack(packed.subarray(0, 2))).toThrow('malformed');
   });
 });
 
-test("a write decoded from a Buffer does not share memory with it", () => {
+test('a write decoded from a Buffer does not share memory with it', () => {
   const [some] = fc.sample(fields, 1);
   if (some === undefined) throw new Error('no sample');
   const write = encodeWrite({ ...some, value: new Uint8Array([1, 2, 3]) });

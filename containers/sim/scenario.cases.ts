@@ -50,7 +50,7 @@ export function scenarioCases(
       expect(hashes.size).toBe(REPEATED_SEEDS);
     });
 
-    test("every sabotage is tested", () => {
+    test('every sabotage is tested', () => {
       expect(expected.mutants.map(({ sabotage }) => sabotage).toSorted()).toEqual(
         Object.keys(scenario.sabotages).toSorted(),
       );

@@ -92,7 +92,7 @@ test.each<{ name: string; seed: number; faults: readonly Fault[] }>([
       { atMs: 2_171.9, forMs: 569, kind: 'second-dial', dialler: 'datanode-4', to: 'datanode-5' },
     ],
   },
-])("regression: $name", ({ seed, faults }) => {
+])('regression: $name', ({ seed, faults }) => {
   const { violation } = storeScenario.run({ seed, seconds: 6, sabotage: null, faults, trace: null });
   expect(violation?.message).toBeUndefined();
 });

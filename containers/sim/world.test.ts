@@ -69,7 +69,7 @@ const isGrowing = (numbers: readonly number[]) =>
   numbers.every((value, at) => at === 0 || value > (numbers[at - 1] ?? 0));
 
 describe('the simulated world', () => {
-  test("messages on a connection arrive in order, and acknowledged ones are durable", () => {
+  test('messages on a connection arrive in order, and acknowledged ones are durable', () => {
     const { world, heard, stored } = twoNodes(1);
     world.runUntil(2_000);
     expect(heard.echoes.length).toBeGreaterThan(180);
@@ -89,7 +89,7 @@ describe('the simulated world', () => {
     }
   });
 
-  test("a killed peer is detected, and the connection reopens after its restart", () => {
+  test('a killed peer is detected, and the connection reopens after its restart', () => {
     const { world, heard, counterNode } = twoNodes(3);
     world.runUntil(300);
     counterNode.kill({ isSilent: false, reason: 'test' });
@@ -102,7 +102,7 @@ describe('the simulated world', () => {
     expect(heard.echoes.length).toBeGreaterThan(echoesBefore);
   });
 
-  test("a silent kill is detected only after several seconds", () => {
+  test('a silent kill is detected only after several seconds', () => {
     const { world, heard, counterNode } = twoNodes(4);
     world.runUntil(300);
     counterNode.kill({ isSilent: true, reason: 'test' });
@@ -127,7 +127,7 @@ describe('the simulated world', () => {
     expect(isGrowing(heard.echoes)).toBe(true);
   });
 
-  test("a paused node handles nothing, and catches up when it resumes", () => {
+  test('a paused node handles nothing, and catches up when it resumes', () => {
     const { world, heard, counterNode, stored } = twoNodes(6);
     world.runUntil(300);
     counterNode.pause();
@@ -140,7 +140,7 @@ describe('the simulated world', () => {
     expect(stored().length).toBeGreaterThan(storedBefore + 90);
   });
 
-  test("loss and duplication affect individual messages and preserve order", () => {
+  test('loss and duplication affect individual messages and preserve order', () => {
     const { world, heard } = twoNodes(7);
     world.network.setFault('sender', 'counter', {
       effects: [
@@ -188,7 +188,7 @@ describe('the simulated world', () => {
     expect(responses.map(({ outcome }) => outcome)).toEqual(['answered', 'unknown', 'unreachable']);
   });
 
-  test("messages are copied, and values that cannot be serialized are rejected", () => {
+  test('messages are copied, and values that cannot be serialized are rejected', () => {
     const world = newWorld(10);
     const message = { list: [1] };
     const got: unknown[] = [];
@@ -253,7 +253,7 @@ describe('a nemesis', () => {
     return { ...setting, lines, faults };
   };
 
-  test("gives identical histories for equal seeds", () => {
+  test('gives identical histories for equal seeds', () => {
     for (let seed = 1; seed <= 20; seed += 1) {
       const [one, other] = [play(seed), play(seed)];
       expect(one.world.hash).toBe(other.world.hash);
@@ -262,7 +262,7 @@ describe('a nemesis', () => {
     expect(new Set(Array.from({ length: 20 }, (_, seed) => play(seed).world.hash)).size).toBe(20);
   });
 
-  test("lets every node run again after healing, whatever the faults", () => {
+  test('lets every node run again after healing, whatever the faults', () => {
     const kinds = new Set<string>();
     for (let seed = 1; seed <= 100; seed += 1) {
       const { world, heard, faults, counterNode, senderNode } = play(seed);

@@ -12,7 +12,7 @@ const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 const OUT = { isOutgoing: true };
 const timed = ({ latency }: TapFlow) => latency.reduce((sum, [, count]) => sum + count, 0);
 
-test("an unanswered connection attempt counts as refused once, despite retransmissions and reports", () => {
+test('an unanswered connection attempt counts as refused once, despite retransmissions and reports', () => {
   const wire = new Wire();
   const refused: number[] = [];
   for (const pauseMs of [1_000, 2_000, 4_000, 8_000]) {
@@ -23,7 +23,7 @@ test("an unanswered connection attempt counts as refused once, despite retransmi
   expect(refused).toEqual([1]);
 });
 
-test("a connection that opens after a retransmitted SYN is not counted as refused", () => {
+test('a connection that opens after a retransmitted SYN is not counted as refused', () => {
   const wire = new Wire();
   wire.send({ ...ALICE, flags: SYN, sequence: 7 });
   wire.nowMs += 1_000;
@@ -34,7 +34,7 @@ test("a connection that opens after a retransmitted SYN is not counted as refuse
   expect(wire.take()).toMatchObject([{ opened: 1, refused: 0, requests: 1 }]);
 });
 
-test("a FIN may carry the last data of either end", () => {
+test('a FIN may carry the last data of either end', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: GET, flags: ACK | FIN });
@@ -50,7 +50,7 @@ test.each([
   { waitedMs: 1, expected: [0, 1] },
   { waitedMs: 1_000, expected: [1] },
 ])(
-  "a caller that closes after $waitedMs ms counts as an error, even if the paused callee never closes",
+  'a caller that closes after $waitedMs ms counts as an error, even if the paused callee never closes',
   ({ waitedMs, expected }) => {
     const wire = new Wire();
     wire.open(ALICE);
@@ -65,7 +65,7 @@ test.each([
   },
 );
 
-test("a reset is a failure if a request is pending or the callee sent it", () => {
+test('a reset is a failure if a request is pending or the callee sent it', () => {
   const failuresOf = (end: (wire: Wire) => void) => {
     const wire = new Wire();
     wire.open(ALICE);
@@ -92,7 +92,7 @@ test("a protocol that only uses HTTP's method names is not HTTP", () => {
   expect(flow && timed(flow)).toBe(1);
 });
 
-test("a connection can upgrade to HTTP/2 (h2c), as Java clients request", () => {
+test('a connection can upgrade to HTTP/2 (h2c), as Java clients request', () => {
   const wire = new Wire();
   const upgrade = 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: h2c\r\n\r\n';
   wire.open(ALICE);
@@ -103,7 +103,7 @@ test("a connection can upgrade to HTTP/2 (h2c), as Java clients request", () => 
   expect(wire.take()).toMatchObject([{ protocol: 'http2', requests: 3, errors: 2 }]);
 });
 
-test("HTTP/2: a slow upload is one request, but each message after the response is another", () => {
+test('HTTP/2: a slow upload is one request, but each message after the response is another', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: frame2(1, 4, 1, '\x83') });
@@ -121,7 +121,7 @@ test("HTTP/2: a slow upload is one request, but each message after the response 
   expect(wire.take()).toMatchObject([{ requests: 2 }]);
 });
 
-test("HTTP/2: the dynamic header table survives a long idle period", () => {
+test('HTTP/2: the dynamic header table survives a long idle period', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.exchange(ALICE, frame2(1, 5, 1, '\x82'), frame2(1, 4, 1, '\x48\x03503'), 1);
@@ -155,7 +155,7 @@ test("a database's flow is not evicted by thousands of peers that are called onc
   expect(wire.take()).toContainEqual(expect.objectContaining({ peer: '10.0.0.9', requests: 1 }));
 });
 
-test("TLS: handshakes and close_notify alerts are not requests", () => {
+test('TLS: handshakes and close_notify alerts are not requests', () => {
   const wire = new Wire();
   const records = (...sizes: (readonly [kind: number, bytes: number])[]) =>
     sizes
@@ -191,7 +191,7 @@ test.each([
   ['one by one', [[200], [200], [113]], 30],
   ['as a single record', [[200], [113]], 30],
   ['not at all', [[200]], 10],
-])("TLS: the first request is timed when session tickets arrive %s", (_, responses, tookMs) => {
+])('TLS: the first request is timed when session tickets arrive %s', (_, responses, tookMs) => {
   const wire = new Wire();
   const data = (sizes: readonly number[]) =>
     sizes.map((size) => `\x17\x03\x03\0${String.fromCharCode(size)}${'x'.repeat(size)}`).join('');
@@ -225,7 +225,7 @@ test.each([
   ['a proxy forwards requests', { asked: true, noise: 0 }, 'relayed'],
   ['a node sends heartbeats', { asked: false, noise: 0 }, { intervalMs: 1_000 }],
   ['a busy node sends heartbeats', { asked: false, noise: 40 }, { intervalMs: 1_000 }],
-])("%s at a regular interval", (_, { asked, noise }, beat) => {
+])('%s at a regular interval', (_, { asked, noise }, beat) => {
   const wire = new Wire();
   const callee = { peer: '10.0.0.9', peerPort: 80, localPort: 50_000 };
   wire.open(ALICE);
@@ -295,7 +295,7 @@ test('counts do not depend on when they are reported', () => {
   );
 });
 
-test("no response is counted twice", () => {
+test('no response is counted twice', () => {
   fc.assert(
     fc.property(steps, (conversation) => {
       const { requests, timed: expectedResponses } = totals(conversation, false);

@@ -42,7 +42,7 @@ test('PostgreSQL: a query that is described first is one request', () => {
   ).toMatchObject({ requests: 2, errors: 0, waiting: 0, timed: 2, commands: ['SELECT users'] });
 });
 
-test("PostgreSQL: notifications are pushed messages, even while a request is pending", () => {
+test('PostgreSQL: notifications are pushed messages, even while a request is pending', () => {
   const note = message('A', '\0\0\0\x07orders\0paid\0');
   expect(
     heard([
@@ -58,7 +58,7 @@ test("PostgreSQL: notifications are pushed messages, even while a request is pen
   ).toMatchObject({ requests: 6, pushed: 3, errors: 0, waiting: 0, timed: 3 });
 });
 
-test("PostgreSQL: COPY data is not mistaken for a query", () => {
+test('PostgreSQL: COPY data is not mistaken for a query', () => {
   const rows = 'P123\t4\n'.repeat(2_000);
   const data = `d${String.fromCharCode(0, 0, (rows.length + 4) >> 8, (rows.length + 4) & 255)}${rows}`;
   expect(
@@ -81,7 +81,7 @@ const packet = (number: number, content: string) =>
 const logIn = (flags: string) => packet(1, `${flags}\0\0\0\0\xe0${'\0'.repeat(19)}\x08\0\0\0root\0`);
 const OK = '\0\0\0\x02\0\0\0';
 
-test("MySQL: the content of a long query is not mistaken for another query", () => {
+test('MySQL: the content of a long query is not mistaken for another query', () => {
   const content = `\x03INSERT INTO files VALUES ('${'\x05\0\0\0\x03'.repeat(1_000)}')`;
   const query = packet(0, content);
   expect(
@@ -97,7 +97,7 @@ test("MySQL: the content of a long query is not mistaken for another query", () 
   ).toMatchObject({ requests: 2, errors: 0, waiting: 0, timed: 2 });
 });
 
-test("MySQL: a sequence id that wraps around in a long response does not start a new response", () => {
+test('MySQL: a sequence id that wraps around in a long response does not start a new response', () => {
   const rows = (count: number) =>
     Array.from({ length: count }, (_, index) => packet((index + 1) & 255, '\x011')).join('');
   const query = packet(0, '\x03SELECT 1');
@@ -114,7 +114,7 @@ test("MySQL: a sequence id that wraps around in a long response does not start a
   ).toMatchObject({ requests: 4, errors: 0, waiting: 0, timed: 4 });
 });
 
-test("MySQL: compressed requests are counted", () => {
+test('MySQL: compressed requests are counted', () => {
   const plain = (number: number, content: string) =>
     `${String.fromCharCode(content.length + 4, 0, 0, number)}\0\0\0${packet(number, content)}`;
   const compressed = (number: number, content: string) =>
@@ -141,7 +141,7 @@ test("MySQL: compressed requests are counted", () => {
 const GET = 'GET /items HTTP/1.1\r\nHost: a\r\n\r\n';
 const FOUND = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 
-test("HTTP: traffic in a CONNECT tunnel is decoded as its own protocol", () => {
+test('HTTP: traffic in a CONNECT tunnel is decoded as its own protocol', () => {
   expect(
     heard([
       ['caller', 'CONNECT db:5432 HTTP/1.1\r\nHost: db:5432\r\n\r\n'],
@@ -154,7 +154,7 @@ test("HTTP: traffic in a CONNECT tunnel is decoded as its own protocol", () => {
   ).toMatchObject({ protocol: 'postgres', requests: 3, errors: 1, waiting: 0, timed: 3 });
 });
 
-test("HTTP: responses in one segment are split after trailers and after empty bodies", () => {
+test('HTTP: responses in one segment are split after trailers and after empty bodies', () => {
   const chunked = 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nX-Sum: 1\r\n\r\n';
   const empty = 'HTTP/1.1 204 No Content\r\n\r\n';
   const failed = 'HTTP/1.1 503 Busy\r\nContent-Length: 0\r\n\r\n';
@@ -168,7 +168,7 @@ test("HTTP: responses in one segment are split after trailers and after empty bo
   ).toMatchObject({ requests: 5, errors: 1, waiting: 0, timed: 5 });
 });
 
-test("HTTP: 100 Continue and 103 Early Hints are not counted as responses", () => {
+test('HTTP: 100 Continue and 103 Early Hints are not counted as responses', () => {
   expect(
     heard([
       ['caller', 'POST /files HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n'],
@@ -185,7 +185,7 @@ const call = (kind: number, version: number, number: number, content = '') =>
   `\0\0\0${String.fromCharCode(13 + content.length, 0, kind, 0, version, 0, 0, 0, number, 0, 3)}app${content}`;
 const responseTo = (number: number) => `\0\0\0\x08\0\0\0${String.fromCharCode(number)}\0\0\0\0`;
 
-test("Kafka: a Produce with acks expects a response, wherever its segments are split", () => {
+test('Kafka: a Produce with acks expects a response, wherever its segments are split', () => {
   const produce = call(0, 7, 9, '\xff\xff\xff\xff\0\0\x10\0');
   for (let at = 1; at < produce.length; at += 1)
     expect(
@@ -214,7 +214,7 @@ test("Redis: a command pipelined with the handshake counts, and an older server'
   ).toMatchObject({ requests: 2, errors: 0, waiting: 0, timed: 2 });
 });
 
-test("Redis: a long list is one response, whatever it contains", () => {
+test('Redis: a long list is one response, whatever it contains', () => {
   const list = `*4000\r\n${'$20\r\n-ERR 678901234567890\r\n'.repeat(4_000)}`;
   const parts = Array.from({ length: 4 }, (_, index): Said => [
     'callee',
@@ -229,7 +229,7 @@ test("Redis: a long list is one response, whatever it contains", () => {
   ).toMatchObject({ requests: 3, errors: 1, waiting: 0, timed: 3 });
 });
 
-test("RabbitMQ: closing a channel completes its unconfirmed publishes", () => {
+test('RabbitMQ: closing a channel completes its unconfirmed publishes', () => {
   const two = (number: number) => String.fromCharCode(number >> 8, number & 255);
   const frame = (kind: number, content: string) =>
     `${String.fromCharCode(kind)}\0\x01\0\0${two(content.length)}${content}\xce`;

@@ -32,7 +32,7 @@ test("a delay affects one caller's messages, but not its handshakes or other cal
   expect(decide({ ...ALICE, text: 'answer', isOutgoing: true }).delayMs).toBe(0);
 });
 
-test("a delay also applies on connections that the receiver opened, unless it is limited to requests", () => {
+test('a delay also applies on connections that the receiver opened, unless it is limited to requests', () => {
   const effects: MessageEffect[] = [{ kind: 'delay', delayMs: 200, jitterMs: 0 }];
   const pushed = { ...ALICE, text: 'replicated write', isOutgoing: true };
   const { decide } = faulty(effects, { direction: 'out' });
@@ -56,7 +56,7 @@ test("jitter does not reorder a connection's messages", () => {
   expect(decide({ ...ALICE, peerPort: 40_001, text: 'other' }, 10, 0.1).delayMs).toBeCloseTo(20);
 });
 
-test("loss drops a fraction of the packets", () => {
+test('loss drops a fraction of the packets', () => {
   const { faults, decide } = faulty([{ kind: 'loss', share: 0.3 }]);
   expect(decide({ ...ALICE, text: 'a' }, 0, 0.29).action).toBe('drop');
   expect(decide({ ...ALICE, text: 'a' }, 0, 0.3).action).toBe('pass');
@@ -71,7 +71,7 @@ test('a fault ends when it is healed', () => {
   expect(faults.list).toEqual([]);
 });
 
-test("each of several faults reports its own mean delay", () => {
+test('each of several faults reports its own mean delay', () => {
   const { faults, decide } = faulty([{ kind: 'delay', delayMs: 200, jitterMs: 0 }]);
   const held = (moreMs: number) => {
     const { delayMs, delays } = decide({ ...ALICE, text: 'hello' });
@@ -86,7 +86,7 @@ test("each of several faults reports its own mean delay", () => {
   expect(faults.states).toMatchObject([{ meanDelayMs: 202 }, { meanDelayMs: 302 }]);
 });
 
-test("a hanging connection opens and accepts requests, but its responses are held", () => {
+test('a hanging connection opens and accepts requests, but its responses are held', () => {
   const { faults, decide } = faulty([{ kind: 'hang', share: 1 }]);
   expect(decide({ ...ALICE, flags: SYN }).action).toBe('pass');
   expect(decide({ ...ALICE, flags: SYN | ACK, isOutgoing: true }).action).toBe('pass');
@@ -106,7 +106,7 @@ test("a refusal rejects the caller's packets, but passes resets and the callee's
   expect(decide({ ...ALICE, text: 'answer', isOutgoing: true }).action).toBe('pass');
 });
 
-test("a fraction of the connections is refused, decided once per connection", () => {
+test('a fraction of the connections is refused, decided once per connection', () => {
   const { faults, decide } = faulty([{ kind: 'refusal', share: 0.5 }]);
   expect(decide({ ...ALICE, peerPort: 1, flags: SYN }, 0, 0.4).action).toBe('refuse');
   expect(decide({ ...ALICE, peerPort: 2, flags: SYN }, 0, 0.6).action).toBe('pass');

@@ -7,7 +7,7 @@ const GET = 'GET /users/17?full=1 HTTP/1.1\r\nHost: api\r\n\r\n';
 const ALIVE = 'POST /nodes/17/heartbeat HTTP/1.1\r\n\r\n';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 
-test("messages at a regular interval are heartbeats, and others are not", () => {
+test('messages at a regular interval are heartbeats, and others are not', () => {
   const wire = new Wire();
   const node = { peer: '10.0.0.4', peerPort: 45_000, localPort: 9000 };
   wire.open(ALICE);
@@ -24,7 +24,7 @@ test("messages at a regular interval are heartbeats, and others are not", () => 
   expect(wire.take().find(({ port }) => port === 9000)?.beat).toBeNull();
 });
 
-test("gRPC calls can be heartbeats, and so can messages in a streaming call", () => {
+test('gRPC calls can be heartbeats, and so can messages in a streaming call', () => {
   const wire = new Wire();
   const [ping, pong] = [frame2(6, 0, 0, '12345678'), frame2(6, 1, 0, '12345678')];
   wire.open(ALICE);
@@ -43,7 +43,7 @@ test("gRPC calls can be heartbeats, and so can messages in a streaming call", ()
   for (const flow of [calls, messages]) expect(flow).toMatchObject({ protocol: 'http2', beat });
 });
 
-test("heartbeats that resume after an outage are recognized from the first message", () => {
+test('heartbeats that resume after an outage are recognized from the first message', () => {
   const wire = new Wire();
   const beganMs = wire.nowMs;
   wire.open(ALICE);
@@ -56,7 +56,7 @@ test("heartbeats that resume after an outage are recognized from the first messa
   }
 });
 
-test("regular requests that speed up are ordinary traffic, not stopped heartbeats", () => {
+test('regular requests that speed up are ordinary traffic, not stopped heartbeats', () => {
   const wire = new Wire();
   const ask = (times: number, everyMs: number) => {
     for (let count = 0; count < times; count += 1) {
@@ -89,7 +89,7 @@ test.each<[string, readonly number[], string]>([
   ['a client that stores ten messages', every(2, 10), 'POST /message HTTP/1.1\r\n\r\n{"text":"17"}'],
   ['a leader that replicates writes', every(1.2, 25), 'POST /replicate HTTP/1.1\r\n\r\n{"key":"a"}'],
   ['a client with a custom protocol', every(2, 10), '{"op":"put","key":"a17"}'],
-])("%s sends no heartbeats, however regular its requests", (_, atS, text) => {
+])('%s sends no heartbeats, however regular its requests', (_, atS, text) => {
   expect(beatAfter(atS, (wire) => wire.exchange(ALICE, text, OK, 5))).toBeNull();
 });
 
@@ -97,12 +97,12 @@ test.each([
   ['over HTTP', 'PUT /raft/append_entries HTTP/1.1\r\n\r\n{"term":3,"entries":[]}'],
   ['in a custom protocol', '{"type":"heartbeat","node":"data1","load":0.7}\n'],
   ['in Spanish', 'LATIDO nodo3'],
-])("a heartbeat is recognized %s", (_, text) => {
+])('a heartbeat is recognized %s', (_, text) => {
   const beat = beatAfter(every(3, 6), (wire) => wire.send({ ...ALICE, text }));
   expect(beat).toMatchObject({ from: 'caller', intervalMs: 3_000 });
 });
 
-test("regular datagrams are heartbeats without a keyword, and a pause does not change their interval", () => {
+test('regular datagrams are heartbeats without a keyword, and a pause does not change their interval', () => {
   const node = { peer: '10.0.0.4', peerPort: 45_000, localPort: 9000 };
   const send = (wire: Wire) => wire.datagram(node, '\x82\xa1t\x03\xa1n\x01');
   expect(beatAfter([0, 3, 4, 9, 11, 12, 17, 18], send)).toBeNull();
@@ -121,7 +121,7 @@ test("regular file chunks are not heartbeats, even if each request's first segme
   expect(wire.take()[0]).toMatchObject({ requests: 8, beat: null });
 });
 
-test("a regular loop through many kinds of request is not a heartbeat", () => {
+test('a regular loop through many kinds of request is not a heartbeat', () => {
   const wire = new Wire();
   wire.open(ALICE);
   for (let count = 0; count < 60; count += 1) {

@@ -37,7 +37,7 @@ function watched(tcp: SocketRow[], udp: SocketRow[] = []) {
   return { send, flows, look };
 }
 
-test("a connection that predates the capture is attributed to the containers that own its sockets", () => {
+test('a connection that predates the capture is attributed to the containers that own its sockets', () => {
   const { send, flows } = watched([row(5000, 0, 1), row(5000, 40_000, 2), row(40_000, 5000, 3)]);
   send(40_000, 5000, { text: 'alive' });
   send(5000, 40_000, { text: 'ok' }, 7);
@@ -65,7 +65,7 @@ test("a caller's last packets are attributed to it even after its socket is gone
   expect(flows()).toMatchObject([{ peer: DATA, opened: 1, requests: 1 }]);
 });
 
-test("all host processes are one peer, as callers and as callees", () => {
+test('all host processes are one peer, as callers and as callees', () => {
   const { send, flows } = watched([row(5000, 0, 1), row(5432, 0, 99), row(41_000, 5432, 3)]);
   send(50_000, 5000, { text: 'curl' });
   send(41_000, 5432, { text: 'SELECT' });
@@ -75,7 +75,7 @@ test("all host processes are one peer, as callers and as callees", () => {
   ]);
 });
 
-test("datagrams are attributed by bound port, and traffic within a container is ignored", () => {
+test('datagrams are attributed by bound port, and traffic within a container is ignored', () => {
   const bound = [row(6000, 0, 1), row(45_000, 0, 3)];
   const { send, flows } = watched([row(5000, 0, 1), row(42_000, 5000, 2)], bound);
   send(45_000, 6000, { transport: UDP, text: 'hello' });

@@ -50,12 +50,12 @@ test.each([
   ['network', SHORT_BYTES, 0],
   ['loopback', 0, SHORT_BYTES],
   ['nothing', 0, 0],
-] as const)("the scope %s captures packets of its own devices only", (watched, ofEthernet, ofLoopback) => {
+] as const)('the scope %s captures packets of its own devices only', (watched, ofEthernet, ofLoopback) => {
   expect(run(packetFilter(watched), packet({}), ETHERNET)).toBe(ofEthernet);
   expect(run(packetFilter(watched), packet({}), LOOPBACK)).toBe(ofLoopback);
 });
 
-test("long packets are truncated except on selected ports, and bare ACKs are skipped", () => {
+test('long packets are truncated except on selected ports, and bare ACKs are skipped', () => {
   const ports = Array.from({ length: WHOLE_PORTS_MAX }, (_, index) => 9_000 + index);
   const copied = (segment: Partial<Segment>) => run(packetFilter('network', ports), packet(segment));
   const text = 'x'.repeat(SHORT_BYTES);
@@ -69,7 +69,7 @@ test("long packets are truncated except on selected ports, and bare ACKs are ski
   expect(copied({ text: '', transport: UDP })).toBe(SHORT_BYTES);
 });
 
-test("IPv6: empty packets are skipped too", () => {
+test('IPv6: empty packets are skipped too', () => {
   const of6 = (text: string) => {
     const of4 = packet({ text });
     const bytes = new Uint8Array(of4.length + 20);

@@ -47,7 +47,7 @@ function segments(texts: readonly string[], lengths: Iterable<number>): string[]
 }
 
 test.each(Object.entries(PROTOCOLS))(
-  "%s: requests and failures are counted, however they are coalesced into segments",
+  '%s: requests and failures are counted, however they are coalesced into segments',
   (protocol, exchange) => {
     fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 20 }), cuts, cuts, (outcomes, asked, answered) => {
@@ -85,7 +85,7 @@ function recut(texts: readonly string[], lengths: Iterable<number>): string[] {
 }
 
 test.each(Object.entries(PROTOCOLS).filter(([protocol]) => protocol !== 'http'))(
-  "%s: pipelined requests are counted, wherever their segments are split",
+  '%s: pipelined requests are counted, wherever their segments are split',
   (protocol, exchange) => {
     const lengths = fc.infiniteStream(fc.integer({ min: 1, max: 300 }));
     fc.assert(

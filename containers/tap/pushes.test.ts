@@ -46,7 +46,7 @@ test('the ten events of an etcd watch are pushed, and its gRPC calls have their 
   expect(replay('etcd-client', 8_700).flow.pushed).toBe(8);
 });
 
-test("heartbeats are not missing while the same connection carries data instead", () => {
+test('heartbeats are not missing while the same connection carries data instead', () => {
   const wire = new Wire();
   wire.open(ENDS);
   for (let second = 0; second < 30; second += 1) {

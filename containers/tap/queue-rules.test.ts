@@ -15,7 +15,7 @@ const fault = (effect: MessageEffect, change: Partial<TapFault> = {}): TapFault 
   ...change,
 });
 
-test("only the packets that a fault affects are queued to the tap", () => {
+test('only the packets that a fault affects are queued to the tap', () => {
   const peer = '10.0.0.2';
   expect(rulesOf(fault(DELAY))).toEqual([{ hook: 'input', peer }]);
   expect(rulesOf(fault(DELAY, { direction: 'out' }))).toEqual([{ hook: 'output', peer }]);
@@ -75,11 +75,11 @@ test("the tap's own rules are counted separately from those of other taps", () =
 test.each([
   ['10.0.0.2', '0a000002'],
   ['fd00:12:0:0:0:0:a:1', 'fd0000120000000000000000000a0001'],
-])("encodes the address %s", (address, hex) => {
+])('encodes the address %s', (address, hex) => {
   expect(Buffer.from(addressBytes(address)).toString('hex')).toBe(hex);
 });
 
-test("netlink attributes survive a round trip, and error responses yield their errno", () => {
+test('netlink attributes survive a round trip, and error responses yield their errno', () => {
   const message = encode({ type: [3, 0], flags: 0, family: 0, resource: 1, attributes: [text(5, 'abc'), u32(6, 7)] });
   const found = attributesIn(message, message.length);
   const [start = 0, end = 0] = found.get(5) ?? [];

@@ -130,7 +130,7 @@ const CONVERSATIONS: Record<string, ReturnType<typeof countsOf>> = {
   },
 };
 
-test.each(Object.entries(CONVERSATIONS))("the counts of %s match the recording", (name, figures) => {
+test.each(Object.entries(CONVERSATIONS))('the counts of %s match the recording', (name, figures) => {
   expect(countsOf(recorded(name))).toEqual(figures);
 });
 
@@ -162,13 +162,16 @@ function recut(segments: readonly Segment[], lengths: Iterator<number>): Segment
   });
 }
 
-test.each(Object.entries(CONVERSATIONS))("the counts of %s do not depend on how its segments are split", (name, figures) => {
-  const segments = recorded(name);
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.integer({ min: 9, max: 2_000 })), (lengths) => {
-      const { requests, errors } = countsOf(recut(segments, lengths));
-      expect({ requests, errors }).toEqual({ requests: figures.requests, errors: figures.errors });
-    }),
-    { numRuns: 30 },
-  );
-});
+test.each(Object.entries(CONVERSATIONS))(
+  'the counts of %s do not depend on how its segments are split',
+  (name, figures) => {
+    const segments = recorded(name);
+    fc.assert(
+      fc.property(fc.infiniteStream(fc.integer({ min: 9, max: 2_000 })), (lengths) => {
+        const { requests, errors } = countsOf(recut(segments, lengths));
+        expect({ requests, errors }).toEqual({ requests: figures.requests, errors: figures.errors });
+      }),
+      { numRuns: 30 },
+    );
+  },
+);

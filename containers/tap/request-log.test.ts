@@ -43,7 +43,7 @@ test.each([
   expect(requests.flatMap(({ each }) => each.map((line) => line.slice(5)))).toEqual([[id, ...mark]]);
 });
 
-test("an entry has the times of the first and last bytes of both request and response", () => {
+test('an entry has the times of the first and last bytes of both request and response', () => {
   const wire = logging();
   const fromMs = wire.nowMs;
   wire.send({
@@ -68,7 +68,7 @@ test.each([
   ['the caller resets the connection', { flags: RST }, 'gave-up'],
   ['the callee resets the connection', { ...OUT, flags: RST }, 'reset'],
   ['the callee closes the connection', { ...OUT, flags: FIN | ACK }, 'reset'],
-])("%s while a request is pending", (_, end, outcome) => {
+])('%s while a request is pending', (_, end, outcome) => {
   const wire = logging();
   const fromMs = wire.nowMs;
   wire.send({ ...ALICE, text: GET });
@@ -81,7 +81,7 @@ test.each([
   expect(taken(wire, fromMs)).toEqual([]);
 });
 
-test("refused and unanswered connection attempts are logged", () => {
+test('refused and unanswered connection attempts are logged', () => {
   const wire = logging();
   const fromMs = wire.nowMs;
   wire.send({ ...ALICE, peerPort: 2, flags: SYN });
@@ -96,7 +96,7 @@ test("refused and unanswered connection attempts are logged", () => {
   ]);
 });
 
-test("each pipelined command has its own outcome", () => {
+test('each pipelined command has its own outcome', () => {
   const wire = logging();
   wire.send({ ...ALICE, text: set('a') + set('b') + set('c') });
   wire.nowMs += 2;
@@ -112,7 +112,7 @@ test("each pipelined command has its own outcome", () => {
   expect(wire.take()[0]?.commands).toMatchObject([{ name: 'SET', requests: 3, errors: 1 }]);
 });
 
-test("pipelined requests get distinct start times", () => {
+test('pipelined requests get distinct start times', () => {
   const wire = logging();
   wire.exchange(ALICE, set('a') + set('b'), '+OK\r\n+OK\r\n', 2);
   wire.nowMs += 600;
@@ -135,7 +135,7 @@ test('PostgreSQL: a query and its error', () => {
   expect(taken(wire, fromMs)).toMatchObject([{ command: 'SELECT orders', outcome: 'error', times: [0, 0, 4, 4] }]);
 });
 
-test("PostgreSQL: a query whose parameters span several segments", () => {
+test('PostgreSQL: a query whose parameters span several segments', () => {
   const wire = logging();
   const fromMs = wire.nowMs;
   const long = `B\0\0\x4e\x20${'\0'.repeat(8)}${'x'.repeat(19_988)}`;
@@ -146,7 +146,7 @@ test("PostgreSQL: a query whose parameters span several segments", () => {
   expect(taken(wire, fromMs)).toMatchObject([{ command: 'INSERT orders', outcome: 'answered', times: [0, 0, 4, 4] }]);
 });
 
-test("gRPC: a call ends with its stream, and may fail in its trailers", () => {
+test('gRPC: a call ends with its stream, and may fail in its trailers', () => {
   const wire = logging();
   const fromMs = wire.nowMs;
   const id = '\x40\x0btraceparent\x3700-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
@@ -166,7 +166,7 @@ test("gRPC: a call ends with its stream, and may fail in its trailers", () => {
 test.each([
   ['only the response', [143]],
   ['a ticket and the response', [282, 143]],
-])("TLS: the first request of a resumed session is reported promptly, given %s", (_, sizes) => {
+])('TLS: the first request of a resumed session is reported promptly, given %s', (_, sizes) => {
   const wire = logging();
   const data = (size: number) => `\x17\x03\x03${String.fromCharCode(size >> 8, size & 255)}${'x'.repeat(size)}`;
   const ticket = `\0\x29\0\xf6\0\xf4\0\xf0${'t'.repeat(240)}`;
@@ -183,7 +183,7 @@ test.each([
   expect(taken(wire, fromMs)).toMatchObject([{ outcome: 'answered', times: [0, 1, endedMs, endedMs] }]);
 });
 
-test("nothing is retained while logging is off", () => {
+test('nothing is retained while logging is off', () => {
   const wire = logging();
   wire.exchange(ALICE, GET, OK, 1);
   wire.traffic.log.switch(false);

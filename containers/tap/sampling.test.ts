@@ -8,14 +8,14 @@ function follow(sample: SamplingState, load: number, spans: number, fromMs = 0):
   return seen;
 }
 
-test("captures every window under low load, and one in several under high load", () => {
+test('captures every window under low load, and one in several under high load', () => {
   expect(follow(EVERYTHING, 0.75, 3)).toEqual([EVERYTHING, EVERYTHING, EVERYTHING]);
   const busy = follow(EVERYTHING, 1.5, 8);
   expect(busy.map(({ oneIn }) => oneIn)).toEqual([4, 4, 4, 4, 4, 4, 4, 4]);
   expect(busy.map(isCaptureWindow)).toEqual([true, false, false, false, true, false, false, false]);
 });
 
-test("taps capture the same windows, regardless of their start time and load", () => {
+test('taps capture the same windows, regardless of their start time and load', () => {
   const [busy, busier] = [1.5, 7.5].map((load, index) =>
     follow(EVERYTHING, load, 16 - index * 3, index * 3 * SPAN_MS)
       .map(isCaptureWindow)
@@ -25,7 +25,7 @@ test("taps capture the same windows, regardless of their start time and load", (
   expect(busy?.filter((isIn, span) => isIn && busier?.[span])).toHaveLength(1);
 });
 
-test("returns to full capture step by step, and does not flap near the limit", () => {
+test('returns to full capture step by step, and does not flap near the limit', () => {
   const busy: SamplingState = { oneIn: 4, turn: 0 };
   expect(nextSample(busy, 1.25, 0).oneIn).toBe(4);
   expect(new Set(follow(busy, 0.25, 8).map(({ oneIn }) => oneIn))).toEqual(new Set([2, 1]));

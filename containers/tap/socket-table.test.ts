@@ -5,7 +5,7 @@ const HEAD = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when
 const rows = (...lines: string[]) =>
   `${HEAD}${lines.map((line, index) => `   ${index}: ${line} 00000000:00000000`).join('\n')}\n`;
 
-test("reports listeners, and open connections with their direction", () => {
+test('reports listeners, and open connections with their direction', () => {
   const tcp = rows(
     '00000000:1F90 00000000:0000 0A',
     '0100007F:0CEA 00000000:0000 0A',
@@ -33,7 +33,7 @@ test("reports listeners, and open connections with their direction", () => {
   });
 });
 
-test("reports ports that are bound only to loopback", () => {
+test('reports ports that are bound only to loopback', () => {
   const tcp = rows(
     '00000000:1F90 00000000:0000 0A',
     '0100007F:1F90 00000000:0000 0A',

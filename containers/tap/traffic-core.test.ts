@@ -8,7 +8,7 @@ const BOB = { peer: '10.0.0.3', peerPort: 40_000, localPort: 8080 };
 const GET = 'GET /users/17?full=1 HTTP/1.1\r\nHost: api\r\n\r\n';
 const OK = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
 
-test("callers are counted separately, and responses are timed", () => {
+test('callers are counted separately, and responses are timed', () => {
   const wire = new Wire();
   for (const ends of [ALICE, BOB]) wire.open(ends);
   wire.exchange(ALICE, GET, OK, 5);
@@ -43,7 +43,7 @@ test("latency runs from a request's last byte to its response's first byte", () 
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(7_000, -3);
 });
 
-test("pipelined requests are matched to their responses, however those are coalesced", () => {
+test('pipelined requests are matched to their responses, however those are coalesced', () => {
   const wire = new Wire();
   const set = '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n';
   wire.open(ALICE);
@@ -60,7 +60,7 @@ test("pipelined requests are matched to their responses, however those are coale
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(2_000, -3);
 });
 
-test("a response that the capture missed does not inflate later latencies", () => {
+test('a response that the capture missed does not inflate later latencies', () => {
   const wire = new Wire();
   wire.open(ALICE);
   const ask = '*1\r\n$4\r\nPING\r\n';
@@ -92,7 +92,7 @@ test('messages of a WebSocket are counted', () => {
   expect(wire.take()[0]).toMatchObject({ protocol: 'http', requests: 4, errors: 0 });
 });
 
-test("HTTP/2: each request is timed separately, in whatever order the responses arrive", () => {
+test('HTTP/2: each request is timed separately, in whatever order the responses arrive', () => {
   const wire = new Wire();
   const ask = (stream: number) => wire.send({ ...ALICE, text: frame2(1, 5, stream, '\x82') });
   const answer = (stream: number, status: string) => {
@@ -112,7 +112,7 @@ test("HTTP/2: each request is timed separately, in whatever order the responses 
   expect([quick, slow]).toEqual([expect.closeTo(10_000, -3), expect.closeTo(100_000, -4)]);
 });
 
-test("PostgreSQL: a batch of queries shares one response, even a long one", () => {
+test('PostgreSQL: a batch of queries shares one response, even a long one', () => {
   const wire = new Wire();
   const message = (kind: string, content = '') => `${kind}\0\0\0${String.fromCharCode(content.length + 4)}${content}`;
   const batch = (message('B', '\0s\0') + message('E', '\0\0\0\0\0')).repeat(3) + message('S');
@@ -128,7 +128,7 @@ test("PostgreSQL: a batch of queries shares one response, even a long one", () =
   expect(quantile(flow?.latency ?? [], 1)).toBeCloseTo(2_000, -3);
 });
 
-test("a connection that upgrades to TLS is reported as TLS, and a failed login is an error", () => {
+test('a connection that upgrades to TLS is reported as TLS, and a failed login is an error', () => {
   const wire = new Wire();
   const wish = '\0\0\0\x08\x04\xd2\x16\x2f';
   const hello = '\x16\x03\x01\0\x05\x01\0\0\x01\0';
@@ -144,7 +144,7 @@ test("a connection that upgrades to TLS is reported as TLS, and a failed login i
   ]);
 });
 
-test("a retransmission is counted once, even when sequence numbers wrap around", () => {
+test('a retransmission is counted once, even when sequence numbers wrap around', () => {
   const wire = new Wire();
   wire.open(ALICE);
   const sequence = 2 ** 32 - 10;
@@ -155,7 +155,7 @@ test("a retransmission is counted once, even when sequence numbers wrap around",
   expect(wire.take()[0]).toMatchObject({ requests: 2, requestBytes: 2 * GET.length });
 });
 
-test("requests retransmitted together with newer ones are counted once", () => {
+test('requests retransmitted together with newer ones are counted once', () => {
   const wire = new Wire();
   const get = (key: string) => `*2\r\n$3\r\nGET\r\n$1\r\n${key}\r\n`;
   const text = get('a') + get('b').repeat(10);
@@ -185,7 +185,7 @@ test('refused, unanswered and reset connections are counted', () => {
   expect(wire.take()[0]).toMatchObject({ opened: 1, reset: 0, requests: 1, errors: 1 });
 });
 
-test("a connection closed by both ends is not counted as reset", () => {
+test('a connection closed by both ends is not counted as reset', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.exchange(ALICE, GET, OK, 1);
@@ -213,7 +213,7 @@ test("the container's own calls are outbound", () => {
   });
 });
 
-test("a connection that predates the capture is decoded mid-stream, and its port gives the direction", () => {
+test('a connection that predates the capture is decoded mid-stream, and its port gives the direction', () => {
   const wire = new Wire();
   wire.traffic.setSockets({
     listeners: [{ transport: 'tcp', port: 8080 }],
@@ -225,7 +225,7 @@ test("a connection that predates the capture is decoded mid-stream, and its port
   expect(wire.take()[0]).toMatchObject({ direction: 'in', open: 3, requests: 1, protocol: 'http' });
 });
 
-test("a lookup fails only if both A and AAAA fail, and reverse lookups are ignored", () => {
+test('a lookup fails only if both A and AAAA fail, and reverse lookups are ignored', () => {
   const wire = new Wire();
   const server = { peer: '10.0.0.9', peerPort: 53, localPort: 40_000 };
   const [address, address6, pointer] = ['\x01', '\x1c', '\x0c'];
@@ -244,7 +244,7 @@ test("a lookup fails only if both A and AAAA fail, and reverse lookups are ignor
   expect(wire.traffic.lookups.take(wire.nowMs * 1_000)).toEqual([]);
 });
 
-test("sampling scales the counts, and a gap between windows does not count as latency", () => {
+test('sampling scales the counts, and a gap between windows does not count as latency', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.weight = 4;
@@ -279,7 +279,7 @@ test('datagrams and multicast are flows, with their direction', () => {
   expect(toMany).toMatchObject({ direction: 'in', peer: '10.0.0.4', port: 9999, group: '239.1.2.3' });
 });
 
-test("messages that the callee pushes are counted, with or without a login", () => {
+test('messages that the callee pushes are counted, with or without a login', () => {
   for (const isGreeted of [true, false]) {
     const wire = new Wire();
     wire.open(ALICE);
@@ -294,7 +294,7 @@ test("messages that the callee pushes are counted, with or without a login", () 
   }
 });
 
-test.each([false, true])("a fast one-way stream of messages is counted, isOutgoing: %s", (isOutgoing) => {
+test.each([false, true])('a fast one-way stream of messages is counted, isOutgoing: %s', (isOutgoing) => {
   const wire = new Wire();
   wire.open(ALICE);
   for (let count = 0; count < 100; count += 1) {
@@ -304,7 +304,7 @@ test.each([false, true])("a fast one-way stream of messages is counted, isOutgoi
   expect(wire.take()[0]?.requests).toBeGreaterThanOrEqual(95);
 });
 
-test("a file in an unknown protocol is one message, however it is segmented", () => {
+test('a file in an unknown protocol is one message, however it is segmented', () => {
   const wire = new Wire();
   wire.open(ALICE);
   wire.send({ ...ALICE, text: 'GET file' });
@@ -315,7 +315,7 @@ test("a file in an unknown protocol is one message, however it is segmented", ()
   expect(wire.take()).toMatchObject([{ requests: 1, pushed: 0 }]);
 });
 
-test("unanswered requests are in flight, but idle connections are not", () => {
+test('unanswered requests are in flight, but idle connections are not', () => {
   const wire = new Wire();
   for (const ends of [ALICE, BOB]) wire.open(ends);
   wire.exchange(ALICE, GET, OK, 1);
@@ -323,7 +323,7 @@ test("unanswered requests are in flight, but idle connections are not", () => {
   expect(wire.take().map(({ waiting }) => waiting)).toEqual([0, 1]);
 });
 
-test("handles 12,000 connection attempts with a bounded number of flows", () => {
+test('handles 12,000 connection attempts with a bounded number of flows', () => {
   const wire = new Wire();
   for (let index = 0; index < 12_000; index += 1) {
     const ends = {

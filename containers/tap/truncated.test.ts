@@ -89,7 +89,7 @@ test('a client that stops reading causes no failure', () => {
   expect(observe(GET, [sized(10)], { flags: FIN | ACK }).failures).toBe(0);
 });
 
-test("a response whose last segments the tap missed is not a failure", () => {
+test('a response whose last segments the tap missed is not a failure', () => {
   const sequence = 1 + sized(10).length + 10;
   expect(observe(GET, [sized(10)], { isOutgoing: true, flags: FIN | ACK, sequence }).failures).toBe(0);
 });

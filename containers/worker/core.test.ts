@@ -23,7 +23,7 @@ function worker(capacity = 1) {
 }
 
 describe('worker', () => {
-  test("runs an assigned task and reports its result", () => {
+  test('runs an assigned task and reports its result', () => {
     const { state, feed } = worker();
     expect(feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] })).toEqual([
       { kind: 'run', order: order('a', 1) },
@@ -50,7 +50,7 @@ describe('worker', () => {
     expect(held).toContainEqual([1, 3_000]);
   });
 
-  test("fails a task permanently if its result is too long to report", () => {
+  test('fails a task permanently if its result is too long to report', () => {
     const { feed } = worker(2);
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1), order('b', 2)] });
     const long: TaskOutcome = { ok: true, result: 'x'.repeat(RESULT_LENGTH_MAX + 1) };
@@ -63,7 +63,7 @@ describe('worker', () => {
     ]);
   });
 
-  test("aborts a task at its deadline, and does not start one whose deadline has passed", () => {
+  test('aborts a task at its deadline, and does not start one whose deadline has passed', () => {
     const { state, feed } = worker();
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [{ ...order('a', 1), withinMs: 5 }] });
     const late = { outcome: { ok: false, error: 'its deadline passed', retry: false } };
@@ -83,14 +83,14 @@ describe('worker', () => {
     ]);
   });
 
-  test("keeps a task across a disconnect and reports it after reconnecting", () => {
+  test('keeps a task across a disconnect and reports it after reconnecting', () => {
     const { feed } = worker();
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] }, { kind: 'disconnected' });
     expect(feed({ kind: 'finished', task: 'a', token: [1, 1], outcome: DONE })).toEqual([]);
     expect(feed({ kind: 'connected' })).toMatchObject([{ kind: 'report', results: [{ task: 'a' }] }]);
   });
 
-  test("resends a report that got no response", () => {
+  test('resends a report that got no response', () => {
     const { feed } = worker();
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] });
     feed({ kind: 'finished', task: 'a', token: [1, 1], outcome: DONE });
@@ -99,7 +99,7 @@ describe('worker', () => {
     expect(feed({ kind: 'report-failed', leases: [{ task: 'a', token: [1, 1] }] })).toEqual([]);
   });
 
-  test("runs a duplicate assignment once, and replaces an older lease with a newer one", () => {
+  test('runs a duplicate assignment once, and replaces an older lease with a newer one', () => {
     const { state, feed } = worker(2);
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] });
     expect(feed({ kind: 'tasks', tasks: [order('a', 1)] })).toEqual([]);
@@ -110,7 +110,7 @@ describe('worker', () => {
     expect(holding(state)).toEqual([[1, 2]]);
   });
 
-  test("returns tasks beyond its capacity for a retry", () => {
+  test('returns tasks beyond its capacity for a retry', () => {
     const { feed } = worker(1);
     feed({ kind: 'connected' });
     const effects = feed({ kind: 'tasks', tasks: [order('a', 1), order('b', 2)] });
@@ -120,7 +120,7 @@ describe('worker', () => {
     ]);
   });
 
-  test("aborts a cancelled task and ignores its outcome", () => {
+  test('aborts a cancelled task and ignores its outcome', () => {
     const { state, feed } = worker();
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] });
     const tokens: LeaseToken[] = [
@@ -132,7 +132,7 @@ describe('worker', () => {
     expect(holding(state)).toEqual([]);
   });
 
-  test("drops all tasks and starts a new incarnation when declared dead", () => {
+  test('drops all tasks and starts a new incarnation when declared dead', () => {
     const { state, feed } = worker();
     feed({ kind: 'connected' }, { kind: 'tasks', tasks: [order('a', 1)] });
     expect(feed({ kind: 'declared-dead' })).toEqual([{ kind: 'abort', token: [1, 1] }, { kind: 'reincarnate' }]);

@@ -140,44 +140,41 @@ async function dropNextResult(): Promise<void> {
   await once(server.listen(Number(new URL(compute.url).port), '127.0.0.1'), 'close');
 }
 
-test.each(scripts)(
-  'workers in %s receive tasks and keep their results across a master restart',
-  async (language) => {
-    const port = await freePort();
-    // The worker holds its task until the file `go` exists.
-    const held = (text: string): string =>
-      text
-        .replaceAll(EXAMPLE_PORT, String(port))
-        .replace(
-          'def work(task):',
-          "$&\n    print('holding')\n    while not __import__('os').path.exists('go'): time.sleep(0.05)",
-        )
-        .replace(
-          'async function work(task) {',
-          "$&\n  console.log('holding');\n  while (!process.getBuiltinModule('fs').existsSync('go')) await process.getBuiltinModule('timers/promises').scheduler.wait(50);",
-        )
-        .replace(
-          'static void work(String task) {',
-          '$&\n    System.out.println("holding");\n    try { while (!new java.io.File("go").exists()) Thread.sleep(50); } catch (InterruptedException e) {}',
-        );
-    const { started: webhook, folder } = await run('webhook-worker', language, held);
-    await order('mango');
-    const { started: pulling } = await run('pulling-worker', language);
-    const id = await Promise.race([idAt(port), webhook.ended.then(() => expect.fail(webhook.lines.join('\n')))]);
-    await delivered(pulling);
-    const { json } = await compute.request('/submit-task', { payload: '4 * (2 + 3)' });
-    // The master lists the assignment before it calls the worker, so only the worker can tell that it has the task.
-    await webhook.waitFor('holding');
-    master.child.kill('SIGKILL');
-    await master.ended;
-    await Promise.all([dropNextResult(), writeFile(path.join(folder, 'go'), '')]);
-    await startMaster();
-    const done = await compute.until(`/tasks/${String(json['taskId'])}`, ({ status }) => status === 'done');
-    expect(done).toMatchObject({ assigned_to: id, result: '20' });
-    await order('kiwi');
-    await delivered(pulling);
-  },
-);
+test.each(scripts)('workers in %s receive tasks and keep their results across a master restart', async (language) => {
+  const port = await freePort();
+  // The worker holds its task until the file `go` exists.
+  const held = (text: string): string =>
+    text
+      .replaceAll(EXAMPLE_PORT, String(port))
+      .replace(
+        'def work(task):',
+        "$&\n    print('holding')\n    while not __import__('os').path.exists('go'): time.sleep(0.05)",
+      )
+      .replace(
+        'async function work(task) {',
+        "$&\n  console.log('holding');\n  while (!process.getBuiltinModule('fs').existsSync('go')) await process.getBuiltinModule('timers/promises').scheduler.wait(50);",
+      )
+      .replace(
+        'static void work(String task) {',
+        '$&\n    System.out.println("holding");\n    try { while (!new java.io.File("go").exists()) Thread.sleep(50); } catch (InterruptedException e) {}',
+      );
+  const { started: webhook, folder } = await run('webhook-worker', language, held);
+  await order('mango');
+  const { started: pulling } = await run('pulling-worker', language);
+  const id = await Promise.race([idAt(port), webhook.ended.then(() => expect.fail(webhook.lines.join('\n')))]);
+  await delivered(pulling);
+  const { json } = await compute.request('/submit-task', { payload: '4 * (2 + 3)' });
+  // The master lists the assignment before it calls the worker, so only the worker can tell that it has the task.
+  await webhook.waitFor('holding');
+  master.child.kill('SIGKILL');
+  await master.ended;
+  await Promise.all([dropNextResult(), writeFile(path.join(folder, 'go'), '')]);
+  await startMaster();
+  const done = await compute.until(`/tasks/${String(json['taskId'])}`, ({ status }) => status === 'done');
+  expect(done).toMatchObject({ assigned_to: id, result: '20' });
+  await order('kiwi');
+  await delivered(pulling);
+});
 
 /** Messages by their record's key. */
 async function messages(): Promise<Map<string, string>> {

@@ -11,7 +11,7 @@ describe('a weather record', () => {
     observed_at: '2026-03-26T16:15:00Z',
     source: 'demo',
   };
-  test("is parsed if it is valid", () => {
+  test('is parsed if it is valid', () => {
     expect(readWeatherRecord(good)).toMatchObject({ city: 'Paris', region: '', weather_code: null, source: 'demo' });
   });
   test.each([
@@ -20,7 +20,7 @@ describe('a weather record', () => {
     ['another source', { ...good, source: 'my window' }],
     ['no temperature', { ...good, temperature_c: 'warm' }],
     ['no time', { ...good, observed_at: 'now' }],
-  ])("is ignored if it is invalid: %s", (_, value) => {
+  ])('is ignored if it is invalid: %s', (_, value) => {
     expect(readWeatherRecord(value)).toBeNull();
   });
 });

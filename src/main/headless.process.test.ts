@@ -44,7 +44,7 @@ async function run(...args: string[]): Promise<{ code: number; out: string; err:
   return { code: Number(code), out, err };
 }
 
-test("up starts real nodes, ps, spawn and kill act on them, and a signal sent only to npm removes everything", async () => {
+test('up starts real nodes, ps, spawn and kill act on them, and a signal sent only to npm removes everything', async () => {
   const wanted = ['--workers', '1', '--datanodes', '2', '--course-ports', 'calculator,salad,lines'];
   const up = orrery('up', '--engine', 'process', ...wanted, '--json');
   onTestFinished(() => void up.kill('SIGINT'));

@@ -33,7 +33,7 @@ describe.each(olderArchives)('%s', (archive) => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  test("its recording contains the steps of external programs", () => {
+  test('its recording contains the steps of external programs', () => {
     const packed = readFileSync(path.join(folder, 'run.orrery'));
     const bodies = readRecording(gunzipSync(packed).toString()).items.flatMap((item) =>
       'events' in item ? item.events.map(({ body }) => body) : [],
@@ -77,7 +77,7 @@ describe.each(olderArchives)('%s', (archive) => {
       expect(found).toEqual(expected.records);
     });
 
-    test("still has the pending tasks", async () => {
+    test('still has the pending tasks', async () => {
       const waiting = expected.tasks.filter(({ status }) => status === 'pending' || status === 'assigned');
       expect(waiting.length).toBeGreaterThan(10);
       for (const { id, payload } of waiting)
@@ -99,7 +99,7 @@ describe.each(olderArchives)('%s', (archive) => {
       expect(found).toMatchObject({ ...rest, autoscaler: { settings: autoscaler.settings } });
     });
 
-    test("has the steps of external programs in its journal", async () => {
+    test('has the steps of external programs in its journal', async () => {
       const pages = await ask((client) => client.call('journal.page', { beforeSeq: null, limit: 500 }));
       expect(pages.some(({ body }) => body.type === 'external-steps')).toBe(true);
     });

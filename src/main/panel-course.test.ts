@@ -16,7 +16,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.close());
 
-test("publishes course ports from the start of a cluster", async () => {
+test('publishes course ports from the start of a cluster', async () => {
   const panel = await bench.open();
   await start(panel, { coursePorts: ['salad'] });
   const { endpoints } = await ready(panel);
@@ -26,7 +26,7 @@ test("publishes course ports from the start of a cluster", async () => {
   });
 });
 
-test("a load test starts on a cluster that publishes every kind of course port", async () => {
+test('a load test starts on a cluster that publishes every kind of course port', async () => {
   const panel = await bench.open();
   await start(panel, { coursePorts: ['salad', 'lines', 'sockets'] });
   await ready(panel);
@@ -34,7 +34,7 @@ test("a load test starts on a cluster that publishes every kind of course port",
   await expect(panel.handlers['load.start']({ plan, name: null, allowRemote: null })).resolves.toHaveProperty('run');
 });
 
-test("course ports can be added and removed at run time, restarting only the affected nodes", async () => {
+test('course ports can be added and removed at run time, restarting only the affected nodes', async () => {
   const panel = await bench.running();
   const before = await snapshotOf(panel);
   await panel.handlers['cluster.course-ports']({ coursePorts: ['sockets'] });
@@ -74,7 +74,7 @@ async function whole(pieces: AsyncIterable<string>): Promise<string> {
   return text;
 }
 
-test("external programs appear in the snapshot and the course log, which is readable after the panel closes", async () => {
+test('external programs appear in the snapshot and the course log, which is readable after the panel closes', async () => {
   const panel = await bench.running();
   const step = { external: 'socket', node: null, peer: '127.0.0.1:40123', ok: true } as const;
   bench.fake.externalSteps.push(
@@ -91,7 +91,7 @@ test("external programs appear in the snapshot and the course log, which is read
   expect(await whole(readOldCourseLog(bench.home))).toMatch(expected);
 });
 
-test("rejects ports that cannot be published, and changes nothing", async () => {
+test('rejects ports that cannot be published, and changes nothing', async () => {
   const panel = await bench.running();
   const { endpoints } = await snapshotOf(panel);
   const set = (coursePorts: ('calculator' | 'salad' | 'sockets')[]) =>
@@ -102,7 +102,7 @@ test("rejects ports that cannot be published, and changes nothing", async () => 
   expect((await snapshotOf(panel)).endpoints).toEqual(endpoints);
 });
 
-test("rejects a port change during startup, and applies it once the cluster is ready", async () => {
+test('rejects a port change during startup, and applies it once the cluster is ready', async () => {
   await bench.close();
   bench = new PanelBench({ isPortFree: isFree, launchMs: 100 });
   const panel = await bench.open();
@@ -128,7 +128,7 @@ test("adding and removing course ports does not exhaust the panel's port range",
   }
 });
 
-test("applies the requested master settings to an adopted cluster too", async () => {
+test('applies the requested master settings to an adopted cluster too', async () => {
   const first = await bench.running();
   await first.close('leave');
   const second = await bench.open();

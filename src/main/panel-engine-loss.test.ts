@@ -9,7 +9,7 @@ beforeEach(() => {
 afterEach(() => bench.close());
 
 describe('the engine', () => {
-  test("lost while running: the panel reports it, keeps the snapshot, rejects calls, and recovers when it returns", async () => {
+  test('lost while running: the panel reports it, keeps the snapshot, rejects calls, and recovers when it returns', async () => {
     const panel = await bench.open();
     const { cluster } = await start(panel);
     await ready(panel);
@@ -32,7 +32,7 @@ describe('the engine', () => {
     expect(snapshot.nodes.every((known) => known.state === 'ready')).toBe(true);
   });
 
-  test("lost during a cluster stop: the stop fails, and succeeds once the engine is back", async () => {
+  test('lost during a cluster stop: the stop fails, and succeeds once the engine is back', async () => {
     const panel = await bench.running();
     bench.fake.engine.lose();
     await expect(panel.handlers['cluster.stop']({ keepAs: null })).rejects.toMatchObject({
@@ -45,7 +45,7 @@ describe('the engine', () => {
     await ready(panel);
   });
 
-  test("lost while the panel closes: the next panel cleans up", async () => {
+  test('lost while the panel closes: the next panel cleans up', async () => {
     const panel = await bench.running();
     bench.fake.engine.lose();
     await expect(panel.close()).rejects.toMatchObject({ code: 'engine-unavailable' });
@@ -55,7 +55,7 @@ describe('the engine', () => {
     expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test("a broken stream reconnects, and the members keep their state", async () => {
+  test('a broken stream reconnects, and the members keep their state', async () => {
     const panel = await bench.running();
     bench.fake.cut('master');
     await until(panel, (snapshot) => !snapshot.monitors.master);

@@ -32,7 +32,7 @@ test('an orderly restart of the engine brings every node back', async () => {
   expect(snapshot.nodes).toHaveLength(6);
 });
 
-test("a node that the user killed stays down after an engine restart", async () => {
+test('a node that the user killed stays down after an engine restart', async () => {
   const panel = await bench.running();
   await panel.handlers['nodes.kill']({ nodes: ['worker-1'] });
   bench.fake.engine.lose();
@@ -42,7 +42,7 @@ test("a node that the user killed stays down after an engine restart", async () 
   expect(stateIs('worker-1', 'dead')(snapshot)).toBe(true);
 });
 
-test("an unwritable data folder is reported, and the cluster keeps running", async () => {
+test('an unwritable data folder is reported, and the cluster keeps running', async () => {
   const panel = await bench.running();
   const clusters = path.join(bench.home, 'clusters');
   // Even root cannot use a file as a folder.
@@ -60,7 +60,7 @@ test("an unwritable data folder is reported, and the cluster keeps running", asy
   await until(panel, (now) => now.journalTrouble === null && stateIs('worker-3', 'ready')(now));
 });
 
-test("a start with an unwritable data folder fails with home-unwritable", async () => {
+test('a start with an unwritable data folder fails with home-unwritable', async () => {
   const panel = await bench.open();
   const clusters = path.join(bench.home, 'clusters');
   renameSync(clusters, `${clusters}.away`);
@@ -72,7 +72,7 @@ test("a start with an unwritable data folder fails with home-unwritable", async 
   renameSync(`${clusters}.away`, clusters);
 });
 
-test("a kept cluster reports lost volumes when it starts", async () => {
+test('a kept cluster reports lost volumes when it starts', async () => {
   const panel = await bench.open();
   const { cluster } = await start(panel, { name: 'lab' });
   await ready(panel);
@@ -103,7 +103,7 @@ test('a kept cluster remembers that its record store exists, until all its volum
   expect((await restart()).storeExists).toBeUndefined();
 });
 
-test("nodes that exit right after starting are reported with their last log lines", async () => {
+test('nodes that exit right after starting are reported with their last log lines', async () => {
   for (const node of ['master', 'headnode', 'worker-1', 'worker-2', 'datanode-1', 'datanode-2'])
     bench.fake.crashing.add(node);
   const panel = await bench.open();
@@ -143,7 +143,7 @@ test('a cluster that never started is not kept under its name', async () => {
   expect((await ready(panel)).nodes.filter(({ role }) => role === 'datanode')).toHaveLength(1);
 });
 
-test("closing the panel fails if cluster resources remain", async () => {
+test('closing the panel fails if cluster resources remain', async () => {
   const panel = await bench.running();
   bench.fake.engine.removeCluster = () => Promise.resolve();
   await expect(panel.close()).rejects.toMatchObject({
@@ -168,7 +168,7 @@ test("a scenario never writes the user's settings, so a crash while it opens can
   expect(seen).toEqual(seen.map(() => ['eventual', {}]));
 });
 
-test("retries a failing engine call with increasing backoff", async () => {
+test('retries a failing engine call with increasing backoff', async () => {
   const panel = await bench.running();
   bench.fake.engine.remove = () => Promise.reject(new OrreryError('engine-failed', { reason: 'the volume is in use' }));
   await panel.handlers['nodes.remove']({ nodes: ['worker-1'] });

@@ -28,7 +28,7 @@ describe('nodes', () => {
     });
   });
 
-  test("a killed worker becomes a tombstone, its master is notified, and Respawn restarts it on its volume", async () => {
+  test('a killed worker becomes a tombstone, its master is notified, and Respawn restarts it on its volume', async () => {
     const panel = await bench.running();
     const outcome = await panel.handlers['nodes.kill']({ nodes: ['worker-1', 'datanode-1', 'worker-9'] });
     expect(outcome).toEqual([
@@ -51,7 +51,7 @@ describe('nodes', () => {
     expect((await bench.fake.engine.leftovers()).volumes).toBe(4);
   });
 
-  test("a node that exits by itself becomes a tombstone with its cause, and is not restarted", async () => {
+  test('a node that exits by itself becomes a tombstone with its cause, and is not restarted', async () => {
     const panel = await bench.open();
     const { cluster } = await start(panel);
     await ready(panel);
@@ -65,7 +65,7 @@ describe('nodes', () => {
     expect(bench.fake.engine.calls.filter((call) => call === 'launch worker-1')).toHaveLength(1);
   });
 
-  test("a removed datanode is drained first, then deleted with its volume", async () => {
+  test('a removed datanode is drained first, then deleted with its volume', async () => {
     const panel = await bench.running();
     expect(await panel.handlers['nodes.remove']({ nodes: ['datanode-2'] })).toEqual([{ node: 'datanode-2', ok: true }]);
     await until(panel, (snapshot) => node(snapshot, 'datanode-2') === undefined);
@@ -74,7 +74,7 @@ describe('nodes', () => {
     expect((await bench.fake.engine.leftovers()).volumes).toBe(3);
   });
 
-  test("a rejected drain is retried, and the removal proceeds after the drain timeout", async () => {
+  test('a rejected drain is retried, and the removal proceeds after the drain timeout', async () => {
     await bench.close();
     bench = new PanelBench({ drainTimeoutMs: { worker: 400, datanode: 400 } });
     const panel = await bench.running();
@@ -87,7 +87,7 @@ describe('nodes', () => {
     await until(panel, (snapshot) => node(snapshot, 'worker-2') === undefined);
   });
 
-  test("pausing the cluster pauses the monitors first, and resuming it resumes them last", async () => {
+  test('pausing the cluster pauses the monitors first, and resuming it resumes them last', async () => {
     const panel = await bench.running();
     const held = async (): Promise<string[]> =>
       bench.fake.engine.calls.filter((call) => /^(un)?pause /.test(call)).map((call) => call.split(' ')[1] ?? '');
@@ -117,7 +117,7 @@ describe('nodes', () => {
     expect(bench.fake.engine.calls.filter((call) => call === 'launch master')).toHaveLength(2);
   });
 
-  test("a held-down headnode stays down until it is respawned", async () => {
+  test('a held-down headnode stays down until it is respawned', async () => {
     const panel = await bench.running();
     await panel.handlers['nodes.hold-down']({ node: 'headnode', held: true });
     await panel.handlers['nodes.kill']({ nodes: ['headnode'] });
@@ -129,7 +129,7 @@ describe('nodes', () => {
     expect(node(back, 'headnode')?.heldDown).toBe(false);
   });
 
-  test("a node that never becomes ready is reported with what it waited for and for how long", async () => {
+  test('a node that never becomes ready is reported with what it waited for and for how long', async () => {
     await bench.close();
     bench = new PanelBench({ readyTimeoutMs: 400 });
     const advance = freezeDate();
@@ -147,7 +147,7 @@ describe('nodes', () => {
     expect(report?.waitedMs).toBe(400);
   });
 
-  test("are launched only after the master and headnode have started", async () => {
+  test('are launched only after the master and headnode have started', async () => {
     const panel = await bench.running();
     const steps = (await past(panel)).flatMap(({ body }) => ('node' in body ? [`${body.type} ${body.node}`] : []));
     const firstLaunch = steps.findIndex((step) => /^node-launched (worker|datanode)/.test(step));
@@ -156,7 +156,7 @@ describe('nodes', () => {
     );
   });
 
-  test("a failed launch is reported and retried", async () => {
+  test('a failed launch is reported and retried', async () => {
     bench.fake.engine.failLaunch('worker-1');
     const panel = await bench.running();
     const failed = (await bodies(panel, 'node-failed')).at(0);
@@ -164,7 +164,7 @@ describe('nodes', () => {
     expect(bench.fake.engine.calls.filter((call) => call === 'launch worker-1')).toHaveLength(2);
   });
 
-  test("a node that its monitor declares dead becomes a tombstone, and is ready again when it rejoins", async () => {
+  test('a node that its monitor declares dead becomes a tombstone, and is ready again when it rejoins', async () => {
     const panel = await bench.open();
     await start(panel);
     const { nodes } = await ready(panel);

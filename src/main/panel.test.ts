@@ -45,14 +45,14 @@ describe('a cluster', () => {
     expect(list.map((known) => known.node).sort()).toEqual(snapshot.nodes.map((known) => known.node).sort());
   });
 
-  test("has a snapshot equal to the reduced journal", async () => {
+  test('has a snapshot equal to the reduced journal', async () => {
     const panel = await bench.running();
     await panel.handlers['nodes.kill']({ nodes: ['worker-1'] });
     await panel.handlers['cluster.stop']({ keepAs: null });
     expect(reduceAll(await past(panel), EMPTY_SNAPSHOT)).toEqual(await snapshotOf(panel));
   });
 
-  test("leaves no resources or cluster file after a stop", async () => {
+  test('leaves no resources or cluster file after a stop', async () => {
     const panel = await bench.running();
     const { left } = await panel.handlers['cluster.stop']({ keepAs: null });
     expect(left).toEqual({ nodes: 0, networks: 0, volumes: 0 });
@@ -62,7 +62,7 @@ describe('a cluster', () => {
     expect(readdirSync(path.join(bench.home, 'clusters'))).toEqual([]);
   });
 
-  test("stops on a quit command in line mode, and keeps its volumes if it is named", async () => {
+  test('stops on a quit command in line mode, and keeps its volumes if it is named', async () => {
     const panel = await bench.open();
     for (const [name, volumes] of [
       [null, 0],
@@ -76,7 +76,7 @@ describe('a cluster', () => {
     }
   });
 
-  test("leaves no resources if stopped during startup", async () => {
+  test('leaves no resources if stopped during startup', async () => {
     await bench.close();
     bench = new PanelBench({ launchMs: 50 });
     const panel = await bench.open();
@@ -85,14 +85,14 @@ describe('a cluster', () => {
     expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test("rejects a second start, and a stop when not running", async () => {
+  test('rejects a second start, and a stop when not running', async () => {
     const panel = await bench.open();
     await expect(panel.handlers['cluster.stop']({ keepAs: null })).rejects.toMatchObject({ code: 'no-cluster' });
     await start(panel);
     await expect(start(panel)).rejects.toMatchObject({ code: 'cluster-running' });
   });
 
-  test("keeps its volumes under a name, and restarts with all its datanodes", async () => {
+  test('keeps its volumes under a name, and restarts with all its datanodes', async () => {
     const panel = await bench.open();
     const first = await start(panel, { name: 'lab', datanodes: 3 });
     await ready(panel);
@@ -107,7 +107,7 @@ describe('a cluster', () => {
     expect(snapshot.nodes.filter((known) => known.role === 'worker').map((known) => known.node)).toEqual(['worker-1']);
   });
 
-  test("resolves `auto` to the engine chosen for the previous cluster", async () => {
+  test('resolves `auto` to the engine chosen for the previous cluster', async () => {
     const panel = await bench.open();
     await start(panel, { engine: 'process' });
     await ready(panel);
@@ -117,7 +117,7 @@ describe('a cluster', () => {
     expect([...bench.choices]).toEqual(['process']);
   });
 
-  test("can be deleted with its data even if it is named", async () => {
+  test('can be deleted with its data even if it is named', async () => {
     const panel = await bench.open();
     await start(panel, { name: 'lab' });
     await ready(panel);
@@ -126,7 +126,7 @@ describe('a cluster', () => {
     expect(await panel.handlers['cluster.kept'](undefined)).toEqual([]);
   });
 
-  test("can be kept under a new name, but not under the name of another cluster", async () => {
+  test('can be kept under a new name, but not under the name of another cluster', async () => {
     const panel = await bench.running();
     const { left } = await panel.handlers['cluster.stop']({ keepAs: 'kept' });
     expect(left.volumes).toBe(4);
@@ -134,7 +134,7 @@ describe('a cluster', () => {
     await expect(panel.handlers['cluster.stop']({ keepAs: 'kept' })).rejects.toMatchObject({ code: 'conflict' });
   });
 
-  test("fails to start while the engine is unavailable, and starts once it is back", async () => {
+  test('fails to start while the engine is unavailable, and starts once it is back', async () => {
     const panel = await bench.open();
     bench.fake.engine.lose();
     await expect(start(panel)).rejects.toMatchObject({ code: 'engine-unavailable' });
@@ -143,7 +143,7 @@ describe('a cluster', () => {
     expect((await ready(panel)).phase).toBe('running');
   });
 
-  test("fails with ports-exhausted if no port is free", async () => {
+  test('fails with ports-exhausted if no port is free', async () => {
     const taken = createServer();
     const port = await new Promise<number>((resolve) =>
       taken.listen(0, '127.0.0.1', () => resolve((taken.address() as { port: number }).port)),
@@ -153,7 +153,7 @@ describe('a cluster', () => {
     await new Promise((resolve) => taken.close(resolve));
   });
 
-  test("picks another port if its port is taken just before launch", async () => {
+  test('picks another port if its port is taken just before launch', async () => {
     const panel = await bench.open();
     bench.fake.engine.failLaunch('master', new OrreryError('port-taken', { port: firstPort }));
     await start(panel);
@@ -165,7 +165,7 @@ describe('a cluster', () => {
     expect(bench.fake.engine.calls).not.toContain('remove master');
   });
 
-  test("keeps the port of a respawned master, even if the port was briefly in use", async () => {
+  test('keeps the port of a respawned master, even if the port was briefly in use', async () => {
     const panel = await bench.running();
     const { endpoints } = await snapshotOf(panel);
     await panel.handlers['nodes.kill']({ nodes: ['master'] });
@@ -178,7 +178,7 @@ describe('a cluster', () => {
 });
 
 describe('the panel', () => {
-  test("adopts running nodes after a crash, and marks exited ones as dead", async () => {
+  test('adopts running nodes after a crash, and marks exited ones as dead', async () => {
     const first = await bench.open();
     const { cluster } = await start(first);
     await ready(first);
@@ -194,7 +194,7 @@ describe('the panel', () => {
     expect(left).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test("keeps the requested consistency mode of the record store after a crash", async () => {
+  test('keeps the requested consistency mode of the record store after a crash', async () => {
     const { engine } = bench.fake;
     const launch = engine.launch.bind(engine);
     const modes: unknown[] = [];
@@ -212,7 +212,7 @@ describe('the panel', () => {
     expect(modes).toEqual(['eventual', 'eventual']);
   });
 
-  test("completes a node restart that a crash interrupted", async () => {
+  test('completes a node restart that a crash interrupted', async () => {
     const first = await bench.open();
     await start(first);
     await ready(first);
@@ -226,7 +226,7 @@ describe('the panel', () => {
     await until(second, stateIs('worker-1', 'ready'));
   });
 
-  test("starts a node that was created but not started before a crash", async () => {
+  test('starts a node that was created but not started before a crash', async () => {
     const first = await bench.open();
     const { cluster } = await start(first);
     await ready(first);
@@ -241,7 +241,7 @@ describe('the panel', () => {
     expect(engine.calls.filter((call) => call === 'launch worker-1')).toHaveLength(2);
   });
 
-  test("resumes a launch and a drain that a crash interrupted", async () => {
+  test('resumes a launch and a drain that a crash interrupted', async () => {
     const first = await bench.open();
     const { cluster } = await start(first);
     await ready(first);
@@ -260,7 +260,7 @@ describe('the panel', () => {
     expect(bench.fake.engine.calls.filter((call) => call === 'launch worker-3')).toHaveLength(2);
   });
 
-  test("returns the adopted cluster to the first start with the same options", async () => {
+  test('returns the adopted cluster to the first start with the same options', async () => {
     const first = await bench.open();
     const { cluster } = await start(first);
     await ready(first);
@@ -270,7 +270,7 @@ describe('the panel', () => {
     await expect(start(second)).rejects.toMatchObject({ code: 'cluster-running' });
   });
 
-  test("removes nodes that no longer run after a crash, and keeps their volumes", async () => {
+  test('removes nodes that no longer run after a crash, and keeps their volumes', async () => {
     const first = await bench.open();
     const { cluster } = await start(first);
     await ready(first);
@@ -281,7 +281,7 @@ describe('the panel', () => {
     expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 4 });
   });
 
-  test("does not touch clusters for which it has no cluster file", async () => {
+  test('does not touch clusters for which it has no cluster file', async () => {
     const stranger = { cluster: 'stranger', run: 'r' };
     await bench.fake.engine.createCluster(stranger);
     const limits = { memoryBytes: 1, cpus: 1, pids: 1 };
@@ -291,20 +291,20 @@ describe('the panel', () => {
     expect((await bench.fake.engine.list()).map((known) => known.cluster)).toEqual(['stranger']);
   });
 
-  test("rejects a second panel on the same data folder, and reports the PID of the first", async () => {
+  test('rejects a second panel on the same data folder, and reports the PID of the first', async () => {
     const first = await bench.open();
     await expect(bench.open()).rejects.toMatchObject({ code: 'panel-running', details: { pid: String(process.pid) } });
     await first.close();
     await bench.open();
   });
 
-  test("removes the running cluster on close", async () => {
+  test('removes the running cluster on close', async () => {
     const panel = await bench.running();
     await panel.close();
     expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test("sends a user request, records it, and returns its curl command", async () => {
+  test('sends a user request, records it, and returns its curl command', async () => {
     const panel = await bench.open();
     await expect(panel.handlers['tasks.calculate']({ expression: '1+1' })).rejects.toMatchObject({
       code: 'no-cluster',
@@ -320,7 +320,7 @@ describe('the panel', () => {
     expect(snapshot.requests).toEqual([request]);
   });
 
-  test("validates and stores node settings", async () => {
+  test('validates and stores node settings', async () => {
     const panel = await bench.open();
     await expect(
       panel.handlers['settings.write']({ name: 'node.ORRERY_HEARTBEAT_INTERVAL_MS', value: 'often' }),
@@ -329,7 +329,7 @@ describe('the panel', () => {
     expect(await panel.handlers['settings.read'](undefined)).toEqual({ 'node.ORRERY_HEARTBEAT_INTERVAL_MS': 250 });
   });
 
-  test("streams samples and resource usage to subscribers", async () => {
+  test('streams samples and resource usage to subscribers', async () => {
     const panel = await bench.running();
     const abort = new AbortController();
     for await (const [sample] of panel.handlers['samples.follow'](undefined, abort.signal)) {

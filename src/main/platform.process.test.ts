@@ -5,7 +5,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { interruptTree, spawnTree } from './platform.ts';
 
-test("an interrupt also terminates the child processes of a program", async () => {
+test('an interrupt also terminates the child processes of a program', async () => {
   const child = "console.log('running'); setInterval(Date, 1e9)";
   // Without `detached`, Node on Windows would end the child together with its parent in any case.
   const options = "{ stdio: 'inherit', detached: process.platform === 'win32' }";

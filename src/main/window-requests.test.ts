@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { WindowRequests } from './window-requests.ts';
 
-test("the latest request waits for the first window, and later requests reach every window", async () => {
+test('the latest request waits for the first window, and later requests reach every window', async () => {
   const asks = new WindowRequests();
   asks.send({ show: 'page', page: 'load' });
   asks.send({ show: 'node', node: 'master' });

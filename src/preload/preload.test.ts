@@ -14,7 +14,7 @@ async function bundlePreload(): Promise<string> {
   return output[0].code;
 }
 
-test("the preload runs in a sandbox, requests a port, forwards it to the page, and exposes file paths", async () => {
+test('the preload runs in a sandbox, requests a port, forwards it to the page, and exposes file paths', async () => {
   const exposed: Record<string, Exposed> = {};
   const sent: string[] = [];
   const posted: unknown[] = [];

@@ -38,7 +38,7 @@ async function openStream(): Promise<Readable> {
 const ENDING = / (worker-\d+|-) \d+\.\d ms$/;
 const results = (lines: readonly string[]): string[] => lines.map((line) => line.replace(ENDING, ''));
 
-test("1,000 pipelined requests in arbitrary packets get one response each, in order, until quit", async () => {
+test('1,000 pipelined requests in arbitrary packets get one response each, in order, until quit', async () => {
   const socket = await dial();
   const lines = heard(socket);
   const text = Array.from({ length: 1_000 }, (_, n) => (n % 2 === 0 ? `${n} * 2` : `¿qué tal ${n}?`)).join('\n');
@@ -53,7 +53,7 @@ test("1,000 pipelined requests in arbitrary packets get one response each, in or
   expect(results(responses).at(-1)).toBe('¿qué tal 999?');
 });
 
-test("an invalid request gets an error, and the connection stays open", async () => {
+test('an invalid request gets an error, and the connection stays open', async () => {
   const socket = await dial();
   const lines = heard(socket);
   socket.write(
@@ -72,7 +72,7 @@ test("an invalid request gets an error, and the connection stays open", async ()
   expect(responses[0]).toMatch(/ - 0\.0 ms$/);
 });
 
-test("typographic operators are evaluated, and Latin-1 is echoed as Latin-1", async () => {
+test('typographic operators are evaluated, and Latin-1 is echoed as Latin-1', async () => {
   const socket = await dial();
   const chunks: Buffer[] = [];
   socket.on('data', (chunk) => chunks.push(chunk));
@@ -82,7 +82,7 @@ test("typographic operators are evaluated, and Latin-1 is echoed as Latin-1", as
   expect(results(responses)).toEqual(['7', 'año']);
 });
 
-test("requests without a newline, including quit, are handled after a pause", async () => {
+test('requests without a newline, including quit, are handled after a pause', async () => {
   const socket = await dial();
   socket.write('go');
   const [first] = (await once(socket, 'data')) as [Buffer];
@@ -95,7 +95,7 @@ test("requests without a newline, including quit, are handled after a pause", as
   expect(await rest).toEqual([]);
 });
 
-test("a client that sends newlines may pause within a line", async () => {
+test('a client that sends newlines may pause within a line', async () => {
   const socket = await dial();
   const lines = heard(socket);
   const stream = await openStream();
@@ -107,7 +107,7 @@ test("a client that sends newlines may pause within a line", async () => {
   expect(results(await lines)).toEqual(['2', '6']);
 });
 
-test("an HTTP request is rejected, including its body", async () => {
+test('an HTTP request is rejected, including its body', async () => {
   const socket = await dial();
   const lines = heard(socket);
   socket.write('POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 11\r\n\r\n1 + 1\nquit\n');
@@ -123,7 +123,7 @@ test.each([
     'HTTP/1.1 400',
   ],
   ['TLS', '\u0016\u0003\u0001\n1 + 1\n', undefined],
-])("%s is disconnected before any line is executed", async (_, bytes, response) => {
+])('%s is disconnected before any line is executed', async (_, bytes, response) => {
   const socket = await dial();
   const lines = heard(socket);
   socket.setNoDelay(true);
@@ -135,7 +135,7 @@ test.each([
   expect((await lines).join(' ')).not.toContain('worker-');
 });
 
-test("clients that do not read, reset or stay silent do not block others", async () => {
+test('clients that do not read, reset or stay silent do not block others', async () => {
   const deaf = await dial();
   deaf.pause();
   const long = `${'y'.repeat(30_000)}\n`;
@@ -152,7 +152,7 @@ test("clients that do not read, reset or stay silent do not block others", async
   silent.destroy();
 });
 
-test("quit stops the cluster only if quitStops is set", async () => {
+test('quit stops the cluster only if quitStops is set', async () => {
   const quit = async (): Promise<void> => {
     const socket = await dial();
     const lines = heard(socket);

@@ -41,7 +41,7 @@ async function nextCommand(): Promise<number> {
 
 const seconds = (min: number, max: number) => cluster.request('/control/orders', { secondsMin: min, secondsMax: max });
 
-test("each order is announced once, with two workers, both result formats and a master crash", async () => {
+test('each order is announced once, with two workers, both result formats and a master crash', async () => {
   let master = await cluster.startMaster();
   await seconds(1, 1);
   const workers = [startWorker('w1', '--scale', 0.1), startWorker('w2', '--scale', 0.1, '--flat')];
@@ -64,7 +64,7 @@ test("each order is announced once, with two workers, both result formats and a 
   ]);
 });
 
-test("the task of a killed worker is reassigned, and a paused worker can report after resuming", async () => {
+test('the task of a killed worker is reassigned, and a paused worker can report after resuming', async () => {
   await cluster.startMaster();
   // A lease of 10 s: no time for the work, plus the course's margin.
   await seconds(0, 0);
@@ -85,7 +85,7 @@ test("the task of a killed worker is reassigned, and a paused worker can report 
   await nextCommand();
 });
 
-test("an external master fetches orders and gets the responses that the course specifies", async () => {
+test('an external master fetches orders and gets the responses that the course specifies', async () => {
   await cluster.startMaster();
   const fetchAll = () => fetch(`${cluster.urlAt('shared')}/get_tasks_to_do/`);
   await order('mango', 'kiwi');

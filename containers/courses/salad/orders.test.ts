@@ -60,7 +60,7 @@ function report(rig: SaladRig, task: { id: number; fruit: string }, worker = 'w1
 
 const SET: MasterResponse = { kind: 'set' };
 
-test("a completed order is announced once, with its duration", () => {
+test('a completed order is announced once, with its duration', () => {
   const rig = ready();
   expect(ask(rig)).toBeNull();
   order(rig, 'mango', 'kiwi');
@@ -78,7 +78,7 @@ test("a completed order is announced once, with its duration", () => {
   expect(rig.state.membership.members.get('pull-w1')).toMatchObject({ external: 'pulling', health: 'ready' });
 });
 
-test("a poll counts as a heartbeat, with a rate limit", () => {
+test('a poll counts as a heartbeat, with a rate limit', () => {
   const rig = ready();
   const gaps = () => rig.take('beat').map(({ beat: { node, gapMs } }) => [node, gapMs]);
   ask(rig);
@@ -89,7 +89,7 @@ test("a poll counts as a heartbeat, with a rate limit", () => {
   expect(gaps()).toEqual([['pull-w1', 3_000]]);
 });
 
-test("orders complete independently, in any order", () => {
+test('orders complete independently, in any order', () => {
   const rig = ready();
   const [first, second] = [order(rig, 'mango', 'kiwi'), order(rig, 'fig')];
   const [mango, kiwi, fig] = [ask(rig), ask(rig), ask(rig)];
@@ -102,7 +102,7 @@ test("orders complete independently, in any order", () => {
   expect([command(rig), command(rig), command(rig)]).toEqual([expect.any(Number), expect.any(Number), null]);
 });
 
-test("a dead worker’s task is reassigned when its lease expires, and a late result counts once", () => {
+test('a dead worker’s task is reassigned when its lease expires, and a late result counts once', () => {
   const rig = ready();
   order(rig, 'mango');
   const mango = ask(rig) ?? expect.fail('nothing to do');
@@ -118,7 +118,7 @@ test("a dead worker’s task is reassigned when its lease expires, and a late re
   expect([command(rig), command(rig)]).toEqual([expect.any(Number), null]);
 });
 
-test("a task is requeued when its worker polls again after the result is overdue", () => {
+test('a task is requeued when its worker polls again after the result is overdue', () => {
   const rig = ready();
   order(rig, 'mango');
   const mango = ask(rig) ?? expect.fail('nothing to do');
@@ -132,7 +132,7 @@ test("a task is requeued when its worker polls again after the result is overdue
   expect([command(rig), command(rig)]).toEqual([expect.any(Number), null]);
 });
 
-test("a task is retried however many workers die while running it", () => {
+test('a task is retried however many workers die while running it', () => {
   const rig = ready();
   order(rig, 'mango');
   for (let n = 0; n < 10; n++) {
@@ -142,7 +142,7 @@ test("a task is retried however many workers die while running it", () => {
   expect(rig.state.queue.rows.get('fruit-1')?.state).toBe('READY');
 });
 
-test("results for an unknown task, an unassigned task or the wrong fruit are rejected", () => {
+test('results for an unknown task, an unassigned task or the wrong fruit are rejected', () => {
   const rig = ready();
   order(rig, 'mango', 'kiwi');
   const mango = ask(rig) ?? expect.fail('nothing to do');
@@ -151,7 +151,7 @@ test("results for an unknown task, an unassigned task or the wrong fruit are rej
   expect(report(rig, { ...mango, fruit: 'kiwi' })).toMatchObject({ code: 'conflict' });
 });
 
-test("an external master can take over only whole orders that have not started", () => {
+test('an external master can take over only whole orders that have not started', () => {
   const rig = ready();
   const begun = order(rig, 'mango', 'kiwi');
   ask(rig);
@@ -172,7 +172,7 @@ test("an external master can take over only whole orders that have not started",
   expect(ask(rig)).toMatchObject({ id: 5, fruit: 'plum' });
 });
 
-test("built-in workers leave tasks to an idle pulling worker, and take them otherwise", () => {
+test('built-in workers leave tasks to an idle pulling worker, and take them otherwise', () => {
   const rig = ready();
   rig.join('worker-1');
   rig.feed({ kind: 'set-orders', request: 999, change: { native: true, secondsMin: 60, secondsMax: 60 } });
@@ -195,7 +195,7 @@ test("built-in workers leave tasks to an idle pulling worker, and take them othe
   expect(rig.takeOrders().map(({ task }) => task)).toEqual(['fruit-3']);
 });
 
-test("built-in workers take orders only if enabled, and the setting survives a restart", () => {
+test('built-in workers take orders only if enabled, and the setting survives a restart', () => {
   const rig = ready();
   rig.join('worker-1');
   order(rig, 'mango');
@@ -209,7 +209,7 @@ test("built-in workers take orders only if enabled, and the setting survives a r
   expect(rig.state.settings.orders).toEqual({ native: true, secondsMin: 0, secondsMax: 1 });
 });
 
-test("any number of workers is served, but at most 200 are listed, and silent ones are removed", () => {
+test('any number of workers is served, but at most 200 are listed, and silent ones are removed', () => {
   const rig = ready();
   for (let n = 0; n < 1_000; n++) expect(ask(rig, `w${n}`)).toBeNull();
   expect(rig.state.membership.members.size).toBe(200);
@@ -221,7 +221,7 @@ test("any number of workers is served, but at most 200 are listed, and silent on
   expect(rig.state.membership.members.size).toBe(1);
 });
 
-test("different worker names map to distinct, valid node names", () => {
+test('different worker names map to distinct, valid node names', () => {
   const rig = ready();
   const names = ['w1', 'w 1', 'w_1', 'ü', 'û', '\u0000', 'x'.repeat(100), 'x'.repeat(99), 'master', '../..'];
   for (const name of names) ask(rig, name);
@@ -230,7 +230,7 @@ test("different worker names map to distinct, valid node names", () => {
 });
 
 /** Guarantees for clients of orders, whichever process crashes. */
-test("crashes never lose an order or a result, or repeat an announcement", () => {
+test('crashes never lose an order or a result, or repeat an announcement', () => {
   const step = fc.oneof(
     { weight: 3, arbitrary: fc.record({ do: fc.constant('order' as const), size: fc.integer({ min: 1, max: 4 }) }) },
     { weight: 8, arbitrary: fc.record({ do: fc.constant('pull' as const), worker: fc.integer({ min: 1, max: 3 }) }) },

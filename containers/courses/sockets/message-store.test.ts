@@ -30,7 +30,7 @@ function fakeGateway(records = new Map<string, string>()) {
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-test("concurrent messages are numbered consecutively from 1", async () => {
+test('concurrent messages are numbered consecutively from 1', async () => {
   const { gateway, records } = fakeGateway();
   const store = new MessageStore(gateway);
   const stored = await Promise.all(Array.from({ length: 20 }, (_, n) => store.store(bytes(`m${n}`))));
@@ -39,14 +39,14 @@ test("concurrent messages are numbered consecutively from 1", async () => {
   expect(stored[0]).toMatchObject({ at: '127.0.0.1:7400', replicas: ['datanode-1'] });
 });
 
-test("a new process finds the last message number in few reads and continues after it", async () => {
+test('a new process finds the last message number in few reads and continues after it', async () => {
   const fake = fakeGateway(new Map(Array.from({ length: 10_000 }, (_, n) => [`messages/${n + 1}`, 'old'])));
   const { record } = await new MessageStore(fake.gateway).store(bytes('new'));
   expect(record).toBe('messages/10001');
   expect(fake.looks()).toBeLessThan(40);
 });
 
-test("existing records are never overwritten, and gaps are filled", async () => {
+test('existing records are never overwritten, and gaps are filled', async () => {
   const fake = fakeGateway(
     new Map([
       ['messages/3', 'theirs'],
@@ -60,7 +60,7 @@ test("existing records are never overwritten, and gaps are filled", async () => 
   expect(fake.records.get('messages/3')).toBe('theirs');
 });
 
-test("a write with an unknown outcome is retried and stored once", async () => {
+test('a write with an unknown outcome is retried and stored once', async () => {
   const fake = fakeGateway();
   fake.refusals.push('after', 'after');
   const { record } = await new MessageStore(fake.gateway).store(bytes('once'));
@@ -68,7 +68,7 @@ test("a write with an unknown outcome is retried and stored once", async () => {
   expect([...fake.records]).toEqual([['messages/1', 'once']]);
 });
 
-test("a rejected write throws, and the next message reuses its number", async () => {
+test('a rejected write throws, and the next message reuses its number', async () => {
   const fake = fakeGateway();
   const store = new MessageStore(fake.gateway);
   fake.refusals.push(new OrreryError('too-few-replicas', { have: 0, need: 2 }));

@@ -12,7 +12,7 @@ import type { SocketMembers } from './socket-members.ts';
 const PEER = '127.0.0.1:40001';
 const types = ({ events }: { events: { type: string }[] }): string[] => events.map(({ type }) => type);
 
-test("a datanode stays healthy while it sends heartbeats, then becomes suspect, then dead, then is removed", () => {
+test('a datanode stays healthy while it sends heartbeats, then becomes suspect, then dead, then is removed', () => {
   const members: SocketMembers = new Map();
   expect(types(joinSocket(members, 1, PEER, 0))).toEqual(['member-joined', 'member-ready']);
   let nowMs = 0;
@@ -39,7 +39,7 @@ test("a datanode stays healthy while it sends heartbeats, then becomes suspect, 
   expect(livingSockets(members)).toMatchObject([{ node: 'socket-40001', connection: 1 }]);
 });
 
-test("a paused datanode is trusted again, or rejoins as a new incarnation", () => {
+test('a paused datanode is trusted again, or rejoins as a new incarnation', () => {
   const members: SocketMembers = new Map();
   joinSocket(members, 1, PEER, 0);
   for (const nowMs of [5_000, 10_000]) checkSockets(members, nowMs);
@@ -50,7 +50,7 @@ test("a paused datanode is trusted again, or rejoins as a new incarnation", () =
   expect(back.events[0]).toMatchObject({ node: 'socket-40001', incarnation: 26_000 });
 });
 
-test("a closed connection marks the datanode dead immediately, with one event", () => {
+test('a closed connection marks the datanode dead immediately, with one event', () => {
   const members: SocketMembers = new Map();
   joinSocket(members, 1, PEER, 0);
   expect(endSocket(members, 1, 10).events).toMatchObject([{ type: 'member-dead', cause: 'hung-up', silentMs: 10 }]);
@@ -58,7 +58,7 @@ test("a closed connection marks the datanode dead immediately, with one event", 
   expect(endSocket(members, 2, 20).events).toEqual([]);
 });
 
-test("datanodes with the same port on different hosts get distinct names", () => {
+test('datanodes with the same port on different hosts get distinct names', () => {
   const members: SocketMembers = new Map();
   joinSocket(members, 1, '10.0.0.1:40001', 0);
   joinSocket(members, 2, '10.0.0.2:40001', 0);

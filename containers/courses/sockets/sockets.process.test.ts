@@ -72,7 +72,7 @@ async function messages(): Promise<string[]> {
 
 const ADDRESS = /^127\.0\.0\.1:\d+$/;
 
-test("each message of a client is stored as a record and acknowledged", async () => {
+test('each message of a client is stored as a record and acknowledged', async () => {
   const client = start('socket_client.py', '--count', 3, '--prefix', 'ñandú');
   expect(await client.waitFor('greeted')).toBe('greeted: Hola, este es el servidor');
   await client.waitFor("end: b''");
@@ -82,13 +82,13 @@ test("each message of a client is stored as a record and acknowledged", async ()
   expect(await messages()).toEqual(['ñandú 1', 'ñandú 2', 'ñandú 3']);
 });
 
-test("the client of the first exercise is greeted and disconnected", async () => {
+test('the client of the first exercise is greeted and disconnected', async () => {
   const client = start('first_exercise.py');
   await client.waitFor('end');
   expect(client.lines).toEqual(['Hola Cliente!', 'Te has desconectado', "end: b''"]);
 });
 
-test("a student’s datanode receives messages, is listed and monitored, and is marked dead when killed", async () => {
+test('a student’s datanode receives messages, is listed and monitored, and is marked dead when killed', async () => {
   const file = join(cluster.folder, 'copies.txt');
   const node = start('socket_datanode.py', file, '--every', 0.5);
   const port = (await node.waitFor('ready on')).split(' ').at(-1) ?? '';
@@ -120,7 +120,7 @@ test("a student’s datanode receives messages, is listed and monitored, and is 
   expect(await death()).toMatchObject({ cause: 'hung-up' });
 });
 
-test("a student’s datanode is dead while paused, and receives messages again after resuming or restarting", async () => {
+test('a student’s datanode is dead while paused, and receives messages again after resuming or restarting', async () => {
   const file = join(cluster.folder, 'paused.txt');
   const node = start('socket_datanode.py', file, '--every', 0.5);
   const name = `socket-${(await node.waitFor('ready on')).split(' ').at(-1)}`;
@@ -148,7 +148,7 @@ test("a student’s datanode is dead while paused, and receives messages again a
   expect(await messages()).toEqual(expect.arrayContaining(['entretanto 1', 'de nuevo 1', 'al fin 1']));
 });
 
-test("acknowledged messages survive clients that are killed, paused or restarted", async () => {
+test('acknowledged messages survive clients that are killed, paused or restarted', async () => {
   const killed = start('socket_client.py', '--count', 100_000, '--prefix', 'cortado');
   await killed.waitFor('cortado 20');
   await killed.kill();
@@ -167,7 +167,7 @@ test("acknowledged messages survive clients that are killed, paused or restarted
   expect(told.length).toBeGreaterThanOrEqual(25);
 });
 
-test("slow, silent or flooding clients do not block others", async () => {
+test('slow, silent or flooding clients do not block others', async () => {
   const silent = await dial();
   const half = await dial();
   half.socket.write('Cli');
@@ -188,7 +188,7 @@ test("slow, silent or flooding clients do not block others", async () => {
   await flood.until((text) => text.split('127.0.0.1:').length - 1 === 98);
 });
 
-test("invalid input gets an error response, and the server keeps working", async () => {
+test('invalid input gets an error response, and the server keeps working', async () => {
   const strange: (string | Uint8Array)[] = [
     new Uint8Array([0x16, 0x03, 0x01, 0x02, 0x00, 0x01]),
     new Uint8Array(500_000).fill(0xff),
@@ -210,7 +210,7 @@ test("invalid input gets an error response, and the server keeps working", async
   await after.waitFor('Te has desconectado');
 });
 
-test("acknowledged messages are stored exactly once across a headnode crash", async () => {
+test('acknowledged messages are stored exactly once across a headnode crash', async () => {
   const client = start('socket_client.py', '--count', 100_000, '--prefix', 'caída');
   await client.waitFor('caída 5');
   await cluster.kill('headnode');
@@ -228,7 +228,7 @@ test("acknowledged messages are stored exactly once across a headnode crash", as
   expect(answered.filter((text) => text.startsWith('después'))).toHaveLength(2);
 });
 
-test("without enough datanodes, a client gets an error instead of an acknowledgement", async () => {
+test('without enough datanodes, a client gets an error instead of an acknowledgement', async () => {
   await Promise.all(['datanode-2', 'datanode-3'].map((node) => cluster.kill(node)));
   const { socket, until } = await dial();
   socket.write('Cliente');

@@ -115,7 +115,7 @@ async function haveLookedUp(city: string, temperature = 10): Promise<void> {
   await store(city);
 }
 
-test("a lookup responds once its reading is stored, and reports the worker and the record", async () => {
+test('a lookup responds once its reading is stored, and reports the worker and the record', async () => {
   const asked = await ask('paris');
   expect(asked.effects).toEqual(['look-up']);
   await find('paris', 11);
@@ -135,7 +135,7 @@ test("a lookup responds once its reading is stored, and reports the worker and t
   });
 });
 
-test("concurrent identical requests share one lookup", async () => {
+test('concurrent identical requests share one lookup', async () => {
   const first = await ask('paris');
   const second = await ask('paris');
   expect(second.effects).toEqual([]);
@@ -150,7 +150,7 @@ test("concurrent identical requests share one lookup", async () => {
   ]);
 });
 
-test("a cached value is returned with its age until it expires", async () => {
+test('a cached value is returned with its age until it expires', async () => {
   await haveLookedUp('paris');
   nowMs += 599_000;
   const asked = await ask('paris');
@@ -160,7 +160,7 @@ test("a cached value is returned with its age until it expires", async () => {
   expect((await ask('paris')).effects).toEqual(['look-up']);
 });
 
-test("a value that could not be stored is still returned, and the next request stores it", async () => {
+test('a value that could not be stored is still returned, and the next request stores it', async () => {
   const first = await ask('paris');
   await find('paris');
   await notStored('paris', 'no primary');
@@ -174,7 +174,7 @@ test("a value that could not be stored is still returned, and the next request s
   });
 });
 
-test("a write that completes after its timeout still updates the cache entry", async () => {
+test('a write that completes after its timeout still updates the cache entry', async () => {
   await ask('paris');
   await find('paris');
   await tooLate();
@@ -185,7 +185,7 @@ test("a write that completes after its timeout still updates the cache entry", a
   });
 });
 
-test("a late write of an old value does not count as storing a newer one", async () => {
+test('a late write of an old value does not count as storing a newer one', async () => {
   await ask('paris');
   await find('paris', 10);
   await tooLate();
@@ -196,7 +196,7 @@ test("a late write of an old value does not count as storing a newer one", async
   expect(asked.answer()).toBeUndefined();
 });
 
-test("a late write of an old value does not complete a lookup in flight", async () => {
+test('a late write of an old value does not complete a lookup in flight', async () => {
   await ask('paris');
   await find('paris', 10);
   await tooLate();
@@ -210,7 +210,7 @@ test("a late write of an old value does not complete a lookup in flight", async 
 });
 
 describe('when the source fails', () => {
-  test("the last known value is returned, however old", async () => {
+  test('the last known value is returned, however old', async () => {
     await haveLookedUp('paris', 7);
     nowMs += 86_400_000;
     const asked = await ask('paris');
@@ -228,7 +228,7 @@ describe('when the source fails', () => {
     });
   });
 
-  test("the circuit breaker opens after three consecutive failures, then allows one trial request", async () => {
+  test('the circuit breaker opens after three consecutive failures, then allows one trial request', async () => {
     for (const city of ['a', 'b', 'c']) {
       await ask(city);
       await fail(city, city === 'b' ? 'bad-answer' : 'source-down');
@@ -246,7 +246,7 @@ describe('when the source fails', () => {
     expect((await ask('e')).effects, 'well again').toEqual(['look-up']);
   });
 
-  test("places without a reading do not open the circuit breaker", async () => {
+  test('places without a reading do not open the circuit breaker', async () => {
     for (const city of ['a', 'b', 'c', 'd']) {
       await ask(city);
       await fail(city, 'no-reading');
@@ -254,7 +254,7 @@ describe('when the source fails', () => {
     expect((await ask('e')).effects).toEqual(['look-up']);
   });
 
-  test("a success resets the failure count, and an unknown city counts as a success", async () => {
+  test('a success resets the failure count, and an unknown city counts as a success', async () => {
     for (let round = 0; round < 4; round++) {
       await ask('a');
       await fail('a', 'source-down');
@@ -264,7 +264,7 @@ describe('when the source fails', () => {
     }
   });
 
-  test("the demo source keeps working", async () => {
+  test('the demo source keeps working', async () => {
     for (const city of ['a', 'b', 'c']) {
       await ask(city);
       await fail(city, 'source-down');
@@ -275,7 +275,7 @@ describe('when the source fails', () => {
     expect((await ask('a')).answer(), 'a real failure stays').toMatchObject({ kind: 'unavailable' });
   });
 
-  test("a lack of workers does not open the circuit breaker", async () => {
+  test('a lack of workers does not open the circuit breaker', async () => {
     for (let round = 0; round < 4; round++) {
       const asked = await ask('a');
       expect(asked.effects).toHaveLength(1);
@@ -285,12 +285,12 @@ describe('when the source fails', () => {
   });
 });
 
-describe("an exhausted quota", () => {
+describe('an exhausted quota', () => {
   test.each([
     ['quota-minute', 'minute', Date.UTC(2026, 2, 26, 16, 1, 1)],
     ['quota-hour', 'hour', Date.UTC(2026, 2, 26, 17, 0, 1)],
     ['quota-day', 'day', Date.UTC(2026, 2, 27, 0, 0, 1)],
-  ] as const)("%s blocks lookups until it resets", async (failure, quota, retryAtMs) => {
+  ] as const)('%s blocks lookups until it resets', async (failure, quota, retryAtMs) => {
     await haveLookedUp('known', 9);
     const asked = await ask('paris');
     await fail('paris', failure);
@@ -305,7 +305,7 @@ describe("an exhausted quota", () => {
   });
 });
 
-test("the cache is bounded and evicts the oldest value first", async () => {
+test('the cache is bounded and evicts the oldest value first', async () => {
   for (const city of ['a', 'b', 'c']) await haveLookedUp(city);
   nowMs += 600_000;
   await haveLookedUp('a');
@@ -313,7 +313,7 @@ test("the cache is bounded and evicts the oldest value first", async () => {
   expect([...lookups.entries.keys()]).toEqual(['open-meteo c', 'open-meteo a', 'open-meteo d']);
 });
 
-test("every request gets its response even if concurrent lookups exceed the cache size", async () => {
+test('every request gets its response even if concurrent lookups exceed the cache size', async () => {
   const cities = ['a', 'b', 'c', 'd', 'e'];
   const asked = await Promise.all(cities.map((city) => ask(city)));
   for (const city of cities) await find(city);

@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 const NOW_MS = Date.parse('2026-03-26T12:00:00Z');
 const QUARTER_MS = 900_000;
 
-test("loadLastStored finds the newest reading among several pages of records", async () => {
+test('loadLastStored finds the newest reading among several pages of records', async () => {
   // One reading every 15 minutes for 30 days, ending two days ago.
   const keys = Array.from({ length: 2_880 }, (_, at) => {
     return `weather/oslo/${new Date(NOW_MS - 2 * DAY_MS - at * QUARTER_MS).toISOString()}`;

@@ -42,7 +42,7 @@ async function records(prefix: string): Promise<RecordListResponse['records']> {
 }
 
 describe('a lookup', () => {
-  test("runs on a worker, is stored as a record, and reports its path", async () => {
+  test('runs on a worker, is stored as a record, and reports its path', async () => {
     const { status, body } = await weather('?city=Reykjavik');
     expect(status).toBe(200);
     expect(body).toMatchObject({
@@ -68,14 +68,14 @@ describe('a lookup', () => {
     });
   });
 
-  test("of the same city again comes from the cache, ignoring case and accents", async () => {
+  test('of the same city again comes from the cache, ignoring case and accents', async () => {
     const asked = source.asked.length;
     const { body } = await weather(`?city=${encodeURIComponent('REYKJAVÍK')}`);
     expect(body.way.from).toBe('cache');
     expect(source.asked).toHaveLength(asked);
   });
 
-  test("is shared by concurrent requests", async () => {
+  test('is shared by concurrent requests', async () => {
     source.behaviour = 'slow';
     const responses = await Promise.all(Array.from({ length: 20 }, () => weather('?city=Oslo')));
     expect(responses.map(({ status }) => status)).toEqual(Array.from({ length: 20 }, () => 200));
@@ -84,7 +84,7 @@ describe('a lookup', () => {
     expect(await records('weather/oslo/')).toHaveLength(1);
   });
 
-  test("of an ambiguous name picks the most populous place and lists the others", async () => {
+  test('of an ambiguous name picks the most populous place and lists the others', async () => {
     const { body } = await weather('?city=Paris');
     expect(body).toMatchObject({ city: 'Paris', country: 'France' });
     expect(body.candidates).toEqual([
@@ -107,15 +107,15 @@ describe('a lookup', () => {
     ['?town=Rome', 400, 'bad-request'],
     ['?city=Nowhereville', 404, 'unknown-city'],
     ['?city=Rome&country=Japan', 404, 'unknown-city'],
-  ])("%s is rejected with %i", async (query, status, code) => {
+  ])('%s is rejected with %i', async (query, status, code) => {
     const response = await weather(query);
     expect(response).toMatchObject({ status, body: { code } });
     expect(response.body.error).not.toBe('');
   });
 });
 
-describe("the demo source", () => {
-  test("is labelled in the response and in the record", async () => {
+describe('the demo source', () => {
+  test('is labelled in the response and in the record', async () => {
     const { body } = await weather('?city=Nairobi&source=demo');
     expect(body).toMatchObject({
       city: 'Nairobi',
@@ -127,14 +127,14 @@ describe("the demo source", () => {
     expect(record?.value).toMatchObject({ source: 'demo', temperature_c: body.temperature_c });
   });
 
-  test("is the only source that may be load tested", async () => {
+  test('is the only source that may be load tested', async () => {
     const load = { 'X-Orrery-Load': 'run-1' };
     expect(await weather('?city=Quito', load)).toMatchObject({ status: 403, body: { code: 'load-refused' } });
     expect(source.asked).toEqual([]);
     expect((await weather('?city=Quito&source=demo', load)).status).toBe(200);
   });
 
-  test("is the only source allowed in tasks that clients submit", async () => {
+  test('is the only source allowed in tasks that clients submit', async () => {
     const submit = (payload: unknown) =>
       fetch(`${cluster.httpOf('master')}/submit-task?wait=120s`, {
         method: 'POST',
@@ -148,8 +148,8 @@ describe("the demo source", () => {
 });
 
 // These tests run last, because they leave the circuit breaker open or the quota exhausted.
-describe("when a dependency is unavailable", () => {
-  test("with too few datanodes the value is returned, and marked as not stored", async () => {
+describe('when a dependency is unavailable', () => {
+  test('with too few datanodes the value is returned, and marked as not stored', async () => {
     await Promise.all(['datanode-1', 'datanode-2'].map((node) => cluster.kill(node)));
     const { status, body } = await weather('?city=Cairo');
     expect(status).toBe(200);
@@ -163,7 +163,7 @@ describe("when a dependency is unavailable", () => {
       .toMatchObject({ record: 'weather/cairo/2026-03-26T16:15:00Z', way: { from: 'cache' } });
   });
 
-  test("a source failure gives 503 with the reason, the last known value and a link to the demo source", async () => {
+  test('a source failure gives 503 with the reason, the last known value and a link to the demo source', async () => {
     await cluster.kill('master');
     await cluster.start('master');
     await expect.poll(async () => (await weather('?city=Quito&source=demo')).status, { interval: 200 }).toBe(200);
@@ -179,7 +179,7 @@ describe("when a dependency is unavailable", () => {
     expect((await weather('?city=Lagos')).body.last).toBeNull();
   });
 
-  test("an exhausted quota gives 429 with the time to retry", async () => {
+  test('an exhausted quota gives 429 with the time to retry', async () => {
     source.behaviour = '429-hour';
     const { status, body, headers } = await weather('?city=Reykjavik');
     expect(status).toBe(429);

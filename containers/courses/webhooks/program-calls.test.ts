@@ -45,7 +45,7 @@ function callsFrom(hostGateway: string, panel: { asked: HostCall[]; isThere: boo
 const ask = (programs: ProgramCalls, method: 'GET' | 'POST', path: string): Promise<WebhookResponse> =>
   programs.call({ method, url, path, timeoutMs: WAIT_TIMEOUT_MS });
 
-test("a worker on the host’s loopback is called through the panel, once per call", async () => {
+test('a worker on the host’s loopback is called through the panel, once per call', async () => {
   const panel = { asked: [], isThere: true };
   const programs = callsFrom('127.0.0.2', panel);
   expect(await ask(programs, 'GET', '/health')).toMatchObject({ reached: true, status: 200 });
@@ -53,13 +53,13 @@ test("a worker on the host’s loopback is called through the panel, once per ca
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test("after a master restart, a health check selects the transport and the task is sent once", async () => {
+test('after a master restart, a health check selects the transport and the task is sent once', async () => {
   const programs = callsFrom('127.0.0.2', { asked: [], isThere: true });
   expect(await ask(programs, 'POST', '/receive-task')).toMatchObject({ reached: true });
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test("a worker that the container can reach is called directly", async () => {
+test('a worker that the container can reach is called directly', async () => {
   const panel = { asked: [], isThere: true };
   const programs = callsFrom('127.0.0.1', panel);
   await ask(programs, 'GET', '/health');
@@ -68,7 +68,7 @@ test("a worker that the container can reach is called directly", async () => {
   expect(calls).toEqual(['GET /health', 'POST /receive-task']);
 });
 
-test("without a panel, the error of the direct call is reported", async () => {
+test('without a panel, the error of the direct call is reported', async () => {
   const programs = callsFrom('127.0.0.2', { asked: [], isThere: false });
   expect(await ask(programs, 'GET', '/health')).toEqual({
     reached: false,

@@ -25,7 +25,7 @@ test.each([
   ['93.184.216.34', false],
   ['2606:2800:220:1::1', false],
   ['evil.test', false],
-])("a worker at %s is allowed: %s", (address, expected) => {
+])('a worker at %s is allowed: %s', (address, expected) => {
   expect(isProgramAddress(address, ['198.51.100.7'])).toBe(expected);
 });
 
@@ -40,7 +40,7 @@ test.each([
   expect(isOwnNode(url, ['worker-1:7401', '127.0.0.1:7400'])).toBe(expected);
 });
 
-test("an address is normalised before it is checked or called", () => {
+test('an address is normalised before it is checked or called', () => {
   for (const text of ['http://2852039166', 'http://0xa9fea9fe/', 'http://169.254.43518', 'http://169.254.169.254:80']) {
     const read = readWebhookUrl(text);
     expect(read.ok && isProgramAddress(new URL(read.url).hostname, []), text).toBe(false);

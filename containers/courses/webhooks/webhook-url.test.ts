@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { reachableUrl, readWebhookUrl } from './webhook-url.ts';
 
-test("URLs are normalised, validated and rewritten for containers", () => {
+test('URLs are normalised, validated and rewritten for containers', () => {
   expect(readWebhookUrl('HTTP://LocalHost:6000/')).toEqual({ ok: true, url: 'http://localhost:6000' });
   expect(readWebhookUrl('http://h:80/w1/')).toEqual({ ok: true, url: 'http://h/w1' });
   for (const bad of [

@@ -32,13 +32,13 @@ const healthOf = async (id: string): Promise<string | undefined> => {
   return (json[id] as { status: string } | undefined)?.status;
 };
 
-describe("a student’s worker", () => {
+describe('a student’s worker', () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
   afterEach(() => cluster.close());
 
-  test("registers and gets tasks before built-in workers", async () => {
+  test('registers and gets tasks before built-in workers', async () => {
     await cluster.startMaster();
     await cluster.startWorker('worker-1');
     const { program, id } = await startWebhook('--hold');
@@ -57,7 +57,7 @@ describe("a student’s worker", () => {
     await program.waitFor(`reported ${task}: 200`);
   });
 
-  test("loses its task when killed, and gets it again under a new id after a restart", async () => {
+  test('loses its task when killed, and gets it again under a new id after a restart', async () => {
     await cluster.startMaster();
     const doomed = await startWebhook('--hold');
     const task = await submit('6 * 7');
@@ -71,7 +71,7 @@ describe("a student’s worker", () => {
     expect(await healthOf(doomed.id)).toBeUndefined();
   });
 
-  test("loses its task when paused, then rejoins, and its late result gets status 200", async () => {
+  test('loses its task when paused, then rejoins, and its late result gets status 200', async () => {
     await cluster.startMaster();
     const paused = await startWebhook('--hold');
     const task = await submit('6 * 7');
@@ -88,7 +88,7 @@ describe("a student’s worker", () => {
     await paused.program.waitFor(`working on ${next}`);
   });
 
-  test("stays registered when the master is killed mid-task, and its result counts", async () => {
+  test('stays registered when the master is killed mid-task, and its result counts', async () => {
     const master = await cluster.startMaster();
     const { program, id } = await startWebhook('--hold');
     const tasks = [await submit('6 * 7'), await submit('7 * 7')];
@@ -137,7 +137,7 @@ describe('a master without workers', () => {
   });
   afterAll(() => cluster.close());
 
-  test("registration returns the specified response for each outcome", async () => {
+  test('registration returns the specified response for each outcome', async () => {
     const ask = (webhook_url: unknown) => cluster.request('/register-slave', { webhook_url });
     const good = await fakeWorker({ '/health': [200, 'fine'], '/register-slave-api': [200, ''] });
     const refusing = await fakeWorker({ '/health': [200, '{}'], '/register-slave-api': [500, ''] });
@@ -174,7 +174,7 @@ describe('a master without workers', () => {
     for (const { close } of [good, refusing, sick]) close();
   });
 
-  test("every route rejects bad input with the right status and an error body", async () => {
+  test('every route rejects bad input with the right status and an error body', async () => {
     const post = async (path: string, body: string | Uint8Array<ArrayBuffer>) => {
       const response = await fetch(`${cluster.url}${path}`, { method: 'POST', body });
       return { status: response.status, json: (await response.json()) as Record<string, unknown> };
@@ -227,7 +227,7 @@ describe('a master without workers', () => {
     expect((await cluster.request('/health')).status).toBe(200);
   });
 
-  test("each port documents the protocol routes that it serves", async () => {
+  test('each port documents the protocol routes that it serves', async () => {
     const pathsAt = async (url: string): Promise<string[]> => {
       expect((await fetch(`${url}/docs`)).status).toBe(200);
       const { paths } = (await (await fetch(`${url}/openapi.json`)).json()) as { paths: object };

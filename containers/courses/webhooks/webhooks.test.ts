@@ -49,8 +49,8 @@ function live(rig: WebhookRig, ms: number, facts: WebhookCallResult): void {
 
 const statusOf = (rig: WebhookRig, id: string): string | undefined => rig.state.queue.rows.get(id)?.state;
 
-describe("a registration", () => {
-  test("is durable before the response, and unique per URL", () => {
+describe('a registration', () => {
+  test('is durable before the response, and unique per URL', () => {
     const rig = new WebhookRig();
     rig.boot();
     rig.autoSync = false;
@@ -62,7 +62,7 @@ describe("a registration", () => {
     expect(rig.responses.get(901)).toMatchObject({ code: 'already-registered', details: { slave_id: NODE } });
   });
 
-  test("of a restarted process replaces the old one, whose task is reassigned", () => {
+  test('of a restarted process replaces the old one, whose task is reassigned', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.takeWebhookAssignments();
@@ -75,7 +75,7 @@ describe("a registration", () => {
     ]);
   });
 
-  test("survives a master crash, along with the worker’s lease", () => {
+  test('survives a master crash, along with the worker’s lease', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.crash();
@@ -87,7 +87,7 @@ describe("a registration", () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DONE', result: '2', worker: NODE });
   });
 
-  test("does not strand a task whose result was posted while the master was down", () => {
+  test('does not strand a task whose result was posted while the master was down', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.advance(1_000);
@@ -100,7 +100,7 @@ describe("a registration", () => {
     expect(rig.takeOrders().map(({ task }) => task)).toEqual(['t1']);
   });
 
-  test("leaves no state behind after 100 workers join and drain", () => {
+  test('leaves no state behind after 100 workers join and drain', () => {
     const rig = new WebhookRig();
     rig.boot();
     for (let n = 0; n < 100; n++) register(rig, `slave-0000${1000 + n}`, `http://h:${6_000 + n}`, 1_000 + n);
@@ -112,8 +112,8 @@ describe("a registration", () => {
   });
 });
 
-describe("dispatch", () => {
-  test.each(BALANCER_POLICIES)("an idle webhook worker is preferred to built-in workers under %s", (policy) => {
+describe('dispatch', () => {
+  test.each(BALANCER_POLICIES)('an idle webhook worker is preferred to built-in workers under %s', (policy) => {
     const rig = withWebhook();
     rig.state.settings = { ...rig.settings, balancer: { ...rig.settings.balancer, policy } };
     rig.join('worker-1');
@@ -139,7 +139,7 @@ describe("dispatch", () => {
     expect(orders.map(({ task }) => task)).toEqual(['t2']);
   });
 
-  test("the lease is durable before the task is sent", () => {
+  test('the lease is durable before the task is sent', () => {
     const rig = withWebhook();
     rig.autoSync = false;
     submit(rig, 't1');
@@ -149,7 +149,7 @@ describe("dispatch", () => {
     expect(rig.state.queue.rows.get('t1')?.lease?.worker).toBe(NODE);
   });
 
-  test("an operation is sent as an expression, and its result becomes a number", () => {
+  test('an operation is sent as an expression, and its result becomes a number', () => {
     const rig = withWebhook();
     submit(rig, 't1', { operation: 'Multiplicación', operands: [5, -3, 0.5] });
     expect(rig.takeWebhookAssignments()[0]?.task.payload).toBe('5 * (-3) * 0.5');
@@ -157,7 +157,7 @@ describe("dispatch", () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DONE', result: -7.5 });
   });
 
-  test("an operation that has no expression goes to a built-in worker if there is one", () => {
+  test('an operation that has no expression goes to a built-in worker if there is one', () => {
     const rig = withWebhook();
     submit(rig, 't1', { operation: 'sqrt', operands: [2] });
     expect(rig.takeWebhookAssignments()[0]?.task.payload).toEqual({ operation: 'sqrt', operands: [2] });
@@ -177,27 +177,30 @@ describe("dispatch", () => {
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DEAD', error: expect.any(String) });
   });
 
-  test.each([false, true])("tasks that webhook workers cannot run do not block the queue (clients wait: %s)", (wait) => {
-    const rig = withWebhook();
-    for (let n = 1; n <= 20; n++) rig.submit(n, { kind: n % 2 === 0 ? 'echo' : 'work' }, { wait });
-    rig.submit(21, { kind: 'echo' }, { wait });
-    const spec = { kind: 'calculator', form: 'expression', payload: '1 + 1' } as const;
-    for (const n of [22, 23, 24, 25]) rig.submit(n, spec, { wait });
-    const given: string[] = [];
-    for (let n = 0; n < 4; n++) {
-      const [one] = rig.takeWebhookAssignments();
-      given.push(one?.task.id ?? 'none');
-      rig.result(50 + n, one?.task.id ?? '', '2');
-      rig.advance(250);
-    }
-    expect(given).toEqual(['t22', 't23', 't24', 't25']);
-    expect(statusOf(rig, 't1')).toBe('READY');
-    rig.join('worker-1', { info: { capacity: 100 } });
-    const rest = Array.from({ length: 21 }, (_, at) => `t${at + 1}`);
-    expect(rig.takeOrders().map(({ task }) => task)).toEqual(rest);
-  });
+  test.each([false, true])(
+    'tasks that webhook workers cannot run do not block the queue (clients wait: %s)',
+    (wait) => {
+      const rig = withWebhook();
+      for (let n = 1; n <= 20; n++) rig.submit(n, { kind: n % 2 === 0 ? 'echo' : 'work' }, { wait });
+      rig.submit(21, { kind: 'echo' }, { wait });
+      const spec = { kind: 'calculator', form: 'expression', payload: '1 + 1' } as const;
+      for (const n of [22, 23, 24, 25]) rig.submit(n, spec, { wait });
+      const given: string[] = [];
+      for (let n = 0; n < 4; n++) {
+        const [one] = rig.takeWebhookAssignments();
+        given.push(one?.task.id ?? 'none');
+        rig.result(50 + n, one?.task.id ?? '', '2');
+        rig.advance(250);
+      }
+      expect(given).toEqual(['t22', 't23', 't24', 't25']);
+      expect(statusOf(rig, 't1')).toBe('READY');
+      rig.join('worker-1', { info: { capacity: 100 } });
+      const rest = Array.from({ length: 21 }, (_, at) => `t${at + 1}`);
+      expect(rig.takeOrders().map(({ task }) => task)).toEqual(rest);
+    },
+  );
 
-  test("with queue=false a task is accepted only while the worker is idle", () => {
+  test('with queue=false a task is accepted only while the worker is idle', () => {
     const rig = withWebhook();
     const spec = { kind: 'calculator', form: 'expression', payload: '1' } as const;
     rig.submit(1, { ...spec, id: 't1' }, { queue: false });
@@ -206,7 +209,7 @@ describe("dispatch", () => {
     expect(rig.responses.get(2)).toMatchObject({ code: 'no-worker' });
   });
 
-  test("a 503 response does not count as an attempt, but a 500 does", () => {
+  test('a 503 response does not count as an attempt, but a 500 does', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     const refuse = (facts: WebhookCallResult): boolean => {
@@ -229,7 +232,7 @@ describe("dispatch", () => {
 });
 
 describe('health', () => {
-  test("a lease is renewed while the worker reports that it is busy", () => {
+  test('a lease is renewed while the worker reports that it is busy', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 300_000, healthy('busy'));
@@ -237,7 +240,7 @@ describe('health', () => {
     expect(rig.state.queue.rows.get('t1')?.attempts).toBe(1);
   });
 
-  test.each(['busy', undefined] as const)("a lease is not renewed forever (state: %s)", (state) => {
+  test.each(['busy', undefined] as const)('a lease is not renewed forever (state: %s)', (state) => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 620_000, healthy(state));
@@ -246,7 +249,7 @@ describe('health', () => {
     );
   });
 
-  test("only a successful health check counts as a heartbeat", () => {
+  test('only a successful health check counts as a heartbeat', () => {
     const rig = withWebhook();
     const beats = (facts: WebhookCallResult): unknown[] => {
       rig.advance(5_000);
@@ -259,7 +262,7 @@ describe('health', () => {
     expect(beats(SILENT)).toEqual([]);
   });
 
-  test("a task is retried if its worker reports that it is idle", () => {
+  test('a task is retried if its worker reports that it is idle', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 11_000, healthy('idle'));
@@ -270,7 +273,7 @@ describe('health', () => {
     ['silence', SILENT],
     ['another status', { reached: true, status: 500, id: NODE, state: 'idle' } as WebhookCallResult],
     ['another id', healthy('idle', 'slave-ffffffff')],
-  ])("%s: the worker is dead immediately, and its task is reassigned", (_, facts) => {
+  ])('%s: the worker is dead immediately, and its task is reassigned', (_, facts) => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.join('worker-1');
@@ -280,7 +283,7 @@ describe('health', () => {
     expect(rig.state.membership.members.get(NODE)?.health).toBe('dead');
   });
 
-  test("a dead worker that recovers gets a new incarnation, and one that does not is removed", () => {
+  test('a dead worker that recovers gets a new incarnation, and one that does not is removed', () => {
     const rig = withWebhook();
     const before = rig.state.membership.members.get(NODE)?.incarnation ?? 0;
     live(rig, 10_000, SILENT);
@@ -295,7 +298,7 @@ describe('health', () => {
     expect(rig.workers.known.size).toBe(0);
   });
 
-  test("a missing id marks a worker dead only if it reported its id before", () => {
+  test('a missing id marks a worker dead only if it reported its id before', () => {
     const silent = withWebhook();
     live(silent, 20_000, healthy('idle', null));
     expect(silent.state.membership.members.get(NODE)?.health).toBe('ready');
@@ -307,7 +310,7 @@ describe('health', () => {
 });
 
 describe('results', () => {
-  test("the first result wins, even from a worker that was declared dead", () => {
+  test('the first result wins, even from a worker that was declared dead', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     live(rig, 1_000, SILENT);
@@ -319,7 +322,7 @@ describe('results', () => {
     expect(rig.state.queue.readyCount).toEqual({ sync: 0, durable: 0, pulled: 0 });
   });
 
-  test("a late result completes a task that was reassigned to a built-in worker", () => {
+  test('a late result completes a task that was reassigned to a built-in worker', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.advance(250);
@@ -331,7 +334,7 @@ describe('results', () => {
     expect(rig.state.queue.leasedCount).toBe(0);
   });
 
-  test("a worker that responds only when it has finished gets the task once", () => {
+  test('a worker that responds only when it has finished gets the task once', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     let times = 0;
@@ -345,7 +348,7 @@ describe('results', () => {
     expect([times, statusOf(rig, 't1')]).toEqual([1, 'DONE']);
   });
 
-  test("are rejected for a task that is unknown or was never sent to a webhook worker", () => {
+  test('are rejected for a task that is unknown or was never sent to a webhook worker', () => {
     const rig = withWebhook();
     rig.join('worker-1');
     submit(rig, 't1');
@@ -356,14 +359,14 @@ describe('results', () => {
     expect(rig.responses.get(8)).toMatchObject({ code: 'conflict' });
   });
 
-  test("an error message as the result fails the task", () => {
+  test('an error message as the result fails the task', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     rig.result(7, 't1', 'Error: unsupported');
     expect(rig.state.queue.rows.get('t1')).toMatchObject({ state: 'DEAD', error: 'Error: unsupported' });
   });
 
-  test("the next task is sent after a short cooldown", () => {
+  test('the next task is sent after a short cooldown', () => {
     const rig = withWebhook();
     submit(rig, 't1');
     submit(rig, 't2');

@@ -27,7 +27,7 @@ function setUp() {
   return { clock, shim, written, sendAll };
 }
 
-test("frames sent in one event-loop turn are written together, in order", async () => {
+test('frames sent in one event-loop turn are written together, in order', async () => {
   const { written, sendAll } = setUp();
   sendAll();
   expect(written).toEqual([]);

@@ -59,7 +59,7 @@ test.each([
   ['of another role', { role: 'master' } as const, datanode, master],
   ['of another name', { role: 'datanode', node: 'datanode-1' } as const, datanode, { ...datanode, node: 'datanode-1' }],
 ])(
-  "the dialer disconnects from a node %s, and later finds the right node at the same address",
+  'the dialer disconnects from a node %s, and later finds the right node at the same address',
   async (_, peer, wrong, right) => {
     const first = await serve(wrong);
     const found = dial(first.port, peer);
@@ -70,7 +70,7 @@ test.each([
   },
 );
 
-test("the dialer reconnects to a peer that went silent without closing the connection", async () => {
+test('the dialer reconnects to a peer that went silent without closing the connection', async () => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
     socket.once('data', () => socket.write(encodeFrame({ t: 'welcome', node: 'master', role: 'master' })));

@@ -120,7 +120,7 @@ const hello = (changes: Record<string, unknown> = {}): FrameHead => ({
 });
 
 describe('handshake', () => {
-  test("identifies both sides", async () => {
+  test('identifies both sides', async () => {
     const server = await serve();
     const { connection, welcome } = await dial(server.port);
     expect(welcome).toMatchObject({
@@ -146,7 +146,7 @@ describe('handshake', () => {
     ['a wrong secret', { secret: 'guess' }, 'unauthorized'],
     ['a role that does not exist', { role: 'king' }, 'bad-request'],
     ['no hello', { t: 'tasks' }, 'bad-request'],
-  ])("rejects a peer with %s, with an error code", async (_, changes, code) => {
+  ])('rejects a peer with %s, with an error code', async (_, changes, code) => {
     const server = await serve();
     const peer = await raw(server.port);
     peer.socket.write(encodeFrame(hello(changes)));
@@ -156,7 +156,7 @@ describe('handshake', () => {
     expect(server.peers).toEqual([]);
   });
 
-  test("lets the node reject a peer itself", async () => {
+  test('lets the node reject a peer itself', async () => {
     const server = await serve({
       onPeer() {
         throw new OrreryError('conflict', { reason: 'incarnation 7 is dead' });
@@ -168,7 +168,7 @@ describe('handshake', () => {
     expect(refusal).toEqual({ code: 'conflict', reason: 'incarnation 7 is dead.' });
   });
 
-  test("sends the welcome before any other frame to a new peer", async () => {
+  test('sends the welcome before any other frame to a new peer', async () => {
     const server = await serve({
       onPeer(connection) {
         connection.send({ t: 'tasks' });
@@ -181,7 +181,7 @@ describe('handshake', () => {
     expect((await peer.next()).head.t).toBe('tasks');
   });
 
-  test("disconnects unauthenticated peers that send an oversized hello or garbage", async () => {
+  test('disconnects unauthenticated peers that send an oversized hello or garbage', async () => {
     const server = await serve();
     for (const bytes of [encodeFrame(hello(), new Uint8Array(100_000)), Buffer.from('GET / HTTP/1.1\r\n\r\n')]) {
       const peer = await raw(server.port);
@@ -194,7 +194,7 @@ describe('handshake', () => {
 });
 
 describe('requests', () => {
-  test("get their own replies, with bodies, in order when sent concurrently", async () => {
+  test('get their own replies, with bodies, in order when sent concurrently', async () => {
     const server = await serve();
     const { connection } = await dial(server.port);
     const sizes = [0, 1, 70_000, 5, 1_000_000, 3];
@@ -216,7 +216,7 @@ describe('requests', () => {
     });
   });
 
-  test("fail with outcome-unknown on a timeout", async () => {
+  test('fail with outcome-unknown on a timeout', async () => {
     const server = await serve({ onPeer: () => ({}) });
     const { connection } = await dial(server.port);
     await expect(connection.request({ t: 'put' }, { timeoutMs: 20 })).rejects.toMatchObject({
@@ -225,7 +225,7 @@ describe('requests', () => {
     expect(connection.open).toBe(true);
   });
 
-  test("fail with outcome-unknown when the connection is lost, and with unreachable after that", async () => {
+  test('fail with outcome-unknown when the connection is lost, and with unreachable after that', async () => {
     const server = await serve({ onPeer: () => ({}) });
     const dialled = await dial(server.port);
     const pending = dialled.connection.request({ t: 'put' }, { timeoutMs: WAIT_TIMEOUT_MS });
@@ -238,7 +238,7 @@ describe('requests', () => {
     expect(dialled.closed).toHaveLength(1);
   });
 
-  test("that are too large are rejected before they are sent", async () => {
+  test('that are too large are rejected before they are sent', async () => {
     const server = await serve();
     const { connection } = await dial(server.port);
     const request = connection.request(
@@ -249,7 +249,7 @@ describe('requests', () => {
     expect((await connection.request({ t: 'get' }, { timeoutMs: WAIT_TIMEOUT_MS })).head.t).toBe('echo');
   });
 
-  test("can be mixed with one-way frames, which have no id and get no reply", async () => {
+  test('can be mixed with one-way frames, which have no id and get no reply', async () => {
     const server = await serve();
     const { connection } = await dial(server.port);
     const stray: Frame[] = [];
@@ -261,7 +261,7 @@ describe('requests', () => {
 });
 
 describe('a connection', () => {
-  test("buffers frames that arrive before there is a listener", async () => {
+  test('buffers frames that arrive before there is a listener', async () => {
     const late = await serve({
       onPeer(peer) {
         setTimeout(() => peer.onFrame((frame) => peer.send({ t: `got ${frame.head.t}` })), 20);
@@ -274,7 +274,7 @@ describe('a connection', () => {
     expect(await answered).toBe('got early');
   });
 
-  test("is closed when the node rejects a frame from its peer", async () => {
+  test('is closed when the node rejects a frame from its peer', async () => {
     const server = await serve({
       onPeer(connection) {
         connection.onFrame(() => {
@@ -304,7 +304,7 @@ describe('a connection', () => {
     await expect.poll(() => arrived).toEqual(['a', 'b', 'c', 'closed']);
   });
 
-  test("is re-established when lost, even if the server returns later", async () => {
+  test('is re-established when lost, even if the server returns later', async () => {
     const server = await serve();
     const dialled = await dial(server.port);
     server.peers[0]?.connection.close('test');
@@ -317,7 +317,7 @@ describe('a connection', () => {
     expect((await dialled.opened(3)).open).toBe(true);
   });
 
-  test("is not re-established after the dialer is closed", async () => {
+  test('is not re-established after the dialer is closed', async () => {
     const server = await serve();
     const dialled = await dial(server.port);
     dialled.close();
@@ -327,7 +327,7 @@ describe('a connection', () => {
     expect(server.peers).toHaveLength(1);
   });
 
-  test("to a closed port is retried without crashing the process", async () => {
+  test('to a closed port is retried without crashing the process', async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const address = server.address();
@@ -342,7 +342,7 @@ describe('a connection', () => {
 describe('faults', () => {
   const rule = { fault: 'f', peer: 'worker-1', direction: 'both' as const, endsAtMs: Number.POSITIVE_INFINITY };
 
-  test("a delay applies in both directions, keeps the order, and can be healed", async () => {
+  test('a delay applies in both directions, keeps the order, and can be healed', async () => {
     const server = await serve();
     const { connection } = await dial(server.port);
     await connection.request({ t: 'get' }, { timeoutMs: WAIT_TIMEOUT_MS });
@@ -359,7 +359,7 @@ describe('faults', () => {
         order.push(n);
       }),
     );
-    // The test uses real time, so assert only a lower bound, which holds on any machine.
+    // Real time: a lower bound, which holds on any machine.
     expect(clock.monotonicMs() - startMs).toBeGreaterThanOrEqual(79);
     expect(order).toEqual([0, 1, 2]);
     server.shim.heal('all');
@@ -384,7 +384,7 @@ describe('faults', () => {
     expect((await connection.request({ t: 'get' }, { timeoutMs: WAIT_TIMEOUT_MS })).head.t).toBe('echo');
   });
 
-  test("loss also blocks new connections until it expires", async () => {
+  test('loss also blocks new connections until it expires', async () => {
     const server = await serve();
     server.shim.set({ ...rule, effect: { kind: 'loss', share: 1 }, endsAtMs: clock.monotonicMs() + 200 });
     await dial(server.port);

@@ -16,7 +16,7 @@ function chunked(bytes: Uint8Array, cuts: readonly number[]): Uint8Array[] {
 }
 
 describe('frames', () => {
-  test("arrive unchanged, however the stream is split", () => {
+  test('arrive unchanged, however the stream is split', () => {
     fc.assert(
       fc.property(fc.array(frame, { maxLength: 8 }), fc.array(fc.nat(), { maxLength: 20 }), (frames, cuts) => {
         const stream = Buffer.concat(frames.map((one) => encodeFrame(one.head, one.body)));
@@ -27,7 +27,7 @@ describe('frames', () => {
     );
   });
 
-  test("are decoded from a stream of single bytes", () => {
+  test('are decoded from a stream of single bytes', () => {
     const decoder = new FrameDecoder();
     const bytes = encodeFrame({ t: 'a', id: 1 }, Buffer.from('body'));
     const arrived = [...bytes, ...bytes].flatMap((byte) => decoder.push(Uint8Array.of(byte)));
@@ -37,7 +37,7 @@ describe('frames', () => {
     ]);
   });
 
-  test("that are malformed throw only bad-request", () => {
+  test('that are malformed throw only bad-request', () => {
     const garbage = fc.oneof(
       fc.uint8Array({ maxLength: 60 }),
       frame.map(({ head: h, body }) => encodeFrame(h, body)),
@@ -62,13 +62,13 @@ describe('frames', () => {
     ['whose head is not JSON', [0, 0, 0, 4, 0, 2, 0x7b, 0x7b]],
     ['whose head is no object', [0, 0, 0, 4, 0, 2, 0x31, 0x32]],
     ['whose head has no type', [0, 0, 0, 4, 0, 2, 0x7b, 0x7d]],
-  ])("%s are rejected", (_, bytes) => {
+  ])('%s are rejected', (_, bytes) => {
     expect(() => new FrameDecoder().push(Uint8Array.from(bytes))).toThrow(
       expect.objectContaining({ code: 'bad-request' }),
     );
   });
 
-  test("with an oversized length prefix are rejected before their bytes arrive", () => {
+  test('with an oversized length prefix are rejected before their bytes arrive', () => {
     const announced = Buffer.alloc(4);
     announced.writeUInt32BE(FRAME_BYTES_MAX + 1);
     expect(() => new FrameDecoder().push(announced)).toThrow(expect.objectContaining({ code: 'bad-request' }));
@@ -83,7 +83,7 @@ describe('frames', () => {
     );
   });
 
-  test("with a head over 64 KiB, such as a large task, arrive intact", () => {
+  test('with a head over 64 KiB, such as a large task, arrive intact', () => {
     const large = { t: 'tasks', payload: 'x'.repeat(70_000) };
     expect(new FrameDecoder().push(encodeFrame(large)).map((one) => one.head)).toEqual([large]);
   });

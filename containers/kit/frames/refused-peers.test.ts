@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { ManualClock } from '../manual-clock.testing.ts';
 import { RefusedPeers, type RefusedPeer } from './refused-peers.ts';
 
-test("2,000 rejected hellos are logged in a few short lines, the first immediately", () => {
+test('2,000 rejected hellos are logged in a few short lines, the first immediately', () => {
   const clock = new ManualClock();
   const told: RefusedPeer[] = [];
   const peers = new RefusedPeers(clock, (refused) => told.push(refused));

@@ -95,7 +95,7 @@ function send(socket: Socket, bytes: string): Promise<void> {
 }
 
 describe('a connection', () => {
-  test("gives the same responses wherever the request bytes are split", async () => {
+  test('gives the same responses wherever the request bytes are split', async () => {
     const bytes = `POST /length HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nhello${get('/now/a')}`;
     for (let at = 1; at < bytes.length; at += 3) {
       const { socket, until } = dial();
@@ -106,14 +106,14 @@ describe('a connection', () => {
     }
   });
 
-  test("accepts unencoded non-ASCII characters in the URL, as curl sends them", async () => {
+  test('accepts unencoded non-ASCII characters in the URL, as curl sends them', async () => {
     const { socket, until } = dial();
     socket.write(get('/now/a') + get('/now/Málaga?city=München'));
     expect(await until((heard) => heard.includes('laga'))).toContain('"id":"Málaga"');
     socket.destroy();
   });
 
-  test("does not apply the header timeout to a slow response for a non-ASCII URL", async () => {
+  test('does not apply the header timeout to a slow response for a non-ASCII URL', async () => {
     await close();
     await serve({ headersTimeoutMs: 100 });
     const { socket, until } = dial();
@@ -127,7 +127,7 @@ describe('a connection', () => {
     socket.destroy();
   });
 
-  test("responds to pipelined requests in order, including slow ones", async () => {
+  test('responds to pipelined requests in order, including slow ones', async () => {
     const { socket, until, heard } = dial();
     socket.write(get('/now/a') + get('/held/b') + get('/now/c') + get('/held/d') + get('/now/e'));
     await expect.poll(() => [...release.keys()]).toContain('b');
@@ -143,7 +143,7 @@ describe('a connection', () => {
   test.each([
     ['chunked', `POST /slow HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhi\r\n0\r\n\r\n`],
     ['large', `POST /slow HTTP/1.1\r\nHost: localhost\r\nContent-Length: 66000\r\n\r\n${'x'.repeat(66_000)}`],
-  ])("starts a request only after responding to the previous one: %s", async (_, first) => {
+  ])('starts a request only after responding to the previous one: %s', async (_, first) => {
     const { socket, until } = dial();
     socket.write(first + get('/now/b'));
     await expect.poll(() => [...release.keys()]).toContain('slow');
@@ -157,7 +157,7 @@ describe('a connection', () => {
     socket.destroy();
   });
 
-  test("responds to thousands of pipelined requests", async () => {
+  test('responds to thousands of pipelined requests', async () => {
     const { socket, until } = dial();
     socket.write(Array.from({ length: 5_000 }, (_, n) => get(`/now/n${n}`)).join(''));
     expect(ids(await until((heard) => heard.includes('"n4999"')))).toHaveLength(5_000);
@@ -183,7 +183,7 @@ describe('a connection', () => {
     ],
     ['an unknown path', get('/nothing'), /404 Not Found/],
     ['what is no HTTP', 'nonsense\r\n\r\n', /400 Bad Request/],
-  ])("handles a pipeline that contains %s", async (what, bytes, response) => {
+  ])('handles a pipeline that contains %s', async (what, bytes, response) => {
     const { socket, until, closed, heard } = dial();
     socket.write(get('/now/a'));
     await until((text) => ids(text).includes('a'));
@@ -195,12 +195,12 @@ describe('a connection', () => {
     socket.destroy();
   });
 
-  test("sets Content-Length in bytes for non-ASCII text", async () => {
+  test('sets Content-Length in bytes for non-ASCII text', async () => {
     const response = await fetch(`http://127.0.0.1:${port}/text`);
     expect([response.headers.get('content-length'), await response.text()]).toEqual(['5', 'é€']);
   });
 
-  test("pauses its pipeline while the client is not reading", async () => {
+  test('pauses its pipeline while the client is not reading', async () => {
     const { socket, until } = dial();
     socket.pause();
     socket.write(get('/long').repeat(20) + get('/now/z'));
@@ -214,7 +214,7 @@ describe('a connection', () => {
   });
 });
 
-test("responses are not generated while a client is not reading, and all arrive once it reads", async () => {
+test('responses are not generated while a client is not reading, and all arrive once it reads', async () => {
   const { socket } = dial();
   socket.pause();
   socket.write(`HEAD /now/a HTTP/1.1\r\nHost: localhost\r\n\r\n${get('/long').repeat(40)}`);
@@ -228,7 +228,7 @@ test("responses are not generated while a client is not reading, and all arrive 
   socket.destroy();
 });
 
-test("a client that pipelines too many requests behind a slow one is disconnected", async () => {
+test('a client that pipelines too many requests behind a slow one is disconnected', async () => {
   const { socket, closed } = dial();
   socket.write(`HEAD /now/a HTTP/1.1\r\nHost: localhost\r\n\r\n${get('/held/b')}`);
   await expect.poll(() => [...release.keys()]).toEqual(['b']);
@@ -241,7 +241,7 @@ describe('clients that', () => {
   test.each([
     ['say nothing', ''],
     ['stop in the head', 'GET /now/a HTTP/1.1\r\nHo'],
-  ])("%s get 408 Request Timeout", async (_, bytes) => {
+  ])('%s get 408 Request Timeout', async (_, bytes) => {
     await close();
     await serve({ headersTimeoutMs: 200 });
     const { socket, closed, heard } = dial();
@@ -250,7 +250,7 @@ describe('clients that', () => {
     expect(heard()).toMatch(/^HTTP\/1\.1 408 Request Timeout/);
   });
 
-  test("disconnect trigger onGone only for their pending request", async () => {
+  test('disconnect trigger onGone only for their pending request', async () => {
     const { socket, until } = dial();
     socket.write(get('/held/a'));
     await expect.poll(() => [...release.keys()]).toEqual(['a']);
@@ -264,7 +264,7 @@ describe('clients that', () => {
     expect((await fetch(`http://127.0.0.1:${port}/text`)).status).toBe(200);
   });
 
-  test("are waiting when the server closes still get their response", async () => {
+  test('are waiting when the server closes still get their response', async () => {
     const { socket, closed, heard } = dial();
     socket.write(get('/held/a'));
     await expect.poll(() => [...release.keys()]).toEqual(['a']);
@@ -281,7 +281,7 @@ const statusesIn = (text: string) => [...text.matchAll(/HTTP\/1\.1 (\d+)/g)].map
 test.each([
   ['a body that is longer than announced', '', [200, 400]],
   ['more on a connection that was to end', 'Connection: close\r\n', [200]],
-])("a handled request gets its response despite %s", async (_, header, statuses) => {
+])('a handled request gets its response despite %s', async (_, header, statuses) => {
   const { socket, closed, heard } = dial();
   socket.write(`POST /length HTTP/1.1\r\nHost: localhost\r\n${header}Content-Length: 4\r\n\r\nhello, and more`);
   await closed;
@@ -289,7 +289,7 @@ test.each([
   expect(heard()).toContain('{"length":4}');
 });
 
-test("requests pipelined behind an error that closes the connection are not handled", async () => {
+test('requests pipelined behind an error that closes the connection are not handled', async () => {
   const { socket, closed, heard } = dial();
   const refused = `POST /length HTTP/1.1\r\nHost: localhost\r\nContent-Length: 80000\r\n\r\n${'x'.repeat(80_000)}`;
   socket.write(`${refused}GET /long HTTP/1.1\r\nHost: localhost\r\n\r\n`);

@@ -47,7 +47,7 @@ function talk(port: number, bytes: string | Uint8Array): Promise<string> {
   });
 }
 
-test("cross-site pages and foreign hosts are rejected in every request form; non-browser clients are allowed", async () => {
+test('cross-site pages and foreign hosts are rejected in every request form; non-browser clients are allowed', async () => {
   const { url, port } = await serve();
   const host = `Host: 127.0.0.1:${port}\r\n`;
   expect((await fetch(`${url}/health`)).status).toBe(200);
@@ -71,17 +71,17 @@ test("cross-site pages and foreign hosts are rejected in every request form; non
   }
 });
 
-test("the Host header is checked for each request on a keep-alive connection", async () => {
+test('the Host header is checked for each request on a keep-alive connection', async () => {
   const { port } = await serve();
   const ask = (host: string, more = ''): string => `GET /health HTTP/1.1\r\nHost: ${host}\r\n${more}\r\n`;
   const heard = await talk(port, ask('localhost') + ask('evil.example') + ask('localhost', 'Connection: close\r\n'));
   expect([...heard.matchAll(/HTTP\/1\.1 (\d+)/g)].map(([, status]) => status)).toEqual(['200', '403', '200']);
 });
 
-describe("a page from an allowed origin", () => {
+describe('a page from an allowed origin', () => {
   const page = 'http://localhost:5173';
 
-  test("passes the preflight and can read responses, including errors", async () => {
+  test('passes the preflight and can read responses, including errors', async () => {
     const { url } = await serve();
     access.origins = new Set([page]);
     const asked = { 'Access-Control-Request-Method': 'PUT', 'Access-Control-Request-Headers': 'content-type,if-match' };
@@ -107,7 +107,7 @@ describe("a page from an allowed origin", () => {
     expect(pages.at(-1)).toMatchObject({ origin: page, path: '/changes', error: null });
   });
 
-  test("may not send the Authorization header, and other origins are still rejected", async () => {
+  test('may not send the Authorization header, and other origins are still rejected', async () => {
     const { url } = await serve();
     access.origins = new Set([page]);
     const headers = {
@@ -126,7 +126,7 @@ describe("a page from an allowed origin", () => {
   });
 });
 
-test("OPTIONS lists the methods of a path", async () => {
+test('OPTIONS lists the methods of a path', async () => {
   const { url } = await serve();
   const response = await fetch(`${url}/records/a`, { method: 'OPTIONS' });
   expect([response.status, response.headers.get('allow')]).toEqual([204, expect.stringMatching(/^GET, .*OPTIONS$/)]);

@@ -3,7 +3,7 @@ import { HttpAccess, isForbiddenBrowserRequest } from './http-access.ts';
 
 const access = new HttpAccess({ names: ['master', 'Lab.Example.org'], origins: ['http://localhost:5173'] });
 
-describe("the Host header", () => {
+describe('the Host header', () => {
   test.each([
     [undefined],
     ['localhost'],
@@ -19,7 +19,7 @@ describe("the Host header", () => {
     ['master:8080'],
     ['master.course.svc.cluster.local:8080'],
     ['lab.example.org'],
-  ])("%s is accepted", (host) => {
+  ])('%s is accepted', (host) => {
     expect(access.isKnownHost(host)).toBe(true);
   });
 
@@ -39,15 +39,15 @@ describe("the Host header", () => {
     ['user@localhost'],
     ['localhost:5000, evil.test'],
     ['localhost/evil'],
-  ])("%s is rejected", (host) => {
+  ])('%s is rejected', (host) => {
     expect(access.isKnownHost(host)).toBe(false);
   });
 });
 
-describe("browser requests", () => {
+describe('browser requests', () => {
   const host = '127.0.0.1:5000';
 
-  test("are accepted only from an allowed origin; non-browser clients are always accepted", () => {
+  test('are accepted only from an allowed origin; non-browser clients are always accepted', () => {
     expect(access.admit({ host, origin: 'http://localhost:5173', 'sec-fetch-site': 'cross-site' })).toBe(
       'http://localhost:5173',
     );
@@ -57,12 +57,12 @@ describe("browser requests", () => {
     }
   });
 
-  test("from an allowed origin are still rejected for a foreign host", () => {
+  test('from an allowed origin are still rejected for a foreign host', () => {
     const headers = { host: 'evil.test', origin: 'http://localhost:5173' };
     expect(() => access.admit(headers)).toThrow(expect.objectContaining({ code: 'foreign-host' }));
   });
 
-  test("are also checked for the host of an absolute URL in the request line", () => {
+  test('are also checked for the host of an absolute URL in the request line', () => {
     expect(() => access.admit({ host }, 'evil.test')).toThrow(expect.objectContaining({ code: 'foreign-host' }));
   });
 
@@ -73,7 +73,7 @@ describe("browser requests", () => {
     ['a picture on a page', { 'user-agent': agent, 'sec-fetch-site': 'cross-site' }, true, true],
     ['an address that was typed', { 'user-agent': agent, 'sec-fetch-site': 'none' }, true, false],
     ['a page that hides its browser', { 'user-agent': 'curl', referer: 'https://evil.test/' }, true, true],
-  ])("to a state-changing GET: %s", (_, headers, never, typed) => {
+  ])('to a state-changing GET: %s', (_, headers, never, typed) => {
     expect([isForbiddenBrowserRequest(headers, 'never'), isForbiddenBrowserRequest(headers, 'typed')]).toEqual([
       never,
       typed,

@@ -24,7 +24,7 @@ test.each<[body: string, schema: z.ZodType, reason: string]>([
 test.each([
   ['owner=me', 'the query parameter owner is not known; there are limit, kind'],
   ['kind=a&kind=b', 'the query has kind more than once'],
-])("the list query %s is rejected, since ignoring a filter would return too much", (query, reason) => {
+])('the list query %s is rejected, since ignoring a filter would return too much', (query, reason) => {
   const schema = z.object({ limit: z.coerce.number().default(5), kind: z.string().optional() });
   expect(() => readQuery(new URLSearchParams(query), schema)).toThrow(reason);
   expect(readQuery(new URLSearchParams('kind=a&_=1766369000'), schema)).toEqual({ limit: 5, kind: 'a' });

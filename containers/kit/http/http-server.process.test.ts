@@ -133,7 +133,7 @@ function talk(port: number, bytes: string | Uint8Array): Promise<string> {
 }
 
 describe('routes', () => {
-  test("return JSON with Content-Length and without Date, over a keep-alive connection", async () => {
+  test('return JSON with Content-Length and without Date, over a keep-alive connection', async () => {
     const { port } = await serve();
     const heard = await talk(
       port,
@@ -155,20 +155,20 @@ describe('routes', () => {
     expect(await (await fetch(`${url}/records/${'k'.repeat(2_000)}`)).text()).toBe('k'.repeat(2_000));
   });
 
-  test("for GET also respond to HEAD, without a body", async () => {
+  test('for GET also respond to HEAD, without a body', async () => {
     const { url } = await serve();
     const head = await fetch(`${url}/health`, { method: 'HEAD' });
     expect([head.status, head.headers.get('content-length'), await head.text()]).toEqual([200, '20', '']);
   });
 
-  test("return 204 without Content-Length", async () => {
+  test('return 204 without Content-Length', async () => {
     const { port } = await serve();
     const heard = await talk(port, 'DELETE /records/a HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n');
     expect(heard).toMatch(/^HTTP\/1\.1 204 No Content\r\n/);
     expect(heard).not.toContain('Content-Length');
   });
 
-  test("match an absolute URL, as proxies send it", async () => {
+  test('match an absolute URL, as proxies send it', async () => {
     const { port } = await serve();
     expect(
       await talk(port, 'GET http://localhost:1/health HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n'),
@@ -176,8 +176,8 @@ describe('routes', () => {
   });
 });
 
-describe("error responses", () => {
-  test("report unknown paths, wrong methods and invalid encodings", async () => {
+describe('error responses', () => {
+  test('report unknown paths, wrong methods and invalid encodings', async () => {
     const { url } = await serve();
     const missing = await fetch(`${url}/nothing`);
     expect([missing.status, await missing.json()]).toMatchObject([
@@ -191,7 +191,7 @@ describe("error responses", () => {
     expect((await fetch(`${url}/health`, { method: 'PATCH' })).status).toBe(405);
   });
 
-  test("are 401 on control endpoints without the exact secret", async () => {
+  test('are 401 on control endpoints without the exact secret', async () => {
     const { url } = await serve();
     const call = (authorization?: string) =>
       fetch(`${url}/control/stop`, { method: 'POST', ...(authorization && { headers: { authorization } }) });
@@ -202,13 +202,13 @@ describe("error responses", () => {
     }
   });
 
-  test("include Retry-After", async () => {
+  test('include Retry-After', async () => {
     const { url } = await serve();
     const full = await fetch(`${url}/full`);
     expect([full.status, full.headers.get('retry-after')]).toEqual([429, '7']);
   });
 
-  test("are 500 for internal errors, and the server keeps running", async () => {
+  test('are 500 for internal errors, and the server keeps running', async () => {
     const { url } = await serve();
     for (const path of ['/bug', '/bad-header']) {
       const response = await fetch(`${url}${path}`);
@@ -217,7 +217,7 @@ describe("error responses", () => {
     expect((await fetch(`${url}/health`)).status).toBe(200);
   });
 
-  test("to malformed HTTP also close the connection", async () => {
+  test('to malformed HTTP also close the connection', async () => {
     const { port } = await serve();
     expect(await talk(port, 'nonsense\r\n\r\n')).toMatch(/^HTTP\/1\.1 400 .*bad-request/s);
     expect(await talk(port, `GET / HTTP/1.1\r\nX: ${'y'.repeat(20_000)}\r\n\r\n`)).toMatch(/^HTTP\/1\.1 431 /);
@@ -250,7 +250,7 @@ describe('bodies', () => {
     expect((await errorOf(wrong)).error).toContain('text must be text, not a number');
   });
 
-  test("are accepted at the size limit, and rejected one byte above it", async () => {
+  test('are accepted at the size limit, and rejected one byte above it', async () => {
     const { url } = await serve();
     const put = (size: number) => fetch(`${url}/records/a`, { method: 'PUT', body: new Uint8Array(size) });
     expect(await (await put(LIMIT)).json()).toEqual({ size: LIMIT });
@@ -258,7 +258,7 @@ describe('bodies', () => {
     expect(await (await put(0)).json()).toEqual({ size: 0 });
   });
 
-  test("with an oversized Content-Length are rejected before they arrive, and the connection is closed", async () => {
+  test('with an oversized Content-Length are rejected before they arrive, and the connection is closed', async () => {
     const { port } = await serve();
     const heard = await talk(
       port,
@@ -269,7 +269,7 @@ describe('bodies', () => {
     expect(heard).toContain('"code":"too-large"');
   });
 
-  test("of unknown length are rejected once they exceed the limit", async () => {
+  test('of unknown length are rejected once they exceed the limit', async () => {
     const { port } = await serve();
     const chunk = `${LIMIT.toString(16)}\r\n${'x'.repeat(LIMIT)}\r\n`;
     const heard = await talk(
@@ -280,7 +280,7 @@ describe('bodies', () => {
     expect(heard).toContain('too-large');
   });
 
-  test("that are truncated do not affect other requests", async () => {
+  test('that are truncated do not affect other requests', async () => {
     const { url, port } = await serve();
     const socket = connect({ port, host: '127.0.0.1' });
     socket.write('PUT /records/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 100\r\n\r\nhalf');
@@ -289,7 +289,7 @@ describe('bodies', () => {
     expect((await fetch(`${url}/health`)).status).toBe(200);
   });
 
-  test("that are never read do not block the next request", async () => {
+  test('that are never read do not block the next request', async () => {
     const { port } = await serve();
     const heard = await talk(
       port,
@@ -299,8 +299,8 @@ describe('bodies', () => {
   });
 });
 
-describe("long-running responses", () => {
-  test("are streamed, and aborted when the handler fails", async () => {
+describe('long-running responses', () => {
+  test('are streamed, and aborted when the handler fails', async () => {
     const { url } = await serve();
     await expect(fetch(`${url}/cut`).then((response) => response.text())).rejects.toThrow();
     const abort = new AbortController();
@@ -310,7 +310,7 @@ describe("long-running responses", () => {
     abort.abort();
   });
 
-  test("are notified when their client disconnects", async () => {
+  test('are notified when their client disconnects', async () => {
     const { port } = await serve();
     const socket = connect({ port, host: '127.0.0.1' });
     socket.write('GET /wait HTTP/1.1\r\nHost: localhost\r\n\r\n');
@@ -348,7 +348,7 @@ describe('documentation', () => {
     expect(description.paths['/control/stop']?.['post']?.['security']).toEqual([{ secret: [] }]);
   });
 
-  test("is a page for reading and trying out calls, whose CSP allows only its own script", async () => {
+  test('is a page for reading and trying out calls, whose CSP allows only its own script', async () => {
     const { url } = await serve();
     const page = await fetch(`${url}/docs`);
     const html = await page.text();

@@ -11,7 +11,7 @@ beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'orrery-disk-'))));
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe('the real disk', () => {
-  test("preserves the log across reopens, segments and snapshots", async () => {
+  test('preserves the log across reopens, segments and snapshots', async () => {
     const logFolder = join(folder, 'deep', 'log');
     const expected = new Map<number, string>();
     let snapshot = 0;
@@ -48,7 +48,7 @@ describe('the real disk', () => {
     expect(readFileSync(path).equals(Buffer.concat([...pieces, ...pieces]))).toBe(true);
   });
 
-  test("a log that was never closed ends in zeros, and continues after its last entry", async () => {
+  test('a log that was never closed ends in zeros, and continues after its last entry', async () => {
     const log = await openLog({ disk: nodeDisk, folder: join(folder, 'running') });
     for (const text of ['one', 'two', 'three']) await log.append([Buffer.from(text)]);
     cpSync(join(folder, 'running'), join(folder, 'killed'), { recursive: true });
@@ -62,13 +62,13 @@ describe('the real disk', () => {
     expect(found).toEqual(['one', 'two', 'three', 'four']);
   });
 
-  test("reports ENOSPC when it is full", async () => {
+  test('reports ENOSPC when it is full', async () => {
     const file = await nodeDisk.openForAppend('/dev/full');
     await expect(file.write(Buffer.from('x'))).rejects.toMatchObject({ code: 'ENOSPC' });
     await file.close();
   });
 
-  test("leaves no temporary file when an atomic write fails", async () => {
+  test('leaves no temporary file when an atomic write fails', async () => {
     const path = join(folder, 'target');
     await nodeDisk.makeFolder(path);
     await expect(nodeDisk.writeWhole(path, [Buffer.from('x')])).rejects.toMatchObject({ code: 'EISDIR' });

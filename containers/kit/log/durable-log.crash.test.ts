@@ -7,11 +7,7 @@ import { atTurnEnd } from '../turn-end.ts';
 
 const FOLDER = '/log';
 
-type Step =
-  | { kind: 'append'; sizes: number[] }
-  | { kind: 'wait'; turns: number }
-  | { kind: 'snapshot'; ahead: number }
-  | { kind: 'truncate'; drop: number };
+type Step = { kind: 'append'; sizes: number[] } | { kind: 'wait'; turns: number } | { kind: 'snapshot'; ahead: number };
 
 const step: fc.Arbitrary<Step> = fc.oneof(
   {
@@ -23,7 +19,6 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
   { weight: 4, arbitrary: fc.record({ kind: fc.constant('wait' as const), turns: fc.nat({ max: 12 }) }) },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('snapshot' as const), ahead: fc.nat({ max: 3 }) }) },
-  { weight: 1, arbitrary: fc.record({ kind: fc.constant('truncate' as const), drop: fc.nat({ max: 5 }) }) },
 );
 const lives = fc.array(fc.record({ steps: fc.array(step, { maxLength: 25 }), turnsBeforeCrash: fc.nat({ max: 20 }) }), {
   minLength: 1,
@@ -35,14 +30,14 @@ type Model = {
   life: number;
   /** A snapshot past the end of the log is being installed; no other operation is issued meanwhile. */
   installing: boolean;
-  /** Everything handed to append since the last crash, by index; an index can be used again after a truncation. */
+  /** Everything handed to append since the last crash, by index. */
   attempted: Map<number, Uint8Array>;
   acknowledged: number;
   snapshotMin: number;
   snapshotMax: number;
 };
 
-test("after any crash, acknowledged entries survive in order, and other entries are intact or absent", async () => {
+test('after any crash, acknowledged entries survive in order, and other entries are intact or absent', async () => {
   await fc.assert(
     fc.asyncProperty(lives, fc.infiniteStream(fc.nat({ max: 999 })), async (all, draws) => {
       const random = (): number => (draws.next().value ?? 0) / 1_000;

@@ -33,7 +33,7 @@ async function reopen(disk: MemoryDisk): Promise<DurableLog> {
 }
 
 describe('durable log: appending', () => {
-  test("starts empty and numbers entries from 1", async () => {
+  test('starts empty and numbers entries from 1', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     expect(log.lastIndex).toBe(0);
@@ -43,7 +43,7 @@ describe('durable log: appending', () => {
     expect(await contents(await reopen(disk))).toEqual(['1 a', '2 b', '3 c']);
   });
 
-  test("syncs promptly when idle, and batches appends made during a sync into the next one", async () => {
+  test('syncs promptly when idle, and batches appends made during a sync into the next one', async () => {
     const clock = new ManualClock();
     const disk = new MemoryDisk({ clock });
     const log = await open(disk);
@@ -61,7 +61,7 @@ describe('durable log: appending', () => {
     expect(disk.done.write - before.write).toBe(2);
   });
 
-  test("uses one sync for all appends in the same event-loop turn", async () => {
+  test('uses one sync for all appends in the same event-loop turn', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append([entry('first')]);
@@ -70,7 +70,7 @@ describe('durable log: appending', () => {
     expect(disk.done.sync - before).toBe(1);
   });
 
-  test("a barrier waits for earlier appends, but not for later ones", async () => {
+  test('a barrier waits for earlier appends, but not for later ones', async () => {
     const clock = new ManualClock();
     const disk = new MemoryDisk({ clock });
     const log = await open(disk);
@@ -91,7 +91,7 @@ describe('durable log: appending', () => {
     expect(seen).toEqual([1, 1, 2, 2]);
   });
 
-  test("treats an empty list as a barrier, and rejects an empty entry", async () => {
+  test('treats an empty list as a barrier, and rejects an empty entry', async () => {
     const log = await open(new MemoryDisk());
     await log.append(entries(1, 3));
     expect(await log.append([])).toBe(3);
@@ -99,7 +99,7 @@ describe('durable log: appending', () => {
     expect(await log.append([entry('still fine')])).toBe(4);
   });
 
-  test("rolls over to a new segment, whose creation is durable", async () => {
+  test('rolls over to a new segment, whose creation is durable', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk, 40);
     for (const one of entries(1, 9)) await log.append([one]);
@@ -107,7 +107,7 @@ describe('durable log: appending', () => {
     expect(await contents(await reopen(disk))).toEqual(numbered(1, 9));
   });
 
-  test("rejects appends after it is closed", async () => {
+  test('rejects appends after it is closed', async () => {
     const log = await open(new MemoryDisk());
     const last = log.append(entries(1, 1));
     await log.close();
@@ -116,7 +116,7 @@ describe('durable log: appending', () => {
   });
 });
 
-describe("durable log: corruption", () => {
+describe('durable log: corruption', () => {
   async function written(segmentBytesMax?: number) {
     const disk = new MemoryDisk();
     const log = await open(disk, segmentBytesMax);
@@ -125,7 +125,7 @@ describe("durable log: corruption", () => {
   }
   const ENTRY_BYTES = 8 + 'entry 1'.length;
 
-  test("truncates a torn tail and continues after it", async () => {
+  test('truncates a torn tail and continues after it', async () => {
     const disk = await written();
     const file = await disk.openForAppend('/log/1.log');
     await file.write(Buffer.from([0, 0, 0, 9, 1, 2, 3, 4, 5]));
@@ -135,14 +135,14 @@ describe("durable log: corruption", () => {
     expect(await contents(await reopen(disk))).toEqual(numbered(1, 7));
   });
 
-  test("treats a tail of zeros as torn", async () => {
+  test('treats a tail of zeros as torn', async () => {
     const disk = await written();
     await (await disk.openForAppend('/log/1.log')).write(new Uint8Array(100));
     expect(await contents(await open(disk))).toEqual(numbered(1, 6));
   });
 
   test.each(Array.from({ length: 5 * ENTRY_BYTES }, (_, offset) => offset))(
-    "fails to open if byte %i of an acknowledged entry is corrupt",
+    'fails to open if byte %i of an acknowledged entry is corrupt',
     async (offset) => {
       const disk = await written();
       disk.corrupt('/log/1.log', offset);
@@ -150,7 +150,7 @@ describe("durable log: corruption", () => {
     },
   );
 
-  test("detects corruption in an older segment during replay", async () => {
+  test('detects corruption in an older segment during replay', async () => {
     const disk = await written(30);
     disk.corrupt('/log/1.log', 2 * ENTRY_BYTES - 1);
     await expect(open(disk, 30).then(contents)).rejects.toMatchObject({
@@ -159,7 +159,7 @@ describe("durable log: corruption", () => {
     });
   });
 
-  test("detects a missing segment", async () => {
+  test('detects a missing segment', async () => {
     const disk = await written(30);
     const names = await disk.list('/log');
     expect(names).toHaveLength(3);
@@ -169,7 +169,7 @@ describe("durable log: corruption", () => {
 });
 
 describe('durable log: a failing disk', () => {
-  test("reports a full disk, rejects further appends, and keeps acknowledged entries", async () => {
+  test('reports a full disk, rejects further appends, and keeps acknowledged entries', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 3));
@@ -194,7 +194,7 @@ describe('durable log: a failing disk', () => {
     expect(log.lastIndex).toBe(1);
   });
 
-  test("rejects appends queued behind a failed one", async () => {
+  test('rejects appends queued behind a failed one', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 1));
@@ -234,7 +234,7 @@ describe('durable log: snapshots', () => {
     expect(await contents(again)).toEqual(numbered(10, 11));
   });
 
-  test("may come from a peer and extend past the end of the log", async () => {
+  test('may come from a peer and extend past the end of the log', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 3));
@@ -245,7 +245,7 @@ describe('durable log: snapshots', () => {
     expect(await contents(again)).toEqual(numbered(51, 51));
   });
 
-  test("older than the newest are ignored", async () => {
+  test('older than the newest are ignored', async () => {
     const log = await open(new MemoryDisk());
     await log.append(entries(1, 5));
     await log.writeSnapshot(4, [entry('four')]);
@@ -253,7 +253,7 @@ describe('durable log: snapshots', () => {
     expect(await snapshotOf(log)).toEqual([4, 'four']);
   });
 
-  test("that are corrupt are never served", async () => {
+  test('that are corrupt are never served', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 5));
@@ -263,7 +263,7 @@ describe('durable log: snapshots', () => {
     await expect(reopen(disk)).rejects.toMatchObject({ code: 'log-corrupt' });
   });
 
-  test("that are corrupt do not fall back to an older one if entries in between are missing", async () => {
+  test('that are corrupt do not fall back to an older one if entries in between are missing', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 5));
@@ -287,7 +287,7 @@ describe('durable log: snapshots and memory', () => {
     expect(read).toEqual(parts);
   });
 
-  test("a snapshot removes the segment before a rollover, and keeps later appends", async () => {
+  test('a snapshot removes the segment before a rollover, and keeps later appends', async () => {
     const disk = new MemoryDisk();
     const log = await open(disk);
     await log.append(entries(1, 3));

@@ -9,7 +9,7 @@ function written(...texts: string[]): Buffer {
   return bytes;
 }
 
-test("a write whose beginning was lost in a crash is a torn tail, even at the start of a segment", () => {
+test('a write whose beginning was lost in a crash is a torn tail, even at the start of a segment', () => {
   const torn = written('one', 'two', 'three').fill(0, 0, 14);
   expect(hasLaterWrite(torn, 0)).toBe(false);
   const before = written('zero');
@@ -17,7 +17,7 @@ test("a write whose beginning was lost in a crash is a torn tail, even at the st
   expect(hasLaterWrite(Buffer.concat([torn, written('four')]), 0)).toBe(true);
 });
 
-test("a later write of any size is found after a corrupt payload", () => {
+test('a later write of any size is found after a corrupt payload', () => {
   const damaged = written('one').fill(0, 9, 10);
   const large = written('x'.repeat(600_000));
   expect(hasLaterWrite(Buffer.concat([damaged, large]), 0)).toBe(true);

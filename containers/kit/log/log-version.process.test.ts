@@ -43,7 +43,7 @@ async function contents(): Promise<string[]> {
   return found;
 }
 
-test("a version 1 log is readable, and its backup stays unchanged as the log grows", async () => {
+test('a version 1 log is readable, and its backup stays unchanged as the log grows', async () => {
   writeVersion1();
   const before = files(folder);
   const log = await open();
@@ -58,7 +58,7 @@ test("a version 1 log is readable, and its backup stays unchanged as the log gro
   expect(files(`${folder}.version-1`)).toEqual(before);
 });
 
-test("corruption in the middle of a version 1 segment is not treated as a torn tail", async () => {
+test('corruption in the middle of a version 1 segment is not treated as a torn tail', async () => {
   writeVersion1();
   const segment = readFileSync(join(folder, '2.log'));
   segment[9] = 0;
@@ -66,7 +66,7 @@ test("corruption in the middle of a version 1 segment is not treated as a torn t
   await expect(open()).rejects.toMatchObject({ code: 'log-corrupt' });
 });
 
-test("a log from a later release is rejected with format-unknown and left unchanged", async () => {
+test('a log from a later release is rejected with format-unknown and left unchanged', async () => {
   await (await open()).close();
   writeFileSync(join(folder, 'version'), '4\n');
   writeFileSync(join(folder, '1.log'), 'whatever they will look like');
@@ -76,16 +76,13 @@ test("a log from a later release is rejected with format-unknown and left unchan
   expect(readdirSync(parent)).toEqual(['log']);
 });
 
-test.each([0x10, 0x80, 0xff])(
-  "a snapshot with a corrupt length (first byte %i) is rejected at once",
-  async (byte) => {
-    const log = await open();
-    await log.append([Buffer.from('one')]);
-    await log.writeSnapshot(1, [Buffer.from('the state')]);
-    await log.close();
-    const snapshot = readFileSync(join(folder, '1.snapshot'));
-    snapshot[0] = byte;
-    writeFileSync(join(folder, '1.snapshot'), snapshot);
-    await expect(open()).rejects.toMatchObject({ code: 'log-corrupt' });
-  },
-);
+test.each([0x10, 0x80, 0xff])('a snapshot with a corrupt length (first byte %i) is rejected at once', async (byte) => {
+  const log = await open();
+  await log.append([Buffer.from('one')]);
+  await log.writeSnapshot(1, [Buffer.from('the state')]);
+  await log.close();
+  const snapshot = readFileSync(join(folder, '1.snapshot'));
+  snapshot[0] = byte;
+  writeFileSync(join(folder, '1.snapshot'), snapshot);
+  await expect(open()).rejects.toMatchObject({ code: 'log-corrupt' });
+});

@@ -13,7 +13,7 @@ async function setUp() {
 }
 
 describe('memory disk', () => {
-  test("loses only part of the unsynced data in a crash", async () => {
+  test('loses only part of the unsynced data in a crash', async () => {
     const { disk, file } = await setUp();
     await disk.syncFolder('/d');
     await file.write(bytes('durable'));
@@ -32,7 +32,7 @@ describe('memory disk', () => {
     expect(await disk.list('/d')).toEqual([]);
   });
 
-  test("restores removed files if their folder was not synced", async () => {
+  test('restores removed files if their folder was not synced', async () => {
     const { disk } = await setUp();
     await disk.syncFolder('/d');
     await disk.remove('/d/a');
@@ -41,7 +41,7 @@ describe('memory disk', () => {
     expect(await disk.list('/d')).toEqual(['a']);
   });
 
-  test("writes whole files atomically", async () => {
+  test('writes whole files atomically', async () => {
     const { disk } = await setUp();
     await disk.writeWhole('/d/w', [bytes('one')]);
     disk.crash(() => 0);
@@ -51,7 +51,7 @@ describe('memory disk', () => {
     expect(await text(disk, '/d/w')).toBe('one');
   });
 
-  test("injects a failure once, and keeps half of a failed write", async () => {
+  test('injects a failure once, and keeps half of a failed write', async () => {
     const { disk, file } = await setUp();
     disk.fail({ op: 'sync', code: 'EIO' });
     disk.fail({ op: 'write', code: 'ENOSPC' });
@@ -70,7 +70,7 @@ describe('memory disk', () => {
     expect(() => disk.corrupt('/d/a', 2)).toThrow(RangeError);
   });
 
-  test("stalls operations for the given time", async () => {
+  test('stalls operations for the given time', async () => {
     const clock = new ManualClock();
     const disk = new MemoryDisk({ clock });
     await disk.makeFolder('/d');

@@ -28,7 +28,7 @@ describe('a master that a worker joins later', () => {
   });
   afterAll(() => cluster.close());
 
-  test("a page may call the API only while its origin is allowed", async () => {
+  test('a page may call the API only while its origin is allowed', async () => {
     const origin = 'http://localhost:5173';
     const call = async () => {
       const response = await fetch(`${cluster.url}/tasks`, { headers: { Origin: origin } });
@@ -42,7 +42,7 @@ describe('a master that a worker joins later', () => {
     expect(await call()).toEqual([403, null]);
   });
 
-  test("a worker with another protocol version is rejected with protocol-mismatch", async () => {
+  test('a worker with another protocol version is rejected with protocol-mismatch', async () => {
     const hello = {
       t: 'hello',
       protocol: 999,
@@ -57,7 +57,7 @@ describe('a master that a worker joins later', () => {
     expect(await master.waitFor('refused a peer')).toContain('peer=old code=protocol-mismatch');
   });
 
-  test("GET of a task with wait returns its outcome, or its current state on timeout", async () => {
+  test('GET of a task with wait returns its outcome, or its current state on timeout', async () => {
     const { json } = await cluster.request('/submit-task', { payload: '6*7' });
     const path = `/tasks/${String(json['taskId'])}`;
     expect(await cluster.request(`${path}?wait=50ms`)).toMatchObject({ status: 200, json: { status: 'pending' } });
@@ -68,7 +68,7 @@ describe('a master that a worker joins later', () => {
     expect(await cluster.request('/tasks/none?wait=120s')).toMatchObject({ status: 404 });
   });
 
-  test("a batch with a failed task is partial; the task can be searched, previewed, redriven and its attempts listed", async () => {
+  test('a batch with a failed task is partial; the task can be searched, previewed, redriven and its attempts listed', async () => {
     const tasks = [
       { payload: '1+1' },
       { payload: '1/0' },
@@ -129,13 +129,13 @@ describe('a master that a worker joins later', () => {
   });
 });
 
-describe("a fresh master per test", () => {
+describe('a fresh master per test', () => {
   beforeEach(async () => {
     cluster = await ComputeProcesses.open();
   });
   afterEach(() => cluster.close());
 
-  test("idempotency keys, an invalid batch and a full queue", async () => {
+  test('idempotency keys, an invalid batch and a full queue', async () => {
     await cluster.startMaster();
     const key = { 'Idempotency-Key': 'once' };
     const first = await cluster.request('/submit-task', { payload: '1' }, key);
@@ -163,7 +163,7 @@ describe("a fresh master per test", () => {
     expect((await cluster.request('/health')).json).toMatchObject({ status: 'healthy' });
   });
 
-  test("detector parameters change at runtime, apply to workers, and survive a restart", async () => {
+  test('detector parameters change at runtime, apply to workers, and survive a restart', async () => {
     const master = await cluster.startMaster();
     const worker = await cluster.startWorker('worker-1');
     const wanted = { heartbeatIntervalMs: 50, thresholdRoute: 3, thresholdDead: 5, pauseMs: 100, windowSize: 20 };
@@ -178,7 +178,7 @@ describe("a fresh master per test", () => {
     expect((await cluster.request('/control/detector')).json).toMatchObject(wanted);
   });
 
-  test("a worker receives and reports more tasks at once than fit into one frame", async () => {
+  test('a worker receives and reports more tasks at once than fit into one frame', async () => {
     const master = await cluster.startMaster();
     const tasks = Array.from({ length: 150 }, () => ({ kind: 'echo', payload: 'é'.repeat(30_000) }));
     for (let first = 0; first < tasks.length; first += 50) {

@@ -81,7 +81,7 @@ describe('bodies', () => {
     [{ kind: 'work', payload: { serviceMs: -1 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'work', payload: { serviceMs: 60_001 } }, 'bad-request: payload.serviceMs: '],
     [{ kind: 'calculator', payload: '1 +' }, 'bad-expression: a number is missing'],
-  ])("%j is rejected: %s", (body, reason) => {
+  ])('%j is rejected: %s', (body, reason) => {
     expect(refusal(() => read(body))).toContain(reason);
   });
 
@@ -91,7 +91,7 @@ describe('bodies', () => {
     expect(read({ payload })).toMatchObject({ id: 'made', keyed: false, form: 'operation' });
   });
 
-  test("a deeply nested expression within the length limit is accepted at submission", () => {
+  test('a deeply nested expression within the length limit is accepted at submission', () => {
     expect(read({ payload: `${'('.repeat(400)}1${')'.repeat(400)}` })).toMatchObject({ kind: 'calculator' });
   });
 });
@@ -106,7 +106,7 @@ describe('queries', () => {
     expect(readSubmitQuery(text)).toEqual(expected);
   });
 
-  test.each(['wait=5', 'wait=', 'wait=-1s', 'wait=1.5s', 'wait=301s', 'queue=maybe'])("%s is rejected", (text) => {
+  test.each(['wait=5', 'wait=', 'wait=-1s', 'wait=1.5s', 'wait=301s', 'queue=maybe'])('%s is rejected', (text) => {
     expect(refusal(() => readSubmitQuery(text))).toMatch(/^bad-request: /);
   });
 });

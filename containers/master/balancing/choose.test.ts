@@ -49,7 +49,7 @@ test('after one slow first task a worker gets a fair share again', () => {
   expect(later.get('slow-start')).toBeGreaterThan(120);
 });
 
-test("equal workers get equal load, even without response-time history", () => {
+test('equal workers get equal load, even without response-time history', () => {
   const { choose, inFlight } = fleet(['a', 'b', 'c']);
   for (let n = 0; n < 12; n++) {
     const node = choose(0)?.node ?? expect.fail('nobody has room');
@@ -59,7 +59,7 @@ test("equal workers get equal load, even without response-time history", () => {
   expect(choose(0)).toBeNull();
 });
 
-test("at low load, equal workers get equal shares despite cold starts and join order", () => {
+test('at low load, equal workers get equal shares despite cold starts and join order', () => {
   const rig = fleet(['worker-1', 'worker-2', 'worker-3']);
   const { next: random } = createRandom('noise');
   rig.members.forEach(({ record }, at) => (record.slowStartFromMs = at * 300));
@@ -75,7 +75,7 @@ test("at low load, equal workers get equal shares despite cold starts and join o
   for (const count of Object.values(counts)) expect(count).toBeGreaterThan(70);
 });
 
-test("a worker four times slower gets a quarter as many tasks", () => {
+test('a worker four times slower gets a quarter as many tasks', () => {
   const { members, choose, inFlight } = fleet(['fast', 'slow'], 20);
   for (const member of members) recordResponse(member.record, member.node === 'fast' ? 100 : 400, 0, TAU_MS);
   for (let n = 0; n < 10; n++) {
@@ -124,7 +124,7 @@ describe.each(BALANCER_POLICIES)('%s', (policy) => {
     expect(chooseWorker(rig.all, wanted, choosing)).toBeNull();
   });
 
-  test("gives a new worker a reduced share during slow start, and its full share later", () => {
+  test('gives a new worker a reduced share during slow start, and its full share later', () => {
     const rig = fleet(['old', 'new'], 400, policy);
     rig.member('old').record.slowStartFromMs = -10_000;
     const early = { slowStartMs: 10_000 };
@@ -142,21 +142,21 @@ describe.each(BALANCER_POLICIES)('%s', (policy) => {
     expect(later['new']).toBeLessThan(140);
   });
 
-  test("waits for free capacity only under pull", () => {
+  test('waits for free capacity only under pull', () => {
     const rig = fleet(['a', 'b'], 1, policy);
     for (const node of ['a', 'b']) rig.inFlight.set(node, 1);
     expect(rig.choose(0) === null).toBe(policy === 'pull');
   });
 });
 
-test("round-robin cycles through the workers regardless of load", () => {
+test('round-robin cycles through the workers regardless of load', () => {
   const rig = fleet(['a', 'b', 'c'], 1, 'round-robin');
   rig.inFlight.set('a', 50);
   const order = Array.from({ length: 6 }, () => rig.choose(0)?.node);
   expect(order).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
 });
 
-test("least-outstanding picks the least loaded worker, and p2c never the most loaded of three", () => {
+test('least-outstanding picks the least loaded worker, and p2c never the most loaded of three', () => {
   const rig = fleet(['a', 'b', 'c'], 1, 'least-outstanding');
   rig.inFlight.set('a', 5).set('b', 2).set('c', 9);
   expect(shares(rig, 0, 30)).toEqual({ a: 0, b: 30, c: 0 });
@@ -166,14 +166,15 @@ test("least-outstanding picks the least loaded worker, and p2c never the most lo
   expect(drawn['b']).toBeGreaterThan(160);
 });
 
-test("peak-ewma avoids a slow worker at once, and gives a new worker one task until it responds", () => {
+test('peak-ewma avoids a slow worker until its peak decays, and gives a new worker one task until it responds', () => {
   const rig = fleet(['a', 'b'], 4, 'peak-ewma');
   for (const { record } of rig.members) recordResponse(record, 10, 0, TAU_MS);
   recordResponse(rig.member('a').record, 500, 1, TAU_MS);
   expect(rig.member('a').record.peakMs).toBe(500);
   rig.inFlight.set('b', 20);
   expect(shares(rig, 2, 20)).toEqual({ a: 0, b: 20 });
-  expect(shares(rig, 2 + 6 * TAU_MS, 20)).toMatchObject({ a: expect.any(Number) });
+  recordResponse(rig.member('b').record, 10, 6 * TAU_MS, TAU_MS);
+  expect(shares(rig, 2 + 6 * TAU_MS, 20)).toEqual({ a: 20, b: 0 });
   const fresh = fleet(['known', 'silent'], 4, 'peak-ewma');
   recordResponse(fresh.member('known').record, 1_000, 0, TAU_MS);
   expect(fresh.choose(0)?.node).toBe('silent');

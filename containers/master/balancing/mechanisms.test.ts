@@ -7,7 +7,7 @@ import { RetryBudget } from './retry-budget.ts';
 import { weightOf, WorkerRecord } from '../workers/worker-record.ts';
 
 describe('the retry budget', () => {
-  test("allows three retries per ten seconds, plus one for every five requests", () => {
+  test('allows three retries per ten seconds, plus one for every five requests', () => {
     const budget = new RetryBudget();
     const spent = (nowMs: number): number => {
       let count = 0;
@@ -23,7 +23,7 @@ describe('the retry budget', () => {
     expect(spent(1_060_000)).toBe(3);
   });
 
-  test("never allows more than a fifth of the requests plus three in any ten seconds", () => {
+  test('never allows more than a fifth of the requests plus three in any ten seconds', () => {
     const step = fc.record({ afterMs: fc.nat({ max: 4_000 }), retry: fc.boolean() });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
@@ -47,7 +47,7 @@ describe('the retry budget', () => {
   });
 });
 
-describe("queue delay", () => {
+describe('queue delay', () => {
   const THRESHOLD_MS = 500;
   /** Dequeues one request at a time, each with the queue delay that `waited` returns. */
   function serve(delay: QueueDelay, fromMs: number, untilMs: number, waited: (nowMs: number) => number): number {
@@ -57,7 +57,7 @@ describe("queue delay", () => {
     return refused;
   }
 
-  test("above the target for a whole interval is overload, and sheds requests that waited twice the target", () => {
+  test('above the target for a whole interval is overload, and sheds requests that waited twice the target', () => {
     const delay = new QueueDelay();
     expect(serve(delay, 0, 500, () => 300)).toBe(0);
     expect(delay.overloaded).toBe(false);
@@ -68,12 +68,12 @@ describe("queue delay", () => {
     expect(delay.overloaded).toBe(true);
   });
 
-  test("from a burst that ends within the interval is not overload, however long the longest wait", () => {
+  test('from a burst that ends within the interval is not overload, however long the longest wait', () => {
     const delay = new QueueDelay();
     expect(serve(delay, 0, 5_000, (nowMs) => (nowMs % 400 === 0 ? 5 : 2_000))).toBe(0);
   });
 
-  test("stops counting as overload after one short wait, an empty queue or a long idle period", () => {
+  test('stops counting as overload after one short wait, an empty queue or a long idle period', () => {
     const delay = new QueueDelay();
     const overload = (fromMs: number): void => {
       serve(delay, fromMs, fromMs + 600, () => 300);
@@ -106,7 +106,7 @@ describe('ejection', () => {
     return { members, all, fail, recordOf };
   }
 
-  test("takes five consecutive errors, lasts longer each time, and resets after a while", () => {
+  test('takes five consecutive errors, lasts longer each time, and resets after a while', () => {
     const { fail, recordOf } = fleet(4);
     expect(fail(0, 4, 0)).toBe(0);
     recordOf(0).consecutiveErrors = 0;
@@ -122,7 +122,7 @@ describe('ejection', () => {
     expect(weightOf(recordOf(0), 97_000, 10_000)).toBe(0.1);
   });
 
-  test("never affects more than half of the workers, or the last one", () => {
+  test('never affects more than half of the workers, or the last one', () => {
     const many = fleet(5);
     expect([0, 1, 2, 3].map((at) => many.fail(at, 5, 0) > 0)).toEqual([true, true, false, false]);
     // Once the ejected workers are back, the third worker's next error ejects it.
@@ -144,7 +144,7 @@ describe('ejection', () => {
   });
 });
 
-test("slow start ramps the weight from 0.1 to 1", () => {
+test('slow start ramps the weight from 0.1 to 1', () => {
   const record = new WorkerRecord(1_000);
   expect([1_000, 1_500, 6_000, 11_000, 99_000].map((nowMs) => weightOf(record, nowMs, 10_000))).toEqual([
     0.1, 0.1, 0.5, 1, 1,

@@ -50,7 +50,7 @@ function batchOf(rig: MasterRig, id = 'salad') {
 }
 
 describe('a batch', () => {
-  test("is logged in one entry, and acknowledged with its ids once that is durable", () => {
+  test('is logged in one entry, and acknowledged with its ids once that is durable', () => {
     const rig = ready();
     rig.autoSync = false;
     submit(rig, 1, 3);
@@ -60,7 +60,7 @@ describe('a batch', () => {
     expect(rig.responses.get(1)).toMatchObject({ kind: 'batch', ids: ['salad.1', 'salad.2', 'salad.3'] });
   });
 
-  test("ends once, in the same log entry as its last result", () => {
+  test('ends once, in the same log entry as its last result', () => {
     const rig = ready();
     rig.join('worker-1', { info: { capacity: 2 } });
     submit(rig, 1, 2);
@@ -76,7 +76,7 @@ describe('a batch', () => {
     expect(batchOf(rig)).toMatchObject({ done: 2, dead: 0, round: 1 });
   });
 
-  test("with failed tasks is partial; a redrive reopens it, and it ends a second time", () => {
+  test('with failed tasks is partial; a redrive reopens it, and it ends a second time', () => {
     const rig = ready();
     rig.join('worker-1');
     submit(rig, 1, 2);
@@ -103,7 +103,7 @@ describe('a batch', () => {
     expect(batchOf(rig).dead).toBe(2);
   });
 
-  test("that is open accepts tasks and does not end until sealed, even across a restart", () => {
+  test('that is open accepts tasks and does not end until sealed, even across a restart', () => {
     const rig = ready();
     rig.join('worker-1');
     submit(rig, 1, 1, { sealed: false, tenant: 'kitchen' });
@@ -127,7 +127,7 @@ describe('a batch', () => {
     expect(rig.state.queue.events).toMatchObject([{ batch: 'salad', state: 'complete', done: 2 }]);
   });
 
-  test("is deduplicated when resubmitted; the same id or key with another body is a conflict", () => {
+  test('is deduplicated when resubmitted; the same id or key with another body is a conflict', () => {
     const rig = ready();
     submit(rig, 1, 2, {}, 'key');
     submit(rig, 2, 2, {}, 'key');
@@ -145,7 +145,7 @@ describe('a batch', () => {
     expect(rig.state.queue.rows.size).toBe(2);
   });
 
-  test("rejects added tasks whose idempotency key was used for another batch", () => {
+  test('rejects added tasks whose idempotency key was used for another batch', () => {
     const rig = ready();
     const idempotency = { key: 'part-1', hash: 'h' };
     for (const [at, id] of ['one', 'other'].entries()) {
@@ -157,7 +157,7 @@ describe('a batch', () => {
     expect(rig.responses.get(12)).toMatchObject({ kind: 'batch', ids: ['one.1', 'one.2'] });
   });
 
-  test("is rejected as a whole if one id is taken or not all tasks fit", () => {
+  test('is rejected as a whole if one id is taken or not all tasks fit', () => {
     const rig = ready({ depthMax: 3 });
     rig.submit(1, { id: 'mine', keyed: true });
     const own = [...tasks(1), ...tasks(1, { id: 'mine', keyed: true })];
@@ -170,7 +170,7 @@ describe('a batch', () => {
     expect(rig.responses.get(4)).toMatchObject({ kind: 'batch' });
   });
 
-  test("is rebuilt identically from a snapshot with overlapping log entries and from the whole log", () => {
+  test('is rebuilt identically from a snapshot with overlapping log entries and from the whole log', () => {
     const rig = ready();
     rig.join('worker-1');
     submit(rig, 1, 4, {}, 'key');
@@ -189,7 +189,7 @@ describe('a batch', () => {
 describe('idempotency keys', () => {
   const under = (key: string, hash: string): Partial<TaskSpec> => ({ keyed: true, idempotency: { key, hash } });
 
-  test("return the same task after a crash, regardless of its id", () => {
+  test('return the same task after a crash, regardless of its id', () => {
     const rig = ready();
     rig.submit(1, { id: 'a', ...under('k', 'h') });
     rig.crash();
@@ -202,7 +202,7 @@ describe('idempotency keys', () => {
     expect(rig.responses.get(4)).toEqual({ kind: 'accepted', task: 'd' });
   });
 
-  test("are evicted beyond their limit, and when their task is abandoned", () => {
+  test('are evicted beyond their limit, and when their task is abandoned', () => {
     const rig = ready({ keysMax: 2 });
     rig.submit(1, { id: 'gone', ...under('gone', 'h') }, { wait: true });
     rig.feed({ kind: 'client-gone', request: 1 });

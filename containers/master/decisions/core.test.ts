@@ -34,7 +34,7 @@ describe('submission', () => {
     expect(rig.responses.get(1)).toEqual({ kind: 'accepted', task: 't1' });
   });
 
-  test("dispatches no tasks before the boot epoch is durable", () => {
+  test('dispatches no tasks before the boot epoch is durable', () => {
     const rig = new MasterRig();
     rig.autoSync = false;
     rig.feed({ kind: 'boot' });
@@ -56,7 +56,7 @@ describe('submission', () => {
     expect(rig.state.queue.rows.size).toBe(1);
   });
 
-  test("a full queue rejects tasks, with a separate limit and error code for each lane", () => {
+  test('a full queue rejects tasks, with a separate limit and error code for each lane', () => {
     const rig = ready({ depthMax: 3, syncDepthMax: 1 });
     rig.submit(1, {}, { wait: true });
     rig.submit(2, {}, { wait: true });
@@ -67,7 +67,7 @@ describe('submission', () => {
     expect(rig.responses.get(5)).toMatchObject({ code: 'too-many', details: { limit: 3 } });
   });
 
-  test("queue=false is rejected unless a worker has capacity", () => {
+  test('queue=false is rejected unless a worker has capacity', () => {
     const rig = ready();
     rig.submit(1, {}, { queue: false });
     expect(rig.responses.get(1)).toMatchObject({ code: 'no-worker' });
@@ -78,7 +78,7 @@ describe('submission', () => {
     expect(rig.responses.get(3)).toMatchObject({ code: 'no-worker' });
   });
 
-  test("queue=false does not count the capacity of an ejected worker", () => {
+  test('queue=false does not count the capacity of an ejected worker', () => {
     const rig = ready();
     rig.join('worker-1');
     const record = rig.state.membership.members.get('worker-1')?.record;
@@ -93,7 +93,7 @@ describe('submission', () => {
 });
 
 describe('waiting for a known task', () => {
-  test("gets a response only once the outcome is durable", () => {
+  test('gets a response only once the outcome is durable', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -105,7 +105,7 @@ describe('waiting for a known task', () => {
     expect(rig.responses.get(2)).toMatchObject({ kind: 'task', row: { state: 'DONE', result: 'x' } });
   });
 
-  test("that has already finished still waits until its outcome is durable", () => {
+  test('that has already finished still waits until its outcome is durable', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -117,7 +117,7 @@ describe('waiting for a known task', () => {
     expect(rig.responses.get(2)).toMatchObject({ row: { state: 'DONE' } });
   });
 
-  test("makes a synchronous task durable", () => {
+  test('makes a synchronous task durable', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1, {}, { wait: true });
@@ -131,7 +131,7 @@ describe('waiting for a known task', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DONE', result: 'x' });
   });
 
-  test("returns its current state on timeout, and not-found for an unknown task", () => {
+  test('returns its current state on timeout, and not-found for an unknown task', () => {
     const rig = ready();
     rig.submit(1);
     rig.feed({ kind: 'await', request: 2, task: 't1' }, { kind: 'await', request: 3, task: 'none' });
@@ -145,7 +145,7 @@ describe('waiting for a known task', () => {
 });
 
 describe('the synchronous lane', () => {
-  test("responds with the finished task without waiting for the disk", () => {
+  test('responds with the finished task without waiting for the disk', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.autoSync = false;
@@ -158,7 +158,7 @@ describe('the synchronous lane', () => {
     expect(rig.unsynced).toEqual([]);
   });
 
-  test("waits for the disk if the client chose the id, because the task may be resubmitted", () => {
+  test('waits for the disk if the client chose the id, because the task may be resubmitted', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.autoSync = false;
@@ -184,7 +184,7 @@ describe('the synchronous lane', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'LEASED', worker: 'worker-1', attempts: 1 });
   });
 
-  test("logs finished tasks by the next tick", () => {
+  test('logs finished tasks by the next tick', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1, {}, { wait: true });
@@ -194,7 +194,7 @@ describe('the synchronous lane', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DONE', result: 'x' });
   });
 
-  test("does not start a task whose client has disconnected", () => {
+  test('does not start a task whose client has disconnected', () => {
     const rig = ready();
     rig.submit(1, {}, { wait: true });
     rig.feed({ kind: 'client-gone', request: 1 });
@@ -204,7 +204,7 @@ describe('the synchronous lane', () => {
     expect(rig.state.counters).toMatchObject({ accepted: 1, failed: 1 });
   });
 
-  test("has priority, but gives every fifth dispatch to the durable lane", () => {
+  test('has priority, but gives every fifth dispatch to the durable lane', () => {
     const rig = ready();
     for (let n = 1; n <= 5; n++) rig.submit(n, { id: `d${n}` });
     for (let n = 11; n <= 20; n++) rig.submit(n, { id: `s${n}` }, { wait: true });
@@ -232,7 +232,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toEqual(before);
   });
 
-  test("a result is acknowledged only once it is durable", () => {
+  test('a result is acknowledged only once it is durable', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -243,7 +243,7 @@ describe('leases', () => {
     expect(rig.take('settle')).toMatchObject([{ verdicts: ['accepted'] }]);
   });
 
-  test("heartbeats that list the task renew its lease; one that omits it ends the lease", () => {
+  test('heartbeats that list the task renew its lease; one that omits it ends the lease', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -255,7 +255,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ attempts: 2, lease: { token: [1, 2] } });
   });
 
-  test("a lease expires without heartbeats", () => {
+  test('a lease expires without heartbeats', () => {
     const rig = ready({ phi: { ...new MasterRig().settings.phi, thresholdRoute: 1e9, thresholdDead: 1e9 } });
     rig.join('worker-1');
     rig.submit(1);
@@ -265,7 +265,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ attempts: 2, lease: { token: [1, 2] } });
   });
 
-  test("a task whose lease has ended is cancelled on its worker", () => {
+  test('a task whose lease has ended is cancelled on its worker', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.take('send');
@@ -273,7 +273,7 @@ describe('leases', () => {
     expect(rig.take('send')).toMatchObject([{ message: { t: 'cancel', tokens: [[0, 9]] } }]);
   });
 
-  test("a retryable failure backs off with jitter, for at most five attempts", () => {
+  test('a retryable failure backs off with jitter, for at most five attempts', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -292,7 +292,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DEAD', attempts: 5, error: 'flaky' });
   });
 
-  test("a task fails after losing its worker five times", () => {
+  test('a task fails after losing its worker five times', () => {
     const rig = ready();
     rig.submit(1);
     for (let incarnation = 1; incarnation <= 5; incarnation++) {
@@ -303,7 +303,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DEAD', attempts: 5, error: expect.stringContaining('given up') });
   });
 
-  test("a non-retryable failure is final at once", () => {
+  test('a non-retryable failure is final at once', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -311,7 +311,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DEAD', attempts: 1, error: 'division by zero' });
   });
 
-  test("a worker keeps its task across a master restart and reports it under its old token", () => {
+  test('a worker keeps its task across a master restart and reports it under its old token', () => {
     const rig = ready();
     rig.join('worker-1', { info: { capacity: 1 } });
     rig.submit(1);
@@ -326,7 +326,7 @@ describe('leases', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DONE', attempts: 1 });
   });
 
-  test("a task is requeued at once if its worker rejoins without it", () => {
+  test('a task is requeued at once if its worker rejoins without it', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -339,8 +339,8 @@ describe('leases', () => {
   });
 });
 
-describe("eviction and snapshots", () => {
-  test("finished tasks beyond the limit are evicted, unfinished ones never", () => {
+describe('eviction and snapshots', () => {
+  test('finished tasks beyond the limit are evicted, unfinished ones never', () => {
     const rig = ready({ finishedMax: 2 });
     rig.submit(100, { kind: 'work', id: 'open' });
     rig.join('worker-1', { info: { kinds: ['echo'] } });
@@ -353,7 +353,7 @@ describe("eviction and snapshots", () => {
     expect([...rig.state.queue.rows.keys()]).toEqual(['open', 't4', 't5']);
   });
 
-  test("completed synchronous tasks have a lower retention limit, and only the newest are logged", () => {
+  test('completed synchronous tasks have a lower retention limit, and only the newest are logged', () => {
     const rig = ready({ completedRequestsMax: 3, loggedPerTickMax: 2 });
     rig.submit(100);
     rig.join('worker-1');
@@ -370,7 +370,7 @@ describe("eviction and snapshots", () => {
     expect([...rig.state.queue.rows.keys()].sort()).toEqual(['t100', 't3', 't4', 't6']);
   });
 
-  test("under heavy load, only some completed synchronous tasks are retained, plus those with an idempotency key", () => {
+  test('under heavy load, only some completed synchronous tasks are retained, plus those with an idempotency key', () => {
     const rig = ready({ completedRequestsMax: 3, completedRequestsPerTick: 1 });
     rig.join('worker-1');
     const answered = (n: number, spec: Partial<TaskSpec> = {}) => {
@@ -386,7 +386,7 @@ describe("eviction and snapshots", () => {
     expect([...rig.state.queue.rows.keys()]).toEqual(['t3', 't6', 't7']);
   });
 
-  test("a snapshot is due after snapshotEvery entries", () => {
+  test('a snapshot is due after snapshotEvery entries', () => {
     const rig = ready({ snapshotEvery: 10 });
     for (let n = 1; n <= 12; n++) rig.submit(n);
     rig.performed = [];

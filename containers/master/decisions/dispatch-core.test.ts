@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MasterRig } from '../master.testing.ts';
 
-test("while all workers are busy, queued tasks go to a freed worker, a new worker, or a worker of their kind", () => {
+test('while all workers are busy, queued tasks go to a freed worker, a new worker, or a worker of their kind', () => {
   const rig = new MasterRig();
   rig.boot();
   rig.join('worker-1', { link: 1 });

@@ -14,7 +14,7 @@ function rowOf(rig: MasterRig, id: string) {
 }
 
 describe('members', () => {
-  test("a silent worker gets no new tasks, is probed and declared dead, and its task is requeued", () => {
+  test('a silent worker gets no new tasks, is probed and declared dead, and its task is requeued', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -36,7 +36,7 @@ describe('members', () => {
     expect(rowOf(rig, 't1').state).toBe('READY');
   });
 
-  test("a task fails once its attempts are lost to dead workers, and completes after a redrive", () => {
+  test('a task fails once its attempts are lost to dead workers, and completes after a redrive', () => {
     const rig = ready();
     rig.submit(1);
     const { attemptsMax } = rig.settings;
@@ -76,7 +76,7 @@ describe('members', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'DONE', attempts: 1 });
   });
 
-  test("with a long heartbeat interval keep the leases of long tasks", () => {
+  test('with a long heartbeat interval keep the leases of long tasks', () => {
     const intervalMs = 60_000;
     const rig = ready(defaultSettings(intervalMs));
     rig.join('worker-1');
@@ -89,7 +89,7 @@ describe('members', () => {
     expect(rowOf(rig, 't1')).toMatchObject({ state: 'LEASED', attempts: 1 });
   });
 
-  test("count as free while only tasks for pulling workers are queued", () => {
+  test('count as free while only tasks for pulling workers are queued', () => {
     const rig = ready();
     rig.join('worker-1');
     const fruit = {
@@ -106,7 +106,7 @@ describe('members', () => {
     expect(rig.responses.get(2)).toMatchObject({ kind: 'accepted' });
   });
 
-  test("a successful probe keeps a suspect worker alive", () => {
+  test('a successful probe keeps a suspect worker alive', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.advance(5_000);
@@ -117,7 +117,7 @@ describe('members', () => {
     expect(rig.takeEvents()).toMatchObject([{ type: 'member-trusted' }]);
   });
 
-  test("a stalled master declares no worker dead", () => {
+  test('a stalled master declares no worker dead', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -129,7 +129,7 @@ describe('members', () => {
     expect(rowOf(rig, 't1').state).toBe('LEASED');
   });
 
-  test("a dead incarnation is rejected when it reconnects, and a new one may join", () => {
+  test('a dead incarnation is rejected when it reconnects, and a new one may join', () => {
     const rig = ready();
     rig.join('worker-1', { incarnation: 5 });
     rig.feed({ kind: 'engine-event', node: 'worker-1', type: 'exited', atMs: rig.nowMs });
@@ -143,14 +143,14 @@ describe('members', () => {
     expect(rig.state.membership.members.get('worker-1')).toMatchObject({ health: 'ready', incarnation: 6 });
   });
 
-  test("an exit report for an earlier incarnation does not affect a later one", () => {
+  test('an exit report for an earlier incarnation does not affect a later one', () => {
     const rig = ready();
     rig.join('worker-1', { incarnation: rig.nowMs });
     rig.feed({ kind: 'engine-event', node: 'worker-1', type: 'exited', atMs: rig.nowMs - 1 });
     expect(rig.state.membership.members.get('worker-1')?.health).toBe('ready');
   });
 
-  test("a worker whose clock was set back learns the last known incarnation and rejoins", () => {
+  test('a worker whose clock was set back learns the last known incarnation and rejoins', () => {
     const rig = ready();
     rig.join('worker-1', { link: 1, incarnation: 1_000 });
     rig.feed({ kind: 'disconnected', link: 1, node: 'worker-1' });
@@ -165,7 +165,7 @@ describe('members', () => {
     expect(rig.state.membership.members.get('worker-1')).toMatchObject({ health: 'ready', incarnation: 1_001 });
   });
 
-  test("a newer incarnation replaces the older one, which is then rejected", () => {
+  test('a newer incarnation replaces the older one, which is then rejected', () => {
     const rig = ready();
     rig.join('worker-1', { incarnation: 1 });
     rig.performed = [];
@@ -176,7 +176,7 @@ describe('members', () => {
     expect(rig.state.membership.members.get('worker-1')).toMatchObject({ incarnation: 2, link: 2 });
   });
 
-  test("a disconnected worker gets no tasks until it reconnects", () => {
+  test('a disconnected worker gets no tasks until it reconnects', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.feed({ kind: 'disconnected', link: 1, node: 'worker-1' });
@@ -187,7 +187,7 @@ describe('members', () => {
     expect(rig.takeOrders()).toMatchObject([{ link: 2, task: 't1' }]);
   });
 
-  test("a draining worker gets no new tasks and leaves when idle", () => {
+  test('a draining worker gets no new tasks and leaves when idle', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -202,7 +202,7 @@ describe('members', () => {
     expect(rig.takeEvents()).toMatchObject([{ type: 'member-left' }]);
   });
 
-  test("draining ends at its timeout, and unfinished tasks are requeued", () => {
+  test('draining ends at its timeout, and unfinished tasks are requeued', () => {
     const rig = ready();
     rig.join('worker-1');
     rig.submit(1);
@@ -214,7 +214,7 @@ describe('members', () => {
     expect(rowOf(rig, 't1').state).toBe('READY');
   });
 
-  test("the faster of two workers gets the next task", () => {
+  test('the faster of two workers gets the next task', () => {
     const rig = ready();
     rig.join('worker-1', { link: 1 });
     rig.join('worker-2', { link: 2 });
@@ -230,7 +230,7 @@ describe('members', () => {
   });
 });
 
-test("only the most recently departed workers are remembered", () => {
+test('only the most recently departed workers are remembered', () => {
   const rig = new MasterRig();
   rig.boot();
   for (let at = 1; at <= 1_500; at++) {

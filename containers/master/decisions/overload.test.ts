@@ -25,7 +25,7 @@ const BROKE = { ok: false, error: 'broke', retry: true };
 const WAIT = { wait: true };
 
 describe('a deadline', () => {
-  test("that has passed, or will pass in the queue, causes an immediate rejection", () => {
+  test('that has passed, or will pass in the queue, causes an immediate rejection', () => {
     const rig = ready(1);
     rig.submit(1, {}, { ...WAIT, deadlineMs: 0 });
     expect(rig.responses.get(1)).toMatchObject({ code: 'deadline-exceeded' });
@@ -45,7 +45,7 @@ describe('a deadline', () => {
     expect(rig.state.counters).toMatchObject({ shed: 1, deadlineMissed: 2, accepted: 13 });
   });
 
-  test("that passes in the queue drops the task and frees its id", () => {
+  test('that passes in the queue drops the task and frees its id', () => {
     const rig = ready(0);
     rig.submit(1, { id: 'mine', keyed: true }, { ...WAIT, deadlineMs: 100 });
     rig.nowMs += 100;
@@ -57,7 +57,7 @@ describe('a deadline', () => {
     expect(only(rig.takeOrders()).task).toBe('mine');
   });
 
-  test("that passes during execution cancels the task, and the late result is ignored", () => {
+  test('that passes during execution cancels the task, and the late result is ignored', () => {
     const rig = ready(1);
     rig.performed = [];
     rig.submit(1, {}, { ...WAIT, deadlineMs: 100 });
@@ -71,7 +71,7 @@ describe('a deadline', () => {
     expect(rig.state.counters).toMatchObject({ accepted: 1, failed: 1, done: 0, deadlineMissed: 1 });
   });
 
-  test("is enforced even if its timer is late: no result is returned and no task dispatched", () => {
+  test('is enforced even if its timer is late: no result is returned and no task dispatched', () => {
     const rig = ready(1);
     rig.submit(1, {}, { ...WAIT, deadlineMs: 100 });
     rig.submit(2, {}, { ...WAIT, deadlineMs: 100 });
@@ -83,7 +83,7 @@ describe('a deadline', () => {
     expect(rig.takeOrders()).toEqual([]);
   });
 
-  test("of one client does not affect another client waiting for the same task", () => {
+  test('of one client does not affect another client waiting for the same task', () => {
     const rig = ready(1);
     rig.submit(1, { id: 'mine', keyed: true }, { ...WAIT, deadlineMs: 100 });
     rig.submit(2, { id: 'mine', keyed: true }, WAIT);
@@ -95,7 +95,7 @@ describe('a deadline', () => {
     expect(rig.responses.get(2)).toMatchObject({ kind: 'task', row: { state: 'DONE' } });
   });
 
-  test("is not sent to the worker if other clients may wait for the same task", () => {
+  test('is not sent to the worker if other clients may wait for the same task', () => {
     const rig = ready(1);
     rig.performed = [];
     rig.submit(1, { id: 'mine', keyed: true }, { ...WAIT, deadlineMs: 100 });
@@ -105,8 +105,8 @@ describe('a deadline', () => {
   });
 });
 
-describe("a request that fails on its worker", () => {
-  test("is retried on another worker at once, and a second failure is final", () => {
+describe('a request that fails on its worker', () => {
+  test('is retried on another worker at once, and a second failure is final', () => {
     const rig = ready(2);
     rig.submit(1, {}, WAIT);
     const first = only(rig.takeOrders());
@@ -118,7 +118,7 @@ describe("a request that fails on its worker", () => {
     expect(rig.state.counters).toMatchObject({ requestRetries: 1, retried: 1, failed: 1 });
   });
 
-  test("waits for the other worker, while the first worker takes later requests", () => {
+  test('waits for the other worker, while the first worker takes later requests', () => {
     const rig = ready(2);
     rig.submit(1, {}, WAIT);
     rig.submit(2, {}, WAIT);
@@ -132,7 +132,7 @@ describe("a request that fails on its worker", () => {
     expect(rig.state.queue.workerQueues.size).toBe(0);
   });
 
-  test("is not retried without another worker, if it is not idempotent, or once the retry budget is spent", () => {
+  test('is not retried without another worker, if it is not idempotent, or once the retry budget is spent', () => {
     const alone = ready(1);
     alone.submit(1, {}, WAIT);
     report(alone, only(alone.takeOrders()), BROKE);
@@ -160,7 +160,7 @@ describe("a request that fails on its worker", () => {
     expect(retried).toBe(4);
   });
 
-  test("fails if its worker dies and it is not idempotent, unless it was already acknowledged", () => {
+  test('fails if its worker dies and it is not idempotent, unless it was already acknowledged', () => {
     const rig = ready(1);
     rig.submit(1, { kind: 'fruit' }, WAIT);
     rig.feed({ kind: 'engine-event', node: 'worker-1', type: 'exited', atMs: rig.nowMs });
@@ -174,7 +174,7 @@ describe("a request that fails on its worker", () => {
     expect(only(kept.takeOrders()).task).toBe('t1');
   });
 
-  test("counts toward the temporary ejection of that worker", () => {
+  test('counts toward the temporary ejection of that worker', () => {
     const rig = ready(2);
     let told = 0;
     rig.onEffect = (effect) => {
@@ -224,7 +224,7 @@ describe('an overload', () => {
     return { sent: sentAtMs.size, p95Ms: tookMs[Math.floor(tookMs.length * 0.95)] ?? 0 };
   }
 
-  test("sheds requests that waited too long, serves the rest in time, and ends when the load stops", () => {
+  test('sheds requests that waited too long, serves the rest in time, and ends when the load stops', () => {
     const rig = ready(1, { phi: { ...new MasterRig().settings.phi, thresholdRoute: 1e9, thresholdDead: 1e9 } });
     const { sent, p95Ms } = overload(rig, 20_000, { deadlineMs: 2_000 });
     const { done, shed } = rig.state.counters;
@@ -244,7 +244,7 @@ describe('an overload', () => {
     expect(rig.state.queue.readyCount.sync).toBe(0);
   });
 
-  test("sheds requests without a deadline only if configured to", () => {
+  test('sheds requests without a deadline only if configured to', () => {
     const settings = {
       phi: { ...new MasterRig().settings.phi, thresholdRoute: 1e9, thresholdDead: 1e9 },
       leaseMs: 1e9,

@@ -68,7 +68,7 @@ class ElasticRig extends MasterRig {
 }
 
 describe('standby', () => {
-  test("the first worker is promoted; the next warms up, becomes a standby and gets no tasks", () => {
+  test('the first worker is promoted; the next warms up, becomes a standby and gets no tasks', () => {
     const rig = new ElasticRig();
     rig.start(1, { warm: false });
     expect(rig.healths()).toEqual({ 'worker-1': 'ready' });
@@ -82,7 +82,7 @@ describe('standby', () => {
     expect(rig.takeOrders()).toMatchObject([{ link: 1 }]);
   });
 
-  test("the stand-by message is resent if a worker does not report its warm-up", () => {
+  test('the stand-by message is resent if a worker does not report its warm-up', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2, { warm: false });
@@ -104,7 +104,7 @@ describe('standby', () => {
     expect(rig.takeOrders()).toMatchObject([{ link: 2 }]);
   });
 
-  test("when a suspect worker recovers, one worker becomes the standby and none is removed", () => {
+  test('when a suspect worker recovers, one worker becomes the standby and none is removed', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -116,7 +116,7 @@ describe('standby', () => {
     expect(Object.values(rig.healths()).sort()).toEqual(['ready', 'standby']);
   });
 
-  test("a suspect standby that recovers is a standby again, not ready", () => {
+  test('a suspect standby that recovers is a standby again, not ready', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -130,8 +130,8 @@ describe('standby', () => {
   });
 });
 
-describe("scaling up and down", () => {
-  test("a load spike promotes the standby and raises the desired worker count", () => {
+describe('scaling up and down', () => {
+  test('a load spike promotes the standby and raises the desired worker count', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -161,7 +161,7 @@ describe("scaling up and down", () => {
     expect(second?.answeredMs).toBeGreaterThanOrEqual(100);
   });
 
-  test("after a sustained drop in load, workers are drained down to the minimum plus the standby", () => {
+  test('after a sustained drop in load, workers are drained down to the minimum plus the standby', () => {
     const rig = new ElasticRig({ shrinkAfterMs: 10_000 });
     for (let number = 1; number <= 5; number++) rig.start(number);
     rig.load(30, 12, 100);
@@ -174,7 +174,7 @@ describe("scaling up and down", () => {
     expect(left.filter((health) => health === 'left')).toHaveLength(3);
   });
 
-  test("a service time above the threshold is reported as unachievable, and neither scales up nor blocks scale-down", () => {
+  test('a service time above the threshold is reported as unachievable, and neither scales up nor blocks scale-down', () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, thresholdMs: 300 });
     const verdicts = new Set<string>();
     rig.onEffect = (effect) => {
@@ -191,7 +191,7 @@ describe("scaling up and down", () => {
     expect(rig.state.scaling.verdict).toBe('enough');
   });
 
-  test("no worker is drained while the panel is disconnected, because none could be started again", () => {
+  test('no worker is drained while the panel is disconnected, because none could be started again', () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, minimum: 3 });
     for (let number = 1; number <= 4; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { minimum: 1 } });
@@ -207,7 +207,7 @@ describe("scaling up and down", () => {
     expect(Object.values(rig.healths()).filter((health) => health === 'left')).toHaveLength(1);
   });
 
-  test("scale-down waits until the queue of accepted tasks is empty", () => {
+  test('scale-down waits until the queue of accepted tasks is empty', () => {
     const rig = new ElasticRig({ shrinkAfterMs: 5_000, minimum: 3, maximum: 3, standby: 0 });
     for (let number = 1; number <= 3; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 99, change: { minimum: 1 } });
@@ -229,7 +229,7 @@ describe("scaling up and down", () => {
     expect(rig.state.scaling.memory.desired).toBe(1);
   });
 
-  test("a draining worker keeps the lease of a long task", () => {
+  test('a draining worker keeps the lease of a long task', () => {
     const rig = new ElasticRig({ minimum: 2, standby: 0 });
     rig.start(1);
     rig.start(2);
@@ -240,7 +240,7 @@ describe("scaling up and down", () => {
     expect(rig.state.queue.leasedCount).toBe(2);
   });
 
-  test("a draining worker stays until its task is done, and the task is requeued if it dies", () => {
+  test('a draining worker stays until its task is done, and the task is requeued if it dies', () => {
     const rig = new ElasticRig({ minimum: 2, standby: 0 });
     rig.start(1);
     rig.start(2);
@@ -259,14 +259,14 @@ describe("scaling up and down", () => {
 });
 
 describe('settings', () => {
-  test("a minimum above the maximum is rejected, and nothing changes", () => {
+  test('a minimum above the maximum is rejected, and nothing changes', () => {
     const rig = new ElasticRig();
     rig.feed({ kind: 'set-autoscaler', request: 7, change: { minimum: 9, maximum: 3 } });
     expect(rig.responses.get(7)).toMatchObject({ kind: 'refused', code: 'bad-request' });
     expect(rig.state.settings.autoscaler).toMatchObject({ minimum: 1, maximum: 6 });
   });
 
-  test("new bounds apply immediately", () => {
+  test('new bounds apply immediately', () => {
     const rig = new ElasticRig({ minimum: 3 });
     for (let number = 1; number <= 4; number++) rig.start(number);
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { minimum: 1, maximum: 2 } });
@@ -275,7 +275,7 @@ describe('settings', () => {
     expect(rig.state.scaling.memory.desired).toBe(2);
   });
 
-  test("disabling the autoscaler promotes the standbys", () => {
+  test('disabling the autoscaler promotes the standbys', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -283,7 +283,7 @@ describe('settings', () => {
     expect(rig.healths()).toEqual({ 'worker-1': 'ready', 'worker-2': 'ready' });
   });
 
-  test("a standby that was disconnected when the autoscaler was disabled becomes ready on reconnecting", () => {
+  test('a standby that was disconnected when the autoscaler was disabled becomes ready on reconnecting', () => {
     const rig = new ElasticRig();
     rig.start(1);
     rig.start(2);
@@ -295,7 +295,7 @@ describe('settings', () => {
     expect(rig.healths()).toEqual({ 'worker-1': 'ready', 'worker-2': 'ready' });
   });
 
-  test("survive a restart, and workers rejoin in their previous roles", () => {
+  test('survive a restart, and workers rejoin in their previous roles', () => {
     const rig = new ElasticRig({ enabled: false });
     rig.feed({ kind: 'set-autoscaler', request: 1, change: { enabled: true, thresholdMs: 250, minimum: 2 } });
     rig.crash();
@@ -309,7 +309,7 @@ describe('settings', () => {
     expect(rig.state.scaling.memory.desired).toBe(3);
   });
 
-  test("an empty change emits no event and is not logged", () => {
+  test('an empty change emits no event and is not logged', () => {
     const rig = new ElasticRig();
     const { length } = rig.durable;
     rig.performed = [];
@@ -320,7 +320,7 @@ describe('settings', () => {
   });
 });
 
-test("the default maximum number of workers depends on memory, and is at least three", () => {
+test('the default maximum number of workers depends on memory, and is at least three', () => {
   const GIBIBYTE = 1024 ** 3;
   expect([0, 4, 16].map((gibibytes) => autoscalerDefaults(gibibytes * GIBIBYTE).maximum)).toEqual([3, 16, 64]);
 });

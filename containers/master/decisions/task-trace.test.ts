@@ -28,7 +28,7 @@ const leased = (atMs: number, worker: string, n: number): TaskHistoryEvent => ({
   token: [1, n],
 });
 
-test("the request, queue, attempt and execute spans form one tree", () => {
+test('the request, queue, attempt and execute spans form one tree', () => {
   const { spans, durationMs, outcome } = taskTrace(finished([leased(110, 'worker-1', 1)]), 'master', 'chance');
   expect([durationMs, outcome]).toEqual([50, 'ok']);
   expect(spans.map(({ name, node, startMs, endMs }) => [name, node, startMs, endMs])).toEqual([
@@ -42,13 +42,13 @@ test("the request, queue, attempt and execute spans form one tree", () => {
   expect(spans.filter(({ parent }) => parent === null || !ids.has(parent))).toEqual([spans[0]]);
 });
 
-test("the execute span uses the start time that the worker reported", () => {
+test('the execute span uses the start time that the worker reported', () => {
   const { spans } = taskTrace(finished([leased(110, 'worker-1', 1)], { startedAtMs: 112 }), 'master', 'chance');
   expect(spans[3]).toMatchObject({ startMs: 112, endMs: 132 });
   expect(spans[3]).not.toHaveProperty('centred');
 });
 
-test("each attempt has its own span, and a lost attempt notes the reason", () => {
+test('each attempt has its own span, and a lost attempt notes the reason', () => {
   const history: TaskHistoryEvent[] = [
     leased(110, 'worker-1', 1),
     { what: 'retried', atMs: 120, reason: 'its worker died', notBeforeMs: 125 },

@@ -22,7 +22,7 @@ function beating(rig: MasterRig, everyMs: number, from: number): () => void {
 test.each([
   [1_000, 5_000],
   [5_000, 250],
-])("changing the heartbeat interval from %i to %i ms causes no suspicion, but later silence does", (before, after) => {
+])('changing the heartbeat interval from %i to %i ms causes no suspicion, but later silence does', (before, after) => {
   const rig = ready();
   rig.feed({ kind: 'set-detector', request: 1, change: { heartbeatIntervalMs: before } });
   rig.advance(60_000, beating(rig, before, 1));
@@ -37,7 +37,7 @@ test.each([
   expect(rig.takeEvents()).toMatchObject([{ type: 'member-suspect', judged: { threshold: 8, pauseMs: 0 } }]);
 });
 
-test("new thresholds and pause apply immediately and survive a crash", () => {
+test('new thresholds and pause apply immediately and survive a crash', () => {
   const rig = ready();
   const change = { thresholdRoute: 1, thresholdDead: 2, pauseMs: 0, windowSize: 10 };
   rig.feed({ kind: 'set-detector', request: 1, change });
@@ -48,7 +48,7 @@ test("new thresholds and pause apply immediately and survive a crash", () => {
   expect(rig.state.settings.phi).toMatchObject({ thresholdRoute: 1, thresholdDead: 2, pauseMs: 0, windowSize: 10 });
 });
 
-test("the quit setting of line mode survives a crash, before and after a snapshot", () => {
+test('the quit setting of line mode survives a crash, before and after a snapshot', () => {
   const rig = new MasterRig(() => 0.5, { snapshotEvery: 1 });
   rig.boot();
   expect(rig.state.settings.lineMode).toEqual({ quitStops: false });

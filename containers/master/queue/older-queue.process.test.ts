@@ -11,7 +11,7 @@ import { QueueReplay } from './queue-replay.ts';
 import { defaultSettings } from './settings.ts';
 import { viewOf } from './task-row.ts';
 
-test.each(olderArchives)("%s: every task and batch is restored unchanged", async (archive) => {
+test.each(olderArchives)('%s: every task and batch is restored unchanged', async (archive) => {
   const { folder, answers } = unpackOlderData(archive);
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [queue = ''] = globSync('home/volumes/*/master/queue', { cwd: folder });

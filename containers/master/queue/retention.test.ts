@@ -30,7 +30,7 @@ function work(rig: MasterRig, failing: ReadonlySet<string> = new Set(), result =
 
 const longText = (mark: number, length = 10_000): string => String(mark).padEnd(length, '.');
 
-describe("beyond the retention limit", () => {
+describe('beyond the retention limit', () => {
   function flooded(): MasterRig {
     const rig = ready({ finishedMax: 5 });
     rig.submit(1, { id: 'bad' });
@@ -48,14 +48,14 @@ describe("beyond the retention limit", () => {
     return rig;
   }
 
-  test("a failed task is retained and can be redriven", () => {
+  test('a failed task is retained and can be redriven', () => {
     const rig = flooded();
     rig.feed({ kind: 'redrive', request: 90, preview: false, ids: ['bad'], filter: null });
     expect(rig.responses.get(90)).toMatchObject({ kind: 'redriven', count: 1, skipped: [] });
   });
 
   test.each(['live', 'after a crash', 'from a snapshot'])(
-    "a task resubmitted with the same id does not run again: %s",
+    'a task resubmitted with the same id does not run again: %s',
     (how) => {
       const rig = flooded();
       if (how === 'from a snapshot') {
@@ -76,7 +76,7 @@ describe("beyond the retention limit", () => {
     },
   );
 
-  test("a batch resubmitted with the same id does not run again", () => {
+  test('a batch resubmitted with the same id does not run again', () => {
     const rig = ready({ batchesMax: 2 });
     for (const [at, id] of ['first', 'second', 'third', 'fourth'].entries()) {
       const batch = { id, name: null, hash: `h${id}` };
@@ -92,7 +92,7 @@ describe("beyond the retention limit", () => {
   });
 });
 
-test("a task that is redriven repeatedly counts once toward the limit of failed tasks", () => {
+test('a task that is redriven repeatedly counts once toward the limit of failed tasks', () => {
   const rig = ready({ deadMax: 3 });
   const failing = new Set(['bad', 'worse']);
   for (const id of failing) rig.submit(1, { id });
@@ -106,7 +106,7 @@ test("a task that is redriven repeatedly counts once toward the limit of failed 
   expect([...rig.state.queue.rows.keys()]).toEqual(['bad', 'worse']);
 });
 
-test("abandoned requests do not accumulate in a stalled queue", () => {
+test('abandoned requests do not accumulate in a stalled queue', () => {
   const rig = new MasterRig();
   rig.boot();
   rig.submit(1, {}, { wait: true });
@@ -121,10 +121,10 @@ test("abandoned requests do not accumulate in a stalled queue", () => {
   expect(rig.takeOrders()).toMatchObject([{ task: 't1' }]);
 });
 
-describe("the memory limit for tasks", () => {
+describe('the memory limit for tasks', () => {
   const taskBytesMax = 200_000;
 
-  test("rejects tasks that do not fit, until finished tasks free memory", () => {
+  test('rejects tasks that do not fit, until finished tasks free memory', () => {
     const rig = new MasterRig(() => 0.5, { taskBytesMax });
     rig.boot();
     for (let request = 1; request <= 20; request++) rig.submit(request, { payload: longText(request) });
@@ -142,7 +142,7 @@ describe("the memory limit for tasks", () => {
     }
   });
 
-  test("shortens a page of large tasks, and the next page continues after it", () => {
+  test('shortens a page of large tasks, and the next page continues after it', () => {
     const rig = new MasterRig();
     rig.boot();
     for (let request = 1; request <= 30; request++) rig.submit(request, { payload: longText(request, 1_000_000) });
@@ -156,7 +156,7 @@ describe("the memory limit for tasks", () => {
     expect(ids).toEqual([...rows.keys()].toReversed());
   });
 
-  test("is not used up by failed tasks", () => {
+  test('is not used up by failed tasks', () => {
     const rig = ready({ taskBytesMax });
     for (let request = 1; request <= 40; request++) {
       rig.submit(request, { payload: longText(request) });
@@ -166,7 +166,7 @@ describe("the memory limit for tasks", () => {
     expect(rig.state.queue.rows.deadBytes).toBeGreaterThan(taskBytesMax / 4);
   });
 
-  test("holds during the replay of a larger log, and no unfinished task is lost", () => {
+  test('holds during the replay of a larger log, and no unfinished task is lost', () => {
     const before = new MasterRig();
     before.boot();
     for (let request = 1; request <= 50; request++) before.submit(request, { payload: longText(request) });
@@ -191,7 +191,7 @@ describe("the memory limit for tasks", () => {
   });
 });
 
-test("with low disk space, only synchronous requests are accepted, and finished tasks are evicted", () => {
+test('with low disk space, only synchronous requests are accepted, and finished tasks are evicted', () => {
   const rig = ready();
   for (let request = 1; request <= 8; request++) {
     rig.submit(request);

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { MasterRig } from '../master.testing.ts';
 import { WorkerQueues } from './worker-queues.ts';
 
-describe("worker queues", () => {
-  test("keep their order, drop removed tasks, and return all tasks on recall", () => {
+describe('worker queues', () => {
+  test('keep their order, drop removed tasks, and return all tasks on recall', () => {
     const lines = new WorkerQueues();
     for (const task of ['1', '2', '3', '4']) lines.add('a', task, 'back');
     lines.add('a', '0', 'front');
@@ -32,8 +32,8 @@ function answerOne(rig: MasterRig, order: ReturnType<MasterRig['takeOrders']>[nu
   rig.feed({ kind: 'results', link, node: `worker-${link}`, reply: 1, results: [result] });
 }
 
-describe("a policy that assigns tasks to busy workers", () => {
-  test("queues a request at its worker, which serves its queue in order", () => {
+describe('a policy that assigns tasks to busy workers', () => {
+  test('queues a request at its worker, which serves its queue in order', () => {
     const rig = ready('round-robin');
     for (let n = 1; n <= 6; n++) rig.submit(n, {}, { wait: true });
     const orders = rig.takeOrders();
@@ -81,7 +81,7 @@ describe("a policy that assigns tasks to busy workers", () => {
     expect(seen).toEqual(['t1', 't2', 't4', 't5', 'd1', 't6', 't7', 't8', 't9']);
   });
 
-  test("survives a crash", () => {
+  test('survives a crash', () => {
     const rig = ready('round-robin');
     rig.crash();
     expect(rig.state.settings.balancer.policy).toBe('round-robin');
@@ -90,7 +90,7 @@ describe("a policy that assigns tasks to busy workers", () => {
   });
 });
 
-test("a finished request explains the choice of its worker", () => {
+test('a finished request explains the choice of its worker', () => {
   const rig = ready('pull');
   rig.submit(1, {}, { wait: true });
   answerOne(rig, rig.takeOrders()[0]);

@@ -33,8 +33,8 @@ class Rig {
 
 const seeds = fc.integer({ min: 1, max: 10_000 });
 
-describe("CPU contention", () => {
-  test("is detected within ten seconds when twelve busy workers share three cores", () => {
+describe('CPU contention', () => {
+  test('is detected within ten seconds when twelve busy workers share three cores', () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const rig = new Rig(seed);
@@ -45,20 +45,20 @@ describe("CPU contention", () => {
     );
   });
 
-  test("is not detected when service time is the same at every load", () => {
+  test('is not detected when service time is the same at every load', () => {
     const rig = new Rig(1);
     for (const concurrency of [1, 2, 3, 5, 8, 12, 18, 30])
       expect(rig.run({ concurrency, meanMs: 100, seconds: 20 })).toBeNull();
   });
 
-  test("is not detected from too few tasks", () => {
+  test('is not detected from too few tasks', () => {
     const rig = new Rig(1);
     rig.run({ concurrency: 3, meanMs: 100, seconds: 20 });
     expect(rig.run({ concurrency: 12, meanMs: 400, seconds: 0.5 })).toBeNull();
   });
 });
 
-describe("a later attempt to scale up", () => {
+describe('a later attempt to scale up', () => {
   function bounded(): Rig {
     const rig = new Rig(7);
     rig.run({ concurrency: 4, meanMs: 100, seconds: 20 });
@@ -68,7 +68,7 @@ describe("a later attempt to scale up", () => {
     return rig;
   }
 
-  test("is rolled back if service time rises in proportion, and the wait before the next attempt doubles", () => {
+  test('is rolled back if service time rises in proportion, and the wait before the next attempt doubles', () => {
     const rig = bounded();
     expect(rig.run({ concurrency: 18, meanMs: 450, seconds: 60 })).toBe(12);
     expect(rig.contention.ceiling?.lastsMs).toBe(120_000);
@@ -76,7 +76,7 @@ describe("a later attempt to scale up", () => {
     expect(rig.run({ concurrency: 12, meanMs: 300, seconds: 20 })).toBe(18);
   });
 
-  test("is kept if service time does not rise, because the tasks had only become heavier", () => {
+  test('is kept if service time does not rise, because the tasks had only become heavier', () => {
     const rig = bounded();
     expect(rig.run({ concurrency: 18, meanMs: 300, seconds: 65 })).toBeNull();
     expect(rig.contention).toEqual(NO_CONTENTION);

@@ -52,7 +52,7 @@ async function told(isSo: (step: ExternalStep) => boolean): Promise<ExternalStep
 const send = (path: string, body: string, headers: Record<string, string> = {}, method = 'POST') =>
   fetch(`${cluster.url}${path}`, { method, headers, ...(method === 'POST' && { body }) });
 
-test("a calculator client is identified by its user agent, and its successes and failures are reported", async () => {
+test('a calculator client is identified by its user agent, and its successes and failures are reported', async () => {
   const headers = { 'User-Agent': 'python-requests/2.28.1 (of a test)' };
   const peer = '127.0.0.1 python-requests/2.28.1';
   const submitted = await send('/submit-task', '{"payload":"6 * 7"}', headers);
@@ -74,7 +74,7 @@ test("a calculator client is identified by its user agent, and its successes and
   expect(await told(({ code }) => code === 'not-found')).toMatchObject({ peer, step: 'outcome', ok: false });
 });
 
-test("load tests and the panel are not reported as external programs", async () => {
+test('load tests and the panel are not reported as external programs', async () => {
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'load/1', [LOAD_HEADER]: '1' });
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'orrery' });
   await send('/submit-task', '{"payload":"1"}', { 'User-Agent': 'last/1' });
@@ -96,7 +96,7 @@ test.each([
   ['/compute', '{}', 404, 'calculator', 'submit', /^POST \/compute does not exist/],
   ['/send_command', '{}', 405, 'pulling', 'command', /^POST \/send_command instead of GET \/send_command$/],
 ])(
-  "%s %s is rejected with %i, and reported as a step of its protocol",
+  '%s %s is rejected with %i, and reported as a step of its protocol',
   async (path, body, status, external, step, reason) => {
     const agent = `shape${path.replaceAll('/', '-')}`;
     expect((await send(path, body, { 'User-Agent': agent })).status).toBe(status);

@@ -17,7 +17,7 @@ function desk() {
 }
 
 describe('open requests', () => {
-  test("time out at their limits, in whatever order the limits were set", () => {
+  test('time out at their limits, in whatever order the limits were set', () => {
     const { clock, late, requests, ask } = desk();
     const [slow, quick, never] = [ask('slow'), ask('quick'), ask('never')];
     requests.limit(slow, 5_000);
@@ -33,7 +33,7 @@ describe('open requests', () => {
     expect(late).toEqual([quick, slow]);
   });
 
-  test("do not time out once answered or dropped, while the others still do", () => {
+  test('do not time out once answered or dropped, while the others still do', () => {
     const { clock, late, heard, requests, ask } = desk();
     const [answered, dropped, open] = [ask('a'), ask('b'), ask('c')];
     for (const request of [answered, dropped, open]) requests.limit(request, 100 + request);
@@ -46,7 +46,7 @@ describe('open requests', () => {
     expect(heard).toEqual(['a set']);
   });
 
-  test("are all notified of a failure", () => {
+  test('are all notified of a failure', () => {
     const { clock, late, heard, requests, ask } = desk();
     requests.limit(ask('a'), 100);
     ask('b');

@@ -36,7 +36,7 @@ describe('patterns', { tags: ['slow'] }, () => {
 test.each([
   { rate: 20, serviceMs: 30, thresholdMs: 100, shrinkAfterMs: 10_000 },
   { rate: 80, serviceMs: 60, thresholdMs: 200, shrinkAfterMs: 2_000 },
-])("tight settings do not cause flapping: %j", { tags: ['slow'] }, ({ rate, serviceMs, ...autoscaler }) => {
+])('tight settings do not cause flapping: %j', { tags: ['slow'] }, ({ rate, serviceMs, ...autoscaler }) => {
   const options = { serviceMs, startMs: 500, seconds: 300, rateAt: () => rate };
   const world = ran({ ...options, seed: 1, autoscaler: { maximum: 40, ...autoscaler } });
   expect(scoreOf(world).flipsPerMinute).toBeLessThanOrEqual(1.5);
@@ -44,7 +44,7 @@ test.each([
   expect(Math.max(...world.decisions.map(({ to }) => to))).toBeLessThanOrEqual(3 * busy + 4);
 });
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])("workers die, the master restarts, the panel is down: seed %i", (seed) => {
+test.each([1, 2, 3, 4, 5, 6, 7, 8])('workers die, the master restarts, the panel is down: seed %i', (seed) => {
   const random = createRandom(`faults ${seed}`);
   const times = (count: number): number[] => Array.from({ length: count }, () => random.between(5, 110));
   const fromS = random.between(10, 80);
@@ -85,13 +85,13 @@ describe('service times that rise with the number of workers', () => {
   });
 });
 
-test("equal seeds give equal runs", () => {
+test('equal seeds give equal runs', () => {
   const once = () => ran({ seed: 5, seconds: 60, rateAt: (s) => (s < 20 ? 10 : 60) }).decisions;
   expect(once()).toEqual(once());
   expect(once()).not.toEqual(ran({ seed: 6, seconds: 60, rateAt: (s) => (s < 20 ? 10 : 60) }).decisions);
 });
 
-describe("the checker detects", () => {
+describe('the checker detects', () => {
   const options = { seed: 1, seconds: 40, rateAt: () => 30 };
 
   test('workers beyond the maximum', () => {

@@ -74,7 +74,7 @@ test.each(names.filter((name) => name !== 'dns'))('%s is recognized by a request
   expect(recognize(request, 0, request.length)).toBe(name);
 });
 
-test("decoders tolerate packets that are truncated, joined, corrupted or missing", () => {
+test('decoders tolerate packets that are truncated, joined, corrupted or missing', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 30 }), (steps) => {
       const decoders = names.map((name) => PROTOCOLS[name].decoder());
@@ -97,7 +97,7 @@ test("decoders tolerate packets that are truncated, joined, corrupted or missing
   );
 });
 
-test("Redis: arrays nested as deeply as a packet allows are one response", () => {
+test('Redis: arrays nested as deeply as a packet allows are one response', () => {
   const { response } = PROTOCOLS.redis.decoder();
   const deep = bytes('*1\r\n'.repeat(16_000));
   expect(response(deep, 0, deep.length)).toMatchObject({ count: 1 });
@@ -113,7 +113,7 @@ const REQUESTS_MADE = 10_000;
 /** Keeping an entry per request would exceed this. */
 const KEPT_BYTES_MAX = 1_000_000;
 
-test.each(names)("%s: unanswered requests do not leak memory", (name) => {
+test.each(names)('%s: unanswered requests do not leak memory', (name) => {
   const decoder = PROTOCOLS[name].decoder();
   const before = usedBytes();
   for (let index = 1; index <= REQUESTS_MADE; index += 1) feed(decoder, bytes(REQUESTS[name](index)), true, 0);

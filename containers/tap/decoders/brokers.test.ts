@@ -25,7 +25,7 @@ const mongo = (id: number, responseTo: number, fields: string, flags = 0) => {
   return `${i32(content.length + 16)}${i32(id)}${i32(responseTo)}${i32(2013)}${content}`;
 };
 
-test("MongoDB: commands are named with their collections, and failures are detected", () => {
+test('MongoDB: commands are named with their collections, and failures are detected', () => {
   const { ask, hear } = talk(mongodb.decoder());
   const find = mongo(7, 0, text('find', 'orders') + text('$db', 'shop'));
   const ping = mongo(8, 0, int('ping', 1));
@@ -45,7 +45,7 @@ test("MongoDB: commands are named with their collections, and failures are detec
   ]);
 });
 
-test("MongoDB: driver housekeeping is not a request, but a failed login is an error", () => {
+test('MongoDB: driver housekeeping is not a request, but a failed login is an error', () => {
   const { ask, tell } = talk(mongodb.decoder());
   expect(ask(mongo(1, 0, int('hello', 1)))).toBe('ignore');
   expect(ask(mongo(2, 0, int('saslStart', 1)))).toBe('ignore');
@@ -53,7 +53,7 @@ test("MongoDB: driver housekeeping is not a request, but a failed login is an er
   expect(tell(mongo(4, 2, ok(0)))).toMatchObject({ errors: 1 });
 });
 
-test("MongoDB: getMore is timed on an ordinary cursor, but not on a change stream", () => {
+test('MongoDB: getMore is timed on an ordinary cursor, but not on a change stream', () => {
   const more = (id: number) => mongo(id, 0, `\x12getMore\0${i32(5)}${i32(0)}${text('collection', 'orders')}`);
   const batch = (id: number, rest: string) =>
     mongo(id + 1, id, `\x03cursor\0${document(`\x04nextBatch\0${document('')}${rest}`)}${ok(1)}`);
@@ -79,7 +79,7 @@ const packet = (first: number, content: string) => `${String.fromCharCode(first,
 const publish = (quality: 0 | 1, topic: string, id = '') =>
   packet(0x30 + quality * 2, `\0${String.fromCharCode(topic.length)}${topic}${id}17`);
 
-test("MQTT: messages in both directions are named by topic, and rejections are errors", () => {
+test('MQTT: messages in both directions are named by topic, and rejections are errors', () => {
   const { ask, hear, tell } = talk(mqtt.decoder());
   expect(ask(packet(0x10, '\0\x04MQTT\x04\x02\0\x3c\0\0') + packet(0xc0, ''))).toBe('ignore');
   expect(
@@ -99,7 +99,7 @@ test("MQTT: messages in both directions are named by topic, and rejections are e
   expect(tell(packet(0x20, '\0\x05'))).toMatchObject({ errors: 1 });
 });
 
-test("NATS: messages are named by subject, replies match their requests, and errors are counted", () => {
+test('NATS: messages are named by subject, replies match their requests, and errors are counted', () => {
   const { ask, hear, tell } = talk(nats.decoder());
   expect(ask('CONNECT {"verbose":false}\r\nSUB _INBOX.a.* 1\r\nPING\r\n')).toBe('ignore');
   expect(
@@ -129,7 +129,7 @@ test.each([
   ['PUB orders 5\r\nhello there', null],
   ['PING\r\n', null],
   ['SUB orders 1\r\n', null],
-])("%j is detected as %s", (said, protocol) => expect(recognize(bytes(said), 0, said.length)).toBe(protocol));
+])('%j is detected as %s', (said, protocol) => expect(recognize(bytes(said), 0, said.length)).toBe(protocol));
 
 test('a negative length is not a frame', () => {
   expect(talk(nats.decoder()).ask('PUB a -13\r\n')).toBeNull();

@@ -39,7 +39,7 @@ test('HTTP: requests and statuses', () => {
     expect(whole(http.decoder().response, text)).toBeNull();
 });
 
-test("Redis: single and pipelined commands, and errors", () => {
+test('Redis: single and pipelined commands, and errors', () => {
   const get = '*2\r\n$3\r\nget\r\n$1\r\na\r\n';
   expect(whole(redis.decoder().request, get)).toEqual({ count: 1, isTimed: true, commands: ['GET'] });
   const set = '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n';
@@ -53,7 +53,7 @@ test("Redis: single and pipelined commands, and errors", () => {
   });
 });
 
-test("Redis: uncaptured commands are estimated, and a long value counts once", () => {
+test('Redis: uncaptured commands are estimated, and a long value counts once', () => {
   const get = bytes('*2\r\n$3\r\nGET\r\n$2\r\nab\r\n');
   const captured = new Uint8Array(get.length * 9.5).map((_, index) => get[index % get.length] ?? 0);
   expect(redis.decoder().request(captured, 0, captured.length, get.length * 100)).toMatchObject({ count: 100 });
@@ -66,14 +66,14 @@ test("Redis: uncaptured commands are estimated, and a long value counts once", (
   });
 });
 
-test("Redis: module commands are named, and redirects and NOSCRIPT are not errors", () => {
+test('Redis: module commands are named, and redirects and NOSCRIPT are not errors', () => {
   const { request, response } = redis.decoder();
   expect(whole(request, '*3\r\n$8\r\nJSON.SET\r\n$1\r\na\r\n$1\r\n1\r\n')).toMatchObject({ commands: ['JSON.SET'] });
   const said = ['-MOVED 3999 10.0.0.3:6379', '-ASK 3999 10.0.0.3:6379', '-NOSCRIPT No matching script.', '-OOM full'];
   expect(said.map((text) => whole(response, `${text}\r\n`)?.errors)).toEqual([0, 0, 0, 1]);
 });
 
-test("Redis: pushed messages are not responses", () => {
+test('Redis: pushed messages are not responses', () => {
   const { request, response, unsolicited } = redis.decoder();
   whole(request, '*2\r\n$3\r\nGET\r\n$1\r\na\r\n');
   const [invalidated, value] = ['>2\r\n$10\r\ninvalidate\r\n*1\r\n$1\r\na\r\n', '$1\r\n1\r\n'];
@@ -88,13 +88,13 @@ test("Redis: pushed messages are not responses", () => {
   });
 });
 
-test("Redis: blocking commands are not timed", () => {
+test('Redis: blocking commands are not timed', () => {
   expect(whole(redis.decoder().request, '*3\r\n$5\r\nblpop\r\n$4\r\njobs\r\n$1\r\n0\r\n')).toMatchObject({
     isTimed: false,
   });
 });
 
-test("RabbitMQ: replies and publisher confirms match their requests, and broker rejections are errors", () => {
+test('RabbitMQ: replies and publisher confirms match their requests, and broker rejections are errors', () => {
   const frame = (kind: number, content: string) =>
     `${String.fromCharCode(kind, 0, 1, 0, 0, 0, content.length)}${content}\xce`;
   const method = (group: number, number: number, content = '') =>
@@ -148,7 +148,7 @@ test('AMQP 1.0: two sessions may use the same delivery id, and the server may re
   ]);
 });
 
-test("DNS: the queried name, and whether it resolved", () => {
+test('DNS: the queried name, and whether it resolved', () => {
   const said = (flags: string, type: string) => `id${flags}\0\x01\0\0\0\0\0\0\x04Web1\x05local\0\0${type}\0\x01`;
   const { request, response } = dns.decoder();
   expect(whole(request, said('\x01\0', '\x01'))).toEqual({ count: 1, isTimed: true });
@@ -160,7 +160,7 @@ test("DNS: the queried name, and whether it resolved", () => {
   for (const text of [said('\x01\0', '\x01'), said('\x81\x83', '\x0c')]) expect(whole(lookupIn, text)).toBeNull();
 });
 
-test("PostgreSQL: simple and prepared queries, logins and errors", () => {
+test('PostgreSQL: simple and prepared queries, logins and errors', () => {
   expect(whole(postgres.decoder().request, message('Q', ' select 1\0'))).toEqual({
     isPreparation: false,
     queries: [{ name: 'SELECT' }],
@@ -193,7 +193,7 @@ const packet = (number: number, content: string) => `${String.fromCharCode(conte
 const logIn = packet(1, `\xce\xf3\xba\0\0\0\0\0\xe0${'\0'.repeat(19)}\x08\0\0\0root\0`);
 const execute = packet(0, '\x17\x01\0\0\0\0\x01\0\0\0\0\x01');
 
-test("MySQL: plain and prepared queries, logins and errors", () => {
+test('MySQL: plain and prepared queries, logins and errors', () => {
   const [query, close] = [packet(0, '\x03select 1'), packet(0, '\x19\x01\0\0\0')];
   expect(whole(mysql.decoder().request, query)).toEqual({
     isPreparation: false,
@@ -213,7 +213,7 @@ test("MySQL: plain and prepared queries, logins and errors", () => {
   expect(whole(mysql.decoder().response, row)).toBeNull();
 });
 
-test("MySQL: a query is named correctly after the attributes that mysql2 sends", () => {
+test('MySQL: a query is named correctly after the attributes that mysql2 sends', () => {
   const trace = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
   const attributes = `\x02\x01\0\x01\xfd\0\x0btraceparent\x05\0\x01n7${trace}\0\0\0\0\0\0\x1c@`;
   for (const before of ['\0\x01', attributes, '\n  '])
@@ -227,7 +227,7 @@ const toKafka = (call: number, version: number, number: number, content = '') =>
   `\0\0\0${String.fromCharCode(13 + content.length, 0, call, 0, version, 0, 0, 0, number, 0, 3)}app${content}`;
 const fromKafka = (number: number) => `\0\0\0\x08\0\0\0${String.fromCharCode(number)}\0\0\0\0`;
 
-test("Kafka: correlation ids, untimed fetches, and Produce without acks", () => {
+test('Kafka: correlation ids, untimed fetches, and Produce without acks', () => {
   const [metadata, fetch] = [toKafka(3, 2, 7), toKafka(1, 11, 8)];
   expect(whole(kafka.decoder().request, metadata)).toMatchObject({
     count: 1,
@@ -284,9 +284,9 @@ test.each([
   ['OPTIONS * HTTP/1.1\r\n', 'http'],
   ['PROPFIND /files HTTP/1.1\r\n', 'http'],
   ['CONNECT db:5432 HTTP/1.1\r\n', 'http'],
-])("%j is detected as %s", (text, protocol) => expect(whole(recognize, text)).toBe(protocol));
+])('%j is detected as %s', (text, protocol) => expect(whole(recognize, text)).toBe(protocol));
 
-test("no decoder throws on arbitrary bytes", () => {
+test('no decoder throws on arbitrary bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.nat(400), fc.nat(400), (content, start, length) => {
       const end = Math.min(content.length, start + length);

@@ -21,7 +21,7 @@ function expectedResponses() {
   return { ask, hear, errorOf, ...rest };
 }
 
-test("requests are identified by stream id, and a gap in the ids shows how many were missed", () => {
+test('requests are identified by stream id, and a gap in the ids shows how many were missed', () => {
   const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
   const [settings, data] = [frame2(4, 0, 0, ''), frame2(0, 1, 3, 'hello')];
   const { request, response } = http2.decoder();
@@ -40,7 +40,7 @@ test("requests are identified by stream id, and a gap in the ids shows how many 
   expect(ask(call(5))).toBe('ignore');
 });
 
-test("a request is named by its method and path, in any HPACK encoding", () => {
+test('a request is named by its method and path, in any HPACK encoding', () => {
   const { request } = http2.decoder();
   const named = (stream: number, headers: string) => {
     const seen = request(bytes(frame2(1, 4, stream, headers)), 0, headers.length + 9);
@@ -64,7 +64,7 @@ test("a response's status determines failure, in any HPACK encoding", () => {
   expect(statuses.map((status) => errorOf(status))).toEqual([false, true, true, true, false]);
 });
 
-test("an indexed status is recovered after the capture missed table insertions", () => {
+test('an indexed status is recovered after the capture missed table insertions', () => {
   const { errorOf } = expectedResponses();
   const short = '\x40\x01a\x01b';
   const long = `\x40\x04long\x7f\x81\x01${'x'.repeat(256)}`;
@@ -74,7 +74,7 @@ test("an indexed status is recovered after the capture missed table insertions",
   expect(errorOf('\xc0')).toBe(true);
 });
 
-test("a response that uses table entries from before the capture is unclear, unless it visibly succeeds", () => {
+test('a response that uses table entries from before the capture is unclear, unless it visibly succeeds', () => {
   const { ask, hear, errorOf } = expectedResponses();
   // Possibly a 503; then a gRPC call that fails immediately.
   expect(errorOf('\xf0')).toBe('unclear');
@@ -104,7 +104,7 @@ class Server {
   }
 }
 
-test("no failure is missed, wherever header blocks and segments are split", () => {
+test('no failure is missed, wherever header blocks and segments are split', () => {
   const lengths = fc.infiniteStream(fc.integer({ min: 1, max: 90 }));
   fc.assert(
     fc.property(

@@ -106,7 +106,7 @@ test.each<Layout>([
   [14, 3, classic, codeOnly],
   [14, 5, compact, codeOnly],
   [68, 0, compact, codeOnly],
-])("API key %i, version %i: an error code is a failure, unless it is benign", (apiKey, version, types, content) => {
+])('API key %i, version %i: an error code is a failure, unless it is benign', (apiKey, version, types, content) => {
   const { request, response } = kafka.decoder();
   const isError = (code: number): boolean | undefined => {
     // No transactional id; acks=all.

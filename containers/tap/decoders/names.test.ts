@@ -24,7 +24,7 @@ test.each([
   ['/static/index.html', '/static/index.html'],
 ])('%s is shown as %s', (path, shown) => expect(requestName('GET', path)).toBe(`GET ${shown}`));
 
-test("topics and channels are masked like paths", () => {
+test('topics and channels are masked like paths', () => {
   expect(subject('users.ada.logged_in', '.')).toBe('users.*.logged_in');
   expect(subject('session:abcdef:events', ':')).toBe('session:*:events');
   expect(subject('chat:users.ada/typing', ':')).toBe('chat:users.*/typing');

@@ -27,7 +27,7 @@ test.each([
   expect(new Query(bytes(query), query.includes('`') ? 'mysql' : 'postgres').name).toBe(name),
 );
 
-test("PostgreSQL: a prepared query keeps its name on every execution", () => {
+test('PostgreSQL: a prepared query keeps its name on every execution', () => {
   const message = (kind: string, content = '') => `${kind}\0\0\0${String.fromCharCode(content.length + 4)}${content}`;
   const run = (name: string) => message('B', `\0${name}\0\0\0`) + message('E', '\0\0\0\0\0');
   const decoder = postgres.decoder();
@@ -36,7 +36,7 @@ test("PostgreSQL: a prepared query keeps its name on every execution", () => {
   expect(commandsOf(decoder, run('s1') + run('older') + message('S'))).toEqual(['SELECT users', '?']);
 });
 
-test("MySQL: a prepared query keeps its name on every execution", () => {
+test('MySQL: a prepared query keeps its name on every execution', () => {
   const packet = (number: number, content: string) => `${String.fromCharCode(content.length, 0, 0, number)}${content}`;
   const decoder = mysql.decoder();
   const run = packet(0, '\x17\x07\0\0\0\0\x01\0\0\0');

@@ -69,7 +69,7 @@ test("MongoDB's compressed commands have names, and a link without oplog traffic
 });
 
 test.each([100, 400])(
-  "MongoDB heartbeats every %i ms, as in an election, do not make the normal 2 s heartbeats look late",
+  'MongoDB heartbeats every %i ms, as in an election, do not make the normal 2 s heartbeats look late',
   (fastMs) => {
     const exchange = recorded('mongodb-secondary')
       .filter(([connection]) => connection === 13)

@@ -23,7 +23,7 @@ function context() {
   return { given, asked };
 }
 
-test("every task kind of the protocol is implemented", () => {
+test('every task kind of the protocol is implemented', () => {
   expect([...KIND_NAMES].sort()).toEqual([...TASK_KINDS].sort());
 });
 
@@ -63,7 +63,7 @@ describe('work', () => {
     ...change,
   });
 
-  test("sleeps or burns CPU, and returns the duration", async () => {
+  test('sleeps or burns CPU, and returns the duration', async () => {
     const { given, asked } = context();
     expect(await runKind('work', payload({}), given)).toEqual({ ok: true, result: 100 });
     await runKind('work', payload({ as: 'cpu' }), given);
@@ -73,7 +73,7 @@ describe('work', () => {
     ]);
   });
 
-  test.each(['constant', 'exponential', 'bimodal'] as const)("%s has the requested mean", (distribution) => {
+  test.each(['constant', 'exponential', 'bimodal'] as const)('%s has the requested mean', (distribution) => {
     const random = createRandom(7).next;
     let sum = 0;
     for (let n = 0; n < 50_000; n++) sum += drawServiceMs(payload({ distribution }), random);
@@ -82,7 +82,7 @@ describe('work', () => {
   });
 });
 
-test("an exception is a retryable failure, and an unknown kind is a permanent one", async () => {
+test('an exception is a retryable failure, and an unknown kind is a permanent one', async () => {
   const { given } = context();
   const broken: KindContext = { ...given, sleep: () => Promise.reject(new Error('broke')) };
   const payload: WorkPayload = { serviceMs: 1, distribution: 'constant', as: 'sleep' };

@@ -71,7 +71,7 @@ describe('open-meteo', () => {
     ['東京', 'Tokyo', 'tokyo'],
     ['Warszawa, US', 'Warszawa', 'warszawa'],
     ['Roma, Texas', 'Roma', 'roma'],
-  ])("%s resolves to %s, with the slug of its English name", async (typed, city, slug) => {
+  ])('%s resolves to %s, with the slug of its English name', async (typed, city, slug) => {
     expect(reading(await lookUp({ city: typed }))).toMatchObject({ city, slug });
   });
 
@@ -80,7 +80,7 @@ describe('open-meteo', () => {
     expect(service.asked).toHaveLength(2);
   });
 
-  test("an invalid value becomes null", async () => {
+  test('an invalid value becomes null', async () => {
     service.odd = { weather_code: 3.5, relative_humidity_2m: 'wet' };
     expect(reading(await lookUp({ city: 'Paris' }))).toMatchObject({ weather_code: null, humidity_percent: null });
   });
@@ -96,24 +96,24 @@ describe('open-meteo', () => {
     },
   );
 
-  test("an ambiguous name resolves to the most populous city and lists the candidates", async () => {
+  test('an ambiguous name resolves to the most populous city and lists the candidates', async () => {
     const { country_code, candidates } = reading(await lookUp({ city: 'Paris' }));
     expect(country_code).toBe('FR');
     expect(candidates?.map(({ region }) => region)).toEqual(['Île-de-France', 'Texas', 'Ontario']);
   });
 
-  test("a country narrows the search, even after a comma or in another language", async () => {
+  test('a country narrows the search, even after a comma or in another language', async () => {
     expect(reading(await lookUp({ city: 'Paris', country: 'Canadá' }))).toMatchObject({ region: 'Ontario' });
     expect(reading(await lookUp({ city: 'Paris, US' }))).toMatchObject({ region: 'Texas', slug: 'paris-us-texas' });
   });
 
-  test("coordinates alone need no geocoding request", async () => {
+  test('coordinates alone need no geocoding request', async () => {
     const found = reading(await lookUp({ latitude: -33.9, longitude: 18.4 }));
     expect(found).toMatchObject({ city: '-33.90,18.40', slug: '-33.90,18.40', latitude: -33.9 });
     expect(service.asked).toHaveLength(1);
   });
 
-  test("an unknown city fails without a retry", async () => {
+  test('an unknown city fails without a retry', async () => {
     expect(await lookUp({ city: 'Nowhereville', country: 'France' })).toEqual({
       ok: false,
       error: 'unknown-city: Nowhereville, France',
@@ -136,12 +136,12 @@ describe('open-meteo', () => {
     expect(await lookUp({ city: 'Paris' })).toEqual({ ok: false, error: expect.stringMatching(error), retry: false });
   });
 
-  test("a request to a busy service is retried", async () => {
+  test('a request to a busy service is retried', async () => {
     service.busyTimes = 1;
     expect((await lookUp({ city: 'Lima' })).ok).toBe(true);
   });
 
-  test("a slow response succeeds, and a missing one times out", async () => {
+  test('a slow response succeeds, and a missing one times out', async () => {
     service.behaviour = 'slow';
     expect((await lookUp({ city: 'Lima' })).ok).toBe(true);
     service.behaviour = 'silent';
@@ -150,7 +150,7 @@ describe('open-meteo', () => {
     });
   });
 
-  test("a refused connection and an aborted task both fail the lookup", async () => {
+  test('a refused connection and an aborted task both fail the lookup', async () => {
     expect(await lookUp({ city: 'Lima' }, 'http://127.0.0.1:1')).toMatchObject({
       error: expect.stringMatching(/^source-down: 127\.0\.0\.1:1 cannot be reached \(ECONNREFUSED\)/),
     });
@@ -162,7 +162,7 @@ describe('open-meteo', () => {
   });
 });
 
-test("a proxy is used, except for hosts in no_proxy", async () => {
+test('a proxy is used, except for hosts in no_proxy', async () => {
   const proxied: (string | undefined)[] = [];
   const proxy = createServer((request, response) => {
     proxied.push(request.url);
@@ -181,8 +181,8 @@ test("a proxy is used, except for hosts in no_proxy", async () => {
   }
 });
 
-describe("the demo source", () => {
-  test("sends no request, and labels its readings as demo data", async () => {
+describe('the demo source', () => {
+  test('sends no request, and labels its readings as demo data', async () => {
     const found = reading(await lookUp({ source: 'demo', city: '東京' }));
     expect(found).toMatchObject({ city: 'Tokyo', source: 'demo', observed_at: '2026-06-01T12:00:30Z', slug: 'tokyo' });
     expect(service.asked).toEqual([]);

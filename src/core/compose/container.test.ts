@@ -46,7 +46,7 @@ function seen(...containers: (ProjectContainer & { asked?: 'kill' | 'stop' })[])
   return { state: node?.state, cause: node?.tombstone?.cause, trouble: node?.trouble?.code, told };
 }
 
-test("nodes get unique names from their service and replica number", () => {
+test('nodes get unique names from their service and replica number', () => {
   const containers = [
     container({ number: 2 }),
     container(),
@@ -79,11 +79,11 @@ describe('a container', () => {
   const running = container();
   const exited = (exitCode: number) => container({ state: 'exited', exitCode, finishedAtMs: START + 60_000 });
 
-  test("that is running is ready", () => {
+  test('that is running is ready', () => {
     expect(seen(running)).toMatchObject({ state: 'ready', cause: undefined });
   });
 
-  test("that is unchanged emits no events", () => {
+  test('that is unchanged emits no events', () => {
     const told = seen(running).told.length;
     expect(seen(running, running).told).toHaveLength(told);
   });
@@ -94,11 +94,11 @@ describe('a container', () => {
     ['ran to completion', exited(0), 'finished'],
     ['exited with 0 but always restarts', { ...exited(0), alwaysRestarts: true }, 'stopped'],
     ['failed', exited(1), 'crashed'],
-  ])("that %s is dead with the matching cause", (_, end, cause) => {
+  ])('that %s is dead with the matching cause', (_, end, cause) => {
     expect(seen(running, end)).toMatchObject({ state: 'dead', cause });
   });
 
-  test("that was running before the project was opened is marked as found", () => {
+  test('that was running before the project was opened is marked as found', () => {
     const told = containerEvents('web', null, running, null, START + 60_000, START + 50_000);
     expect(told.map((body) => ['found' in body, body.type])).toEqual([
       [true, 'node-wanted'],
@@ -110,7 +110,7 @@ describe('a container', () => {
     expect(containerEvents('web', null, running, null, START, START - 1).some((body) => 'found' in body)).toBe(false);
   });
 
-  test("exits as out-of-memory only if its main process was OOM-killed", () => {
+  test('exits as out-of-memory only if its main process was OOM-killed', () => {
     const child = container({ outOfMemory: true });
     expect(seen(running, { ...exited(137), outOfMemory: true })).toMatchObject({ cause: 'out-of-memory' });
     expect(seen(running, child)).toMatchObject({ state: 'ready', trouble: 'out-of-memory' });
@@ -118,11 +118,11 @@ describe('a container', () => {
     expect(seen(running, child, { ...exited(0), outOfMemory: true })).toMatchObject({ cause: 'finished' });
   });
 
-  test("that exited before it was first observed is dead", () => {
+  test('that exited before it was first observed is dead', () => {
     expect(seen(exited(1))).toMatchObject({ state: 'dead', cause: 'crashed' });
   });
 
-  test("that restarted between two polls emits both the exit and the start", () => {
+  test('that restarted between two polls emits both the exit and the start', () => {
     const again = container({ startedAtMs: START + 300_000 });
     const { state, told } = seen(running, again);
     expect(containerEvents('web', running, again, null, START)[0]).toMatchObject({ cause: 'unknown' });
@@ -130,7 +130,7 @@ describe('a container', () => {
     expect(told.slice(-4)).toEqual(['node-exited', 'node-launched', 'node-started', 'node-ready']);
   });
 
-  test("that Compose replaced exits as removed", () => {
+  test('that Compose replaced exits as removed', () => {
     const replaced = container({ id: 'new', state: 'created', startedAtMs: 0 });
     const before = container();
     expect(containerEvents('web', before, replaced, null, START)).toContainEqual(
@@ -139,7 +139,7 @@ describe('a container', () => {
     expect(seen(before, replaced, container({ id: 'new', startedAtMs: START + 1 }))).toMatchObject({ state: 'ready' });
   });
 
-  test("that failed to start is dead until it starts", () => {
+  test('that failed to start is dead until it starts', () => {
     const created = container({ state: 'created', startedAtMs: 0 });
     const unable = { ...created, exitCode: 127 };
     expect(seen(created).state).toBe('wanted');
@@ -148,14 +148,14 @@ describe('a container', () => {
     expect(seen(created, unable, running).state).toBe('ready');
   });
 
-  test("in a restart loop is reported as a problem", () => {
+  test('in a restart loop is reported as a problem', () => {
     expect(seen({ ...running, restarts: 3 })).toMatchObject({ trouble: 'restarting' });
     const fallen = container({ state: 'exited', exitCode: 3, restarts: 4 });
     const again = container({ startedAtMs: START + 1, restarts: 4 });
     expect(seen(running, fallen, again)).toMatchObject({ state: 'ready', trouble: 'restarting' });
   });
 
-  test("that restarted long ago is not reported as a problem", () => {
+  test('that restarted long ago is not reported as a problem', () => {
     const restarted = container({ startedAtMs: START - 3_600_000, restarts: 1 });
     expect(seen(restarted, restarted)).toMatchObject({ state: 'ready', trouble: undefined });
   });
@@ -172,7 +172,7 @@ describe('a container', () => {
     expect(seen(well, unwell, well).state).toBe('ready');
   });
 
-  test("can be paused and resumed", () => {
+  test('can be paused and resumed', () => {
     const paused = container({ state: 'paused' });
     expect(seen(running, paused).state).toBe('paused');
     expect(seen(running, paused, running).state).toBe('ready');
@@ -183,7 +183,7 @@ test.each([
   ['created', container({ state: 'created', startedAtMs: 0 })],
   ['replaced', container({ id: 'earlier', state: 'exited', exitCode: 0 })],
   ['run before', container({ state: 'exited', exitCode: 0 })],
-])("a job that starts and crashes between two refreshes is reported as crashed: %s", (_, before) => {
+])('a job that starts and crashes between two refreshes is reported as crashed: %s', (_, before) => {
   const crashed = container({ state: 'exited', exitCode: 4, startedAtMs: START + 1_000 });
   expect(seen(before, crashed).cause).toBe('crashed');
 });

@@ -17,7 +17,7 @@ const awaited = (bodies: readonly JournalBody[]): string[] => {
   return awaitedServices(web, nodes);
 };
 
-test("a service waits for the dependencies whose condition is not met yet", () => {
+test('a service waits for the dependencies whose condition is not met yet', () => {
   const all = [
     ...created('store'),
     ...created('job'),

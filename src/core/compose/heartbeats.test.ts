@@ -3,12 +3,12 @@ import { heartbeatEvents, heartbeatsAt, type Heartbeats } from './heartbeats.ts'
 
 const SEEN = { from: 'caller', everyMs: 1_000, lastMs: 10_000 } as const;
 
-test("heartbeats count as missing after several intervals, not after one late beat", () => {
+test('heartbeats count as missing after several intervals, not after one late beat', () => {
   expect(heartbeatsAt(SEEN, 12_500)).toMatchObject({ silentMs: 2_500, isMissing: false });
   expect(heartbeatsAt(SEEN, 15_000)).toMatchObject({ silentMs: 5_000, isMissing: true });
 });
 
-test("one event is journaled when heartbeats stop, and one when they resume", () => {
+test('one event is journaled when heartbeats stop, and one when they resume', () => {
   const at = (nowMs: number, heartbeats: Heartbeats | null = heartbeatsAt(SEEN, nowMs)) => [
     { from: 'datanode', to: 'headnode', port: 5000, heartbeats },
     { from: 'web', to: 'api', port: 80, heartbeats: null },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { imagesToBuild, missingServiceError, neededFirst, portConflict, readConfig } from './images.ts';
 
-test("rebuilds locally built images, and leaves pulled, loaded or missing ones to `up`", () => {
+test('rebuilds locally built images, and leaves pulled, loaded or missing ones to `up`', () => {
   const services = {
     plain: { image: 'postgres:16' },
     unnamed: { build: { context: '.' } },
@@ -17,7 +17,7 @@ test("rebuilds locally built images, and leaves pulled, loaded or missing ones t
   expect(readConfig(['{', '  "name": "bare"', '}'])).toEqual({ name: 'bare', services: [] });
 });
 
-test("reports two services that publish the same port", () => {
+test('reports two services that publish the same port', () => {
   const published = (port: string) => ({ ports: [{ target: 80, published: port, protocol: 'tcp' }] });
   const services = { web: published('5000'), balancer: published('5000'), store: published('5001'), job: {} };
   const config = readConfig(JSON.stringify({ name: 'shop', services }, null, 2).split('\n'));
@@ -25,13 +25,13 @@ test("reports two services that publish the same port", () => {
   expect(portConflict(config, 5_001)).toBeNull();
 });
 
-test("the error for an unknown service lists the existing ones", () => {
+test('the error for an unknown service lists the existing ones', () => {
   const config = readConfig([JSON.stringify({ name: 'blog', services: { nginx: {}, app: {} } })]);
   expect(missingServiceError(config, ['nginx', 'app-2'])).toBeNull();
   expect(missingServiceError(config, ['app', 'web'])).toBe('blog has no service web; it has nginx, app');
 });
 
-test("services that are called right after they start come first", () => {
+test('services that are called right after they start come first', () => {
   const services = {
     api: {
       depends_on: { db: { condition: 'service_healthy' }, migrate: { condition: 'service_completed_successfully' } },

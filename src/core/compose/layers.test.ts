@@ -39,7 +39,7 @@ test('services that call each other in a cycle all get a layer', () => {
   expect(rows(['a', 'b', 'c'], ['a', 'b'], ['b', 'c'], ['c', 'a']).flat().sort()).toEqual(['a', 'b', 'c']);
 });
 
-test("without traffic, layers are derived from service names", () => {
+test('without traffic, layers are derived from service names', () => {
   expect(rows(['db', 'frontend', 'backend'])).toEqual([['frontend'], ['backend'], ['db']]);
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { lookupEvents, NO_LOOKUPS } from './lookups.ts';
 
-test("failed lookups are journaled once per new name, and again when they stop", () => {
+test('failed lookups are journaled once per new name, and again when they stop', () => {
   const first = lookupEvents(NO_LOOKUPS, [{ node: 'lb', host: 'web1' }], 1_000);
   expect(first.events).toEqual([{ type: 'service-lookups', node: 'lb', failed: ['web1'] }]);
   const again = lookupEvents(first.lookups, [{ node: 'lb', host: 'web1' }], 10_000);

@@ -36,7 +36,7 @@ test.each<[string, Partial<LinkSpec>, string[]]>([
   ['in both directions', { bothWays: true, delayOn: 'both' }, ['api in ip-web any', 'web in ip-api any']],
   ['of requests', { bothWays: true, delayOn: 'requests' }, ['api in ip-web sender', 'web in ip-api sender']],
   ['at the sender where the receiver has no tap', { to: ['host'] }, ['web out ip-host any']],
-])("a delay is applied %s", (_, change, parts) => {
+])('a delay is applied %s', (_, change, parts) => {
   expect(where({ ...link, ...change })).toEqual(parts);
 });
 
@@ -56,7 +56,7 @@ test('partial loss applies to each packet once', () => {
   expect(where({ ...link, delayMs: 0, lossShare: 0.1 })).toEqual(['api in ip-web sender', 'web out ip-api receiver']);
 });
 
-test("an edge without any tap is reported as untapped", () => {
+test('an edge without any tap is reported as untapped', () => {
   const others = [...nodes, { node: 'other-host', role: 'service' as const }];
   const spec = { ...link, from: ['host'], to: ['other-host'] };
   expect(tapRulesOf('f', spec, others, taps, 5_000)).toEqual({
@@ -79,7 +79,7 @@ test('a fault on a silent connection is neither confirmed nor failed', () => {
     expect(judge(spec)).toMatchObject([{ subject: 'web→api', found: null, ok: null, of: 0 }]);
 });
 
-test("a cut is confirmed only if no packet passes", () => {
+test('a cut is confirmed only if no packet passes', () => {
   expect(judge(cut, { dropped: 50 })).toMatchObject([{ found: 0, ok: true }]);
   expect(judge(cut, { dropped: 49 })).toMatchObject([{ found: 2, ok: false }]);
 });

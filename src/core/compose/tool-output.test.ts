@@ -73,11 +73,11 @@ test.each([
     'The "web" service is using the custom container name "shop"',
   ],
   ['output without a reason', 'first\nlast\n', 'last'],
-])("finds the error line in the output of %s", (_, output, line) => {
+])('finds the error line in the output of %s', (_, output, line) => {
   expect(errorLine(plainLines(output))).toBe(line);
 });
 
-test("finds unset variables in the warnings of both Compose versions", () => {
+test('finds unset variables in the warnings of both Compose versions', () => {
   const older = 'WARNING: The TAG variable is not set. Defaulting to a blank string.';
   const newer = 'time="2026" level=warning msg="The \\"USER_ID\\" variable is not set. Defaulting to a blank string."';
   expect(unsetVariables([older, newer, newer, 'done'])).toEqual(['TAG', 'USER_ID']);
@@ -87,11 +87,11 @@ test.each([
   ['services:\n  web:\n    image: x\n   ports: [80]\n', 'line 4: All mapping items must start at the same column'],
   ['services:\n\tweb:\n', 'line 2: Tabs are not allowed as indentation'],
   ['x-some: &some { a: 1 }\nservices:\n  web: { <<: *some, image: "${TAG:-x}" }\n', null],
-])("reports a YAML syntax error with its line: %j", (text, mistake) => {
+])('reports a YAML syntax error with its line: %j', (text, mistake) => {
   expect(yamlSyntaxError(text)).toBe(mistake);
 });
 
-test("strips colours and progress bars", () => {
+test('strips colours and progress bars', () => {
   expect(plainLines('\u001B[1A\u001B[2KCreating web ... \u001B[32mdone\u001B[0m\r\n\r\n')).toEqual([
     'Creating web ... done',
   ]);

@@ -61,7 +61,7 @@ function after(...reports: { node: string; nowMs: number; flows: TapFlow[] }[]) 
 const named = (traffic: typeof NO_TRAFFIC, nowMs: number) =>
   connectionsOf(traffic, nowMs).map(({ from, to, requests }) => [from, to, requests]);
 
-test("a connection that both ends report is counted once, from caller to callee", () => {
+test('a connection that both ends report is counted once, from caller to callee', () => {
   const traffic = after(
     { node: 'api', nowMs: 0, flows: [flow({})] },
     { node: 'web', nowMs: 0, flows: [flow({ direction: 'out', peer: '10.0.0.3' })] },
@@ -82,7 +82,7 @@ test("unanswered calls to an address's previous owner are not attributed to its 
   ]);
 });
 
-test("calls to a reassigned address are removed from its previous owner, unless it responded", () => {
+test('calls to a reassigned address are removed from its previous owner, unless it responded', () => {
   const out = { direction: 'out', peer: '10.0.0.9' } as const;
   const refused = flow({ ...out, responseBytes: 0, errors: 0, latency: [], opened: 0, requests: 0, refused: 1 });
   const left = (calls: TapFlow) =>
@@ -91,7 +91,7 @@ test("calls to a reassigned address are removed from its previous owner, unless 
   expect(left(flow(out))).toEqual([['web', 'host', 5]]);
 });
 
-test("incomplete and sampled reports are flagged only for their own period", () => {
+test('incomplete and sampled reports are flagged only for their own period', () => {
   const reports = [{ missed: 3 }, { sampledOneIn: 4 }, {}];
   let traffic = NO_TRAFFIC;
   const seen = reports.map((change, index) => {
@@ -107,7 +107,7 @@ test("incomplete and sampled reports are flagged only for their own period", () 
   ]);
 });
 
-test("an untapped node is seen through its callers, and unknown addresses are external", () => {
+test('an untapped node is seen through its callers, and unknown addresses are external', () => {
   const traffic = after({
     node: 'web',
     nowMs: 0,
@@ -123,7 +123,7 @@ test("an untapped node is seen through its callers, and unknown addresses are ex
   ]);
 });
 
-test("rates cover the latest period, and totals the whole run", () => {
+test('rates cover the latest period, and totals the whole run', () => {
   const traffic = after(
     { node: 'api', nowMs: 0, flows: [flow({ latency: [[255, 5]] })] },
     { node: 'api', nowMs: 10_000, flows: [flow({ errors: 0 })] },
@@ -140,12 +140,12 @@ test("rates cover the latest period, and totals the whole run", () => {
   expect(connectionsOf(traffic, 40_000)[0]).toMatchObject({ open: 0, requestsPerS: 0, p50Ms: 0.2 });
 });
 
-test("a refused connection counts as an additional, failed request", () => {
+test('a refused connection counts as an additional, failed request', () => {
   const [connection] = connectionsOf(after({ node: 'api', nowMs: 0, flows: [flow({ errors: 0, refused: 5 })] }), 0);
   expect(connection).toMatchObject({ requests: 10, failed: 5 });
 });
 
-test("a multicast message is attributed to its receivers, not to the group", () => {
+test('a multicast message is attributed to its receivers, not to the group', () => {
   const multicast = { transport: 'udp', protocol: 'udp', group: '224.1.1.1', port: 5008 } as const;
   const traffic = after(
     { node: 'web', nowMs: 0, flows: [flow({ ...multicast, direction: 'out', peer: '224.1.1.1' })] },
@@ -154,7 +154,7 @@ test("a multicast message is attributed to its receivers, not to the group", () 
   expect(connectionsOf(traffic, 0)).toMatchObject([{ from: 'web', to: 'api', group: '224.1.1.1' }]);
 });
 
-test("heartbeats that stop are kept and marked as missing", () => {
+test('heartbeats that stop are kept and marked as missing', () => {
   const beat = { from: 'caller', intervalMs: 1_000, lastSeenMs: 0 } as const;
   const traffic = after(
     { node: 'api', nowMs: 1_000, flows: [flow({ beat })] },
@@ -163,7 +163,7 @@ test("heartbeats that stop are kept and marked as missing", () => {
   expect(connectionsOf(traffic, 9_000)[0]?.heartbeats).toMatchObject({ everyMs: 1_000, isMissing: true });
 });
 
-test("relayed requests are not heartbeats, however regular they are", () => {
+test('relayed requests are not heartbeats, however regular they are', () => {
   const beat = { from: 'caller', intervalMs: 1_000, lastSeenMs: 0 } as const;
   const traffic = after(
     { node: 'api', nowMs: 1_000, flows: [flow({ beat })] },
@@ -180,11 +180,11 @@ test("relayed requests are not heartbeats, however regular they are", () => {
   expect(connectionsOf(beating, 9_100)[0]?.heartbeats).toMatchObject({ everyMs: 1_000 });
 });
 
-test("removing a node removes its connections", () => {
+test('removing a node removes its connections', () => {
   expect(named(withoutNode(after({ node: 'api', nowMs: 0, flows: [flow({})] }), 'web'), 0)).toEqual([]);
 });
 
-test("external traffic is dropped once its address is known to belong to the project", () => {
+test('external traffic is dropped once its address is known to belong to the project', () => {
   const flows = [flow({ peer: '10.0.0.7' }), flow({ peer: '192.168.1.7', port: 9000 }), flow({})];
   const traffic = after({ node: 'api', nowMs: 0, flows });
   expect(
@@ -198,7 +198,7 @@ test("external traffic is dropped once its address is known to belong to the pro
   ]);
 });
 
-test("pushed messages count towards the request rate, and are also reported separately", () => {
+test('pushed messages count towards the request rate, and are also reported separately', () => {
   const [connection] = connectionsOf(after({ node: 'api', nowMs: 0, flows: [flow({ pushed: 4, waiting: 2 })] }), 0);
   expect(connection).toMatchObject({ requests: 5, pushed: 4, requestsPerS: 5, pushedPerS: 4, waiting: 2 });
 });

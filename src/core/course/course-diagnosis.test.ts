@@ -18,7 +18,7 @@ function seen(
 const marks = (program: ObservedProgram | undefined) =>
   program?.checks.map(({ check, state }) => `${check} ${state}`).join(', ');
 
-test("a correct webhook worker passes each check that it reaches", () => {
+test('a correct webhook worker passes each check that it reaches', () => {
   const steps: Told[] = [
     { step: 'health' },
     { step: 'give-id', node: 'slave-1' },
@@ -34,13 +34,13 @@ test.each([
   ['external-unhealthy', 'health failed, give-id waiting, register waiting, task-sent waiting, result waiting'],
   ['external-refused', 'health waiting, give-id failed, register waiting, task-sent waiting, result waiting'],
   ['already-registered', 'health waiting, give-id waiting, register failed, task-sent waiting, result waiting'],
-])("a registration rejected with %s fails the matching check", (code, expected) => {
+])('a registration rejected with %s fails the matching check', (code, expected) => {
   const [program] = seen('webhook', 'http://w', [{ step: 'register', ok: false, code, reason: 'it answered 500' }]);
   expect(marks(program)).toBe(expected);
   expect(program?.checks.find(({ state }) => state === 'failed')).toMatchObject({ code, reason: 'it answered 500' });
 });
 
-test("a fixed check passes again and clears its error", () => {
+test('a fixed check passes again and clears its error', () => {
   const [program] = seen('webhook', 'http://w', [
     { step: 'register', ok: false, code: 'external-unhealthy', reason: 'connection refused' },
     { step: 'health' },
@@ -56,7 +56,7 @@ test("a fixed check passes again and clears its error", () => {
   });
 });
 
-test("a pulling worker polls an empty queue, gets a task, reports the result, and goes silent", () => {
+test('a pulling worker polls an empty queue, gets a task, reports the result, and goes silent', () => {
   const working = seen('pulling', 'w1', [{ step: 'nothing-to-do' }, { step: 'task-sent' }, { step: 'result' }]);
   expect(marks(working[0])).toBe('ask done, task-sent done, result done');
   expect(working[0]?.checks[0]?.times).toBe(2);
@@ -67,13 +67,13 @@ test("a pulling worker polls an empty queue, gets a task, reports the result, an
   expect(again).toMatchObject({ ended: false });
 });
 
-test("orders are listed as a separate program, regardless of their sender", () => {
+test('orders are listed as a separate program, regardless of their sender', () => {
   const programs = seen('pulling', '', [{ step: 'order' }, { step: 'command' }]);
   expect(programs.map(({ kind }) => kind)).toEqual(['order']);
   expect(marks(programs[0])).toBe('order done, command done');
 });
 
-test("a socket connection has no kind until it identifies itself", () => {
+test('a socket connection has no kind until it identifies itself', () => {
   const strange = seen('socket', '10.0.0.1:5', [
     { step: 'connected' },
     { step: 'strange-word', ok: false, reason: 'received "hi"' },
@@ -90,7 +90,7 @@ test("a socket connection has no kind until it identifies itself", () => {
   expect(marks(datanode)).toBe('connected done, word done, heartbeat done');
 });
 
-test("unobserved steps are inferred from a later successful step", () => {
+test('unobserved steps are inferred from a later successful step', () => {
   const [webhook] = seen('webhook', 'http://w', [{ step: 'health', node: 'slave-1' }]);
   expect(marks(webhook)).toBe('health done, give-id done, register done, task-sent waiting, result waiting');
   expect(webhook?.checks[1]).toMatchObject({ times: 0, atMs: null });
@@ -100,7 +100,7 @@ test("unobserved steps are inferred from a later successful step", () => {
   expect(marks(failed)).toBe('health waiting, give-id waiting, register waiting, task-sent failed, result waiting');
 });
 
-test("a calculator client is rejected, then accepted; its task fails, then one succeeds", () => {
+test('a calculator client is rejected, then accepted; its task fails, then one succeeds', () => {
   const refused = seen('calculator', '::1 curl', [
     { step: 'submit', ok: false, code: 'bad-json', reason: 'not JSON', times: 3 },
   ]);
@@ -111,7 +111,7 @@ test("a calculator client is rejected, then accepted; its task fails, then one s
   expect(done).toMatchObject({ checks: [{ times: 1 }, { state: 'done', times: 40 }] });
 });
 
-test("a line client omits the line ending, then sends it, and quits", () => {
+test('a line client omits the line ending, then sends it, and quits', () => {
   const open = seen('lines', '::1', [{ step: 'connected' }, { step: 'line', ok: false, reason: 'no line end' }]);
   expect(marks(open[0])).toBe('connected done, line failed, quit waiting');
   expect(marks(seen('lines', '::1', [{ step: 'line' }, { step: 'quit' }], open)[0])).toBe(
@@ -121,7 +121,7 @@ test("a line client omits the line ending, then sends it, and quits", () => {
   expect(marks(hasty[0])).toBe('connected done, line waiting, quit done');
 });
 
-test("malformed requests fail their check, regardless of their sender", () => {
+test('malformed requests fail their check, regardless of their sender', () => {
   const refusal = { ok: false, code: 'unprocessable', reason: 'nom_worker: expected string' };
   const [asker] = seen('pulling', '::1 node', [{ step: 'ask', ...refusal }]);
   expect(marks(asker)).toBe('ask failed, task-sent waiting, result waiting');
@@ -133,14 +133,14 @@ test("malformed requests fail their check, regardless of their sender", () => {
   expect(marks(order)).toBe('order failed, command waiting');
 });
 
-test("ended programs are evicted before active ones", () => {
+test('ended programs are evicted before active ones', () => {
   let programs = seen('socket', 'gone', [{ step: 'connected' }, { step: 'closed' }]);
   for (let n = 0; n < PROGRAMS_KEPT; n++) programs = seen('pulling', `w${n}`, [{ step: 'nothing-to-do' }], programs);
   expect(programs.map(({ peer }) => peer)).not.toContain('gone');
   expect(programs).toHaveLength(PROGRAMS_KEPT);
 });
 
-test("only the newest programs are kept, the most recently active first", () => {
+test('only the newest programs are kept, the most recently active first', () => {
   let programs: ObservedProgram[] = [];
   for (let n = 0; n <= PROGRAMS_KEPT; n++) programs = seen('pulling', `w${n}`, [{ step: 'nothing-to-do' }], programs);
   expect(programs).toHaveLength(PROGRAMS_KEPT);
@@ -148,7 +148,7 @@ test("only the newest programs are kept, the most recently active first", () => 
   expect(programs.some(({ peer }) => peer === 'w0')).toBe(false);
 });
 
-test("a rejected page is listed by its origin, and passes once it is allowed", () => {
+test('a rejected page is listed by its origin, and passes once it is allowed', () => {
   const call = { atMs: 1, external: 'page', node: null, peer: 'http://localhost:5173', step: 'page-call' } as const;
   const refused = programsAfter([], { ...call, ok: false, code: 'foreign-page', reason: 'GET /tasks' });
   expect(refused).toMatchObject([

@@ -42,7 +42,7 @@ test("heartbeats use the course's log format, and stored messages show their loc
   ]);
 });
 
-test("logs tasks, orders and lines, but not health checks", () => {
+test('logs tasks, orders and lines, but not health checks', () => {
   const webhook = { external: 'webhook', node: 'slave-1a2b3c4d', peer: 'http://localhost:6000' } as const;
   const steps = [
     step({ ...webhook, step: 'health' }),
@@ -72,7 +72,7 @@ test("logs tasks, orders and lines, but not health checks", () => {
   ]);
 });
 
-test("logs the number of steps dropped under overload", () => {
+test('logs the number of steps dropped under overload', () => {
   const log = courseLog([{ steps: [step({ step: 'connected' })], dropped: 12 }], 'UTC');
   expect(log).toBe('[05/03/2026, 06:08:09] Missing 12\n[05/03/2026, 06:08:09] Connected 10.0.0.7:40123\n');
 });

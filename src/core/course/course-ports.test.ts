@@ -8,7 +8,7 @@ import {
   coursePublished,
 } from './course-ports.ts';
 
-test("the endpoints match those of the original course systems", () => {
+test('the endpoints match those of the original course systems', () => {
   expect(courseEndpoints(['calculator', 'salad', 'lines'])).toEqual({
     calculator: 'http://127.0.0.1:5000',
     salad: 'http://127.0.0.1:8000',
@@ -19,7 +19,7 @@ test("the endpoints match those of the original course systems", () => {
   expect(courseEndpoints([])).toEqual({});
 });
 
-test("only calculator and sockets have a port conflict", () => {
+test('only calculator and sockets have a port conflict', () => {
   for (const one of COURSE_PORTS) {
     for (const other of COURSE_PORTS) {
       if (one === other) continue;
@@ -30,7 +30,7 @@ test("only calculator and sockets have a port conflict", () => {
   expect(courseConflict(['calculator', 'salad'])).toBeNull();
 });
 
-test("each node publishes its own ports, and the calculator uses the master’s HTTP port", () => {
+test('each node publishes its own ports, and the calculator uses the master’s HTTP port', () => {
   const wanted = ['calculator', 'salad', 'lines'] as const;
   expect(coursePublished(wanted, 'master')).toEqual({ salad: 8000, shared: 8001, lines: 5001 });
   expect(coursePublished(wanted, 'headnode')).toEqual({});

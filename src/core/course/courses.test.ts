@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { courseConflict } from './course-ports.ts';
 import { addressesOf, addressesWith, COURSES, curlsOf, portsWith, portsWithout, PRESETS } from './courses.ts';
 
-test("every preset has conflict-free ports and valid curl examples", () => {
+test('every preset has conflict-free ports and valid curl examples', () => {
   for (const course of COURSES) {
     const { ports } = PRESETS[course];
     expect(courseConflict(ports), course).toBeNull();
@@ -24,7 +24,7 @@ test("a course uses its published address, or else the master's address or none"
   expect(curlsOf('sockets', addressesOf({ master, course: {} }))).toEqual([]);
 });
 
-test("enabling a course disables only the courses whose ports conflict with it", () => {
+test('enabling a course disables only the courses whose ports conflict with it', () => {
   expect(portsWith(['calculator', 'salad'], 'sockets')).toEqual(['salad', 'sockets']);
   expect(portsWith(['calculator'], 'calculator')).toEqual(['calculator']);
   expect(portsWith(['calculator', 'salad'], 'weather')).toEqual(['calculator', 'salad']);

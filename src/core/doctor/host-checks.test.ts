@@ -21,7 +21,7 @@ const wrongWith = (change: Partial<HostMeasurements>) =>
     .filter(({ ok }) => ok !== true)
     .map(({ id, fix }) => [id, fix && findingInEnglish(fix)]);
 
-test("for a host that is down in the Swarm, suggests restarting Docker instead of opening a port", () => {
+test('for a host that is down in the Swarm, suggests restarting Docker instead of opening a port', () => {
   const network = 'containers of the two machines do not reach each other';
   expect(wrongWith({})).toEqual([]);
   expect(wrongWith({ network, isDownInSwarm: true })).toEqual([
@@ -30,7 +30,7 @@ test("for a host that is down in the Swarm, suggests restarting Docker instead o
   expect(wrongWith({ network })).toEqual([['network', expect.stringContaining('Open port 4789/udp')]]);
 });
 
-test("clock skew is reported only if it exceeds the measurement error", () => {
+test('clock skew is reported only if it exceeds the measurement error', () => {
   expect(wrongWith({ clockAheadMs: -900, clockErrorMs: 450 })).toEqual([]);
   expect(wrongWith({ clockAheadMs: -900 })).toEqual([['clock', expect.stringContaining('timedatectl')]]);
 });

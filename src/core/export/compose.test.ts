@@ -13,7 +13,7 @@ type Service = {
 };
 const servicesOf = (document: Record<string, unknown>) => document['services'] as Record<string, Service>;
 
-test("every node is a separate service with a valid environment", () => {
+test('every node is a separate service with a valid environment', () => {
   const services = servicesOf(composeDocument(testCluster()));
   expect(Object.keys(services).join(' ')).toBe('headnode datanode-1 datanode-2 datanode-3 master worker-1 worker-2');
   for (const [node, { environment, command }] of Object.entries(services)) {
@@ -23,7 +23,7 @@ test("every node is a separate service with a valid environment", () => {
   }
 });
 
-test("stateful nodes have a volume, and user-facing nodes a loopback port", () => {
+test('stateful nodes have a volume, and user-facing nodes a loopback port', () => {
   const document = composeDocument(testCluster());
   const services = servicesOf(document);
   const kept = Object.keys(services).filter((node) => services[node]?.volumes !== undefined);
@@ -35,7 +35,7 @@ test("stateful nodes have a volume, and user-facing nodes a loopback port", () =
   expect(services['master']?.ports?.[0]).toMatch(/:5000$/);
 });
 
-test("each course port is published, and can be overridden by a variable", () => {
+test('each course port is published, and can be overridden by a variable', () => {
   const portsOf = (coursePorts: Parameters<typeof testCluster>[0]) => {
     const services = servicesOf(composeDocument(testCluster(coursePorts)));
     return [...(services['master']?.ports ?? []), ...(services['headnode']?.ports ?? [])];
@@ -56,7 +56,7 @@ test("each course port is published, and can be overridden by a variable", () =>
 test.each([
   [1, '1'],
   [3, '2'],
-])("with %i datanodes, a write needs %s in-sync replicas", (datanodes, copies) => {
+])('with %i datanodes, a write needs %s in-sync replicas', (datanodes, copies) => {
   const services = servicesOf(composeDocument(testCluster({ datanodes })));
   for (const node of ['headnode', 'datanode-1']) expect(services[node]?.environment['ORRERY_MIN_IN_SYNC']).toBe(copies);
 });
@@ -68,13 +68,13 @@ test("the user's allowed hosts are the default, which a variable can override", 
   expect(allowedIn({})).toBe('${ORRERY_ALLOWED_HOSTS:-}');
 });
 
-test("the master can reach programs on the host", () => {
+test('the master can reach programs on the host', () => {
   const master = servicesOf(composeDocument(testCluster()))['master'];
   expect(master?.environment['ORRERY_HOST_GATEWAY']).toBe('host.docker.internal');
   expect(master?.extra_hosts).toEqual(['host.docker.internal:host-gateway']);
 });
 
-test("the secret appears only in the environment file", () => {
+test('the secret appears only in the environment file', () => {
   const cluster = testCluster();
   expect(JSON.stringify(composeDocument(cluster))).not.toContain(cluster.secret);
   expect(composeEnvironment(cluster)).toContain(`ORRERY_SECRET=${cluster.secret}\n`);

@@ -22,7 +22,7 @@ const containerOf = (manifest: Manifest): Container =>
 const workloads = (manifests: Manifest[]) =>
   manifests.filter(({ kind }) => kind === 'StatefulSet' || kind === 'Deployment');
 
-test("every object matches the schema of its kind", () => {
+test('every object matches the schema of its kind', () => {
   const manifests = kubernetesManifests(testCluster());
   for (const manifest of manifests) expect(() => validate(manifest), manifest.kind).not.toThrow();
   const names = manifests.map(({ kind, metadata }) => `${kind} ${metadata.name}`).join(', ');
@@ -32,14 +32,14 @@ test("every object matches the schema of its kind", () => {
   );
 });
 
-test("schema validation rejects an invalid object", () => {
+test('schema validation rejects an invalid object', () => {
   const [broken] = workloads(kubernetesManifests(testCluster()));
   if (broken === undefined) throw new Error('no workload');
   Object.assign(broken['spec'] as object, { replicas: 'many' });
   expect(() => validate(broken)).toThrow(/replicas/);
 });
 
-test("every pod has a valid environment", () => {
+test('every pod has a valid environment', () => {
   for (const manifest of workloads(kubernetesManifests(testCluster({ workers: 7 })))) {
     const { env, args } = containerOf(manifest);
     const role = manifest.metadata.name;
@@ -50,13 +50,13 @@ test("every pod has a valid environment", () => {
   }
 });
 
-test("a variable is defined before the variables that refer to it", () => {
+test('a variable is defined before the variables that refer to it', () => {
   const datanode = workloads(kubernetesManifests(testCluster())).find(({ metadata }) => metadata.name === 'datanode');
   const names = datanode === undefined ? [] : containerOf(datanode).env.map(({ name }) => name);
   expect(names.indexOf('POD')).toBe(0);
 });
 
-test("replica counts match the cluster, and only stateful roles have a data volume", () => {
+test('replica counts match the cluster, and only stateful roles have a data volume', () => {
   const found = workloads(kubernetesManifests(testCluster({ workers: 7, datanodes: 5 })));
   const facts = found.map((manifest) => [
     manifest.metadata.name,

@@ -50,7 +50,7 @@ function choose(
   );
 }
 
-test("a Sentinel is grouped with its primary and replicas, but not with an unrelated cache", () => {
+test('a Sentinel is grouped with its primary and replicas, but not with an unrelated cache', () => {
   expect(
     choose([redis('cache'), redis('r2', 'r1'), redis('r1'), redis('r3', 'r2'), sentinel('r1', 'r1:6379')]),
   ).toMatchObject({
@@ -62,13 +62,13 @@ test("a Sentinel is grouped with its primary and replicas, but not with an unrel
   });
 });
 
-test("an arbiter is not a member", () => {
+test('an arbiter is not a member', () => {
   const peers = ['m1:27017', 'm2:27017', 'm3:27017'];
   const servers = ['m1', 'm2', 'm3'].map((node) => server('mongodb', node, 27017, { peers, isArbiter: node === 'm1' }));
   expect(choose(servers)).toMatchObject({ members: [{ node: 'm2' }, { node: 'm3' }], monitors: [{ node: 'm1' }] });
 });
 
-test("Patroni is preferred to its etcd, which can still be selected by name", () => {
+test('Patroni is preferred to its etcd, which can still be selected by name', () => {
   expect(choose([...etcd, ...patroni])).toMatchObject({
     system: 'postgres',
     monitors: [{ port: 8008 }, { port: 8008 }],
@@ -101,7 +101,7 @@ test.each<[string, string, IdentifiedServer[], SkippedServers[]]>([
   expect(choose(servers, { skipped })).toMatchObject({ code, message: expect.stringContaining(message) });
 });
 
-test("a container is probed only if it runs a server process", () => {
+test('a container is probed only if it runs a server process', () => {
   expect(runsSystem(['/usr/bin/valkey-server *:6379'], 'redis')).toBe(true);
   expect(runsSystem(['postgres: checkpointer'], 'postgres')).toBe(true);
   expect(runsSystem(['postgres_exporter', 'node app.js postgres'], 'postgres')).toBe(false);

@@ -71,7 +71,7 @@ test('writes that the isolated leader acknowledged are lost, and do not shorten 
   expect(trial.history?.writes.filter(({ outcome }) => outcome === 'lost')).toMatchObject([{ startMs: 3_000 }]);
 });
 
-test("a loss of the new leader’s writes is attributed to that member", () => {
+test('a loss of the new leader’s writes is attributed to that member', () => {
   expect(evaluateTrial({ ...SAFE, finalRead: readOf(BEFORE) }).reason).toContain('Writes that b acknowledged');
 });
 
@@ -84,7 +84,7 @@ test("a fault that takes effect late is timed from the old leader's last respons
   ).toMatchObject({ verdict: 'safe', electionMs: 2_000 });
 });
 
-describe("a safe verdict needs every piece of evidence", () => {
+describe('a safe verdict needs every piece of evidence', () => {
   const leak = write('client-2', 'a', 3_000);
   test.each<[string, Partial<TrialEvidence>]>([
     ['client-1 had no write acknowledged before', { writes: SAFE.writes.slice(1) }],
@@ -108,7 +108,7 @@ describe("a safe verdict needs every piece of evidence", () => {
   });
 });
 
-test("without a new leader there is no failover, and advice about stopped containers is given only for a kill", () => {
+test('without a new leader there is no failover, and advice about stopped containers is given only for a kill', () => {
   const unchanged = { ...SAFE, writes: BEFORE, roles: ROLES.slice(0, 2) };
   expect(evaluateTrial(unchanged)).toMatchObject({ verdict: 'no-failover', unavailableMs: null, advice: null });
   expect(evaluateTrial({ ...unchanged, fault: 'kill' }).advice?.setting).toBe('host name');

@@ -29,7 +29,7 @@ test('a standby without variables gets the login of its primary, the superuser f
   ]);
 });
 
-test("an explicit password replaces the detected ones, and keeps their users", () => {
+test('an explicit password replaces the detected ones, and keeps their users', () => {
   const env = { MONGO_INITDB_ROOT_USERNAME: 'admin', MONGO_INITDB_ROOT_PASSWORD: 'old' };
   expect(loginsFor('mongodb', [launch([], env)], { password: 'new' })).toEqual([
     {},

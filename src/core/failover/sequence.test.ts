@@ -91,7 +91,7 @@ test('a partition shows the lost writes before and after the election, and both 
   ]);
 });
 
-test("the HTML report draws only the trials that ran, and escapes server messages", () => {
+test('the HTML report draws only the trials that ran, and escapes server messages', () => {
   const html = failoverReportHtml(report);
   expect(html.match(/<svg/g)).toHaveLength(1);
   expect(html).toContain('kill: inconclusive');

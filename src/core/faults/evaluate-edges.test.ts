@@ -20,7 +20,7 @@ const link = (change: Partial<LinkSpec>): LinkSpec => ({
 const judged = (spec: LinkSpec, edges: FaultEdge[], beforeMs: number, during: ReturnType<typeof pings>) =>
   evaluateLink(spec, edges, { before: new Map([['a→b', pings(beforeMs)]]), during: new Map([['a→b', during]]) });
 
-test("samples many edges evenly, always with both directions", () => {
+test('samples many edges evenly, always with both directions', () => {
   const star = (workers: number): FaultEdge[] =>
     Array.from({ length: workers }, (_, at) => `worker-${at}`).flatMap((worker) => [
       { from: worker, to: 'master', host: 'master' },
@@ -35,7 +35,7 @@ test("samples many edges evenly, always with both directions", () => {
   }
 });
 
-test("a two-way delay is confirmed if the round trip grows by at least twice the delay", () => {
+test('a two-way delay is confirmed if the round trip grows by at least twice the delay', () => {
   const [enough] = judged(link({ delayMs: 100 }), [there, back], 1, pings(203));
   expect(enough).toEqual({ subject: 'a→b', quantity: 'added-ms', asked: 200, found: 202, ok: true });
   const [short] = judged(link({ delayMs: 100 }), [there, back], 1, pings(150));
@@ -46,7 +46,7 @@ test("a two-way delay is confirmed if the round trip grows by at least twice the
   });
 });
 
-test("a loss ratio is evaluated with a tolerance for sampling error", () => {
+test('a loss ratio is evaluated with a tolerance for sampling error', () => {
   const share = (arrived: number) => judged(link({ lossShare: 0.1 }), [there], 1, pings(1, arrived))[0];
   expect(share(88)).toMatchObject({ quantity: 'loss', asked: 0.1, ok: true, of: 100 });
   expect(share(70)?.ok).toBe(false);
@@ -54,7 +54,7 @@ test("a loss ratio is evaluated with a tolerance for sampling error", () => {
   expect(judged(link({ lossShare: 1 }), [there], 1, pings(1, 0))[0]?.ok).toBe(true);
 });
 
-test("duplication is measured from surplus packets; combined with loss, each assumes that the other is as requested", () => {
+test('duplication is measured from surplus packets; combined with loss, each assumes that the other is as requested', () => {
   const both = link({ lossShare: 0.5, duplicationShare: 0.2 });
   expect(judged(link({ duplicationShare: 0.2 }), [there], 1, pings(1, 118))).toMatchObject([
     { quantity: 'duplication', asked: 0.2, ok: true },
@@ -63,7 +63,7 @@ test("duplication is measured from surplus packets; combined with loss, each ass
   expect(judged(link({ duplicationShare: 0.2 }), [there], 1, pings(1, 100))[0]?.ok).toBe(false);
 });
 
-test("a one-way cut is confirmed if nothing passes it and the reverse direction still works", () => {
+test('a one-way cut is confirmed if nothing passes it and the reverse direction still works', () => {
   const [cut, open] = evaluatePartition(
     [there],
     [back],
@@ -77,7 +77,7 @@ test("a one-way cut is confirmed if nothing passes it and the reverse direction 
   expect(evaluatePartition([there], [], new Map([['a→b', pings(1, 1)]]))[0]?.ok).toBe(false);
 });
 
-test("an edge without measurements is not evaluated", () => {
+test('an edge without measurements is not evaluated', () => {
   expect(evaluatePartition([there], [], new Map())[0]).toMatchObject({ found: null, ok: null });
   expect(evaluateLink(link({ delayMs: 5 }), [there], { before: new Map(), during: new Map() })[0]?.ok).toBeNull();
 });

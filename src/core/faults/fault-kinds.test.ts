@@ -39,7 +39,7 @@ const slowDisk = (change: object = {}): FaultSpec => ({
 });
 
 test.each([pause(), partition(), partition({ oneWay: true }), link(), link({ to: ['master'] }), slowDisk()])(
-  "accepts $kind",
+  'accepts $kind',
   (spec) => expect(validateFault(spec, targets)).toBeNull(),
 );
 
@@ -55,7 +55,7 @@ test.each<[FaultSpec, string]>([
   [link({ jitterMs: 101 }), 'the jitter is larger than the delay'],
   [link({ delayMs: 0, jitterMs: 0, lossShare: 0 }), 'specify a delay or a percentage of messages'],
   [slowDisk({ nodes: ['worker-1'] }), 'worker-1 has no disk that can be slowed'],
-])("rejects %j: %s", (spec, reason) =>
+])('rejects %j: %s', (spec, reason) =>
   expect(validateFault(spec, targets)).toEqual({ code: 'bad-fault', details: { reason } }),
 );
 
@@ -67,11 +67,11 @@ test.each<[FaultSpec, string]>([
   [link({ jitterMs: 60_001 }), 'must be from 0 to 60 s'],
   [link({ lossShare: 1.1 }), 'must be from 0 to 100 %'],
   [slowDisk({ delayMs: 0 }), 'must be from 1 ms to 60 s'],
-])("the schema rejects an out-of-range number: %j", (spec, message) =>
+])('the schema rejects an out-of-range number: %j', (spec, message) =>
   expect(faultSpec.safeParse(spec).error?.issues).toMatchObject([{ message }]),
 );
 
-test("rejects packet duplication in a Compose project", () => {
+test('rejects packet duplication in a Compose project', () => {
   const services = ['web', 'api'].map((node): FaultTarget => ({ node, role: 'service', isUp: true }));
   const spec = link({ from: ['web'], duplicationShare: 0.1 });
   expect(validateFault(spec, services)?.details).toEqual({
@@ -79,7 +79,7 @@ test("rejects packet duplication in a Compose project", () => {
   });
 });
 
-test("rejects nodes that are unknown or not running", () => {
+test('rejects nodes that are unknown or not running', () => {
   expect(validateFault(pause({ nodes: ['worker-9'] }), targets)?.code).toBe('unknown-node');
   expect(validateFault(partition({ sideB: ['worker-2'] }), targets)).toEqual({
     code: 'node-busy',

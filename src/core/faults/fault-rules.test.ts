@@ -31,7 +31,7 @@ const link = (change: Partial<Extract<MessageFault, { kind: 'link' }>>): Message
 const named = (spec: MessageFault) => edgesOf(spec, nodes).map((edge) => `${edgeName(edge)} at ${edge.host}`);
 
 describe('the edges of a fault', () => {
-  test("are the links between the two sides, in both directions", () => {
+  test('are the links between the two sides, in both directions', () => {
     expect(named(partition(['worker-1', 'datanode-1'], ['master', 'datanode-2', 'worker-2']))).toEqual([
       'worker-1→master at master',
       'master→worker-1 at master',
@@ -42,31 +42,31 @@ describe('the edges of a fault', () => {
     ]);
   });
 
-  test("have one direction for a one-way cut", () => {
+  test('have one direction for a one-way cut', () => {
     expect(named(partition(['headnode'], ['datanode-1', 'master'], true))).toEqual([
       'headnode→datanode-1 at headnode',
       'headnode→master at headnode',
     ]);
   });
 
-  test("on one node are all the edges of that node", () => {
+  test('on one node are all the edges of that node', () => {
     expect(named(link({ from: ['worker-2'] }))).toEqual(['worker-2→master at master', 'master→worker-2 at master']);
     expect(edgesOf(link({ from: ['datanode-1'] }), nodes)).toHaveLength(8);
   });
 
-  test("are listed once, on one host, even if both ends are named", () => {
+  test('are listed once, on one host, even if both ends are named', () => {
     expect(named(link({ from: ['datanode-1', 'datanode-2'], to: ['datanode-1', 'datanode-2'] }))).toEqual([
       'datanode-1→datanode-2 at datanode-1',
       'datanode-2→datanode-1 at datanode-1',
     ]);
   });
 
-  test("are empty between nodes that do not communicate", () => {
+  test('are empty between nodes that do not communicate', () => {
     expect(edgesOf(partition(['worker-1'], ['worker-2', 'headnode', 'datanode-1']), nodes)).toEqual([]);
   });
 });
 
-test("a rule names the peer, and the direction as seen from the node that applies it", () => {
+test('a rule names the peer, and the direction as seen from the node that applies it', () => {
   const spec = link({ from: ['worker-1'], to: ['master'], bothWays: false });
   expect(rulesOf('f', spec, edgesOf(spec, nodes), 500)).toEqual(
     new Map([

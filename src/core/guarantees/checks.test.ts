@@ -78,7 +78,7 @@ const counter: Model<string, GuaranteeOperation> = {
     operation.written === null ? (valuesOf(operation)[0] === state ? state : undefined) : String(Number(state) + 1),
 };
 
-test("checking a register in segments split at quiescent points matches checking its whole history", () => {
+test('checking a register in segments split at quiescent points matches checking its whole history', () => {
   let violations = 0;
   for (let seed = 0; seed < HISTORIES; seed += 1) {
     const random = createRandom(seed);
@@ -98,7 +98,7 @@ test("checking a register in segments split at quiescent points matches checking
   expect(violations).toBeLessThan((HISTORIES * 9) / 10);
 });
 
-test("the counter check has no false positives, and few false negatives", () => {
+test('the counter check has no false positives, and few false negatives', () => {
   let [violations, missed] = [0, 0];
   for (let seed = 0; seed < HISTORIES; seed += 1) {
     const random = createRandom(seed);
@@ -116,7 +116,7 @@ test("the counter check has no false positives, and few false negatives", () => 
 test.each([
   ['lost', 0, /read 0 after a had read 0 and 1 increment had been acknowledged/],
   ['applied twice', 2, /read 2 after a had read 0, with 1 increment that may/],
-])("a slow increment that overlaps many reads is detected when it is %s", (_, count, sentence) => {
+])('a slow increment that overlaps many reads is detected when it is %s', (_, count, sentence) => {
   const check = new CounterCheck(OPTIONS);
   const operation = (written: string | null, startedMs: number): GuaranteeOperation => {
     const started = { client: 'a', call: '', response: null, outcome: null, written, startedMs, endedMs: Infinity };
@@ -132,7 +132,7 @@ test.each([
   expect(end(operation(null, 500), 501, count)?.sentence).toMatch(sentence);
 });
 
-test("a set that loses an element is unsettled during the grace period, and violated after it", () => {
+test('a set that loses an element is unsettled during the grace period, and violated after it', () => {
   const check = new SetCheck({ ...OPTIONS, withinMs: 60_000 });
   const run = (atMs: number, written: string | null, values: string[]): Contradiction | null => {
     const outcome: GuaranteeOutcome = { kind: 'done', values };

@@ -28,11 +28,11 @@ test.each(['app:5432', 'app:15432', 'http://localhost:15432/', 'http://leader.ex
   },
 );
 
-test("a database outside the project is rejected", () => {
+test('a database outside the project is rejected', () => {
   expect(() => containerRouteOf(PROJECT, 'postgres://db.example.com', 'postgres')).toThrow('not a service');
 });
 
-test("a client stays with its leader only while that member claims to lead", () => {
+test('a client stays with its leader only while that member claims to lead', () => {
   const split = afterPoll(PROJECT, 'leader', 'leader').snapshot;
   expect(containerRouteOf(split, 'leader', 'redis', 'a')?.node).toBe('a');
   expect(containerRouteOf(split, 'leader', 'redis', null)?.node).toBe('b');

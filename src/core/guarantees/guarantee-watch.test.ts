@@ -12,13 +12,16 @@ import {
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-test.each(GUARANTEES)("a hundred runs against a correct $kind report no violation, although responses are lost", (guarantee) => {
-  const results = seeds(100).map((seed) => runWatch(guarantee, seed, correctService(guarantee.kind), 5_000));
-  expect(results.filter(({ verdict }) => verdict !== 'kept')).toEqual([]);
-  expect(results.filter(({ unknownOutcomes }) => unknownOutcomes === 0)).toEqual([]);
-});
+test.each(GUARANTEES)(
+  'a hundred runs against a correct $kind report no violation, although responses are lost',
+  (guarantee) => {
+    const results = seeds(100).map((seed) => runWatch(guarantee, seed, correctService(guarantee.kind), 5_000));
+    expect(results.filter(({ verdict }) => verdict !== 'kept')).toEqual([]);
+    expect(results.filter(({ unknownOutcomes }) => unknownOutcomes === 0)).toEqual([]);
+  },
+);
 
-test("the verdict is unknown if the service is down before any acknowledged write is read", () => {
+test('the verdict is unknown if the service is down before any acknowledged write is read', () => {
   const [guarantee] = GUARANTEES;
   if (guarantee === undefined) throw new Error('there is no guarantee');
   const watch = new GuaranteeWatch({ guarantee, random: createRandom(1), run: 1 });
@@ -89,7 +92,7 @@ function corruptsFirstKey(kind: ServiceGuarantee['kind']): SimulatedService {
 describe.each(GUARANTEES)('a long run on a $kind', (guarantee) => {
   const { kind } = guarantee;
 
-  test.each([100, 0])("finds a violation in a retired key, with %i keys kept in detail", (detailedKeys) => {
+  test.each([100, 0])('finds a violation in a retired key, with %i keys kept in detail', (detailedKeys) => {
     const sound = runWatch(guarantee, 1, correctService(kind), LONG_MS, { detailedKeys });
     expect(sound.verdict).toBe('kept');
     expect(sound.coverage.keys).toBeGreaterThan(guarantee.keys);
@@ -98,14 +101,14 @@ describe.each(GUARANTEES)('a long run on a $kind', (guarantee) => {
     expect(broken).toMatchObject({ verdict: 'broken', violation: { key: 'orrery-1-1' } });
   });
 
-  test("stops writing at the memory limit, with an unknown verdict", () => {
+  test('stops writing at the memory limit, with an unknown verdict', () => {
     const { verdict, reason, coverage } = runWatch(guarantee, 1, correctService(kind), LONG_MS, { retiredKeys: 1 });
     expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('Writes stopped at the limit of 1 keys')]);
     expect(coverage.keys).toBeLessThanOrEqual(guarantee.keys + 1);
   });
 });
 
-test("an abandoned linearizability search gives an unknown verdict", () => {
+test('an abandoned linearizability search gives an unknown verdict', () => {
   const results = GUARANTEES.filter(({ kind }) => kind === 'register').map((register) =>
     runWatch(register, 1, correctService('register'), 500, { searchSteps: 2 }),
   );
@@ -128,7 +131,7 @@ describe.each(GUARANTEES.filter(({ kind }) => kind !== 'register'))('lost writes
   });
 });
 
-test("stale reads are violations, but not lost writes", () => {
+test('stale reads are violations, but not lost writes', () => {
   const sets = GUARANTEES.filter(({ kind }) => kind === 'set').map((set) => {
     const [current, stale] = [correctService('set'), correctService('set')];
     const service: SimulatedService = (key, written, nowMs) =>

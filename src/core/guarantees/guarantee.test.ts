@@ -10,7 +10,7 @@ const register = {
   read: { request: 'GET /settings/{key}' },
 };
 
-test("a minimal guarantee is completed with defaults", () => {
+test('a minimal guarantee is completed with defaults', () => {
   expect(guaranteeSchema.parse(register)).toEqual({ ...register, clients: 5, keys: 5, rate: 50, timeout: 2_000 });
 });
 
@@ -19,7 +19,7 @@ test.each([
   ['a request of another kind', { ...register, add: register.write }],
   ['a path without a method', { ...register, read: { request: '/settings/{key}' } }],
   ['a duration without a unit', { ...register, timeout: '2' }],
-])("rejects %s", (_, given) => {
+])('rejects %s', (_, given) => {
   expect(guaranteeSchema.safeParse(given).success).toBe(false);
 });
 
@@ -41,7 +41,7 @@ test.each([
   [{ ...register, target: 'redis://a:6379' }, 'this is an HTTP request'],
   [{ ...redis, read: { request: 'SELECT v FROM t' } }, 'SQL needs a postgres:// target'],
   [{ ...redis, read: { request: 'EVAL "return 1 0' } }, 'a quote is not closed'],
-])("rejects an unsupported protocol: %j", (given, message) => {
+])('rejects an unsupported protocol: %j', (given, message) => {
   expect(guaranteeSchema.safeParse(given).error?.issues[0]?.message).toContain(message);
 });
 
@@ -72,7 +72,7 @@ test.each([
   expect(guaranteeResult(register, { ...counts, ...evidence }, null)).toMatchObject({ verdict, reason });
 });
 
-test("a violation takes precedence over everything else", () => {
+test('a violation takes precedence over everything else', () => {
   const violation: Violation = { atMs: 1, key: 'a', sentence: 'Lost.', operations: [] };
   expect(guaranteeResult(register, { ...counts, reads: 0, keysReadAtEnd: 1 }, violation)).toMatchObject({
     verdict: 'broken',

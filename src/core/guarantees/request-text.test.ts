@@ -54,7 +54,7 @@ test("the status determines a request's outcome, unless the user overrides it", 
   expect(outcome(404, { refused: [404] }, 'register')).toBe('refused');
 });
 
-test("a response that is not in the declared encoding has an unknown outcome", () => {
+test('a response that is not in the declared encoding has an unknown outcome', () => {
   const response = parseHttpResponse({ ...read, encoding: 'base64' }, 'queue', { status: 200, text: 'no-base64!' });
   expect(response).toEqual({ outcome: { kind: 'unknown' }, note: '200, but the value is not Base64: no-base64!' });
 });

@@ -10,7 +10,7 @@ const entry = (url: string, request: object = {}, mimeType = 'text/html', rest: 
 const read = (...entries: object[]) => parseHar(JSON.stringify({ log: { version: '1.2', entries } }), 'site.har');
 const post = (body: object) => ({ method: 'POST', postData: { text: JSON.stringify(body) } });
 
-test("keeps read requests to this machine, and counts the skipped ones by reason", () => {
+test('keeps read requests to this machine, and counts the skipped ones by reason', () => {
   const { requests, skipped } = read(
     entry(`${SITE}/issues?page=1`),
     entry(`${SITE}/issues?page=2`),
@@ -43,7 +43,7 @@ test('converts HTTP/2 headers, and keeps a host name that resolved to this machi
   expect(requests[0]?.headers).toEqual({ Cookie: ['a=1; b=2'], Host: ['shop.test'] });
 });
 
-test("takes cookies from the HAR cookie list if no header has them", () => {
+test('takes cookies from the HAR cookie list if no header has them', () => {
   const { requests } = read(entry(SITE, { cookies: [{ name: 'id', value: '42' }] }));
   expect(requests[0]?.headers).toEqual({ Cookie: ['id=42'] });
 });
@@ -52,12 +52,12 @@ test.each([
   ['{"log": {"entries": [s3cret', 'incomplete or not valid JSON'],
   ['{"s3cret": 1}', 'log is missing'],
   ['{"log": {"entries": [{"request": {"method": "GET"}}]}}', 'log.entries.0.request.url is missing'],
-])("%s is rejected without echoing its content", (text, cause) => {
+])('%s is rejected without echoing its content', (text, cause) => {
   expect(() => parseHar(text, 'site.har')).toThrow(cause);
   expect(() => parseHar(text, 'site.har')).not.toThrow('s3cret');
 });
 
-test("a file above the size limit is rejected", () => {
+test('a file above the size limit is rejected', () => {
   expect(() => checkRequestFileSize(2 ** 26, 'site.har')).not.toThrow();
   expect(() => checkRequestFileSize(2 ** 26 + 1, 'site.har')).toThrow('site.har is larger than 64 MiB');
 });

@@ -9,7 +9,7 @@ const FILES: Record<string, Uint8Array> = {
 const parse = (text: string) => parseRequests(text, (file) => FILES[file] ?? expect.unreachable(file));
 const bytesOf = (text: string): string => atob(parse(text)[0]?.body ?? '');
 
-describe("a request copied from a browser", () => {
+describe('a request copied from a browser', () => {
   const body = '{"note":"it\'s 100%off \\"é\\" a\\\\b & c!"}';
   test.each([
     [
@@ -119,7 +119,7 @@ test.each([
   ['fetch("http://localhost/s3cret")', 'Copy as cURL'],
   ['curl.exe "http://localhost" `\n -H "A: s3cret"', 'PowerShell'],
   ['web:80/\n'.repeat(21), 'at most 20'],
-])("%j is rejected with a reason that omits its secret", (text, cause) => {
+])('%j is rejected with a reason that omits its secret', (text, cause) => {
   expect(() => parseRequests(text)).toThrow(cause);
   expect(() => parseRequests(text)).not.toThrow('s3cret');
 });

@@ -23,7 +23,7 @@ test.each([
 ])('the duration %j is %d ms', (text, ms) => expect(parseDuration(text)).toBe(ms));
 
 test.each(['', '5', 's', '5 parsecs', '1s30m', '1m30', '1:30', '-5s', '5s!', '1.2.3s', '1s 1s'])(
-  "%j is not a duration",
+  '%j is not a duration',
   (text) => expect(() => parseDuration(text)).toThrow('is not a duration; write it like 250ms'),
 );
 
@@ -44,11 +44,11 @@ test.each([
   ['1e3', 1_000],
 ])('the number %j is %d', (text, value) => expect(parseNumber(text)).toBe(value));
 
-test.each(['', 'many', '1,00,0', '--1', '0x10', '1 00'])("%j is not a number", (text) =>
+test.each(['', 'many', '1,00,0', '--1', '0x10', '1 00'])('%j is not a number', (text) =>
   expect(() => parseNumber(text)).toThrow('is not a number'),
 );
 
-test("an ambiguous number is rejected with both readings", () => {
+test('an ambiguous number is rejected with both readings', () => {
   expect(() => parseNumber('1,000')).toThrow('1,000 can mean 1000 or 1; write one of these');
   expect(() => parseDuration('1,250s')).toThrow('can mean 1250 or 1.25');
   // With a decimal comma, a point may separate thousands.
@@ -63,16 +63,16 @@ test.each([
   ['200 requests per s', 200],
   ['600/min', 10],
   ['2k/s', 2_000],
-])("the rate %j is %d per second", (text, rate) => expect(parseRate(text)).toBe(rate));
+])('the rate %j is %d per second', (text, rate) => expect(parseRate(text)).toBe(rate));
 
 test.each([
   ['1%', 0.01],
   ['0,5 %', 0.005],
   ['10 percent', 0.1],
   ['100%', 1],
-])("the ratio %j is %d", (text, share) => expect(parsePercentage(text)).toBe(share));
+])('the ratio %j is %d', (text, share) => expect(parsePercentage(text)).toBe(share));
 
-test.each(['5', '101%', '-1%', '%'])("%j is not a ratio", (text) =>
+test.each(['5', '101%', '-1%', '%'])('%j is not a ratio', (text) =>
   expect(() => parsePercentage(text)).toThrow('is not a percentage; write it like 1%'),
 );
 
@@ -86,6 +86,6 @@ test.each([
   expect(parseLimit(text, parseDuration, '250ms')).toEqual({ side, value }),
 );
 
-test("names are separated by commas, spaces or both", () => {
+test('names are separated by commas, spaces or both', () => {
   expect(parseNames('worker-1, worker-2,worker-3  worker-4')).toEqual(['worker-1', 'worker-2', 'worker-3', 'worker-4']);
 });

@@ -31,7 +31,7 @@ test.each([
   ['curl localhost:9090', 'port 9090 does not belong to the project'],
   ['db:5432', 'db publishes no port 5432'],
   ['db/a', 'the port of db is missing'],
-])("%s is rejected", (text, cause) => {
+])('%s is rejected', (text, cause) => {
   expect(targetOf(text)).toEqual({ problem: `${cause}; the project publishes web:80` });
 });
 

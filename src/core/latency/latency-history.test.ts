@@ -25,19 +25,19 @@ const row = (part: Partial<LatencyRow>, ...valuesMs: number[]): LatencyRow => ({
 const near = (ms: number) => expect.closeTo(ms, -Math.log10(ms * 0.02));
 
 describe('resolutions', () => {
-  test("picks the finest tier that covers the time range", () => {
+  test('picks the finest tier that covers the time range', () => {
     expect(tierFor(5 * 60_000)).toBe(TIERS[0]);
     expect(tierFor(3 * 3_600_000)).toBe(TIERS[1]);
     expect(tierFor(24 * 3_600_000)).toBe(TIERS[2]);
     expect(tierFor(365 * 86_400_000)).toBe(TIERS[3]);
   });
-  test("the step is a whole number of windows, and limits the number of points", () => {
+  test('the step is a whole number of windows, and limits the number of points', () => {
     expect(stepFor(300_000, TIERS[0])).toBe(2_000);
     expect(stepFor(1_800_000, TIERS[0])).toBe(6_000);
   });
 });
 
-describe("querying rows", () => {
+describe('querying rows', () => {
   const rows = [
     row({ startMs: 0 }, 1, 1, 1, 1, 1, 1, 1, 1, 1, 100),
     row({ startMs: 2_000 }, 200),
@@ -48,7 +48,7 @@ describe("querying rows", () => {
     row({ startMs: 0, series: 'record-put', kind: '', node: 'datanode-1' }, 5),
   ];
 
-  test("windows are merged before a percentile is computed", () => {
+  test('windows are merged before a percentile is computed', () => {
     const { points } = historyOf(rows, { ...QUERY, group: 'task-sync' }, 4_000);
     expect(points).toHaveLength(1);
     // The latencies are nine times 1 ms, then 50, 100 and 200 ms. Averaging the windows' medians would give far more
@@ -56,14 +56,14 @@ describe("querying rows", () => {
     expect(points[0]).toMatchObject({ atMs: 0, count: 12, values: [near(1), near(200), near(200)] });
     expect(points[0]?.heat.reduce((sum, [, count]) => sum + count, 0)).toBe(12);
   });
-  test("without a group, counts every end-to-end request once", () => {
+  test('without a group, counts every end-to-end request once', () => {
     const { points } = historyOf(rows, QUERY, 2_000);
     expect(points.map(({ atMs, count }) => [atMs, count])).toEqual([
       [0, 11],
       [2_000, 2],
     ]);
   });
-  test("groups by series, kind, role and node", () => {
+  test('groups by series, kind, role and node', () => {
     const counts = (by: LatencyQuery['by']) =>
       historyOf(rows, { ...QUERY, by }, 2_000).groups.map(({ group, count }) => [group, count]);
     expect(counts('series')).toEqual([

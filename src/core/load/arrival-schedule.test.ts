@@ -38,7 +38,7 @@ describe('arrivals', () => {
     expect(all({ rate: 4, shape: { kind: 'constant' } }, 1_000)).toEqual([0, 250, 500, 750]);
   });
 
-  test.each(SHAPES)("of shape $kind have the requested rate", (shape) => {
+  test.each(SHAPES)('of shape $kind have the requested rate', (shape) => {
     const load = { rate: 100, shape };
     const expected = expectedArrivals(load, DURATION_MS);
     const found = all(load, DURATION_MS).length;
@@ -62,12 +62,12 @@ describe('arrivals', () => {
     expect(chiSquare(gaps)).toBeLessThan(CHI_SQUARE_MAX);
   });
 
-  test("that are evenly spaced fail the Poisson test (negative control)", () => {
+  test('that are evenly spaced fail the Poisson test (negative control)', () => {
     const times = all({ rate: 100, shape: { kind: 'constant' } }, DURATION_MS);
     expect(chiSquare(times.map((at, index) => (at - (times[index - 1] ?? 0)) / 10))).toBeGreaterThan(CHI_SQUARE_MAX);
   });
 
-  test("begin during the warm-up, at the initial rate", () => {
+  test('begin during the warm-up, at the initial rate', () => {
     const load: OpenLoad = { rate: 200, shape: { kind: 'ramp', toRate: 0 } };
     const times = all(load, 10_000, { warmupMs: 10_000 });
     expect(times[0]).toBeLessThan(-9_000);
@@ -75,7 +75,7 @@ describe('arrivals', () => {
     expect(Math.abs(early - 2_000)).toBeLessThan(4 * Math.sqrt(2_000));
   });
 
-  test("are reproducible from their seed", () => {
+  test('are reproducible from their seed', () => {
     const load: OpenLoad = { rate: 50, shape: { kind: 'poisson' } };
     expect(all(load, 5_000, { seed: 'a' })).toEqual(all(load, 5_000, { seed: 'a' }));
     expect(all(load, 5_000, { seed: 'a' })).not.toEqual(all(load, 5_000, { seed: 'b' }));
@@ -86,7 +86,7 @@ describe('arrivals', () => {
     expect(all(load, 10_000).every((at) => at < 1_000)).toBe(true);
   });
 
-  test("report their peak rate", () => {
+  test('report their peak rate', () => {
     expect(peakRate({ rate: 100, shape: { kind: 'spike', rate: 900, atMs: 100, forMs: 50 } }, 1_000)).toBe(900);
     expect(peakRate({ rate: 100, shape: { kind: 'sine', amplitude: 50, periodMs: 400 } }, 1_000)).toBeCloseTo(150, 3);
   });

@@ -30,7 +30,7 @@ describe('comparison', () => {
     expect(different / cases).toBeLessThanOrEqual(0.05);
   });
 
-  test("finds a real difference and its direction", () => {
+  test('finds a real difference and its direction', () => {
     const random = createRandom('a/b');
     const slow = runs(random, 6, 20);
     const fast = runs(random, 6, 12);
@@ -41,13 +41,13 @@ describe('comparison', () => {
     expect(compare(random, fast, slow).difference).toBe('worse');
   });
 
-  test("reports same for equal systems, and not-enough-data for too few runs", () => {
+  test('reports same for equal systems, and not-enough-data for too few runs', () => {
     const random = createRandom('same');
     expect(compare(random, runs(random, 20, 20), runs(random, 20, 20)).difference).toBe('same');
     expect(compare(random, runs(random, 4, 20), runs(random, 5, 50)).difference).toBe('not-enough-data');
   });
 
-  test("computes no ratio for percentiles that fall among failed requests", () => {
+  test('computes no ratio for percentiles that fall among failed requests', () => {
     const random = createRandom('failing');
     const failing = Array.from({ length: 5 }, () => run(random, 20, 100));
     expect(compare(random, runs(random, 5, 20), failing)).toMatchObject({ difference: 'not-enough-data', ratio: null });
@@ -59,7 +59,7 @@ describe('comparison', () => {
     return { plan, seconds, state: 'finished' as const, summary: summarise(plan, seconds) };
   }
 
-  test("excludes runs that are invalid, interrupted or redirected", () => {
+  test('excludes runs that are invalid, interrupted or redirected', () => {
     const [slow, fast] = [record(60_000, 40), record(60_000, 10)];
     const against = (second: Parameters<typeof compareRuns>[1][number]) =>
       compareRuns([slow], [second], { quantile: 0.5, random: createRandom('excluded').next });
@@ -73,7 +73,7 @@ describe('comparison', () => {
       expect(against(second)).toMatchObject({ difference: 'not-enough-data', excluded: 1 });
   });
 
-  test("of two single runs uses blocks of 10 s, and needs at least five", () => {
+  test('of two single runs uses blocks of 10 s, and needs at least five', () => {
     const random = createRandom('blocks').next;
     const long = compareRuns([record(60_000, 20)], [record(60_000, 40)], { quantile: 0.95, random });
     expect(long).toMatchObject({ units: 'blocks', difference: 'worse', first: 6 });
@@ -83,7 +83,7 @@ describe('comparison', () => {
 });
 
 describe('Mann–Whitney', () => {
-  test("is exact for small samples", () => {
+  test('is exact for small samples', () => {
     // Complete separation: 2 of 252 orderings are as extreme.
     expect(mannWhitney([1, 2, 3, 4, 5], [6, 7, 8, 9, 10])).toBeCloseTo(2 / 252, 10);
     // Three against three can never reach 0.05.

@@ -34,20 +34,20 @@ function queueing(perSecond: number, seed: string): VirtualServer {
 describe('a server that stalls 1 s in every 10 s, at 100/s', () => {
   const summary = measure({ loop: OPEN(100), durationMs: 100_000 }, stalling);
 
-  test("shows in intended latency: a tenth of the requests wait uniformly up to 1 s", () => {
+  test('shows in intended latency: a tenth of the requests wait uniformly up to 1 s', () => {
     expect(summary.intended.p95Ms).toBeGreaterThan(420);
     expect(summary.intended.p95Ms).toBeLessThan(580);
     expect(summary.intended.p99Ms).toBeGreaterThan(850);
     expect(summary.intended.p99Ms).toBeLessThan(950);
   });
 
-  test("barely shows in naive latency, and mostly shows after correction", () => {
+  test('barely shows in naive latency, and mostly shows after correction', () => {
     expect(summary.naive.p99Ms).toBeLessThan(5);
     expect(summary.naiveCorrected.p95Ms).toBeGreaterThan(300);
     expect(summary.naiveCount).toBeGreaterThan(1_000);
   });
 
-  test("barely shows in a closed loop either", () => {
+  test('barely shows in a closed loop either', () => {
     const closed = measure({ loop: { kind: 'closed', users: 1, thinkMs: 9 }, durationMs: 100_000 }, stalling);
     expect(closed.service.p99Ms).toBeLessThan(5);
     expect(closed.service.maxMs).toBeGreaterThan(900);
@@ -55,7 +55,7 @@ describe('a server that stalls 1 s in every 10 s, at 100/s', () => {
 });
 
 describe('a queue with one server (M/M/1)', () => {
-  test("has the theoretical 95th percentile, ln 20 / (μ − λ)", { tags: ['slow'] }, () => {
+  test('has the theoretical 95th percentile, ln 20 / (μ − λ)', { tags: ['slow'] }, () => {
     const truthMs = (Math.log(20) / (100 - 50)) * 1_000;
     // Tick every 0.1 ms. Ticking every 1 ms would add about 0.5 ms of lag to the expected 60 ms.
     const { intended } = measure({ loop: OPEN(50), durationMs: 2_000_000 }, queueing(100, 'mm1'), () => 0.1);
@@ -85,7 +85,7 @@ describe('the verdict', () => {
     expect(measure({ ...plan, thresholds: limit(0.95, 5) }, fast).verdict).toBe('fail');
   });
 
-  test("is inconclusive when there are too few requests, or the limit lies within the interval", () => {
+  test('is inconclusive when there are too few requests, or the limit lies within the interval', () => {
     const few = measure({ loop: OPEN(10, 'constant'), durationMs: 1_000, thresholds: limit(0.95, 50) }, fast);
     expect(few.judgements).toMatchObject([{ verdict: 'inconclusive', high: null }]);
     const random = createRandom('near');
@@ -109,21 +109,21 @@ describe('the verdict', () => {
     expect(summary.errors['status-503']).toBe(summary.failed);
   });
 
-  test("is invalid when the generator lagged", () => {
+  test('is invalid when the generator lagged', () => {
     const plan = { loop: OPEN(100), durationMs: 5_000, thresholds: limit(0.95, 100) };
     const summary = measure(plan, fast, () => 30);
     expect(summary.verdict).toBe('invalid');
     expect(summary.invalid[0]).toMatchObject({ rule: 'lag', limit: 2 });
   });
 
-  test("is a pass if the limits hold despite slight generator lag, and invalid if they do not", () => {
+  test('is a pass if the limits hold despite slight generator lag, and invalid if they do not', () => {
     const plan = { loop: OPEN(100), durationMs: 5_000 };
     const late = (limitMs: number) => measure({ ...plan, thresholds: limit(0.95, limitMs) }, fast, () => 8);
     expect(late(100)).toMatchObject({ verdict: 'pass', invalid: [] });
     expect(late(4)).toMatchObject({ verdict: 'invalid', invalid: [{ rule: 'lag' }] });
   });
 
-  test.each(['no-descriptor', 'no-port', 'no-memory'])("is invalid when the generator hit the error %s", (error) => {
+  test.each(['no-descriptor', 'no-port', 'no-memory'])('is invalid when the generator hit the error %s', (error) => {
     const plan: Partial<LoadPlan> = {
       loop: OPEN(100, 'constant'),
       durationMs: 5_000,
@@ -134,7 +134,7 @@ describe('the verdict', () => {
     expect(summary.invalid).toEqual([{ rule: error, value: 100, limit: 0 }]);
   });
 
-  test("is all-failed if every request fails, even with a lagging generator and no thresholds", () => {
+  test('is all-failed if every request fails, even with a lagging generator and no thresholds', () => {
     const plan = { loop: OPEN(100), durationMs: 5_000, inFlightMax: 20, timeoutMs: 1_000 };
     for (const server of [(at: number) => ({ doneMs: at + 1, error: 'refused' }), () => ({ doneMs: Infinity })])
       expect(measure(plan, server, () => 30)).toMatchObject({ ok: 0, invalid: [], verdict: 'all-failed' });
@@ -146,7 +146,7 @@ describe('the verdict', () => {
     expect(late.verdict).toBe('invalid');
   });
 
-  test("is inconclusive when a limit holds only without the requests in flight at the stop", () => {
+  test('is inconclusive when a limit holds only without the requests in flight at the stop', () => {
     const thresholds = [...limit(0.95, 100), { metric: 'errors' as const, limitShare: 0.05 }];
     const { plan, seconds } = runVirtually({ loop: OPEN(100), durationMs: 20_000, thresholds }, fast);
     const held = seconds.map((row) => (row.second < 15 ? row : { ...row, ok: 0, intended: [], service: [] }));
@@ -154,7 +154,7 @@ describe('the verdict', () => {
     expect(summarise(plan, held).judgements.map(({ verdict }) => verdict)).toEqual(['inconclusive', 'inconclusive']);
   });
 
-  test("is invalid when the generator stalled for longer than the request timeout", () => {
+  test('is invalid when the generator stalled for longer than the request timeout', () => {
     const plan = { loop: OPEN(100, 'constant'), durationMs: 60_000, timeoutMs: 1_000, thresholds: limit(0.5, 100) };
     const summary = measure(
       plan,
@@ -170,14 +170,14 @@ describe('the verdict', () => {
     expect(summary.offered).toBe(summary.sent + summary.notSent);
   });
 
-  test("tolerates a lag of 1 % of a high latency limit", () => {
+  test('tolerates a lag of 1 % of a high latency limit', () => {
     const { plan } = runVirtually({ durationMs: 100, thresholds: limit(0.95, 1_000) }, fast);
     expect(lagLimitMs(plan)).toBe(10);
   });
 });
 
 describe('a run', () => {
-  test("excludes the warm-up, and counts timeouts", () => {
+  test('excludes the warm-up, and counts timeouts', () => {
     const summary = measure(
       { loop: OPEN(100, 'constant'), warmupMs: 1_000, durationMs: 2_000, timeoutMs: 500 },
       (at) => ({ doneMs: at < 1_000 ? at + 300 : at < 2_000 ? at + 10_000 : at + 1 }),
@@ -187,7 +187,7 @@ describe('a run', () => {
     expect(summary.errors).toEqual({ timeout: 100 });
   });
 
-  test("ends at its request limit, like the course client that sends 1,000 in a row", () => {
+  test('ends at its request limit, like the course client that sends 1,000 in a row', () => {
     const closed = { loop: { kind: 'closed' as const, users: 1, thinkMs: 0 }, requestsMax: 1_000, durationMs: 600_000 };
     const summary = measure(closed, (at) => ({ doneMs: at + 2 }));
     expect(summary).toMatchObject({ offered: 1_000, ok: 1_000, failed: 0 });
@@ -195,20 +195,20 @@ describe('a run', () => {
     expect(summary.measuredMs).toBeLessThan(2_300);
   });
 
-  test("that ends early reports its true rate, however long the last responses take", () => {
+  test('that ends early reports its true rate, however long the last responses take', () => {
     const summary = measure({ loop: OPEN(100, 'constant'), requestsMax: 200 }, (at) => ({ doneMs: at + 6_000 }));
     expect(summary).toMatchObject({ offered: 200, ok: 200 });
     expect(summary.offeredPerSecond).toBeCloseTo(100, 0);
     expect(summary.okPerSecond).toBeCloseTo(100, 0);
   });
 
-  test("stays within its request limit, including retries", () => {
+  test('stays within its request limit, including retries', () => {
     const failing: VirtualServer = (at) => ({ doneMs: at + 50, error: 'status-503' });
     const summary = measure({ loop: OPEN(100, 'constant'), requestsMax: 100, retries: 3 }, failing);
     expect(summary.offered).toBe(100);
   });
 
-  test("records latencies per worker", () => {
+  test('records latencies per worker', () => {
     let turn = 0;
     const summary = measure({ loop: OPEN(100, 'constant'), durationMs: 2_000 }, (at) => {
       turn += 1;
@@ -222,7 +222,7 @@ describe('a run', () => {
   });
 });
 
-test("warm-up requests that fail later count neither as failed nor in the error breakdown", () => {
+test('warm-up requests that fail later count neither as failed nor in the error breakdown', () => {
   const plan = { loop: OPEN(100, 'constant'), warmupMs: 1_000, durationMs: 2_000, timeoutMs: 500 };
   // The first response arrives 0.2 s after the warm-up.
   const summary = measure(plan, (at) => ({ doneMs: at < 1_200 ? Infinity : at + 1 }));
@@ -230,7 +230,7 @@ test("warm-up requests that fail later count neither as failed nor in the error 
   expect(Object.values(summary.errors)).toEqual([summary.failed]);
 });
 
-test("without requests, percentiles show a dash instead of falling among the failures", () => {
+test('without requests, percentiles show a dash instead of falling among the failures', () => {
   const thresholds = [{ metric: 'latency' as const, quantile: 0.95, limitMs: 10 }];
   const { plan } = runVirtually({ durationMs: 100, thresholds }, stalling);
   const summary = summarise(plan, []);

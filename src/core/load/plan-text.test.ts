@@ -3,11 +3,11 @@ import { formatShape, formatThreshold, parseShape, parseTarget, parseThreshold, 
 
 describe('plans as text', () => {
   test.each(['constant', 'poisson', 'step:200@10s,400@20s', 'ramp:400', 'spike:2000@20s+5s', 'sine:100@20s'])(
-    "the shape %s round-trips",
+    'the shape %s round-trips',
     (text) => expect(formatShape(parseShape(text, 60_000))).toBe(text),
   );
 
-  test("steps without times split the duration evenly", () => {
+  test('steps without times split the duration evenly', () => {
     expect(parseShape('step:200,300', 60_000)).toEqual({
       kind: 'step',
       steps: [
@@ -17,7 +17,7 @@ describe('plans as text', () => {
     });
   });
 
-  test.each(['p95<250ms', 'p99.9<1s', 'errors<0.5%'])("the threshold %s round-trips", (text) =>
+  test.each(['p95<250ms', 'p99.9<1s', 'errors<0.5%'])('the threshold %s round-trips', (text) =>
     expect(formatThreshold(parseThreshold(text))).toBe(text),
   );
 
@@ -29,10 +29,12 @@ describe('plans as text', () => {
     ['Errors <= 0,5 %', 'errors<0.5%'],
     ['error rate<1%', 'errors<1%'],
     ['p95<1,5s, errors<0,5%', 'p95<1.5s errors<0.5%'],
-  ])("%s is parsed as %s", (text, meaning) => expect(parseThresholds(text).map(formatThreshold).join(' ')).toBe(meaning));
+  ])('%s is parsed as %s', (text, meaning) =>
+    expect(parseThresholds(text).map(formatThreshold).join(' ')).toBe(meaning),
+  );
 
   test.each(['p95', 'p95<', 'p100<1s', 'p0<1s', 'mean<5ms', 'errors<5', 'p95<0ms', 'errors<0%', 'p95>1s'])(
-    "%s is not a threshold",
+    '%s is not a threshold',
     (text) => expect(() => parseThreshold(text)).toThrow(expect.objectContaining({ code: 'bad-usage' })),
   );
 
@@ -46,11 +48,11 @@ describe('plans as text', () => {
     'sine:5@0s',
     'step:400@60s',
     'spike:5@2min+1s',
-  ])("%s is not a shape", (text) =>
+  ])('%s is not a shape', (text) =>
     expect(() => parseShape(text, 60_000)).toThrow(expect.objectContaining({ code: 'bad-usage' })),
   );
 
-  test("a target is a built-in name or an address", () => {
+  test('a target is a built-in name or an address', () => {
     const http = { method: 'GET', headers: {}, body: null };
     expect(parseTarget('sync', http, null)).toEqual({ kind: 'sync', work: null });
     expect(parseTarget('http://127.0.0.1:1/a', http, null)).toMatchObject({

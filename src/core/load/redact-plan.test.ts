@@ -6,7 +6,7 @@ test.each([
   ['http://ada:secret@localhost:8000/a?api_key=k1&q=x', 'http://localhost:8000/a?api_key=not-kept&q=x'],
   ['http://localhost/?accessToken=t&sig=s', 'http://localhost/?accessToken=not-kept&sig=not-kept'],
   ['http://localhost/?keyboard=de', 'http://localhost/?keyboard=de'],
-])("%s is stored as %s", (url, kept) => expect(withoutCredentials(url)).toBe(kept));
+])('%s is stored as %s', (url, kept) => expect(withoutCredentials(url)).toBe(kept));
 
 test.each([
   ['http://ada:secret@localhost:8000/', {}, ['Authorization']],
@@ -17,7 +17,7 @@ test.each([
     ['X-Auth', 'X-Session-Id'],
   ],
   ['http://localhost:8000/', {}, []],
-])("a stored plan for %s lists its redacted secrets", (url, headers, missing) => {
+])('a stored plan for %s lists its redacted secrets', (url, headers, missing) => {
   const options = { rate: 1, shape: 'poisson', think: 0, duration: 1_000, timeout: 1_000 };
   const plan = planOf(options, 'seed', { kind: 'http', method: 'GET', url, headers, body: null });
   const kept = withoutSecrets(plan);

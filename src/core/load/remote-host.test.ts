@@ -22,12 +22,12 @@ test.each([
   ['[fd00::1]:8080', 'http://[fd00::1]:8080', '[fd00::1]'],
   ['http://[::2]/', 'http://[::2]/', '[::2]'],
   ['http://[::ffff:10.0.0.1]/', 'http://[::ffff:10.0.0.1]/', '[::ffff:a00:1]'],
-])("%s is a remote host", (typed, url, host) => {
+])('%s is a remote host', (typed, url, host) => {
   expect(parseAddress(typed)).toBe(url);
   expect(remoteHostOf(url)).toBe(host);
 });
 
-test("loopback addresses of other protocols are also rewritten to localhost", () => {
+test('loopback addresses of other protocols are also rewritten to localhost', () => {
   expect(asLocalhost('redis://:secret@[::1]:6379')).toBe('redis://:secret@localhost:6379');
   expect(asLocalhost('web:8000/path')).toBe('web:8000/path');
 });

@@ -4,7 +4,7 @@ import { summarise } from './load-summary.ts';
 import { RunningSummary } from './running-summary.ts';
 import { runVirtually } from './virtual-run.testing.ts';
 
-test("the running summary equals the summary of all seconds, even if rows arrive twice", () => {
+test('the running summary equals the summary of all seconds, even if rows arrive twice', () => {
   const random = createRandom('running');
   const { plan, seconds } = runVirtually(
     {
@@ -29,7 +29,7 @@ test("the running summary equals the summary of all seconds, even if rows arrive
   expect(running.make()).toEqual(summarise(plan, seconds));
 });
 
-test("requests due during a generator stall count, however late their responses arrive", () => {
+test('requests due during a generator stall count, however late their responses arrive', () => {
   const { plan, seconds } = runVirtually(
     {
       loop: { kind: 'open', rate: 20, shape: { kind: 'poisson' } },

@@ -12,7 +12,7 @@ const offered = (retries: number) => {
   return runVirtually({ loop, durationMs: 5_000, timeoutMs: 250, retries }, silent).seconds.map((row) => row.offered);
 };
 
-test("immediate retries multiply the load during an outage, but not after it", () => {
+test('immediate retries multiply the load during an outage, but not after it', () => {
   expect(offered(0)).toEqual([100, 100, 100, 100, 100]);
   const [, before, during = 0, after = 0, later] = offered(2);
   expect([before, later]).toEqual([100, 100]);
@@ -20,7 +20,7 @@ test("immediate retries multiply the load during an outage, but not after it", (
   expect(during + after).toBe(100 + 100 + 100 + 75);
 });
 
-test("paused time is excluded from rates, even if the run is stopped later", () => {
+test('paused time is excluded from rates, even if the run is stopped later', () => {
   const plan = completePlan({ seed: 'x', warmupMs: 0, loop: { kind: 'open', rate: 100, shape: { kind: 'constant' } } });
   let now = 0;
   const sent: number[] = [];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { shownSettings } from './redact-plan.ts';
 
-test("credentials are removed from URLs, and other settings are unchanged", () => {
+test('credentials are removed from URLs, and other settings are unchanged', () => {
   const settings = {
     theme: { dark: true },
     note: 'see http://',

@@ -11,12 +11,12 @@ function picturesOf(but: Record<string, Partial<NodeSnapshot>> = {}): NodeSnapsh
   return desired.nodes.map(({ node, role }) => ({ ...newNodeSnapshot(node, role, 0), ...READY, ...but[node] }));
 }
 
-describe("events missing from the journal", () => {
-  test("are none if the snapshot matches the desired state", () => {
+describe('events missing from the journal', () => {
+  test('are none if the snapshot matches the desired state', () => {
     expect(missingEvents(desired, picturesOf())).toEqual([]);
   });
 
-  test("add unknown nodes, and remove nodes that are no longer desired", () => {
+  test('add unknown nodes, and remove nodes that are no longer desired', () => {
     const { desired: more } = withSpawned(desired, 'worker', 1);
     expect(missingEvents(more, picturesOf())).toEqual([
       { type: 'node-wanted', node: 'worker-3', role: 'worker', by: 'supervisor' },
@@ -33,20 +33,20 @@ test.each<[string, Partial<NodeSnapshot>, boolean]>([
   ['it has exited', { engineState: 'exited', readyTookMs: null }, false],
   ['it was never launched', { engineState: 'none', launchedAtMs: null, readyTookMs: null }, false],
   ['launched by this panel', { engineState: 'launched', launchedAtMs: 30, readyTookMs: null }, false],
-])("detects a launch that the previous panel left incomplete: %s", (_, change, is) => {
+])('detects a launch that the previous panel left incomplete: %s', (_, change, is) => {
   const [node] = picturesOf({ master: change });
   expect(node && wasLaunchIncomplete(node, 20)).toBe(is);
 });
 
 describe('a cluster is complete', () => {
-  test("when all desired nodes are up", () => {
+  test('when all desired nodes are up', () => {
     expect(isComplete(desired, picturesOf())).toBe(true);
     expect(isComplete(desired, picturesOf({ 'worker-2': { state: 'standby' } }))).toBe(true);
     expect(isComplete(desired, picturesOf({ 'worker-2': { state: 'suspect' } }))).toBe(false);
     expect(isComplete(desired, picturesOf().slice(0, -1))).toBe(false);
   });
 
-  test("without the nodes that are killed or draining", () => {
+  test('without the nodes that are killed or draining', () => {
     const drains: Partial<NodeSnapshot> = { state: 'draining', leaving: true };
     expect(isComplete(desired, picturesOf({ 'worker-2': drains }))).toBe(true);
     expect(isComplete(withIntent(desired, 'worker-2', 'killed'), picturesOf({ 'worker-2': { state: 'dead' } }))).toBe(

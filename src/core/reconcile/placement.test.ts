@@ -10,12 +10,12 @@ function placed(counts: { worker: number; datanode: number }, hosts: string[]) {
   return desired.nodes;
 }
 
-test("master and headnode stay on the home host", () => {
+test('master and headnode stay on the home host', () => {
   const monitors = placed({ worker: 1, datanode: 1 }, ['a', 'b']).filter(({ role }) => /master|headnode/.test(role));
   expect(monitors.map(({ host }) => host)).toEqual([HOME_HOST, HOME_HOST]);
 });
 
-test("nodes of a role are spread as evenly as possible", () => {
+test('nodes of a role are spread as evenly as possible', () => {
   const number = fc.integer({ min: 1, max: 12 });
   fc.assert(
     fc.property(number, number, fc.uniqueArray(fc.constantFrom('a', 'b', 'c', 'd')), (worker, datanode, hosts) => {

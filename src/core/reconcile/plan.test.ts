@@ -58,13 +58,13 @@ const allUp = (...changes: (Partial<ObservedNode> & { node: string })[]) =>
 const actionsOf = (wanted: DesiredCluster, seen: Observed, nowMs = NOW) => plan(wanted, seen, nowMs).actions;
 
 describe('plan', () => {
-  test("launches all missing desired nodes at once", () => {
+  test('launches all missing desired nodes at once', () => {
     expect(actionsOf(desired, observed([]))).toEqual(
       ['master', 'headnode', 'worker-1', 'datanode-1'].map((node) => ({ kind: 'launch', node })),
     );
   });
 
-  test("replaces a worker on an unreachable host once it is dead, and waits for a datanode", () => {
+  test('replaces a worker on an unreachable host once it is dead, and waits for a datanode', () => {
     const silent = (monitorState: 'suspect' | 'dead' | null) =>
       allUp(...['worker-1', 'datanode-1'].map((node) => ({ node, monitorState, isHostSilent: true })));
     expect(actionsOf(desired, silent('suspect'))).toEqual([]);
@@ -74,17 +74,17 @@ describe('plan', () => {
     expect(actionsOf(pinned, silent('dead'))).toEqual([]);
   });
 
-  test("removes nothing from an unreachable host until it responds", () => {
+  test('removes nothing from an unreachable host until it responds', () => {
     const wanted = withIntent(desired, 'worker-1', 'removed');
     expect(actionsOf(wanted, allUp({ node: 'worker-1', isHostSilent: true }))).toEqual([]);
     expect(actionsOf(wanted, allUp())).toEqual([{ kind: 'remove', node: 'worker-1' }]);
   });
 
-  test("does nothing when the observed state matches the desired state", () => {
+  test('does nothing when the observed state matches the desired state', () => {
     expect(plan(desired, allUp(), NOW)).toEqual({ actions: [], wakeAtMs: null });
   });
 
-  test("does nothing while the engine is unreachable, or while the cluster stops", () => {
+  test('does nothing while the engine is unreachable, or while the cluster stops', () => {
     expect(plan(desired, observed([], { engineLost: true }), NOW)).toEqual({ actions: [], wakeAtMs: null });
     expect(plan(desired, observed([], { stopping: true }), NOW)).toEqual({ actions: [], wakeAtMs: null });
   });
@@ -93,7 +93,12 @@ describe('plan', () => {
     ['kills a running node that should be dead', 'killed', {}, ['kill']],
     ['kills a paused node', 'killed', { engineState: 'paused' }, ['kill']],
     ['leaves a tombstone alone', 'killed', { engineState: 'exited', exitedAtMs: NOW }, []],
-    ['respawns an exited node at once if it should run', 'running', { engineState: 'exited', exitedAtMs: NOW }, ['launch']],
+    [
+      'respawns an exited node at once if it should run',
+      'running',
+      { engineState: 'exited', exitedAtMs: NOW },
+      ['launch'],
+    ],
     ['drains first', 'draining', {}, ['drain']],
     [
       'does not drain twice',
@@ -131,26 +136,26 @@ describe('plan', () => {
     expect(actions.map((action) => action.kind)).toEqual(kinds);
   });
 
-  test("restarts the master shortly after it exits, unless it is held down", () => {
+  test('restarts the master shortly after it exits, unless it is held down', () => {
     const dead = allUp({ node: 'master', engineState: 'exited', exitedAtMs: NOW });
     expect(plan(desired, dead, NOW)).toEqual({ actions: [], wakeAtMs: NOW + PLAN_TIMINGS.restartDelayMs });
     expect(actionsOf(desired, dead, NOW + PLAN_TIMINGS.restartDelayMs)).toEqual([{ kind: 'launch', node: 'master' }]);
     expect(plan(withHeldDown(desired, 'master', true), dead, NOW + 1e9)).toEqual({ actions: [], wakeAtMs: null });
   });
 
-  test("backs off when the master crashes repeatedly", () => {
+  test('backs off when the master crashes repeatedly', () => {
     const waits = [0, 1, 2, 3, 20].map((failures) => restartBackoffMs(failures, PLAN_TIMINGS));
     expect(waits).toEqual([250, 500, 1_000, 2_000, 30_000]);
     const dead = allUp({ node: 'master', engineState: 'exited', exitedAtMs: NOW, failures: 3 });
     expect(plan(desired, dead, NOW).wakeAtMs).toBe(NOW + 2_000);
   });
 
-  test("backs off after a failed launch", () => {
+  test('backs off after a failed launch', () => {
     const failed = allUp({ node: 'worker-1', engineState: 'none', failures: 2, failedAtMs: NOW });
     expect(plan(desired, failed, NOW)).toEqual({ actions: [], wakeAtMs: NOW + 1_000 });
   });
 
-  test("notifies the monitor of an exit before respawning, but waits only for a grace period", () => {
+  test('notifies the monitor of an exit before respawning, but waits only for a grace period', () => {
     const dead = { node: 'worker-1', engineState: 'exited', exitedAtMs: NOW, notified: false } as const;
     expect(actionsOf(desired, allUp(dead))).toEqual([
       { kind: 'forward-engine-event', monitor: 'master', node: 'worker-1', type: 'exited', atMs: NOW },
@@ -180,21 +185,21 @@ describe('plan', () => {
     expect(actionsOf(desired, notified)).toEqual([]);
   });
 
-  test("removes stray containers", () => {
+  test('removes stray containers', () => {
     expect(actionsOf(desired, { ...allUp(), strays: ['worker-7'] })).toEqual([
       { kind: 'remove-stray', node: 'worker-7' },
     ]);
   });
 });
 
-describe("the desired state", () => {
-  test("never reuses node numbers", () => {
+describe('the desired state', () => {
+  test('never reuses node numbers', () => {
     const more = withSpawned(desired, 'worker', 2);
     expect(more.nodes).toEqual(['worker-2', 'worker-3']);
     expect(withSpawned(withoutDesiredNode(more.desired, 'worker-3'), 'worker', 1).nodes).toEqual(['worker-4']);
   });
 
-  test("after an exit keeps a worker down, restarts the master, and keeps a draining node draining", () => {
+  test('after an exit keeps a worker down, restarts the master, and keeps a draining node draining', () => {
     expect(desiredNode(afterExit(desired, 'worker-1'), 'worker-1')?.intent).toBe('killed');
     expect(desiredNode(afterExit(desired, 'worker-1', EXIT_RESTART), 'worker-1')?.intent).toBe('running');
     expect(desiredNode(afterExit(withIntent(desired, 'master', 'killed'), 'master'), 'master')?.intent).toBe('running');
@@ -203,7 +208,7 @@ describe("the desired state", () => {
     );
   });
 
-  test("of a resumed cluster has all its datanodes, and the requested number of workers", () => {
+  test('of a resumed cluster has all its datanodes, and the requested number of workers', () => {
     const kept = withIntent(initialDesired({ worker: 3, datanode: 3 }), 'datanode-2', 'killed');
     const names = (cluster: DesiredCluster) => cluster.nodes.map((node) => node.node).sort();
     expect(names(resumed(kept, { worker: 1, datanode: 1 }))).toEqual([
@@ -219,7 +224,7 @@ describe("the desired state", () => {
     expect(resumed(kept, { worker: 0, datanode: 0 }).nodes.every((node) => node.intent === 'running')).toBe(true);
   });
 
-  test("rejects invalid node requests with an error code", () => {
+  test('rejects invalid node requests with an error code', () => {
     expect(validateNodeRequest(desired, 'worker-9', 'kill', false)).toEqual({
       code: 'unknown-node',
       details: { node: 'worker-9' },
@@ -248,11 +253,11 @@ test.each<[Parameters<typeof exitCause>[0], string]>([
   [{ request: null, exitCode: 1, outOfMemory: false }, 'crashed'],
   [{ request: null, exitCode: -1, outOfMemory: false }, 'unknown'],
   [{ request: 'kill', exitCode: -1, outOfMemory: false }, 'killed'],
-])("the exit %o has the cause %s", (exit, cause) => {
+])('the exit %o has the cause %s', (exit, cause) => {
   expect(exitCause(exit)).toBe(cause);
 });
 
-describe("the control loop, when every action succeeds", () => {
+describe('the control loop, when every action succeeds', () => {
   const roleOf = (node: string): Role =>
     node === 'master' || node === 'headnode' ? node : node.startsWith('worker') ? 'worker' : 'datanode';
   const names = ['master', 'headnode', 'worker-1', 'worker-2', 'datanode-1'];
@@ -333,7 +338,7 @@ describe("the control loop, when every action succeeds", () => {
     return { wanted: next, seen: { ...seen, nodes, strays } };
   }
 
-  test("is deterministic, and does not mutate its input", () => {
+  test('is deterministic, and does not mutate its input', () => {
     fc.assert(
       fc.property(world, (any) => {
         const { wanted, seen } = build(any);
@@ -345,7 +350,7 @@ describe("the control loop, when every action succeeds", () => {
     );
   });
 
-  test("plans at most one container action per node, and none for a busy node", () => {
+  test('plans at most one container action per node, and none for a busy node', () => {
     const onContainer = new Set<Action['kind']>(['launch', 'kill', 'remove', 'drain']);
     fc.assert(
       fc.property(world, (any) => {
@@ -359,7 +364,7 @@ describe("the control loop, when every action succeeds", () => {
     );
   });
 
-  test("converges to the desired state", () => {
+  test('converges to the desired state', () => {
     fc.assert(
       fc.property(world, (any) => {
         let { wanted, seen } = build(any);

@@ -24,7 +24,7 @@ function pictureOf(desired: DesiredCluster, but: Record<string, Partial<NodeSnap
   return { ...EMPTY_SNAPSHOT, phase: 'running', nodes };
 }
 
-describe("the scaling plan", () => {
+describe('the scaling plan', () => {
   test.each([
     ['enough', 3, 3, { start: 0, remove: [] }],
     ['one missing', 3, 4, { start: 1, remove: [] }],
@@ -35,13 +35,13 @@ describe("the scaling plan", () => {
     expect(scalingPlan(autoscaler(wanted), desired, pictureOf(desired), NOW_MS)).toEqual(plan);
   });
 
-  test("does nothing while the autoscaler is off, so a stopped worker stays as a tombstone", () => {
+  test('does nothing while the autoscaler is off, so a stopped worker stays as a tombstone', () => {
     const desired = clusterOf(2);
     const snapshot = pictureOf(desired, { 'worker-2': { monitorState: 'left', leaving: true } });
     expect(scalingPlan(autoscaler(5, false), desired, snapshot, NOW_MS)).toEqual({ start: 0, remove: [] });
   });
 
-  test("removes workers that are draining or have left, and does not count them", () => {
+  test('removes workers that are draining or have left, and does not count them', () => {
     const desired = clusterOf(3);
     const snapshot = pictureOf(desired, {
       'worker-2': { monitorState: 'draining', leaving: true },
@@ -53,7 +53,7 @@ describe("the scaling plan", () => {
     });
   });
 
-  test("removes a worker that died while draining, but not one that is already being removed", () => {
+  test('removes a worker that died while draining, but not one that is already being removed', () => {
     let desired = withIntent(clusterOf(3), 'worker-2', 'killed');
     desired = withIntent(desired, 'worker-3', 'draining');
     const gone: Partial<NodeSnapshot> = { monitorState: 'dead', leaving: true, engineState: 'exited', state: 'dead' };
@@ -61,7 +61,7 @@ describe("the scaling plan", () => {
     expect(scalingPlan(autoscaler(1), desired, snapshot, NOW_MS)).toEqual({ start: 0, remove: ['worker-2'] });
   });
 
-  test("removes a worker that dies while draining, in whatever order its events arrive", () => {
+  test('removes a worker that dies while draining, in whatever order its events arrive', () => {
     const alive = clusterOf(2);
     const incarnation = 5;
     const node = 'worker-2';
@@ -94,7 +94,7 @@ describe("the scaling plan", () => {
     );
   });
 
-  test("counts starting workers, and removes the newest first if they are surplus", () => {
+  test('counts starting workers, and removes the newest first if they are surplus', () => {
     const { desired } = withSpawned(clusterOf(2), 'worker', 9);
     const starting: Partial<NodeSnapshot> = { monitorState: null, state: 'starting' };
     const but = Object.fromEntries(Array.from({ length: 9 }, (_, at) => [`worker-${at + 3}`, starting]));
@@ -103,21 +103,21 @@ describe("the scaling plan", () => {
     expect(remove).toEqual(['worker-11', 'worker-10']);
   });
 
-  test("does not mistake workers that reconnect to a restarted master for new ones", () => {
+  test('does not mistake workers that reconnect to a restarted master for new ones', () => {
     const desired = clusterOf(6);
     const returning: Partial<NodeSnapshot> = { monitorState: null, state: 'suspect', readyTookMs: 300 };
     const but = Object.fromEntries([2, 3, 4, 5, 6].map((at) => [`worker-${at}`, returning]));
     expect(scalingPlan(autoscaler(2), desired, pictureOf(desired, but), NOW_MS)).toEqual({ start: 0, remove: [] });
   });
 
-  test("replaces dead workers, and keeps a killed one as a tombstone", () => {
+  test('replaces dead workers, and keeps a killed one as a tombstone', () => {
     const desired = withIntent(clusterOf(3), 'worker-3', 'killed');
     const silent: Partial<NodeSnapshot> = { monitorState: 'dead', state: 'dead' };
     const snapshot = pictureOf(desired, { 'worker-2': silent, 'worker-3': { engineState: 'exited', state: 'dead' } });
     expect(scalingPlan(autoscaler(3), desired, snapshot, NOW_MS)).toEqual({ start: 2, remove: [] });
   });
 
-  test("starts no workers for a while after repeated crashes", () => {
+  test('starts no workers for a while after repeated crashes', () => {
     const desired = ['worker-1', 'worker-2', 'worker-3'].reduce(
       (all, node) => withIntent(all, node, 'killed'),
       clusterOf(4),

@@ -21,7 +21,7 @@ test.each([
   expect(decodeText(bytes, found.encoding)).toBe(TEXT);
 });
 
-test("the sample shows the text around the first non-ASCII character", () => {
+test('the sample shows the text around the first non-ASCII character', () => {
   expect(sampleOf(TEXT)).toBe('name,Müller');
   expect(sampleOf('plain')).toBe('');
 });

@@ -9,7 +9,7 @@ const encode = (text: string): string => base64Of(new TextEncoder().encode(text)
 const reasons = (text: string, format: 'csv' | 'json') =>
   readRecordFile(text, format).rows.map(({ line, error }) => [line, error?.message ?? null]);
 
-describe("an export is imported unchanged", () => {
+describe('an export is imported unchanged', () => {
   const value = fc.oneof(
     fc.uint8Array({ maxLength: 40 }).map((bytes) => base64Of(bytes)),
     fc.string({ unit: 'grapheme' }).map(encode),
@@ -51,7 +51,7 @@ describe("an export is imported unchanged", () => {
 });
 
 describe('csv', () => {
-  test("parses quotes, commas and line breaks in cells, and tracks line numbers", () => {
+  test('parses quotes, commas and line breaks in cells, and tracks line numbers', () => {
     expect(parseCsv('\ufeffa,"b ""c"", d"\r\n\n"two\nlines",x\n""\n')).toEqual([
       { line: 1, cells: ['a', 'b "c", d'] },
       { line: 3, cells: ['two\nlines', 'x'] },
@@ -59,7 +59,7 @@ describe('csv', () => {
     ]);
   });
 
-  test("parses a file with CR line endings", () => {
+  test('parses a file with CR line endings', () => {
     expect(parseCsv('key,value\ra,"1\r2"\rb,3\r')).toEqual([
       { line: 1, cells: ['key', 'value'] },
       { line: 2, cells: ['a', '1\r2'] },
@@ -80,11 +80,11 @@ describe('csv', () => {
     for (const { cpu } of results) expect(cpu / baseline.cpu).toBeLessThan(20);
   });
 
-  test("an unclosed quote is rejected with its line number", () => {
+  test('an unclosed quote is rejected with its line number', () => {
     expect(() => parseCsv('key,value\na,"open\n')).toThrow('the quote on line 2 is never closed');
   });
 
-  test("each invalid row gets an error message, and valid rows are kept", () => {
+  test('each invalid row gets an error message, and valid rows are kept', () => {
     const file = [
       'value,key,encoding',
       'v,good,',
@@ -102,21 +102,21 @@ describe('csv', () => {
     for (const [at, word] of words.entries()) expect(found[at + 1]?.[1]).toContain(word);
   });
 
-  test("a file without the required columns is rejected as a whole", () => {
+  test('a file without the required columns is rejected as a whole', () => {
     expect(() => readRecordFile('name,content\na,b', 'csv')).toThrow('key and value');
     expect(() => readRecordFile('', 'csv')).toThrow('key and value');
   });
 });
 
 describe('json', () => {
-  test("parses a list of records, and stores non-string values as JSON", () => {
+  test('parses a list of records, and stores non-string values as JSON', () => {
     const { rows } = readRecordFile('[{"key":"a","value":{"n":1}},{"key":"b","value":"t"}]', 'json');
     const [first, second] = rows;
     expect(first?.record).toEqual({ key: 'a', contentType: 'application/json', valueBase64: encode('{"n":1}') });
     expect(second?.record).toMatchObject({ contentType: 'text/plain; charset=utf-8', valueBase64: encode('t') });
   });
 
-  test("rejects invalid rows and invalid files", () => {
+  test('rejects invalid rows and invalid files', () => {
     expect(
       reasons('{"records":[null,{"key":1,"value":""},{"key":"a"}]}', 'json').map(([, why]) => why !== null),
     ).toEqual([true, true, true]);
@@ -125,7 +125,7 @@ describe('json', () => {
   });
 });
 
-test("batches hold at most 1,000 records, and fit into one message", () => {
+test('batches hold at most 1,000 records, and fit into one message', () => {
   const rows = (count: number, size: number) =>
     readRecordFile(
       JSON.stringify(Array.from({ length: count }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(size) }))),
@@ -135,7 +135,7 @@ test("batches hold at most 1,000 records, and fit into one message", () => {
   expect(importBatchesOf(rows(12, 250_000)).map((lot) => lot.length)).toEqual([5, 5, 2]);
 });
 
-test("formats bytes as text and as hexadecimal", () => {
+test('formats bytes as text and as hexadecimal', () => {
   expect([textOf(bytesOf(encode('héllo\n'))), textOf(Uint8Array.of(0xff)), textOf(Uint8Array.of(0))]).toEqual([
     'héllo\n',
     null,
@@ -196,13 +196,13 @@ describe('a spreadsheet between export and import', () => {
     '5 May 2020',
     '12 mars',
     'Sep-12',
-  ])("%s is escaped, both as a key and as a value", (text) => {
+  ])('%s is escaped, both as a key and as a value', (text) => {
     for (const { cells } of cellsOf({ [text]: 'a', b: text, c: 'plain' }).slice(0, 2))
       expect(cells).not.toContain(text);
     expect(readRecordFile(fileOf({ [text]: text }), 'csv').rows).toMatchObject([{ key: text, isChanged: false }]);
   });
 
-  test("text that spreadsheets leave unchanged is not escaped", () => {
+  test('text that spreadsheets leave unchanged is not escaped', () => {
     const plain = {
       'user-42': '42',
       a1: 'Q1',
@@ -214,7 +214,7 @@ describe('a spreadsheet between export and import', () => {
     expect(cellsOf(plain).map(({ cells }) => [cells[0], cells[3]])).toEqual(Object.entries(plain));
   });
 
-  test("only the rows that it changed are marked as changed", () => {
+  test('only the rows that it changed are marked as changed', () => {
     const saved = fileOf({ a: 'one', b: 'two', c: ' three ' }).replace('two', 'too').replace('" three "', ' three ');
     const { rows } = readRecordFile(saved, 'csv');
     expect(rows.map(({ key, sample, isChanged }) => [key, sample, isChanged])).toEqual([
@@ -226,7 +226,7 @@ describe('a spreadsheet between export and import', () => {
   });
 });
 
-describe("exports rewritten by a converter", () => {
+describe('exports rewritten by a converter', () => {
   const contents = (text: string, format: FileFormat) =>
     readRecordFile(text, format).rows.map(({ key, contentType, record, error }) => [
       key,
@@ -257,7 +257,7 @@ describe("exports rewritten by a converter", () => {
     ]);
   });
 
-  test("accepts alternative column names, lists unknown ones, and rejects a flattened value", () => {
+  test('accepts alternative column names, lists unknown ones, and rejects a flattened value', () => {
     const file = readRecordFile('Key,Content type,Value,Notes\na,image/png,x,mine\n', 'csv');
     expect(file).toMatchObject({ rows: [{ contentType: 'image/png' }], ignored: ['Notes'] });
     const [row] = readRecordFile('key,value,value.id\na,,5\n', 'csv').rows;

@@ -127,8 +127,8 @@ function after(bodies: [number, JournalBody][]): ClusterSnapshot {
   return reduceAll(bodies.map(([atMs, body], at): JournalEvent => ({ seq: at + 1, hlc: String(at), atMs, body })));
 }
 
-describe("under-replicated shards", () => {
-  test("are counted, with the start of the under-replication and the time at which repair is due", () => {
+describe('under-replicated shards', () => {
+  test('are counted, with the start of the under-replication and the time at which repair is due', () => {
     expect(underReplicationOf(after(begin))).toMatchObject({
       shards: 2,
       underReplicated: 0,
@@ -159,11 +159,11 @@ describe("under-replicated shards", () => {
     });
   });
 
-  test("are not counted until the headnode reports the replication factor", () => {
+  test('are not counted until the headnode reports the replication factor', () => {
     expect(underReplicationOf(after(begin.slice(0, -1)))).toBeNull();
   });
 
-  test("have their replicas without a spare datanode counted separately", () => {
+  test('have their replicas without a spare datanode counted separately', () => {
     const two = after([
       ...killed,
       [2_000, { type: 'node-exited', node: 'datanode-1', cause: 'crashed', exitCode: 1, atMs: 2_000 }],
@@ -178,7 +178,7 @@ describe("under-replicated shards", () => {
     expect(exposure && exposureMs(exposure, 99_999)).toBe(7_042);
   });
 
-  test("keep their start time across a stream reconnect, or mark it as unknown", () => {
+  test('keep their start time across a stream reconnect, or mark it as unknown', () => {
     const short = [view(0, 2, 'datanode-1', 'datanode-3'), view(1, 1, 'datanode-2', 'datanode-3', 'datanode-4')];
     const again = after([...killed, [9_000, pictured(short, { ...serving, short: [[0, 8_900]] })]]);
     expect(again.store.short).toMatchObject({ 0: { sinceMs: 1_060 } });
@@ -190,8 +190,8 @@ describe("under-replicated shards", () => {
   });
 });
 
-describe("a repair", () => {
-  test("has steps from the kill to the view that includes the new replica", () => {
+describe('a repair', () => {
+  test('has steps from the kill to the view that includes the new replica', () => {
     const [incident, ...others] = repairIncidentsOf(after(done).store.repairs);
     expect(others).toEqual([]);
     expect(incident && repairStepsOf(incident).map(({ what, atMs }) => [what, atMs])).toEqual([
@@ -213,7 +213,7 @@ describe("a repair", () => {
     });
   });
 
-  test("that is abandoned and restarted under a new id stays in one incident", () => {
+  test('that is abandoned and restarted under a new id stays in one incident', () => {
     const given = says({
       type: 'repair-abandoned',
       shard: 0,
@@ -230,7 +230,7 @@ describe("a repair", () => {
     expect(repairIncidentsOf(repairs)).toHaveLength(1);
   });
 
-  test("is unseen if it ended while disconnected, and is taken from the snapshot if it still runs", () => {
+  test('is unseen if it ended while disconnected, and is taken from the snapshot if it still runs', () => {
     const running = {
       repair: '1.2.datanode-1',
       shard: 1,
@@ -250,7 +250,7 @@ describe("a repair", () => {
     ]);
   });
 
-  test("that only rebalances is an incident without a loss", () => {
+  test('that only rebalances is an incident without a loss', () => {
     const spread = says({
       type: 'repair-started',
       shard: 0,
@@ -264,7 +264,7 @@ describe("a repair", () => {
   });
 });
 
-describe("the repair time estimate", () => {
+describe('the repair time estimate', () => {
   const of = (bodies: [number, JournalBody][], nowMs: number, bytesRemaining: number | null) => {
     const { store, ...rest } = after(bodies);
     const shortage = underReplicationOf({ store, ...rest });
@@ -274,23 +274,23 @@ describe("the repair time estimate", () => {
     );
   };
 
-  test("uses the rate of the current transfers, and is null until that is known", () => {
+  test('uses the rate of the current transfers, and is null until that is known', () => {
     expect(of(copying, 6_600, 8_000)).toEqual({ bytesRemaining: 8_000, bytesPerSecond: null, etaMs: null });
     expect(of(copied, 8_100, 4_000)).toEqual({ bytesRemaining: 4_000, bytesPerSecond: 2_000, etaMs: 2_000 });
     expect(of(copied, 8_100, null)).toMatchObject({ bytesRemaining: null, etaMs: 2_000 });
   });
 
-  test("is null while no transfer is running", () => {
+  test('is null while no transfer is running', () => {
     expect(of(killed, 2_000, 8_000)).toMatchObject({ etaMs: null });
     expect(of(done, 9_000, null)).toEqual({ bytesRemaining: 0, bytesPerSecond: null, etaMs: null });
   });
 });
 
-test("lists the unavailable datanodes, and since when they are down", () => {
+test('lists the unavailable datanodes, and since when they are down', () => {
   expect(unavailableNodes(after(killed).nodes)).toEqual([{ node: 'datanode-2', state: 'dead', sinceMs: 1_039 }]);
 });
 
-test("records the loss and the rebuild of the views", () => {
+test('records the loss and the rebuild of the views', () => {
   const lost = after([...begin, [100, says({ type: 'views-lost', waitingFor: ['datanode-2'] })]]);
   expect(lost.store.status).toEqual({ mode: 'linearizable', state: 'views-lost', waitingFor: ['datanode-2'] });
   const found = says({ type: 'views-rebuilt', by: 'unsafe-recovery', shards: 2, doubtful: [0], lost: [1] });
@@ -302,7 +302,7 @@ test("records the loss and the rebuild of the views", () => {
   expect([status?.state, rebuilt]).toEqual(['serving', { atMs: 200, by: 'unsafe-recovery', doubtful: [0], lost: [1] }]);
 });
 
-test("the grid shows existing, joining and missing replicas", () => {
+test('the grid shows existing, joining and missing replicas', () => {
   const rows = (bodies: [number, JournalBody][]) => {
     const { views, nodes, store } = after(bodies);
     return shardGrid(views, nodes, store).rows.map(({ cells }) =>

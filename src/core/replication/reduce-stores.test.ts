@@ -6,7 +6,7 @@ test('a poll without changes journals nothing', () => {
   expect(afterPoll(REDIS_PROJECT, 'leader', 'follower').snapshot).toBe(REDIS_PROJECT);
 });
 
-test("killing the leader leads to a leaderless period, then to a new leader", () => {
+test('killing the leader leads to a leaderless period, then to a new leader', () => {
   const killed = afterPoll(REDIS_PROJECT, 'unreachable', 'follower');
   expect(killed.events).toEqual([{ type: 'store-no-leader', store: 'a', previous: 'a' }]);
   const elected = afterPoll(killed.snapshot, 'unreachable', 'leader');
@@ -51,7 +51,7 @@ test('a store replaces the stores that were detected among its members', () => {
   expect(merged.replicatedStores?.map(({ id }) => id)).toEqual(['app']);
 });
 
-test("links within a store, and from Patroni to its coordinator, are distinguished from calls", () => {
+test('links within a store, and from Patroni to its coordinator, are distinguished from calls', () => {
   const members = membersWith({ 'pg-a': 'leader', 'pg-b': 'follower', watcher: 'monitor' });
   const patroni = { system: 'postgres', product: 'PostgreSQL', manager: 'Patroni', members } as const;
   const snapshot = applying(REDIS_PROJECT, { type: 'store-detected', store: 'pg-a', ...patroni });

@@ -33,7 +33,7 @@ function tree(
 const times = <T>(count: number, make: (index: number) => T): T[] =>
   Array.from({ length: count }, (_, index) => make(index));
 
-test("an N+1 query is one row, even between other calls; a failure keeps its own row", () => {
+test('an N+1 query is one row, even between other calls; a failure keeps its own row', () => {
   const statement = 'SELECT name FROM users WHERE id = ?';
   const loop = times(600, (index) => [
     tree('web>db', 'SELECT users', [index * 4, index * 4 + 3], [], { statement }),
@@ -54,7 +54,7 @@ test("an N+1 query is one row, even between other calls; a failure keeps its own
   });
 });
 
-test("concurrent repeats count overlapping time once, and their child calls are collapsed too", () => {
+test('concurrent repeats count overlapping time once, and their child calls are collapsed too', () => {
   const fanOut = times(3, () => tree('web>api', 'GET /price', [0, 100], [tree('api>db', 'SELECT', [10, 30])]));
   expect(requestText(tree('client>web', 'GET /', [0, 100], fanOut)).split('\n')).toEqual([
     'GET /              web      100 ms',
@@ -68,7 +68,7 @@ test.each([
   [{ from: ['db'], to: ['web'], bothWays: false }, 200],
   [{ from: ['web'], to: ['db'], bothWays: true, delayOn: 'both' }, 400],
   [{ from: ['db'], to: ['web'], bothWays: false, delayOn: 'requests' }, undefined],
-])("a delay of 200 ms on %j is marked as %s, only on calls that it could have slowed", (ends, expected) => {
+])('a delay of 200 ms on %j is marked as %s, only on calls that it could have slowed', (ends, expected) => {
   const nodes = ['web', 'db'].map((node) => ({ node, role: 'service' }) as NodeSnapshot);
   const faults = [{ fault: 'link-1', spec: { kind: 'link', delayMs: 200, ...ends } } as ActiveFault];
   const request = tree(

@@ -47,7 +47,7 @@ test('the assignment has the lowest total cost', () => {
 });
 
 describe('the parent of a call', () => {
-  test("is certain if its service was handling only one request", () => {
+  test('is certain if its service was handling only one request', () => {
     const calls = [call(1, 'outside', 'web', 0, 10), call(2, 'web', 'db', 2, 8), call(3, 'outside', 'web', 20, 30)];
     expect(linkCalls(calls).find((link) => link.call === 2)).toEqual({ call: 2, parent: 1, certainty: 'certain' });
   });
@@ -112,7 +112,7 @@ describe('the parent of a call', () => {
     expect(linkOf(2, [...calls, call(3, 'outside', 'api', 1, 199)])?.parent).toBe(3);
   });
 
-  test("may have a different request id, even one that looks like a W3C trace id", () => {
+  test('may have a different request id, even one that looks like a W3C trace id', () => {
     const [a, b] = ['a'.repeat(32), 'b'.repeat(32)];
     for (const inbound of [w3c(a), { trace: a }]) {
       const calls = [call(1, 'outside', 'proxy', 0, 10, inbound), call(2, 'proxy', 'api', 2, 8, { trace: b })];
@@ -168,7 +168,7 @@ test.each([20, 4])(
   },
 );
 
-test("a single-threaded service is linked in FIFO order, even under overload", () => {
+test('a single-threaded service is linked in FIFO order, even under overload', () => {
   const random = createRandom(3);
   const calls: Call[] = [];
   // Requests arrive faster than the single thread can handle them, so they queue. Each needs the thread once before its
@@ -248,7 +248,7 @@ const seen = (
   trace: null,
 });
 
-test("the reports of both ends merge into one call, and its tree shows where the time went", () => {
+test('the reports of both ends merge into one call, and its tree shows where the time went', () => {
   const calls = observedCalls([
     seen('callee', '(outside)', 'web', 0, 100),
     seen('caller', 'web', 'db', 10, 90),
@@ -263,7 +263,7 @@ test("the reports of both ends merge into one call, and its tree shows where the
   ]);
 });
 
-test("a request that one end missed is not paired with the next one on its connection", () => {
+test('a request that one end missed is not paired with the next one on its connection', () => {
   const calls = observedCalls([
     seen('caller', 'web', 'db', 0, 10),
     seen('caller', 'web', 'db', 500, 510),
@@ -277,7 +277,7 @@ test("a request that one end missed is not paired with the next one on its conne
   ]);
 });
 
-test("pipelined requests are separate calls, each paired with its own report from the other end", () => {
+test('pipelined requests are separate calls, each paired with its own report from the other end', () => {
   const together = (end: 'caller' | 'callee', atUs: number) =>
     [0, 1, 2].map((place) => ({ ...seen(end, 'web', 'db', 0, 50), askedUs: atUs + place }));
   const calls = observedCalls([...together('caller', 10_000), ...together('callee', 10_030)]);
@@ -288,7 +288,7 @@ test("pipelined requests are separate calls, each paired with its own report fro
   ]);
 });
 
-test("a hanging request is shown as in flight, and each gap with its reason", () => {
+test('a hanging request is shown as in flight, and each gap with its reason', () => {
   const requests = [seen('callee', '(outside)', 'web', 0, null), seen('caller', 'web', 'db', 10, null)];
   // Taps repeat a request while it is in flight.
   const calls = observedCalls([...requests, ...requests], 1_500);
@@ -299,7 +299,7 @@ test("a hanging request is shown as in flight, and each gap with its reason", ()
   ]);
 });
 
-test("a failed connection attempt shows its port", () => {
+test('a failed connection attempt shows its port', () => {
   const refused = {
     ...seen('caller', 'web', 'db', 10, 11),
     command: null,

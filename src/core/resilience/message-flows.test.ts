@@ -41,7 +41,7 @@ describe.each([hung, refused, restarted])('a consumer under $name', (fault) => {
     expect(textOf(cell)).toContain('resumes after 100 ms');
   });
 
-  test("has a weak spot when deliveries do not resume", () => {
+  test('has a weak spot when deliveries do not resume', () => {
     expect(kinds(consumer(producing))).toEqual(['no-recovery']);
   });
 
@@ -77,11 +77,11 @@ describe('a publisher', () => {
     expect(hung.evaluate(publisher(BEFORE, firstSeconds, SOON)).state).toBe('broken');
   });
 
-  test("does not pass the refused fault if its messages bypassed it", () => {
+  test('does not pass the refused fault if its messages bypassed it', () => {
     expect(refused.evaluate(publisher(BEFORE, DURING, SOON)).state).toBe('unclear');
   });
 
-  test("that drops messages during an outage is distinguished from one that sends them later", () => {
+  test('that drops messages during an outage is distinguished from one that sends them later', () => {
     const skipping = publisher(BEFORE, SOON);
     expect(textOf(restarted.evaluate(skipping))).toBe('resumes after 100 ms; about 20 fewer messages than normal');
     const backlog: MessageBatch = { ...toBroker('beat'), flow: 'sent', atMs: SOON.startMs + 100, count: 20 };
@@ -89,7 +89,7 @@ describe('a publisher', () => {
     expect(textOf(restarted.evaluate(catchingUp))).toBe('resumes after 100 ms');
   });
 
-  test("that never publishes again has a weak spot", () => {
+  test('that never publishes again has a weak spot', () => {
     expect(kinds(restarted.evaluate(publisher(BEFORE)))).toEqual(['no-recovery']);
   });
 });

@@ -51,7 +51,7 @@ describe('the summary', () => {
   });
 
   test.each([[[row('store', cell('unclear'))]], [[row('store')]], [[]]])(
-    "is inconclusive if no check has a verdict: %#",
+    'is inconclusive if no check has a verdict: %#',
     (rows) => {
       expect(summaryOf(report(rows))).toMatch(/^Inconclusive/);
       expect(outcomeOf(report(rows), null)).toBe('inconclusive');
@@ -152,7 +152,7 @@ describe('against a baseline', () => {
     expect(outcome(now)).toBe(expected);
   });
 
-  test("a known weak spot passes, even if the baseline spells the arrow as ->", () => {
+  test('a known weak spot passes, even if the baseline spells the arrow as ->', () => {
     const weak = report([row('store', cell('weak'))]);
     expect(outcome(weak, baselineText(weak).replace(' → ', '->'))).toBe('done');
   });
@@ -169,12 +169,12 @@ describe('against a baseline', () => {
     expect(baselineText(report([store, row('cache', cell('unclear'))]))).toBe(baselineText(report([store])));
   });
 
-  test("a file above 1 MiB is rejected", () => {
+  test('a file above 1 MiB is rejected', () => {
     checkBaselineSize(2 ** 20, 'base.json');
     expect(() => checkBaselineSize(2 ** 20 + 1, 'base.json')).toThrow('base.json is larger than 1 MiB');
   });
 
-  test("a file written by commit a295cf7c is read in full, and still detects regressions", () => {
+  test('a file written by commit a295cf7c is read in full, and still detects regressions', () => {
     const released = readFileSync(new URL('./fixtures/baseline-a295cf7c.json', import.meta.url), 'utf8');
     expect(read(released)).toEqual(JSON.parse(released));
     const now = (state: CellState) =>

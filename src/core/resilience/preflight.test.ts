@@ -54,7 +54,7 @@ test.each<[string, Partial<RequestEvidence>, boolean]>([
   expect(invalidatesRun(warning ?? expect.unreachable())).toBe(isFatal);
 });
 
-test("a request whose calls are not visible is not reported as shallow", () => {
+test('a request whose calls are not visible is not reported as shallow', () => {
   expect(check({ trees: [] }).check).toMatchObject({ services: null, problem: null });
 });
 

@@ -67,7 +67,7 @@ test('a changed status is found although most requests are still waiting', () =>
   expect(kinds(refused.evaluate(evidence([...pages, request(READ, AFTER.startMs, 1)])))).toEqual(['misleading-status']);
 });
 
-test("a delay is detected despite the high latency of a slow page", () => {
+test('a delay is detected despite the high latency of a slow page', () => {
   const stateOf = (beforeMs: number, duringMs: number) => {
     const pages = [
       ...every(200, BEFORE, (at) => request(SITE, at, beforeMs)),
@@ -79,7 +79,7 @@ test("a delay is detected despite the high latency of a slow page", () => {
   expect([stateOf(1_000, 1_200), stateOf(1_000, 990), stateOf(50, 50)]).toEqual(['slower', 'unclear', 'fine']);
 });
 
-test("the check is inconclusive if the reference period is slower than the fault period", () => {
+test('the check is inconclusive if the reference period is slower than the fault period', () => {
   const stateOf = (beforeMs: number) => {
     const before = { startMs: -60_000, endMs: 3_000 };
     const pages = [
@@ -92,7 +92,7 @@ test("the check is inconclusive if the reference period is slower than the fault
   expect([stateOf(200), stateOf(38_000)]).toEqual(['slower', 'unclear']);
 });
 
-test("draining a pool of dead connections is not a retry storm, but as many new connections are", () => {
+test('draining a pool of dead connections is not a retry storm, but as many new connections are', () => {
   const pages = every(1_000, DURING, (atMs) => request(SITE, atMs, 20, 'error'));
   const kindsWith = (outcome: 'reset' | 'refused') => {
     const tries = every(1, { startMs: 3_000, endMs: 3_120 }, (atMs) => request(READ, atMs, 0, outcome));
@@ -108,7 +108,7 @@ describe('a client of a replicated store', () => {
   const moved = calls('replica', 'SET', AFTER);
   const onlyReads = [...calls('replica', 'GET', AFTER), ...calls('replica', 'PING', AFTER)];
 
-  test("recovers when its writes succeed at another member, but not when only its normal reads do", () => {
+  test('recovers when its writes succeed at another member, but not when only its normal reads do', () => {
     expect(textOf(restarted.evaluate(evidence([...normal, ...moved])))).toBe('recovers at replica after 1 ms');
     expect(kinds(restarted.evaluate(evidence([...normal, ...onlyReads])))).toEqual(['no-recovery']);
   });
@@ -146,7 +146,7 @@ test('a caller is not to blame for a callee that does not come up again', () => 
   );
 });
 
-test("silence is not a weak spot if no call was made during the fault, or if the calls are background work", () => {
+test('silence is not a weak spot if no call was made during the fault, or if the calls are background work', () => {
   const normal = every(100, BEFORE, (atMs) => request(READ, atMs, 1));
   expect(refused.evaluate(evidence(normal))).toMatchObject({ state: 'unclear', weaknesses: [] });
   const pages = [BEFORE, AFTER].flatMap((range) => every(100, range, (atMs) => request(SITE, atMs, 5)));
@@ -158,7 +158,7 @@ test("silence is not a weak spot if no call was made during the fault, or if the
   ]);
 });
 
-test("a waiting long poll is not a missing timeout", () => {
+test('a waiting long poll is not a missing timeout', () => {
   const during = { startMs: 3_000, endMs: 40_000 };
   const after = { startMs: 40_000, endMs: 41_000 };
   const seen = evidence([request(READ, 3_100, 37_000)], { during, after });
@@ -169,7 +169,7 @@ test("a waiting long poll is not a missing timeout", () => {
   });
 });
 
-test("a session lost in a restart is distinguished from an outage", () => {
+test('a session lost in a restart is distinguished from an outage', () => {
   const sample = (range: TimeRange, status: number) => ({
     range,
     requests: every(200, range, (atMs) => ({ ...request(SITE, atMs, 5), status })),
@@ -191,7 +191,7 @@ test("a stale address is reported if the caller's last attempt used it, even if 
   expect(textOf(restarted.evaluate(evidence([...healthyTraffic(), stale])))).toMatch(/^still calls the old address/);
 });
 
-test("the recovery timeout for a stale address outlasts a 30 s DNS cache", () => {
+test('the recovery timeout for a stale address outlasts a 30 s DNS cache', () => {
   const stale = { ...request({ ...READ, command: null }, AFTER.startMs, 3_000, 'unanswered'), isAstray: true as const };
   expect(recoveryTimeoutMs(evidence([...healthyTraffic(), stale]))).toBeGreaterThan(40_000);
 });
@@ -202,7 +202,7 @@ describe('a poller', () => {
     patternOf(new Map(Object.entries(flows) as [Flow, number[]][]), observed);
   const everySecond = (fromS: number) => Array.from({ length: 32 - fromS }, (_, index) => (fromS + index) * 1_000);
 
-  test("has a polling interval only if it was seen to repeat", () => {
+  test('has a polling interval only if it was seen to repeat', () => {
     expect(pattern({ calls: [4_000, 4_010, 19_000, 19_010] })).toEqual({ flows: ['calls'], intervalMs: 14_990 });
     expect(pattern({ calls: [4_000, 4_010] }).intervalMs).toBeNull();
   });

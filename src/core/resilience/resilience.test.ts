@@ -133,25 +133,25 @@ describe('a callee that hangs', () => {
   });
 });
 
-describe("a callee that refuses connections", () => {
+describe('a callee that refuses connections', () => {
   const refusing = (asked: Route = READ) => [
     ...every(100, DURING, (atMs) => request(SITE, atMs, 5, 'error')),
     ...every(100, DURING, (atMs) => request({ ...asked, command: null }, atMs, 0, 'refused')),
   ];
 
-  test("fails dependent operations; a caller that recovers is not weak", () => {
+  test('fails dependent operations; a caller that recovers is not weak', () => {
     const cell = refused.evaluate(evidence([...healthyTraffic(), ...refusing(), ...healthyTraffic(AFTER)]));
     expect(cell).toMatchObject({ state: 'broken', recoveredMs: 15, weaknesses: [] });
     expect(textOf(cell)).toBe('fails: GET /shop; recovers after 15 ms');
   });
 
-  test("a caller restarted by its restart policy is reported, but is not a weak spot", () => {
+  test('a caller restarted by its restart policy is reported, but is not a weak spot', () => {
     const cell = refused.evaluate(evidence([...healthyTraffic(), ...healthyTraffic(AFTER)], { callerRestarted: true }));
     expect(cell).toMatchObject({ state: 'broken', weaknesses: [] });
     expect(textOf(cell)).toContain('the caller exits and is restarted');
   });
 
-  test("a caller that keeps failing is reported as not recovering", () => {
+  test('a caller that keeps failing is reported as not recovering', () => {
     const forGood = every(100, AFTER, (atMs) => request(READ, atMs, 0, 'reset'));
     const cell = refused.evaluate(evidence([...healthyTraffic(), ...refusing(), ...forGood]));
     expect(kinds(cell)).toEqual(['no-recovery']);
@@ -166,7 +166,7 @@ describe("a callee that refuses connections", () => {
   test.each([
     ['redis', 'GET'],
     ['memcached', 'get'],
-  ] as const)("a site that fails without its %s cache is weak only if it also has a database", (protocol, command) => {
+  ] as const)('a site that fails without its %s cache is weak only if it also has a database', (protocol, command) => {
     const cached = { ...READ, command, protocol };
     const cache = (span: typeof BEFORE) => [
       ...every(100, span, (atMs) => request(SITE, atMs, 20)),
@@ -191,7 +191,7 @@ describe("a callee that refuses connections", () => {
     expect(kinds(refused.evaluate(stalled))).toEqual(['cache-needed']);
   });
 
-  test("a total outage is not reported as partial, whatever the timeout", () => {
+  test('a total outage is not reported as partial, whatever the timeout', () => {
     const stateAt = (timeoutMs: number) => {
       const failing = every(250, DURING, (atMs) => request(SITE, atMs, timeoutMs, 'error'));
       return refused.evaluate(evidence([...healthyTraffic(), ...failing, ...healthyTraffic(AFTER)])).operations[0]
@@ -275,7 +275,7 @@ describe('a baseline', () => {
 
   const read = (text: string, encoding: BufferEncoding = 'utf8') => readBaseline(Buffer.from(text, encoding), 'b.json');
 
-  test("is read with a byte order mark, CRLF or UTF-16", () => {
+  test('is read with a byte order mark, CRLF or UTF-16', () => {
     const text = baselineText(reportWith(cell));
     for (const saved of [`\uFEFF${text}`, text.replaceAll('\n', '\r\n')]) expect(read(saved)).toEqual(read(text));
     expect(read(`\uFEFF${text}`, 'utf16le')).toEqual(read(text));
@@ -300,7 +300,7 @@ describe('a baseline', () => {
     ['{"resilience":2,"connections":{}}', 'it has version 2'],
     ['', 'is not a baseline'],
     ['{"resilience":1}', 'connections'],
-  ])("rejects an invalid file: %s", (text, reason) => {
+  ])('rejects an invalid file: %s', (text, reason) => {
     expect(() => read(text)).toThrow(reason);
   });
 
@@ -326,7 +326,7 @@ describe('a baseline', () => {
   });
 });
 
-test("a cell converts to a runnable scenario if its request can be replayed", () => {
+test('a cell converts to a runnable scenario if its request can be replayed', () => {
   const requests = [
     ...healthyTraffic(),
     ...every(1_000, DURING, (atMs) => request(SITE, atMs, 20, 'error')),

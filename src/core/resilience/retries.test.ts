@@ -38,7 +38,7 @@ test.each(RATES)('at %i requests a second, many retries without backoff are a st
   expect(kinds(refused.evaluate(retrying(perS, times(3, 0))))).toEqual([]);
 });
 
-test("a retrying caller is observed for the full duration, unless a storm is already certain", () => {
+test('a retrying caller is observed for the full duration, unless a storm is already certain', () => {
   const isSeen = (pausesMs: number[]) => refused.hasEnoughEvidence(retrying(2, pausesMs, refused.minDurationMs));
   expect([[], times(3, 0), times(19, 130), times(19, 3)].map(isSeen)).toEqual([true, false, false, true]);
 });

@@ -34,7 +34,7 @@ describe.each([
   const judged = (...requests: ObservedRequest[][]) => fault.evaluate(evidence([...healthy, ...requests.flat()]));
   const verdict = (...requests: Parameters<typeof judged>) => [judged(...requests).state, textOf(judged(...requests))];
 
-  test("passes when the site keeps working during the fault and the calls recover", () => {
+  test('passes when the site keeps working during the fault and the calls recover', () => {
     expect(judged(site(DURING), affected, healthyTraffic(AFTER)).state).toBe('fine');
   });
 
@@ -80,13 +80,13 @@ describe.each([
   });
 });
 
-test("a fault that misses most requests is reported as not in force", () => {
+test('a fault that misses most requests is reported as not in force', () => {
   expect(
     textOf(refused.evaluate(evidence([...healthy, ...healthyTraffic(DURING), ...healthyTraffic(AFTER)]))),
   ).toContain('not in force');
 });
 
-test("constant 404s fail a page that sometimes returned 404, but not one that always did", () => {
+test('constant 404s fail a page that sometimes returned 404, but not one that always did', () => {
   const stateOf = (before: ReturnType<typeof site>) =>
     refused.evaluate(
       evidence([
@@ -108,14 +108,14 @@ test('an inconclusive cell does not claim that a request works without the conne
   );
 });
 
-test("the delay of unfinished requests is a lower bound", () => {
+test('the delay of unfinished requests is a lower bound', () => {
   const open = every(1_000, DURING, (atMs) => request(SITE, atMs, null, 'waiting'));
   // The requests have waited 1 to 10 s when the fault ends.
   const cell = slow.evaluate(evidence([...healthy, ...open, ...reads(DURING, 210), ...healthyTraffic(AFTER)]));
   expect(textOf(cell)).toBe('GET /shop at least +10.0 s');
 });
 
-describe("the 33 s threshold for a missing timeout", () => {
+describe('the 33 s threshold for a missing timeout', () => {
   const poller = (endMs: number, tookMs: number | null) =>
     evidence(
       [
@@ -130,14 +130,14 @@ describe("the 33 s threshold for a missing timeout", () => {
       },
     );
 
-  test("counts from the request, not from the fault", () => {
+  test('counts from the request, not from the fault', () => {
     expect([36_000, 41_000].map((endMs) => hung.hasEnoughEvidence(poller(endMs, null)))).toEqual([false, true]);
     expect(hung.evaluate(poller(36_000, null))).toMatchObject({ state: 'unclear', weaknesses: [] });
     expect(kinds(hung.evaluate(poller(41_000, null)))).toEqual(['no-timeout']);
     expect(textOf(hung.evaluate(poller(41_000, 30_000)))).toBe('times out after 30 s');
   });
 
-  test("applies to each request: a timeout on some does not excuse the others", () => {
+  test('applies to each request: a timeout on some does not excuse the others', () => {
     const seen = poller(42_000, null);
     const some = [...seen.requests, request({ ...READ, command: 'GET /other' }, 4_000, 1_000, 'gave-up')];
     expect(hung.evaluate({ ...seen, requests: some }).state).toBe('unclear');
@@ -146,7 +146,7 @@ describe("the 33 s threshold for a missing timeout", () => {
   });
 });
 
-test("a caller that only ever sent one request is not blamed for sending no more", () => {
+test('a caller that only ever sent one request is not blamed for sending no more', () => {
   const judged = (before: ReturnType<typeof reads>) => restarted.evaluate(evidence(before)).state;
   expect([judged(reads(BEFORE).slice(0, 1)), judged(reads(BEFORE))]).toEqual(['unclear', 'weak']);
 });

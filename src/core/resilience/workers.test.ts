@@ -17,13 +17,13 @@ const of = ({ from, to }: { from: string; to: string }) => ({
   origins: [{ name: 'work', from, to, share: 1, calls: 1 }],
 });
 
-test("a worker blocked on a request sent just before the fault has no timeout", () => {
+test('a worker blocked on a request sent just before the fault has no timeout', () => {
   const writes = [...every(300, BEFORE, (atMs) => request(WRITE, atMs, 5)), request(WRITE, 2_995, 33_100)];
   const cell = hung.evaluate(evidence(writes, { ...of(WRITE), during: LONG, after: SINCE }));
   expect([cell.state, kinds(cell)]).toEqual(['weak', ['no-timeout']]);
 });
 
-test("a blocking queue read is not a missing timeout, unless work arrived steadily before", () => {
+test('a blocking queue read is not a missing timeout, unless work arrived steadily before', () => {
   const judged = (paceMs: number) => {
     const pops = every(paceMs, BEFORE, (atMs) => request(POP, atMs, paceMs - 1));
     return hung.evaluate(evidence([...pops, request(POP, 3_000, 33_100)], { ...of(POP), during: LONG, after: SINCE }));
@@ -32,7 +32,7 @@ test("a blocking queue read is not a missing timeout, unless work arrived steadi
   expect(judged(3_000)).toMatchObject({ state: 'unclear', weaknesses: [] });
 });
 
-test("a worker that reads its queue on a new connection after the fault has a timeout", () => {
+test('a worker that reads its queue on a new connection after the fault has a timeout', () => {
   const pop = (callerPort: number) => (atMs: number) => ({ ...request(POP, atMs, 290), callerPort });
   const judged = (portAfter: number) =>
     hung.evaluate(
@@ -45,7 +45,7 @@ test("a worker that reads its queue on a new connection after the fault has a ti
   expect([judged(2), judged(1)]).toEqual(['fine', 'unclear']);
 });
 
-test("if only some requests time out, the caller is observed until the others end", () => {
+test('if only some requests time out, the caller is observed until the others end', () => {
   const read = { ...WRITE, command: 'SELECT results' };
   const mixed = [
     ...every(1_500, LONG, (atMs) => request(read, atMs, 1_000, 'gave-up')),

@@ -36,7 +36,7 @@ const lines = (expected: object, found: Observations) =>
 const verdicts = (expected: object, found: Observations) =>
   evaluateExpectations(expecting(expected), found).map(({ verdict }) => verdict);
 
-test("evaluates upper and lower limits, over the whole load or a time range", () => {
+test('evaluates upper and lower limits, over the whole load or a time range', () => {
   const found = findings(standing);
   expect(verdicts({ p50: 'under 10ms', p95: 'under 100ms' }, found)).toEqual(['pass', 'fail']);
   expect(verdicts({ p95: 'over 1s', p50: 'over 1s' }, found)).toEqual(['fail', 'pass']);
@@ -47,7 +47,7 @@ test("evaluates upper and lower limits, over the whole load or a time range", ()
   expect(verdicts({ during }, found)).toEqual(['pass', 'pass']);
 });
 
-test("a time range without requests reports that nothing was measured", () => {
+test('a time range without requests reports that nothing was measured', () => {
   const found = findings(standing);
   const part = { from: '30s', to: '40s', p95: 'under 10ms', errors: 'under 1%' };
   expect(lines({ during: [part] }, found)).toEqual([
@@ -56,14 +56,14 @@ test("a time range without requests reports that nothing was measured", () => {
   ]);
 });
 
-test("closed-loop latency hides a stall that open-loop latency shows", () => {
+test('closed-loop latency hides a stall that open-loop latency shows', () => {
   expect(verdicts({ p90: 'over 500ms', 'closed-loop-p90': 'under 10ms' }, findings(standing))).toEqual([
     'pass',
     'pass',
   ]);
 });
 
-test("recovery is measured from the fault to the first healthy seconds", () => {
+test('recovery is measured from the fault to the first healthy seconds', () => {
   const faults = [killAt(4_500)];
   expect(lines({ recovery: 'under 5s' }, findings(standing, { faults }))).toEqual(['pass: recovery under 5s: 3500 ms']);
   expect(verdicts({ recovery: 'under 3s' }, findings(standing, { faults }))).toEqual(['fail']);
@@ -87,13 +87,13 @@ test("recovery is measured from the fault to the first healthy seconds", () => {
 test.each([
   [17, 'pass: recovery under 15s: 12500 ms'],
   [18, 'inconclusive: recovery under 15s: the load ended before recovery could be seen for 3 s'],
-])("healthy from second %i to the end at 20 s: %s", (goodS, line) => {
+])('healthy from second %i to the end at 20 s: %s', (goodS, line) => {
   const faults = [killAt(4_500)];
   const server: VirtualServer = (at) => ({ doneMs: at + (at >= 5_000 && at < goodS * 1_000 ? 500 : 1) });
   expect(lines({ recovery: 'under 15s' }, findings(server, { faults }))).toEqual([line]);
 });
 
-test("detection is measured until the last affected node is suspected", () => {
+test('detection is measured until the last affected node is suspected', () => {
   const suspect = (node: string, atMs: number) =>
     ({ atMs, body: { type: 'monitor-event', event: { type: 'member-suspect', node } } }) as unknown as JournalEvent;
   const faults = [killAt(2_000, { atMs: 10_000, nodes: ['worker-1', 'worker-2'] })];
@@ -110,7 +110,7 @@ test("detection is measured until the last affected node is suspected", () => {
   expect(verdicts({ detection: 'under 9s' }, { ...found, events: events.slice(0, 2) })).toEqual(['fail']);
 });
 
-test("a failed check outweighs an inconclusive one", () => {
+test('a failed check outweighs an inconclusive one', () => {
   const judged = evaluateExpectations(
     expecting({ p50: 'under 10ms', recovery: 'under 1s', p95: 'under 100ms' }),
     findings(standing),
@@ -134,7 +134,7 @@ test('a load that never reached its target passes nothing', () => {
   expect(verdicts({ errors: 'under 1%' }, found)).toEqual(['fail']);
 });
 
-test("fast failures make latency checks inconclusive", () => {
+test('fast failures make latency checks inconclusive', () => {
   const found = findings((at) => ({ doneMs: at + 1, ...(at > 2_000 && { error: 'refused' }) }));
   expect(reasons({ p50: 'over 100ms', 'closed-loop-p90': 'under 1s', errors: 'over 20%' }, found)).toEqual([
     ['inconclusive', 'failed-requests'],
@@ -173,7 +173,7 @@ test('users who are all blocked have not recovered', () => {
   expect(verdicts({ recovery: 'under 3s' }, findings(healthy, { load, faults: [killAt(5_900)] }))).toEqual(['fail']);
 });
 
-test("an ongoing outage decides only the limits that it has already exceeded", () => {
+test('an ongoing outage decides only the limits that it has already exceeded', () => {
   const found = findings((at) => ({ doneMs: at + (at > 18_000 ? 500 : 1) }), { faults: [killAt(18_000)] });
   expect(['over 10s', 'under 10s', 'over 1s'].flatMap((recovery) => verdicts({ recovery }, found))).toEqual([
     'inconclusive',
@@ -182,7 +182,7 @@ test("an ongoing outage decides only the limits that it has already exceeded", (
   ]);
 });
 
-test("an undetected fault counts as slow detection only with a detector and a long enough silence", () => {
+test('an undetected fault counts as slow detection only with a detector and a long enough silence', () => {
   const found = { load: null, faults: [killAt(0, { nodes: ['a'] })], events: [], endedAtMs: 9_000, hasDetector: true };
   expect(reasons({ detection: 'over 5s' }, found)).toEqual([['pass', 'not-noticed']]);
   expect(reasons({ detection: 'over 5s' }, { ...found, endedAtMs: 100 })).toEqual([

@@ -19,7 +19,7 @@ const waited: CheckResult = {
 };
 const describe = ({ found }: CheckResult) => `${found?.value} ms`;
 
-test("numbered placeholders follow the order of the expectations", () => {
+test('numbered placeholders follow the order of the expectations', () => {
   const template = 'One heartbeat: {1}. Five: {2}.';
   expect(resultSentence(template, [waited, detection(1_800), detection(600)], describe)).toBe(
     'One heartbeat: 1800 ms. Five: 600 ms.',
@@ -37,7 +37,7 @@ test('named placeholders do not depend on the order of the expectations', () => 
   expect(resultSentence('{detection#3}', judged, describe)).toBeNull();
 });
 
-test("a scenario whose system failed to open has not run", () => {
+test('a scenario whose system failed to open has not run', () => {
   expect(hasRun({ judged: [detection(1)] })).toBe(true);
   expect(hasRun({ judged: [{ ...waited, expected: { kind: 'open' }, verdict: 'fail' }] })).toBe(false);
 });

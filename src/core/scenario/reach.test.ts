@@ -7,7 +7,7 @@ const register = (target: string) =>
   `expect: { guarantees: [{ name: y, kind: register, target: '${target}', write: { request: 'FLUSHALL {key}' }, read: { request: 'GET {key}' } }] }`;
 const requests = ['FLUSHALL {key}', 'GET {key}'];
 
-test("a built-in cluster with its own load and guarantees needs no consent", () => {
+test('a built-in cluster with its own load and guarantees needs no consent', () => {
   const own = reach('load: { target: sync }\nexpect: { guarantees: [{ name: y, kind: orrery-store }] }');
   expect(own).toEqual({ project: null, local: [], remote: [] });
   expect(needsConsent(own)).toBe(false);
@@ -22,7 +22,7 @@ test.each([
 });
 
 test.each(['redis://localhost:6379', 'LOCALHOST:6379', 'http://127.0.0.1:6379'])(
-  "%s is a local service that the scenario did not open",
+  '%s is a local service that the scenario did not open',
   (target) => {
     const found = reach(register(target));
     expect(found).toMatchObject({ local: [{ requests }], remote: [] });
@@ -30,7 +30,7 @@ test.each(['redis://localhost:6379', 'LOCALHOST:6379', 'http://127.0.0.1:6379'])
   },
 );
 
-test("services of the scenario’s own project are not external targets", () => {
+test('services of the scenario’s own project are not external targets', () => {
   const found = reach(
     `open: { project: ../shop }\nload: { target: 'web:8000/a.html' }\n${register('redis://store:6379')}`,
   );

@@ -11,7 +11,7 @@ expect:
   errors: under 1%
 `;
 
-test("parses durations, percentages and node names", () => {
+test('parses durations, percentages and node names', () => {
   const { load, steps, expect: expected } = readScenario(TEXT, 'a.yaml');
   expect(load).toMatchObject({ rate: 100, duration: 20_000, warmup: 1_000 });
   expect(steps).toEqual([{ atMs: 5_000, note: null, action: { kind: 'kill', nodes: ['worker-1'] } }]);
@@ -19,7 +19,7 @@ test("parses durations, percentages and node names", () => {
   expect(expected.errors).toEqual({ side: 'under', value: 0.01 });
 });
 
-test("a fault step yields the same spec as `orrery fault`", () => {
+test('a fault step yields the same spec as `orrery fault`', () => {
   const fault = (text: string) => readScenario(`name: x\nsteps: [{ fault: { ${text} } }]`, 'a.yaml').steps[0]?.action;
   expect(fault('kind: link, from: worker-1, delay: 200ms, loss: 5%, for: 10s')).toEqual({
     kind: 'fault',
@@ -49,7 +49,7 @@ test("a fault step yields the same spec as `orrery fault`", () => {
   });
 });
 
-test("accepts a fault after the load if a guarantee, detection check or wait observes it", () => {
+test('accepts a fault after the load if a guarantee, detection check or wait observes it', () => {
   const late = (rest: string) => readScenario(`${TEXT.replace('5s', '25s')}${rest}`, 'a.yaml').steps[0]?.atMs;
   expect(late('  guarantees: [{ name: Nothing is lost, kind: orrery-store }]')).toBe(25_000);
   expect(late('  detection: under 2s')).toBe(25_000);
@@ -57,7 +57,7 @@ test("accepts a fault after the load if a guarantee, detection check or wait obs
   expect(readScenario(waits, 'a.yaml').steps).toHaveLength(2);
 });
 
-test("accepts loosely formatted values", () => {
+test('accepts loosely formatted values', () => {
   const text = `name: x
 open: { workers: '3' }
 load: { rate: 1 000, duration: 1m30s, target: Sync, work: '20 ms, exponential' }
@@ -72,7 +72,7 @@ expect:
   expect(expected).toMatchObject({ p95: { side: 'under', value: 250 }, errors: { side: 'under', value: 0.005 } });
 });
 
-test("accepts YAML anchors, merge keys and numeric paths, but not a second document", () => {
+test('accepts YAML anchors, merge keys and numeric paths, but not a second document', () => {
   const text = 'name: x\nopen: { project: 123 }\nload: &load { rate: 5 }\n';
   expect(readScenario(text, 'a.yaml').open).toEqual({ project: '123' });
   const merged = readScenario(`${text}expect: { p95: under 1s, during: [{ <<: { from: 1s }, to: 2s }] }`, 'a.yaml');
@@ -99,7 +99,7 @@ test.each([
   expect(doubt).toBe(name.startsWith('Windows') ? 'name: café' : null);
 });
 
-describe("reports the position and cause of an error", () => {
+describe('reports the position and cause of an error', () => {
   test.each([
     [TEXT.replace('5s', '5'), '4:5', 'steps #1 at: 5 is not a duration'],
     [TEXT.replace('kill', 'kil'), '5:5', 'steps #1 kil: is not known here'],
@@ -155,6 +155,6 @@ test.each([
   ['larger than 1 MB', `name: x\n#${'x'.repeat(1_000_000)}`],
   ['nested more than 100 levels', `name: ${'['.repeat(100_000)}${']'.repeat(100_000)}`],
   ['nested more than 100 levels', `name:\n${'- '.repeat(100_000)}x`],
-])("rejects a text that is %s", (reason, text) => {
+])('rejects a text that is %s', (reason, text) => {
   expect(() => readScenario(text, 'a.yaml')).toThrow(reason);
 });

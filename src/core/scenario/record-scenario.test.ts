@@ -43,7 +43,7 @@ const events = [
   at(8_000, { type: 'fault-ended', fault: 'f', reason: 'healed' }),
 ];
 
-test("records the actions during a load test as steps", () => {
+test('records the actions during a load test as steps', () => {
   const plan = completePlan({
     seed: 'abc',
     warmupMs: 1_000,
@@ -70,7 +70,7 @@ test("records the actions during a load test as steps", () => {
   expect(expected.p95).toEqual({ side: 'under', value: 250 });
 });
 
-test("actions after the load test extend the load, with long pauses shortened", () => {
+test('actions after the load test extend the load, with long pauses shortened', () => {
   const thresholds = [0.999, 0.75].map((quantile) => ({ metric: 'latency' as const, quantile, limitMs: 500 }));
   const plan = completePlan({ seed: 'abc', warmupMs: 0, durationMs: 5_000, thresholds });
   const load = { plan, startedAtMs: 2_000, endedAtMs: 7_000 } as LoadRunHead;
@@ -110,7 +110,7 @@ test('a node that was added and removed again does not change the initial count'
   expect(record([...events, ...autoscaled])).toEqual(record(events));
 });
 
-test("without a load test, records all actions since the system was ready", () => {
+test('without a load test, records all actions since the system was ready', () => {
   const { load, steps } = readScenario(recordScenario({ snapshot, events, load: null }), 'r');
   expect(load).toBeUndefined();
   expect(steps.map(({ atMs }) => atMs)).toEqual([2_100, 4_100, 5_100, 6_100, 7_100]);
@@ -152,7 +152,7 @@ describe('a load on a project', () => {
     expect(load?.target).toBe(recorded);
   });
 
-  test("keeps the retries and headers, and omits secrets", () => {
+  test('keeps the retries and headers, and omits secrets', () => {
     const headers = {
       'Content-Type': 'application/json',
       Accept: ['text/html', 'text/plain'],

@@ -37,13 +37,13 @@ test.each([
   expect(resolve(step)).toMatchObject(resolved);
 });
 
-test("a service named like a role resolves to that service", () => {
+test('a service named like a role resolves to that service', () => {
   expect(resolve('kill: leader', applying(REDIS_PROJECT, ...runningService('leader')))).toMatchObject({
     nodes: ['leader'],
   });
 });
 
-test("a missing or ambiguous role is an error", () => {
+test('a missing or ambiguous role is an error', () => {
   expect(() => resolve('kill: leader', LEADER_KILLED)).toThrow('Redis has no leader at the moment');
   expect(() => resolve('kill: leader', { ...REDIS_PROJECT, replicatedStores: [] })).toThrow('No replicated store');
   expect(() => resolve('respawn: old-leader')).toThrow('needs an earlier fault step');

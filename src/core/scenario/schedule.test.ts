@@ -4,7 +4,7 @@ import { inPlannedOrder, lengthMs, loadDurationMs } from './schedule.ts';
 
 const read = (text: string) => readScenario(`name: x\n${text}`, 'test.yaml');
 
-test("timed steps run in time order, regardless of their order in the file", () => {
+test('timed steps run in time order, regardless of their order in the file', () => {
   const { steps } = read('steps: [{ at: 3s, note: b }, { note: c }, { at: 1s, note: a }, { at: 3s, note: d }]');
   expect(inPlannedOrder(steps).map(({ index, step }) => `${index} ${step.note}`)).toEqual(['2 a', '0 b', '1 c', '3 d']);
 });

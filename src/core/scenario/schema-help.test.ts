@@ -17,13 +17,13 @@ test.each([
   ['name: x\nsteps:\n  - { at: 5s, fault: { kind: pause, |', ['steps', 'fault'], 'nodes'],
   ['name: x\nexpect:\n  during:\n    - |', ['expect', 'during'], 'from'],
   ['lesson:\n  # in English\n  en:\n    |', ['lesson', 'en'], 'predict'],
-])("%j is at path %j, which offers the key %s", (text, path, name) => {
+])('%j is at path %j, which offers the key %s', (text, path, name) => {
   const found = help(text);
   expect(found.path).toEqual(path);
   expect(found.names).toContain(name);
 });
 
-test("gives a key’s description, allowed values and default", () => {
+test('gives a key’s description, allowed values and default', () => {
   const { keys } = help('open:\n  |');
   expect(keys.find(({ name }) => name === 'store')).toEqual({
     name: 'store',

@@ -39,7 +39,7 @@ function textBoxes(elements: readonly SvgElement[]): Box[] {
 const overlap = (a: Box, b: Box): boolean =>
   a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 
-test("no text overlaps another or overflows the diagram, for any content", () => {
+test('no text overlaps another or overflows the diagram, for any content', () => {
   const text = fc.oneof(
     fc.string({ maxLength: 60, size: 'max' }),
     fc.constantFrom('W'.repeat(200), '節点'.repeat(40), 'ok'),

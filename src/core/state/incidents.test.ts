@@ -49,7 +49,7 @@ const copied = (shard: number, to: string, reason: StoreReason) => {
 const starting = (cluster: string, adopted = false) =>
   ({ type: 'cluster-starting', cluster, run: 'r', engine: 'fake', engineTitle: '', name: null, adopted }) as const;
 
-test("a killed datanode and all its repairs form one incident", () => {
+test('a killed datanode and all its repairs form one incident', () => {
   const lost: StoreReason = { code: 'dead', node: 'datanode-1' };
   const copies = Array.from({ length: 50 }, (_, shard) => copied(shard, 'datanode-2', lost)).flat();
   const stories = told(
@@ -64,7 +64,7 @@ test("a killed datanode and all its repairs form one incident", () => {
   expect(stories[0]).toHaveLength(4 + 150);
 });
 
-test("a repair belongs to the datanode whose loss caused it, even if another is lost meanwhile", () => {
+test('a repair belongs to the datanode whose loss caused it, even if another is lost meanwhile', () => {
   const lost = (node: string): StoreReason => ({ code: 'dead', node });
   const stories = told(
     killed('datanode-1'),
@@ -79,7 +79,7 @@ test("a repair belongs to the datanode whose loss caused it, even if another is 
   expect(stories.map(({ length }) => length)).toEqual([6, 3]);
 });
 
-test("an unexpected exit starts a new incident, which includes the node’s recovery", () => {
+test('an unexpected exit starts a new incident, which includes the node’s recovery', () => {
   expect(
     told(wanted('worker-1'), ready('worker-1'), 9_000, exited('worker-1'), dead('worker-1'), ready('worker-1')),
   ).toEqual([
@@ -88,14 +88,14 @@ test("an unexpected exit starts a new incident, which includes the node’s reco
   ]);
 });
 
-test("simultaneous requests on several nodes form one incident; a later request starts another", () => {
+test('simultaneous requests on several nodes form one incident; a later request starts another', () => {
   expect(told(killed('worker-1'), killed('worker-2'), exited('worker-2'), 2_000, killed('worker-3'))).toEqual([
     ['node-kill-asked', 'node-kill-asked', 'node-exited'],
     ['node-kill-asked'],
   ]);
 });
 
-test("node events during a start or stop belong to that start or stop", () => {
+test('node events during a start or stop belong to that start or stop', () => {
   const request = { type: 'request-sent', request: {} } as JournalBody;
   const stopped = { type: 'cluster-stopped', left: { nodes: 0, networks: 0, volumes: 0 } } as const;
   expect(
@@ -117,7 +117,7 @@ test("node events during a start or stop belong to that start or stop", () => {
   ]);
 });
 
-test("a suspicion belongs to a fault only during it or shortly after", () => {
+test('a suspicion belongs to a fault only during it or shortly after', () => {
   const spec: FaultSpec = { kind: 'partition', sideA: ['worker-1'], sideB: ['master'], oneWay: false, forMs: 1_000 };
   const suspect = { type: 'member-suspect', node: 'worker-1', incarnation: 1, phi: 9, silentMs: 9 } as const;
   const trusted = { type: 'member-trusted', node: 'worker-1', incarnation: 1 } as const;
@@ -142,12 +142,12 @@ test('nodes that the autoscaler starts belong to its decision', () => {
   ]);
 });
 
-test("repairs whose cause predates the first event form one incident", () => {
+test('repairs whose cause predates the first event form one incident', () => {
   const copies = [1, 2, 3].flatMap((shard) => copied(shard, 'datanode-2', { code: 'dead', node: 'datanode-1' }));
   expect(told(...copies.slice(2))).toHaveLength(1);
 });
 
-test("the current system’s events begin at its start, not at its adoption by a later panel", () => {
+test('the current system’s events begin at its start, not at its adoption by a later panel', () => {
   const events = journal(starting('a'), killed('worker-1'), starting('b'), killed('worker-1'), starting('b', true));
   expect(sinceSystemStart(events).map(({ seq }) => seq)).toEqual([2, 3, 4]);
   expect(sinceSystemStart(events.slice(3))).toHaveLength(2);

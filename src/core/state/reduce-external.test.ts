@@ -21,7 +21,7 @@ const ready = says({ type: 'member-ready', node, incarnation: 5 });
 const dead = says({ type: 'member-dead', node, incarnation: 5, cause: 'health-check', phi: 0, silentMs: 1 });
 const left = says({ type: 'member-left', node, incarnation: 5 });
 
-test("an external program joins, becomes ready, dies, rejoins and leaves", () => {
+test('an external program joins, becomes ready, dies, rejoins and leaves', () => {
   const again = says({ type: 'member-joined', node, role: 'worker', incarnation: 9, external: 'webhook' });
   expect(shown(joined)).toEqual([[node, 'starting', 'webhook']]);
   expect(shown(joined, ready)).toEqual([[node, 'ready', 'webhook']]);
@@ -31,7 +31,7 @@ test("an external program joins, becomes ready, dies, rejoins and leaves", () =>
   expect(shown(joined, ready, left)).toEqual([]);
 });
 
-test("a monitor’s snapshot replaces its own external programs, not the other monitor’s", () => {
+test('a monitor’s snapshot replaces its own external programs, not the other monitor’s', () => {
   const socket = says(
     { type: 'member-joined', node: 'socket-1', role: 'datanode', incarnation: 1, external: 'socket' },
     'headnode',
@@ -51,7 +51,7 @@ test("a monitor’s snapshot replaces its own external programs, not the other m
   ]);
 });
 
-test("external programs are not nodes, and are cleared when the cluster stops", () => {
+test('external programs are not nodes, and are cleared when the cluster stops', () => {
   const stopped: JournalBody = { type: 'cluster-stopped', left: { nodes: 0, networks: 0, volumes: 0 } };
   expect(reduceAll(bodies(joined, ready), EMPTY_SNAPSHOT).nodes).toEqual([]);
   expect(shown(joined, ready, stopped)).toEqual([]);

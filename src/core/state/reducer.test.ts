@@ -46,7 +46,7 @@ const ready: JournalBody[] = [
   { type: 'node-ready', node: 'worker-1', tookMs: 9 },
 ];
 
-describe("a draining node is marked as leaving", () => {
+describe('a draining node is marked as leaving', () => {
   const draining = [...ready, monitorSays('member-draining')];
   const pictured = (leaving: boolean): JournalBody => ({
     type: 'monitor-picture',
@@ -74,7 +74,7 @@ describe("a draining node is marked as leaving", () => {
     expect(node(after(...bodies), 'worker-1')?.leaving).toBe(leaving);
   });
 
-  test("and keeps draining when it is no longer suspected", () => {
+  test('and keeps draining when it is no longer suspected', () => {
     const again = [...draining, monitorSays('member-suspect'), monitorSays('member-ready')];
     expect(node(after(...again), 'worker-1')?.state).toBe('draining');
   });
@@ -114,7 +114,7 @@ describe('a node’s state', () => {
     expect(node(after(...bodies), 'worker-1')?.state).toBe(state);
   });
 
-  test("a tombstone records the cause, time and actor", () => {
+  test('a tombstone records the cause, time and actor', () => {
     const snapshot = after(...ready, { type: 'node-kill-asked', node: 'worker-1', by: 'command-line' }, exited);
     expect(node(snapshot, 'worker-1')?.tombstone).toEqual({
       cause: 'killed',
@@ -124,7 +124,7 @@ describe('a node’s state', () => {
     });
   });
 
-  test("a respawn clears the tombstone, and events of the old incarnation are ignored", () => {
+  test('a respawn clears the tombstone, and events of the old incarnation are ignored', () => {
     const bodies = [...ready, exited, launched, started];
     for (const late of ['member-dead', 'member-ready', 'member-suspect'] as const)
       expect(node(after(...bodies, monitorSays(late, 5)), 'worker-1')).toMatchObject({
@@ -134,7 +134,7 @@ describe('a node’s state', () => {
     expect(node(after(...bodies, monitorSays('member-ready', 6)), 'worker-1')?.state).toBe('ready');
   });
 
-  test("a dead incarnation stays dead; a newer one can become ready", () => {
+  test('a dead incarnation stays dead; a newer one can become ready', () => {
     const convicted = [...ready, monitorSays('member-dead')];
     expect(node(after(...convicted, monitorSays('member-ready', 5)), 'worker-1')?.state).toBe('dead');
     expect(node(after(...convicted, monitorSays('member-ready', 6)), 'worker-1')).toMatchObject({
@@ -143,7 +143,7 @@ describe('a node’s state', () => {
     });
   });
 
-  test("a node declared dead can come back after its monitor restarts", () => {
+  test('a node declared dead can come back after its monitor restarts', () => {
     const connected = (incarnation: number): JournalBody => ({
       type: 'monitor-connected',
       monitor: 'master',
@@ -161,19 +161,19 @@ describe('a node’s state', () => {
     expect(stateAfter(connected(4), monitorSays('member-ready'))).toBe('ready');
   });
 
-  test("sinceMs changes only when the state does", () => {
+  test('sinceMs changes only when the state does', () => {
     const snapshot = after(...ready);
     const known = node(snapshot, 'worker-1');
     const again = reduce(snapshot, { seq: 99, hlc: '', atMs: 9_999, body: monitorSays('member-ready') });
     expect(node(again, 'worker-1')?.sinceMs).toBe(known?.sinceMs);
   });
 
-  test("ignores events from the other monitor", () => {
+  test('ignores events from the other monitor', () => {
     const stranger: JournalBody = { ...monitorSays('member-dead'), monitor: 'headnode' } as JournalBody;
     expect(node(after(...ready, stranger), 'worker-1')?.state).toBe('ready');
   });
 
-  test("the master is ready while connected to the panel, and suspect otherwise", () => {
+  test('the master is ready while connected to the panel, and suspect otherwise', () => {
     const master: JournalBody[] = [
       begin,
       { type: 'node-wanted', node: 'master', role: 'master', by: 'user' },
@@ -188,7 +188,7 @@ describe('a node’s state', () => {
 });
 
 describe('a cluster', () => {
-  test("sorts its nodes by role, then by number", () => {
+  test('sorts its nodes by role, then by number', () => {
     const names = ['worker-10', 'datanode-1', 'worker-2', 'headnode', 'master'];
     const bodies = names.map((name): JournalBody => {
       const role = name.startsWith('worker')
@@ -209,7 +209,7 @@ describe('a cluster', () => {
     ]);
   });
 
-  test("has no nodes once stopped, and reports its leftovers", () => {
+  test('has no nodes once stopped, and reports its leftovers', () => {
     const left = { nodes: 0, networks: 0, volumes: 2 };
     const snapshot = after(
       ...ready,
@@ -219,7 +219,7 @@ describe('a cluster', () => {
     expect(snapshot).toMatchObject({ phase: 'stopped', nodes: [], left });
   });
 
-  test("keeps its nodes when adopted; a new cluster starts empty", () => {
+  test('keeps its nodes when adopted; a new cluster starts empty', () => {
     expect(after(...ready, { ...begin, adopted: true } as JournalBody).nodes).toHaveLength(1);
     expect(after(...ready, { ...begin, cluster: 'd' } as JournalBody).nodes).toHaveLength(0);
   });
@@ -304,7 +304,7 @@ describe('any journal', () => {
   });
   const journal = fc.array(body, { maxLength: 60 }).map((bodies) => events(bodies as unknown as JournalBody[]));
 
-  test("reduces to the same snapshot wherever it is split, without mutating its input", () => {
+  test('reduces to the same snapshot wherever it is split, without mutating its input', () => {
     fc.assert(
       fc.property(journal, fc.nat(), (all, cut) => {
         const frozen = deepFreeze(structuredClone(all));
@@ -320,7 +320,7 @@ describe('any journal', () => {
     );
   });
 
-  test("a node has a tombstone if and only if it is dead", () => {
+  test('a node has a tombstone if and only if it is dead', () => {
     fc.assert(
       fc.property(journal, (all) => {
         for (const known of reduceAll(all).nodes)
@@ -330,13 +330,13 @@ describe('any journal', () => {
     );
   });
 
-  test("an unknown event only advances seq", () => {
+  test('an unknown event only advances seq', () => {
     const snapshot = deepFreeze(after(...ready));
     const body = { type: 'from-a-later-build', node: 'worker-1' } as unknown as JournalBody;
     expect(reduce(snapshot, { seq: 50, hlc: '', atMs: 1, body })).toEqual({ ...snapshot, seq: 50 });
   });
 
-  test("an empty journal reduces to the empty snapshot", () => {
+  test('an empty journal reduces to the empty snapshot', () => {
     expect(reduceAll([])).toEqual(EMPTY_SNAPSHOT);
   });
 });

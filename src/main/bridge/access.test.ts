@@ -30,7 +30,7 @@ test.each([
   expect(isOwnOrigin(origin, host)).toBe(expected);
 });
 
-test("a cookie is matched by its full name", () => {
+test('a cookie is matched by its full name', () => {
   expect(readCookie('xorrery_1=a; orrery_1=b; orrery_12=c', 'orrery_1')).toBe('b');
   expect(readCookie('orrery_12=c', 'orrery_1')).toBeNull();
   expect(readCookie(undefined, 'orrery_1')).toBeNull();
@@ -42,7 +42,7 @@ test('a bearer token is the one word after Bearer', () => {
   expect(readBearer('Bearer a b')).toBeNull();
 });
 
-test("secrets are equal only if they match in full", () => {
+test('secrets are equal only if they match in full', () => {
   expect(equalSecrets('abc', 'abc')).toBe(true);
   expect(equalSecrets('ab', 'abc')).toBe(false);
   expect(equalSecrets('', 'abc')).toBe(false);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { BrowserSessions } from './browser-sessions.ts';
 
-test("a link signs in one browser, once", () => {
+test('a link signs in one browser, once', () => {
   const sessions = new BrowserSessions();
   const [link, other] = [sessions.newLink(), sessions.newLink()];
   expect(sessions.redeem('guess')).toBeNull();
@@ -11,7 +11,7 @@ test("a link signs in one browser, once", () => {
   expect(sessions.redeem(other)).not.toBeNull();
 });
 
-test("the cookie alone grants no access: the link’s page can claim the key until its first use", () => {
+test('the cookie alone grants no access: the link’s page can claim the key until its first use', () => {
   const sessions = new BrowserSessions();
   const { cookie, code } = sessions.redeem(sessions.newLink()) ?? expect.fail('not let in');
   expect([sessions.hasCookie(cookie), sessions.hasKey(cookie, null), sessions.hasKey(cookie, cookie)]).toEqual([

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { rolldown } from 'rolldown';
 import { expect, test } from 'vitest';
 
-test("the client bundle includes no schemas or Node modules", async () => {
+test('the client bundle includes no schemas or Node modules', async () => {
   const bundle = await rolldown({
     input: path.resolve(import.meta.dirname, '../../contract/rpc/client.ts'),
     platform: 'browser',

@@ -15,7 +15,7 @@ const panel = { pid: process.pid, url: 'http://127.0.0.1:4000', token: 'secret' 
 /** Larger than the highest process id on any OS. */
 const DEAD_PID = 2 ** 30;
 
-test("the panel file round-trips, and only its owner can read it", () => {
+test('the panel file round-trips, and only its owner can read it', () => {
   const nested = path.join(home, 'deeper');
   writePanelFile(nested, panel);
   expect(readPanelFile(nested)).toEqual(panel);
@@ -24,14 +24,14 @@ test("the panel file round-trips, and only its owner can read it", () => {
 });
 
 test.each(['', 'nonsense', '{}', JSON.stringify({ ...panel, pid: DEAD_PID }), JSON.stringify({ ...panel, url: 'x' })])(
-  "a file containing %j means that no panel is running",
+  'a file containing %j means that no panel is running',
   (text) => {
     writeFileSync(path.join(home, 'panel.json'), text);
     expect(readPanelFile(home)).toBeNull();
   },
 );
 
-test("only the panel that wrote the file removes it", () => {
+test('only the panel that wrote the file removes it', () => {
   writePanelFile(home, panel);
   removePanelFile(home, DEAD_PID);
   expect(readPanelFile(home)).toEqual(panel);

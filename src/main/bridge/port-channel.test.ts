@@ -11,7 +11,7 @@ const info: HostInfo = { host: 'electron', version: '1', platform: 'test', dataF
 
 const channelOf = (port: MessagePort) => portChannel(port as unknown as PortLike);
 
-test("RPC works over a pair of ports, and detects when the other end closes", async () => {
+test('RPC works over a pair of ports, and detects when the other end closes', async () => {
   const { port1, port2 } = new MessageChannel();
   let dialled = 0;
   serveChannel(channelOf(port1), fakeHandlers({ 'host.info': () => Promise.resolve(info) }));
@@ -28,7 +28,7 @@ test("RPC works over a pair of ports, and detects when the other end closes", as
   client.close();
 });
 
-test("a non-text message closes the port", async () => {
+test('a non-text message closes the port', async () => {
   const { port1, port2 } = new MessageChannel();
   serveChannel(channelOf(port1), fakeHandlers());
   port2.postMessage({ t: 'call' });

@@ -30,7 +30,7 @@ test.each([
   expect(fileNameOf(urlPath)).toBe(expected);
 });
 
-test("a page has the same nonce in its CSP and its HTML, new for each response", async () => {
+test('a page has the same nonce in its CSP and its HTML, new for each response', async () => {
   const pages = await Promise.all([readRendererFile(folder, '/'), readRendererFile(folder, '/')]);
   const nonces = pages.map(({ body, headers }) => {
     const nonce = headers['Content-Security-Policy']?.match(/'nonce-([\w-]{22})'/)?.[1];
@@ -41,20 +41,20 @@ test("a page has the same nonce in its CSP and its HTML, new for each response",
   expect(new Set(nonces).size).toBe(2);
 });
 
-test("the CSP allows no unsafe or external sources", async () => {
+test('the CSP allows no unsafe or external sources', async () => {
   const { headers } = await readRendererFile(folder, '/');
   const policy = headers['Content-Security-Policy'] ?? '';
   expect(policy).toContain("default-src 'none'");
   expect(policy).not.toMatch(/unsafe|https?:|\*/);
 });
 
-test("an asset is served as immutable, with its content type", async () => {
+test('an asset is served as immutable, with its content type', async () => {
   const { status, headers, body } = await readRendererFile(folder, '/assets/index-abc.js');
   expect({ status, text: body.toString() }).toEqual({ status: 200, text: 'run()' });
   expect(headers['Content-Type']).toBe('text/javascript; charset=utf-8');
   expect(headers['Cache-Control']).toContain('immutable');
 });
 
-test.each(['/absent.js', '/assets/absent.css', '/assets.js', '/../index.html'])("%s returns 404", async (urlPath) => {
+test.each(['/absent.js', '/assets/absent.css', '/assets.js', '/../index.html'])('%s returns 404', async (urlPath) => {
   expect((await readRendererFile(folder, urlPath)).status).toBe(404);
 });

@@ -81,7 +81,7 @@ async function upgrade(headers: Record<string, string>, pathname = SOCKET_PATH):
 }
 
 describe('pages', () => {
-  test("a link is exchanged once for an HttpOnly cookie", async () => {
+  test('a link is exchanged once for an HttpOnly cookie', async () => {
     const link = host.newLink();
     const response = await get(link);
     expect(response.status).toBe(303);
@@ -95,7 +95,7 @@ describe('pages', () => {
     expect(page.headers.get('content-security-policy')).toContain("script-src 'self' 'nonce-");
   });
 
-  test("a missing or wrong cookie, or a wrong token, gets 401", async () => {
+  test('a missing or wrong cookie, or a wrong token, gets 401', async () => {
     const [cookie] = (await letIn()).split('=');
     const responses = await Promise.all([
       get(`${host.origin}/`),
@@ -108,14 +108,14 @@ describe('pages', () => {
     expect(await responses[0]?.text()).toContain('A link works once');
   });
 
-  test("a foreign Host header is rejected, even with the token", async () => {
+  test('a foreign Host header is rejected, even with the token', async () => {
     const { search } = new URL(host.newLink());
     const response = await raw([`GET /${search} HTTP/1.1`, 'Host: evil.example']);
     expect(response).toMatch(/^HTTP\/1\.1 403 /);
     expect(response).not.toContain('Set-Cookie');
   });
 
-  test("serves only files inside the folder, and only to GET and HEAD", async () => {
+  test('serves only files inside the folder, and only to GET and HEAD', async () => {
     writeFileSync(path.join(path.dirname(folder), 'orrery-outside.json'), '{}');
     const cookie = `Cookie: ${await letIn()}`;
     const hostLine = 'Host: 127.0.0.1';
@@ -129,12 +129,12 @@ describe('pages', () => {
 });
 
 describe('the socket', () => {
-  test("accepts our page with cookie and key, and the command line with the token", async () => {
+  test('accepts our page with cookie and key, and the command line with the token', async () => {
     expect(await upgrade(await ownPage())).toBe(101);
     expect(await upgrade({ Authorization: `Bearer ${host.token}` })).toBe(101);
   });
 
-  test("rejects another local server, although it also receives the cookie", async () => {
+  test('rejects another local server, although it also receives the cookie', async () => {
     const { cookie, code } = await openLink();
     expect(await upgrade({ Cookie: cookie, Origin: host.origin })).toBe(401);
     expect((await claimKey(cookie, 'guess')).status).toBe(401);
@@ -146,7 +146,7 @@ describe('the socket', () => {
     expect((await claimKey(cookie, code)).status, 'once the key was used').toBe(401);
   });
 
-  test("issues new links only to the command line", async () => {
+  test('issues new links only to the command line', async () => {
     const ask = (headers: Record<string, string>) =>
       fetch(`${host.origin}${LINK_PATH}`, { method: 'POST', headers }).then(({ status }) => status);
     expect(await ask({ Authorization: `Bearer ${host.token}` })).toBe(200);
@@ -154,7 +154,7 @@ describe('the socket', () => {
     expect(await ask({ Cookie: await letIn(), Origin: host.origin })).toBe(401);
   });
 
-  test("rejects all other clients", async () => {
+  test('rejects all other clients', async () => {
     const { Cookie: cookie, 'Sec-WebSocket-Protocol': key } = await ownPage();
     const bearer = `Bearer ${host.token}`;
     expect({
@@ -178,7 +178,7 @@ describe('the socket', () => {
     });
   });
 
-  test("serves RPC calls, and identifies the actor", async () => {
+  test('serves RPC calls, and identifies the actor', async () => {
     const connect =
       (headers: Record<string, string>, protocols: string[] = []) =>
       async () => {
@@ -196,7 +196,7 @@ describe('the socket', () => {
     commandLine.close();
   });
 
-  test("closes on oversized or binary messages", async () => {
+  test('closes on oversized or binary messages', async () => {
     for (const message of ['x'.repeat(8 * 1_048_576 + 1), Buffer.from('{}')]) {
       const socket = new WebSocket(`${host.origin.replace('http', 'ws')}${SOCKET_PATH}`, {
         headers: { Authorization: `Bearer ${host.token}` },
@@ -210,7 +210,7 @@ describe('the socket', () => {
   });
 });
 
-test("a port in use fails with port-taken", async () => {
+test('a port in use fails with port-taken', async () => {
   const port = Number(new URL(host.origin).port);
   await expect(startWebHost({ handlers: fakeHandlers(), folder, port })).rejects.toMatchObject({
     code: 'port-taken',

@@ -24,7 +24,7 @@ const file = (cluster: string): ClusterFile => ({
   desired: initialDesired({ worker: 1, datanode: 1 }),
 });
 
-test("saved files round-trip, and only their owner can read them", () => {
+test('saved files round-trip, and only their owner can read them', () => {
   const files = createClusterFiles(folder);
   files.save(file('a'));
   files.save({ ...file('b'), name: 'lab' });
@@ -37,7 +37,7 @@ test("saved files round-trip, and only their owner can read them", () => {
   expect(files.all().map((known) => known.cluster)).toEqual(['b']);
 });
 
-test("invalid files are skipped and left untouched", () => {
+test('invalid files are skipped and left untouched', () => {
   const files = createClusterFiles(folder);
   files.save(file('a'));
   writeFileSync(path.join(folder, 'torn.json'), '{"cluster":');
@@ -47,7 +47,7 @@ test("invalid files are skipped and left untouched", () => {
   expect(readdirSync(folder)).toHaveLength(4);
 });
 
-test("a file from a later release throws format-unknown and is left untouched", () => {
+test('a file from a later release throws format-unknown and is left untouched', () => {
   const files = createClusterFiles(folder);
   const text = JSON.stringify({ version: 4, clusters: [] });
   writeFileSync(path.join(folder, 'a.json'), text);
@@ -57,13 +57,13 @@ test("a file from a later release throws format-unknown and is left untouched", 
   expect(readFileSync(path.join(folder, 'a.json'), 'utf8')).toBe(text);
 });
 
-test("the data folder is ORRERY_HOME, or the platform’s default", () => {
+test('the data folder is ORRERY_HOME, or the platform’s default', () => {
   expect(homeFolder({ ORRERY_HOME: '/somewhere' }, 'linux')).toBe(path.resolve('/somewhere'));
   expect(homeFolder({ XDG_DATA_HOME: '/data' }, 'linux')).toBe(path.normalize('/data/orrery'));
   expect(homeFolder({}, 'darwin')).toMatch(/Library[/\\]Application Support[/\\]orrery$/);
 });
 
-test("a data folder that cannot be created throws home-unwritable", () => {
+test('a data folder that cannot be created throws home-unwritable', () => {
   writeFileSync(path.join(folder, 'in-the-way'), '');
   expect(() => openHome(path.join(folder, 'in-the-way', 'home'))).toThrow(
     expect.objectContaining({ code: 'home-unwritable', message: expect.stringContaining('in-the-way') }),

@@ -49,18 +49,21 @@ const ENDINGS = {
 };
 
 describe.each(Object.entries(ENDINGS))('%s', (ending, end) => {
-  test.each(['records', 'tasks'] as const)("keeps %s under a generated name, and the cluster can start again", async (data) => {
-    bench.fake[data].push('greeting');
-    const first = await running();
-    const { cluster } = await snapshotOf(first);
-    const panel = await end(first);
-    const { name, interrupted = false } = (await kept(panel))[0] ?? { name: '' };
-    expect(name).toMatch(GENERATED);
-    expect(interrupted).toBe(ending === 'exit' || ending === 'reboot');
-    expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 4 });
-    expect(await bodies(panel, 'cluster-kept')).toEqual([{ type: 'cluster-kept', name }]);
-    expect(await start(panel, { name })).toEqual({ cluster });
-  });
+  test.each(['records', 'tasks'] as const)(
+    'keeps %s under a generated name, and the cluster can start again',
+    async (data) => {
+      bench.fake[data].push('greeting');
+      const first = await running();
+      const { cluster } = await snapshotOf(first);
+      const panel = await end(first);
+      const { name, interrupted = false } = (await kept(panel))[0] ?? { name: '' };
+      expect(name).toMatch(GENERATED);
+      expect(interrupted).toBe(ending === 'exit' || ending === 'reboot');
+      expect(await bench.fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 4 });
+      expect(await bodies(panel, 'cluster-kept')).toEqual([{ type: 'cluster-kept', name }]);
+      expect(await start(panel, { name })).toEqual({ cluster });
+    },
+  );
 
   test('deletes an empty cluster, unless it cannot be queried', async () => {
     await end(await running());

@@ -31,7 +31,7 @@ const found = async (id: CheckId, change?: Partial<DoctorOptions>) => {
   return check && { ...check, found: findingInEnglish(check.found), fix: check.fix && findingInEnglish(check.fix) };
 };
 
-test("runs all checks, and each failed one has a fix", async () => {
+test('runs all checks, and each failed one has a fix', async () => {
   const checks = await Promise.all(startChecks(options()));
   expect(checks.map((check) => check.id)).toEqual([
     'node',
@@ -52,7 +52,7 @@ test("runs all checks, and each failed one has a fix", async () => {
   for (const check of checks) expect([check.id, check.ok === false]).toEqual([check.id, check.fix !== null]);
 });
 
-test("reports an engine clock that fell behind during sleep", async () => {
+test('reports an engine clock that fell behind during sleep', async () => {
   const engine = new FakeEngine();
   const same = { engine: () => Promise.resolve(engine) };
   expect(await found('clock', same)).toMatchObject({ ok: 'unknown', found: 'it could not be read' });
@@ -66,11 +66,11 @@ test("reports an engine clock that fell behind during sleep", async () => {
   });
 });
 
-test("lists the Docker endpoints that were tried", async () => {
+test('lists the Docker endpoints that were tried', async () => {
   expect(await found('docker')).toMatchObject({ ok: false, found: 'unix:///x (known socket): no such file' });
 });
 
-test("names the engine in use, and the user’s context that it replaces", async () => {
+test('names the engine in use, and the user’s context that it replaces', async () => {
   const far = { url: 'ssh://ada@box', because: 'docker context far', outcome: 'it runs on another machine' };
   const here = { url: 'unix:///x', because: 'known socket', outcome: 'answers: Docker 28.5.2 (unix:///x)' };
   expect(await found('docker', { attempts: () => Promise.resolve([far, here]) })).toMatchObject({
@@ -79,7 +79,7 @@ test("names the engine in use, and the user’s context that it replaces", async
   });
 });
 
-test("checks that need an engine are inconclusive without one", async () => {
+test('checks that need an engine are inconclusive without one', async () => {
   const engine = () => Promise.reject(new OrreryError('engine-unavailable', { reason: 'none' }));
   for (const id of ['leftovers', 'memory', 'cores'] as const)
     expect(await found(id, { engine })).toMatchObject({ ok: 'unknown' });
@@ -112,7 +112,7 @@ test.each([
   expect(summariseChecks(checks).verdict).toBe(verdict);
 });
 
-test("reports the image before and after it is built", async () => {
+test('reports the image before and after it is built', async () => {
   const engine = new FakeEngine();
   const same = { engine: () => Promise.resolve(engine) };
   expect((await found('image', same))?.found).toBe('not built yet; the first start builds it, 1 MiB');
@@ -120,7 +120,7 @@ test("reports the image before and after it is built", async () => {
   expect((await found('image', same))?.found).toBe('present, 1 MiB');
 });
 
-test("preflight suggests a cluster size, or reports that no engine responds", async () => {
+test('preflight suggests a cluster size, or reports that no engine responds', async () => {
   const engine = new FakeEngine();
   expect(await runPreflight(() => Promise.resolve(engine))).toMatchObject({
     cpus: 4,
@@ -131,7 +131,7 @@ test("preflight suggests a cluster size, or reports that no engine responds", as
   expect(none).toMatchObject({ engine: null, image: null });
 });
 
-test("fails on leftovers of earlier runs, but not on clusters of this panel or another", async () => {
+test('fails on leftovers of earlier runs, but not on clusters of this panel or another', async () => {
   const engine = new FakeEngine();
   await engine.createCluster({ cluster: 'mine', run: 'r' });
   const own = { engine: () => Promise.resolve(engine), ownCluster: 'mine' };
@@ -158,7 +158,7 @@ test("fails on leftovers of earlier runs, but not on clusters of this panel or a
   files.drop('other');
 });
 
-test("lists what an engine without cgroups cannot do", async () => {
+test('lists what an engine without cgroups cannot do', async () => {
   const engine = new FakeEngine();
   const info = { ...(await engine.info()), lacksControlGroups: true };
   engine.info = () => Promise.resolve(info);
@@ -169,11 +169,11 @@ test("lists what an engine without cgroups cannot do", async () => {
   });
 });
 
-test("the disk check uses an ancestor if the data folder does not exist yet", async () => {
+test('the disk check uses an ancestor if the data folder does not exist yet', async () => {
   expect(await found('disk', { home: path.join(home, 'not', 'yet') })).toMatchObject({ ok: true });
 });
 
-test("does not suggest fixing permissions if the user’s rootless Docker is just stopped", async () => {
+test('does not suggest fixing permissions if the user’s rootless Docker is just stopped', async () => {
   const attempts = () =>
     Promise.resolve([
       { url: 'unix:///home/ada/x', because: 'docker context mine', outcome: 'connect ECONNREFUSED' },
@@ -182,17 +182,17 @@ test("does not suggest fixing permissions if the user’s rootless Docker is jus
   expect((await found('docker', { attempts }))?.fix).toMatch(/^Start Docker/);
 });
 
-test("a missing data folder fails the check", async () => {
+test('a missing data folder fails the check', async () => {
   expect(await found('home', { home: '/nowhere/at/all' })).toMatchObject({ ok: false });
 });
 
-test("suggests joining the docker group if access to the socket is denied", async () => {
+test('suggests joining the docker group if access to the socket is denied', async () => {
   const attempts = () =>
     Promise.resolve([{ url: 'unix:///x', because: 'known socket', outcome: 'connect EACCES /var/run/docker.sock' }]);
   expect((await found('docker', { attempts }))?.fix).toContain('usermod -aG docker');
 });
 
-describe("the test node", () => {
+describe('the test node', () => {
   const prepared = async (fake: FakeCluster) => {
     await fake.engine.prepare(() => {});
     return { engine: () => Promise.resolve(fake.engine), trial: { limitMs: 30_000 } };
@@ -203,12 +203,12 @@ describe("the test node", () => {
   });
   afterEach(() => fake.close());
 
-  test("responds, and leaves nothing behind", async () => {
+  test('responds, and leaves nothing behind', async () => {
     expect(await found('trial', await prepared(fake))).toMatchObject({ ok: true });
     expect(await fake.engine.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 0 });
   });
 
-  test("fails the check behind a proxy that responds with 502", async () => {
+  test('fails the check behind a proxy that responds with 502', async () => {
     const engine = new FakeEngine();
     await engine.prepare(() => {});
     const proxy = createServer((_, response) => response.writeHead(502).end());
@@ -223,13 +223,13 @@ describe("the test node", () => {
     expect(trial).toMatchObject({ ok: false, found: expect.stringContaining('status 502') });
   });
 
-  test("is inconclusive if cancelled", async () => {
+  test('is inconclusive if cancelled', async () => {
     fake.crashing.add('headnode');
     const trial = await found('trial', { ...(await prepared(fake)), trial: { ending: AbortSignal.abort() } });
     expect(trial).toMatchObject({ ok: 'unknown', found: 'the check was cancelled' });
   });
 
-  test("fails the check if its port is unreachable", async () => {
+  test('fails the check if its port is unreachable', async () => {
     fake.crashing.add('headnode');
     const trial = await found('trial', { ...(await prepared(fake)), trial: { limitMs: 100 } });
     expect(trial).toMatchObject({ ok: false, found: expect.stringContaining('ECONNREFUSED') });
@@ -240,7 +240,7 @@ describe("the test node", () => {
     ['could not find an available, non-overlapping IPv4 address pool', 'docker network prune'],
     ['write /var/lib/docker/x: no space left on device', 'docker system df'],
     ['Range of CPUs is from 0.01 to 1.00, as there are only 1 CPUs available', '--engine process'],
-  ])("fails the check with a fix if the engine rejects it: %s", async (reason, fix) => {
+  ])('fails the check with a fix if the engine rejects it: %s', async (reason, fix) => {
     fake.engine.failLaunch('headnode', new OrreryError('engine-failed', { reason }));
     const trial = await found('trial', await prepared(fake));
     expect(trial).toMatchObject({
@@ -251,7 +251,7 @@ describe("the test node", () => {
   });
 });
 
-test("the test node has a cluster file while it runs, so that the next panel can clean up after a crash", async () => {
+test('the test node has a cluster file while it runs, so that the next panel can clean up after a crash', async () => {
   const engine = new FakeEngine();
   await engine.prepare(() => {});
   const launch = engine.launch.bind(engine);

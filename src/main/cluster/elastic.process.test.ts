@@ -72,7 +72,7 @@ async function publishedPorts(): Promise<number> {
   return new Set([endpoints?.master, endpoints?.headnode, ...Object.values(endpoints?.course ?? {})]).size;
 }
 
-test("handles a load step with the panel down, a master restart, and a worker dying during scale-down", async () => {
+test('handles a load step with the panel down, a master restart, and a worker dying during scale-down', async () => {
   await panel.handlers['cluster.start']({ engine: 'process', workers: 1, datanodes: 0, name: null, coursePorts: [] });
   const { master } = await until('a running cluster', ({ phase, endpoints }) => phase === 'running' && endpoints);
   const set = (change: object): Promise<AutoscalerSnapshot> => panel.handlers['autoscaler.set'](change);

@@ -3,7 +3,7 @@ import type { ProgressState } from '#contract/contract.ts';
 import { Latest } from '../latest.ts';
 import { createEngineWait } from './engine-wait.ts';
 
-test("shows `waking` until the last waiter finishes, then restores the previous progress", async () => {
+test('shows `waking` until the last waiter finishes, then restores the previous progress', async () => {
   const opening = { step: 'opening', done: 0, total: null } as const;
   const progress = new Latest<ProgressState>(opening);
   const wait = createEngineWait(progress);

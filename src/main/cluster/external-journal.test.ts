@@ -13,7 +13,7 @@ const steps = (count: number): ExternalStep[] =>
     ok: true,
   }));
 
-test("records the first step at once, batches later ones, and counts those dropped in a flood", () => {
+test('records the first step at once, batches later ones, and counts those dropped in a flood', () => {
   const recorded: JournalBody[] = [];
   let nowMs = 0;
   const externals = new ExternalJournal(

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { SamplePush } from '#contract/contract.ts';
 import { HeartbeatHistory } from './heartbeat-history.ts';
 
-test("forgets nodes that are long gone, since an autoscaler keeps creating new ones", () => {
+test('forgets nodes that are long gone, since an autoscaler keeps creating new ones', () => {
   const history = new HeartbeatHistory();
   const hear = (node: string, atMs: number) =>
     history.note({ monitor: 'master', receivedAtMs: atMs, sample: { beats: [{ node, atMs }] } } as SamplePush);

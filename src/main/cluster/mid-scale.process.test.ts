@@ -48,7 +48,7 @@ async function expectNothingElse(): Promise<void> {
   await expect.poll(async () => (await panel.nodes()).map(({ node }) => node).sort()).toEqual(known);
 }
 
-test("recovers from a panel killed during scale-up and during scale-down", async () => {
+test('recovers from a panel killed during scale-up and during scale-down', async () => {
   const { endpoints } = await look();
   const master = endpoints?.master ?? expect.fail('no endpoint');
   await set({ enabled: true, thresholdMs: 300, minimum: 1, maximum: 4, standby: 1, shrinkAfterMs: TEST_TIMEOUT_MS });

@@ -4,7 +4,7 @@ import { inPanelTime } from './monitor-times.ts';
 
 const HOUR_MS = 3_600_000;
 
-test("shifts timestamps by the monitor’s clock offset, but not durations or counts", () => {
+test('shifts timestamps by the monitor’s clock offset, but not durations or counts', () => {
   const atMs = 1_800_000_000_000;
   const beat = { node: 'worker-1', incarnation: 1, seq: 1, inFlight: 0, atMs, gapMs: 1_000 };
   const nothing = { suspicions: [], edges: [], latencies: [], traces: [], gauges: {} };

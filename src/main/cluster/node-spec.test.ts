@@ -23,23 +23,26 @@ test.each([
   [1, 3, '1'],
   [3, undefined, '2'],
   [3, 3, '3'],
-])("with %i datanodes and a configured minimum of %s, a write needs %s in-sync replicas", async (datanodes, wanted, needed) => {
-  const settings = wanted === undefined ? {} : { ORRERY_MIN_IN_SYNC: wanted };
-  for (const role of ['headnode', 'datanode'] as const) {
-    const ref = { cluster: 'c1', run: 'r1', node: role, role };
-    const { env } = await nodeSpec(engine, fileOf(datanodes), ref, settings);
-    expect(env['ORRERY_MIN_IN_SYNC']).toBe(needed);
-  }
-});
+])(
+  'with %i datanodes and a configured minimum of %s, a write needs %s in-sync replicas',
+  async (datanodes, wanted, needed) => {
+    const settings = wanted === undefined ? {} : { ORRERY_MIN_IN_SYNC: wanted };
+    for (const role of ['headnode', 'datanode'] as const) {
+      const ref = { cluster: 'c1', run: 'r1', node: role, role };
+      const { env } = await nodeSpec(engine, fileOf(datanodes), ref, settings);
+      expect(env['ORRERY_MIN_IN_SYNC']).toBe(needed);
+    }
+  },
+);
 
-test("the headnode is told if the store already exists", async () => {
+test('the headnode is told if the store already exists', async () => {
   const ref = { cluster: 'c1', run: 'r1', node: 'headnode', role: 'headnode' } as const;
   const storeOf = async (file: ClusterFile) => (await nodeSpec(engine, file, ref, {})).env['ORRERY_STORE_EXISTS'];
   expect(await storeOf(fileOf(3))).toBeUndefined();
   expect(await storeOf({ ...fileOf(3), storeExists: true })).toBe('yes');
 });
 
-test("workers inherit this machine’s proxy settings", () => {
+test('workers inherit this machine’s proxy settings', () => {
   expect(proxyVariables({ http_proxy: 'http://proxy:3128', NO_PROXY: '', PATH: '/bin' })).toEqual({
     http_proxy: 'http://proxy:3128',
   });

@@ -42,7 +42,7 @@ function relaunched(nowMs = () => 1) {
   return { state, observer, word, intent, cause, launch };
 }
 
-test("a node list requested before a launch finished is ignored for that node", () => {
+test('a node list requested before a launch finished is ignored for that node', () => {
   const { observer, word, intent } = relaunched();
   const mark = observer.listMark();
   // The start event is still in flight.
@@ -54,7 +54,7 @@ test("a node list requested before a launch finished is ignored for that node", 
   expect([word(), intent()]).toEqual(['exited', 'killed']);
 });
 
-test("an exit is detected even if the clock was set back since the previous exit", () => {
+test('an exit is detected even if the clock was set back since the previous exit', () => {
   let nowMs = 7_200_000;
   const { observer, word, launch } = relaunched(() => nowMs);
   observer.engineList([worker], observer.listMark(), false);
@@ -64,7 +64,7 @@ test("an exit is detected even if the clock was set back since the previous exit
   expect(word()).toBe('exited');
 });
 
-test("a node on an unreachable host is not treated as exited", () => {
+test('a node on an unreachable host is not treated as exited', () => {
   const { state, observer, word } = relaunched();
   state.setDesired(withHost(state.desired, 'worker-1', 'lab2'));
   observer.engineList([{ ...worker, host: 'lab2', state: 'running', exitCode: null }], observer.listMark(), false);
@@ -76,7 +76,7 @@ test("a node on an unreachable host is not treated as exited", () => {
   expect(word()).toBe('exited');
 });
 
-test("a node that exited with its host’s Docker is marked for restart", () => {
+test('a node that exited with its host’s Docker is marked for restart', () => {
   const { state, observer, word, intent } = relaunched();
   state.setDesired(withHost(state.desired, 'worker-1', 'lab2'));
   const there = { ...worker, host: 'lab2' };
@@ -95,7 +95,7 @@ test("a node that exited with its host’s Docker is marked for restart", () => 
   expect([word(), intent(), state.silentHosts.size]).toEqual(['exited', 'running', 0]);
 });
 
-test("a node that was killed with its host is marked for restart", () => {
+test('a node that was killed with its host is marked for restart', () => {
   const { state, observer, word, intent } = relaunched();
   state.setDesired(withHost(state.desired, 'worker-1', 'lab2'));
   observer.engineEvent({ ...worker, host: 'lab2', type: 'started', atMs: 1 });
@@ -112,7 +112,7 @@ test('a container of the same node on another host is a stray', () => {
   expect([...state.strays]).toEqual(['worker-1']);
 });
 
-test("an OOM kill is also detected from the node list", () => {
+test('an OOM kill is also detected from the node list', () => {
   const { observer, cause } = relaunched();
   observer.engineList([{ ...worker, exitCode: 137, outOfMemory: true }], observer.listMark(), false);
   expect(cause()).toBe('out-of-memory');

@@ -25,13 +25,13 @@ async function next(items: AsyncIterator<SamplePush[]>): Promise<number[]> {
   return value.map(({ receivedAtMs }) => receivedAtMs);
 }
 
-test("a resumed stream gets the samples it missed, without duplicates", async () => {
+test('a resumed stream gets the samples it missed, without duplicates', async () => {
   const hub = new SampleHub();
   for (const atMs of [100, 200, 300]) hub.push(push(atMs));
   expect(await next(hub.follow(never, { afterMs: 100, restMs: 0 }))).toEqual([200, 300]);
 });
 
-test("samples are batched for `restMs`, but one with a trace is delivered at once", async () => {
+test('samples are batched for `restMs`, but one with a trace is delivered at once', async () => {
   const hub = new SampleHub();
   const items = hub.follow(never, { afterMs: null, restMs: 500 });
   const first = next(items);

@@ -13,7 +13,7 @@ const joined = {
   external: 'pulling',
 } as const;
 
-test("external programs are listed as external, and not counted as nodes", () => {
+test('external programs are listed as external, and not counted as nodes', () => {
   const bodies: JournalBody[] = [
     { type: 'cluster-starting', ...header, adopted: false },
     { type: 'node-wanted', node: 'worker-1', role: 'worker', by: 'user' },
@@ -35,7 +35,7 @@ test("external programs are listed as external, and not counted as nodes", () =>
   expect(tabulateNodes(snapshot).split('\n').at(-1)).toBe('pull-ana  worker  ready   external program, via pulling');
 });
 
-test("lists each published address once", () => {
+test('lists each published address once', () => {
   const [master, headnode] = ['http://127.0.0.1:5000', 'http://127.0.0.1:41201'];
   const bodies: JournalBody[] = [
     { type: 'cluster-starting', ...header, adopted: false },
@@ -45,7 +45,7 @@ test("lists each published address once", () => {
   expect(describeCluster(snapshot)).toContain(`; master ${master}, headnode ${headnode}, lines 127.0.0.1:5001`);
 });
 
-test("a multi-host cluster lists each node’s host, and lost hosts with the reason", () => {
+test('a multi-host cluster lists each node’s host, and lost hosts with the reason', () => {
   const placed = (node: string, host: string): JournalBody[] => [
     { type: 'node-wanted', node, role: 'worker', by: 'user' },
     { type: 'node-launched', node, role: 'worker', host },
@@ -70,7 +70,7 @@ test("a multi-host cluster lists each node’s host, and lost hosts with the rea
   });
 });
 
-test("reports a project that has lost its containers or is being closed", () => {
+test('reports a project that has lost its containers or is being closed', () => {
   const project = { name: 'shop', folder: '/home/ada/shop', before: 'running' } as const;
   const opened: JournalBody[] = [
     { type: 'cluster-starting', ...header, engine: 'docker', adopted: false, project },
@@ -82,7 +82,7 @@ test("reports a project that has lost its containers or is being closed", () => 
   expect(told([...opened, { type: 'cluster-stopping', keepVolumes: true }])).toBe('project shop is being closed');
 });
 
-test("distinguishes services that finished from those that crashed", () => {
+test('distinguishes services that finished from those that crashed', () => {
   const project = { name: 'shop', folder: null, before: 'running' } as const;
   const ended = (node: string, cause: 'finished' | 'crashed', exitCode: number): JournalBody[] => [
     { type: 'node-wanted', node, role: 'service', by: 'user' },
@@ -103,7 +103,7 @@ test("distinguishes services that finished from those that crashed", () => {
   ]);
 });
 
-test("a delay on an idle connection suggests sending a request", () => {
+test('a delay on an idle connection suggests sending a request', () => {
   const measure = { subject: 'web→api', quantity: 'added-ms', asked: 200, found: null, ok: null, of: 0 } as const;
   expect(describeMeasure(measure)).toMatch(/^web→api .*expected 200 ms, nothing sent yet.*send a request/);
 });

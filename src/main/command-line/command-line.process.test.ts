@@ -52,7 +52,7 @@ async function line(of: Running, stream: 'out' | 'err' = 'out', expected = /\n/)
   while (!expected.test(of[stream]())) await once(source, 'data');
 }
 
-test("bad usage: exit 2, an error code on stderr, nothing on stdout", { tags: ['quick'] }, async () => {
+test('bad usage: exit 2, an error code on stderr, nothing on stdout', { tags: ['quick'] }, async () => {
   expect(await ended(start(['fly']))).toEqual({
     code: 2,
     out: '',
@@ -60,7 +60,7 @@ test("bad usage: exit 2, an error code on stderr, nothing on stdout", { tags: ['
   });
 });
 
-test("survives a closed stdout, and finishes its cleanup despite further signals", async () => {
+test('survives a closed stdout, and finishes its cleanup despite further signals', async () => {
   const up = start(['up', '--json', '--workers', '1'], { removalMs: 400 });
   up.child.stdout.destroy();
   await line(up, 'err', /starting the nodes/);
@@ -86,7 +86,7 @@ while b'nodes ready' not in said: said += os.read(terminal, 4096)
 os.close(terminal)
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))`;
 
-test("cleans up and exits with 0 when its terminal closes", { tags: ['python'] }, async () => {
+test('cleans up and exits with 0 when its terminal closes', { tags: ['python'] }, async () => {
   const command = [process.execPath, path.join(import.meta.dirname, 'orrery.testing.ts'), 'up'];
   const env = { ...process.env, ORRERY_HOME: home, FAKE_CLUSTER: '{}' };
   const child = spawn('python3', ['-c', CLOSED_TERMINAL, ...command], { env, stdio: 'ignore' });

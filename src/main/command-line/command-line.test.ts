@@ -52,7 +52,7 @@ const URL = 'http://127.0.0.1:9/';
 const NOWHERE = path.join(import.meta.dirname, 'absent', 'file');
 const SCENARIO = path.resolve(import.meta.dirname, '../../../examples/scenarios/worker-dies.yaml');
 
-test("accepts numbers up to the documented maximum", async () => {
+test('accepts numbers up to the documented maximum', async () => {
   const { err } = await run('records', 'list', '--limit', '1000000');
   expect(err).toMatch(/^panel-absent/);
 });
@@ -89,7 +89,7 @@ describe('bad usage', () => {
     ['a recording in no folder', ['record', NOWHERE], /^bad-usage: .*ENOENT/],
     ['two ends of a project', ['close', '--leave', '--down'], /^bad-usage: .*'--leave' cannot be used with .*--down/],
     ['a port out of range', ['serve', '--port', '65536'], /^bad-usage: .*65535/],
-  ])("%s: exit 2, an error code on stderr, nothing on stdout", async (_, args, text) => {
+  ])('%s: exit 2, an error code on stderr, nothing on stdout', async (_, args, text) => {
     const { code, out, err } = await run(...args);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(text);
@@ -128,7 +128,7 @@ test.each([
   'records list',
   'allow-origin http://localhost:5173',
   'link',
-])("%s without a panel: exit 1 with panel-absent", async (command) => {
+])('%s without a panel: exit 1 with panel-absent', async (command) => {
   expect(await run(...command.split(' '))).toEqual({
     code: 1,
     out: '',
@@ -141,13 +141,13 @@ test.each([
   ['load --think 1s', '--think has no effect without --users'],
   ['load --header a:b', '--header has no effect on a target that is not a URL'],
   ['load --target record --work 9ms', '--work has no effect on targets other than sync and durable'],
-])("%s: warns about the ignored option and continues", async (command, text) => {
+])('%s: warns about the ignored option and continues', async (command, text) => {
   const { code, err } = await run(...command.split(' '));
   expect({ code, err }).toEqual({ code: 1, err: expect.stringMatching(new RegExp(`^${text}\npanel-absent: `)) });
 });
 
 describe('up', () => {
-  test("prints one JSON line when ready, keeps running, and cleans up on a signal", async () => {
+  test('prints one JSON line when ready, keeps running, and cleans up on a signal', async () => {
     const up = start(['up', '--json', '--workers', '1', '--datanodes', '1']);
     const printed = await up.printed();
     expect(JSON.parse(printed)).toEqual(UP);
@@ -160,7 +160,7 @@ describe('up', () => {
     expect(existsSync(path.join(home, 'panel.json'))).toBe(false);
   });
 
-  test("prints one human-readable line without --json", async () => {
+  test('prints one human-readable line without --json', async () => {
     const up = start(['up']);
     expect(await up.printed()).toMatch(
       /^cluster \S+ on Fake engine: 9 of 9 nodes ready; master http:\S+, headnode http:\S+\n$/,
@@ -168,13 +168,13 @@ describe('up', () => {
     expect((await up.stop()).code).toBe(0);
   });
 
-  test("exits cleanly if interrupted while starting", async () => {
+  test('exits cleanly if interrupted while starting', async () => {
     const up = start(['up', '--json'], { silent: ['headnode'] });
     await up.printed('err', /starting the nodes/);
     expect(await up.stop()).toMatchObject({ code: 0, out: '' });
   });
 
-  test("starts the requested cluster even if a killed panel left a different one", async () => {
+  test('starts the requested cluster even if a killed panel left a different one', async () => {
     const bench = new PanelBench({ home });
     const openPanel = async () => {
       await (await bench.running()).close('leave');
@@ -191,7 +191,7 @@ describe('up', () => {
     await bench.close();
   });
 
-  test("fails with not-ready and cleans up if a node does not become ready", async () => {
+  test('fails with not-ready and cleans up if a node does not become ready', async () => {
     const advance = freezeDate();
     const up = start(['up', '--json'], { silent: ['worker-2'], readyTimeoutMs: 200 });
     await expect.poll(notReady).toEqual(['worker-2']);
@@ -203,7 +203,7 @@ describe('up', () => {
   });
 });
 
-describe("with a running panel", () => {
+describe('with a running panel', () => {
   test('ps --json prints the object that up printed', async () => {
     const up = start(['up', '--json', '--workers', '1', '--datanodes', '1']);
     const printed = await up.printed();
@@ -237,7 +237,7 @@ describe("with a running panel", () => {
     await up.stop();
   });
 
-  test("kill waits for the exits, and fails for unknown nodes", async () => {
+  test('kill waits for the exits, and fails for unknown nodes', async () => {
     const up = start(['up', '--json']);
     await up.printed();
     expect(await run('kill', 'worker-1', 'datanode-2')).toEqual({
@@ -272,7 +272,7 @@ describe("with a running panel", () => {
     expect(gunzipSync(readFileSync(file)).toString()).toContain('"node-exited"');
   });
 
-  test("clean stops the cluster, which makes `up` exit", async () => {
+  test('clean stops the cluster, which makes `up` exit', async () => {
     const up = start(['up', '--json']);
     await up.printed();
     const end = up.ended;
@@ -284,7 +284,7 @@ describe("with a running panel", () => {
     expect((await end).code).toBe(0);
   });
 
-  test("ps fails with no-cluster after the cluster was stopped", async () => {
+  test('ps fails with no-cluster after the cluster was stopped', async () => {
     const served = start(['serve']);
     await served.printed();
     await served.printed('err', /ready/);
@@ -294,7 +294,7 @@ describe("with a running panel", () => {
   });
 });
 
-test("serve prints only a one-time link on stdout", async () => {
+test('serve prints only a one-time link on stdout', async () => {
   const served = start(['serve']);
   const url = (await served.printed()).trim();
   expect(url).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/\?token=[\w-]+$/);
@@ -307,7 +307,7 @@ test("serve prints only a one-time link on stdout", async () => {
   expect(await served.stop()).toMatchObject({ code: 0, out: `${url}\n` });
 });
 
-test("serve --open opens the panel that is already running", async () => {
+test('serve --open opens the panel that is already running', async () => {
   const served = start(['serve']);
   await served.printed();
   const { code, out, err } = await run('serve', '--open');
@@ -316,7 +316,7 @@ test("serve --open opens the panel that is already running", async () => {
   await served.stop();
 });
 
-test("serve fails with port-taken if its port is in use", async () => {
+test('serve fails with port-taken if its port is in use', async () => {
   const other = createServer().listen(0, '127.0.0.1');
   await once(other, 'listening');
   const { port } = other.address() as AddressInfo;
@@ -342,7 +342,7 @@ test('clean without a panel says what it removed', async () => {
   expect(await run('clean', '--yes')).toEqual({ code: 0, out: 'removed 3 nodes, 1 network, 2 volumes\n', err: '' });
 });
 
-test("doctor prints findings and fixes, as text or JSON", async () => {
+test('doctor prints findings and fixes, as text or JSON', async () => {
   const { code, out } = await run('doctor');
   expect({ code, out }).toEqual({
     code: 0,
@@ -357,7 +357,7 @@ test("doctor prints findings and fixes, as text or JSON", async () => {
 });
 
 describe('export', () => {
-  test("writes owner-only files, and overwrites only with --force", async () => {
+  test('writes owner-only files, and overwrites only with --force', async () => {
     const folder = path.join(home, 'export');
     const first = await run('export', 'compose', '--out', folder, '--workers', '1');
     expect(first).toEqual({ code: 0, out: `${folder}${path.sep}compose.yaml\n${folder}${path.sep}.env\n`, err: '' });
@@ -376,7 +376,7 @@ describe('export', () => {
     expect(readFileSync(path.join(folder, 'compose.yaml'), 'utf8')).toContain('worker-2:');
   });
 
-  test("writes the course log to a file or to stdout", async () => {
+  test('writes the course log to a file or to stdout', async () => {
     const line = '[05/03/2026, 06:08:09] Alive 40123\n';
     const folder = path.join(home, 'log');
     const file = path.join(folder, 'course.log');

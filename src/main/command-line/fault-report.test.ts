@@ -4,7 +4,7 @@ import { describeHealed } from './fault-report.ts';
 const NO_RULES = { subject: 'api', quantity: 'rules', asked: 0, found: 0, ok: true } as const;
 const CLEAN = { clean: true, unknown: null, checks: [NO_RULES, NO_RULES], othersOn: 0, down: [] };
 
-test("a fault that the engine could not undo is not reported as healed", () => {
+test('a fault that the engine could not undo is not reported as healed', () => {
   const healed = [
     { fault: 'pause-1', reason: 'healed' as const },
     { fault: 'pause-2', reason: 'failed' as const },

@@ -7,7 +7,7 @@ const panel = new TestPanel({ engine: 'process', workers: 1, datanodes: 1 });
 beforeAll(() => panel.serve());
 afterAll(() => panel.close());
 
-test("injects, lists and heals faults, with text and JSON output", async () => {
+test('injects, lists and heals faults, with text and JSON output', async () => {
   const broken = await panel.run('fault', 'delay', 'worker-1', '--by', '100ms', '--for', '60s', '--json');
   expect(broken.code).toBe(0);
   const { fault, measured } = JSON.parse(broken.out) as FaultInjected;
@@ -28,7 +28,7 @@ test("injects, lists and heals faults, with text and JSON output", async () => {
   expect((await panel.run('faults')).out).toBe('no active faults\n');
 });
 
-test("a killed node stays down after heal, until it is respawned", async () => {
+test('a killed node stays down after heal, until it is respawned', async () => {
   expect((await panel.run('fault', 'kill', 'worker-1')).code).toBe(0);
   expect((await panel.run('heal')).out).toMatch(
     /^All faults cleared .*\nstill down: worker-1 \(orrery respawn worker-1\)\n$/,
@@ -53,7 +53,7 @@ test.each([
   [['fault', 'partition', 'worker-1', ','], 2, 'side B of the partition is empty'],
   [['fault', 'pause', 'worker-9'], 1, 'unknown-node: There is no node worker-9'],
   [['heal', 'partition-1'], 1, 'unknown-fault: There is no fault partition-1'],
-])("%j exits with %d: %s", async (args, code, said) => {
+])('%j exits with %d: %s', async (args, code, said) => {
   const ended = await panel.run(...args);
   expect([ended.code, ended.out]).toEqual([code, '']);
   expect(ended.err).toContain(said);

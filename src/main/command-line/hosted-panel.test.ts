@@ -60,11 +60,11 @@ test.each([
   ['it ran before', 'running', 'SIGINT', false],
   ['nobody is there to answer', 'absent', 'SIGINT', null],
   ['the terminal is gone', 'absent', 'SIGTERM', false],
-] as const)("does not prompt if %s", async (_, before, signal, response) => {
+] as const)('does not prompt if %s', async (_, before, signal, response) => {
   expect(await endWith(before, signal, response)).toEqual({ asked: [], closed: [] });
 });
 
-test("waiting for the cluster to stop never times out", async () => {
+test('waiting for the cluster to stop never times out', async () => {
   vi.useFakeTimers();
   const client = {
     call: () => Promise.resolve({ ...EMPTY_SNAPSHOT, phase: 'running' }),

@@ -44,10 +44,10 @@ test.each([
   ['inconclusive', 3],
   ['invalid', 4],
   ['none', 0],
-] as const)("the verdict %s exits with %d", (verdict, code) => expect(EXIT_OF_VERDICT[verdict]).toBe(code));
+] as const)('the verdict %s exits with %d', (verdict, code) => expect(EXIT_OF_VERDICT[verdict]).toBe(code));
 
 describe('orrery load', () => {
-  test("tests a URL without a panel, and writes a report", async () => {
+  test('tests a URL without a panel, and writes a report', async () => {
     const report = path.join(home, 'report.html');
     const args = ['--target', url, '--rate', '200', '--requests', '200', '--threshold', 'p95<5s', '--report', report];
     const { code, out, err } = await load([...args, '--json', '--shape', 'constant', '--name', 'a & b']);
@@ -70,7 +70,7 @@ describe('orrery load', () => {
     expect(html).not.toMatch(/<script|<link|<img|@import|url\(|src=/);
   });
 
-  test("fails if the server returns errors", async () => {
+  test('fails if the server returns errors', async () => {
     const args = [
       '--target',
       `${url}broken`,
@@ -90,7 +90,7 @@ describe('orrery load', () => {
   });
 
   test(
-    "sends credentials and all headers, and hides the password from the process list",
+    'sends credentials and all headers, and hides the password from the process list',
     { tags: ['procps'] },
     async () => {
       let listed: string | undefined;
@@ -146,7 +146,7 @@ describe('orrery load', () => {
     coverage: { endedEarly: 'stopped', decided: 0 },
   };
 
-  test("is inconclusive after Ctrl-C, and reports partial results", async () => {
+  test('is inconclusive after Ctrl-C, and reports partial results', async () => {
     const { code, out } = await (await startEndless()).stop();
     expect([code, resultOf(out)]).toMatchObject([3, STOPPED]);
   });
@@ -179,7 +179,7 @@ describe('orrery load', () => {
     expect(await received).toEqual({ isSame: true, type });
   });
 
-  test("rejects a body file that is missing or too large", async () => {
+  test('rejects a body file that is missing or too large', async () => {
     const file = path.join(home, 'too large');
     const send = () => load(['--target', url, '--body', `@${file}`, '--requests', '1']);
     expect(await send()).toMatchObject({ code: 2, err: expect.stringContaining('too large: ') });
@@ -193,19 +193,19 @@ describe('orrery load', () => {
     [['--rate', 'fast'], 'fast is not a rate'],
     [['--target', 'gopher://x'], 'gopher'],
     [['--duration', '1ms'], 'duration'],
-  ])("rejects %j", async (args, said) => {
+  ])('rejects %j', async (args, said) => {
     const { code, err } = await load(args);
     expect(err).toContain(said);
     expect([code, err.split(':')[0]]).toEqual([2, 'bad-usage']);
   });
 
-  test("rejects a remote target by default", async () => {
+  test('rejects a remote target by default', async () => {
     // The label is too long for DNS, so nothing could be sent even without the check.
     const { code, err } = await load(['--target', `http://${'x'.repeat(64)}.invalid/`, '--duration', '1s']);
     expect([code, err]).toEqual([1, expect.stringContaining('remote-target')]);
   });
 
-  test("needs a running panel to test the built-in cluster", async () => {
+  test('needs a running panel to test the built-in cluster', async () => {
     const { code, err } = await load(['--target', 'sync']);
     expect([code, err]).toEqual([1, expect.stringContaining('panel-absent')]);
   });

@@ -7,7 +7,7 @@ import { WebSocketServer } from 'ws';
 import { writePanelFile } from '../bridge/panel-file.ts';
 import { withPanel } from './panel-client.ts';
 
-test("a command fails with panel-ended if its panel is killed", async () => {
+test('a command fails with panel-ended if its panel is killed', async () => {
   const home = await mkdtemp(path.join(tmpdir(), 'orrery-panel-client-'));
   const panel = new WebSocketServer({ port: 0, host: '127.0.0.1' });
   panel.on('connection', (socket) => socket.on('message', () => socket.terminate()));

@@ -9,7 +9,7 @@ afterAll(() => panel.close());
 
 const records = (...args: string[]) => panel.run('records', ...args);
 
-test("puts, gets, lists and deletes records, and honours preconditions", async () => {
+test('puts, gets, lists and deletes records, and honours preconditions', async () => {
   const put = await records('put', 'user/1 é', 'ein Wert', '--if-version', 'absent');
   expect(put).toMatchObject({
     code: 0,

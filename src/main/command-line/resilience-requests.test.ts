@@ -36,7 +36,7 @@ test('an address that ends in .har is not a file', () => {
   expect(readRequestOptions(['web:80/export.har'], []).requests).toMatchObject([{ address: 'web:80/export.har' }]);
 });
 
-test("invalid files and options are rejected with the reason", () => {
+test('invalid files and options are rejected with the reason', () => {
   const large = file('large.har', '');
   truncateSync(large, 2 ** 26 + 1);
   const body = file('large.bin', Buffer.alloc(3 * 2 ** 20 + 1, '\n'));

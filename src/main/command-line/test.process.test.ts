@@ -38,7 +38,7 @@ async function orrery(...args: string[]): Promise<{ code: number | null; out: st
   return { code, ...said };
 }
 
-test("an error in any file is reported with its position, before anything starts", async () => {
+test('an error in any file is reported with its position, before anything starts', async () => {
   const file = path.join(home, 'wrong.yaml');
   writeFileSync(file, 'name: x\nsteps:\n  - kil: worker-1\n');
   const { code, err } = await orrery(path.join(examples, 'worker-dies.yaml'), file);
@@ -46,7 +46,7 @@ test("an error in any file is reported with its position, before anything starts
   expect(err).toMatch(/^bad-scenario: .*wrong\.yaml:3:5: steps #1 kil: is not known here/);
 });
 
-test("the example scenarios meet their expectations", async () => {
+test('the example scenarios meet their expectations', async () => {
   const written = { junit: path.join(home, 'results.xml'), report: path.join(home, 'results.html') };
   const options = ['--engine', 'process', '--json', '--junit', written.junit, '--report', written.report];
   const { out, err } = await orrery(...FILES.map((file) => path.join(examples, file)), ...options);

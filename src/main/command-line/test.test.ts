@@ -22,7 +22,7 @@ function start(args: string[]): RunningCommand {
   return command;
 }
 
-test("scenarios interrupted by a signal are inconclusive", async () => {
+test('scenarios interrupted by a signal are inconclusive', async () => {
   const file = path.join(home, 'long.yaml');
   writeFileSync(file, 'name: long\nsteps:\n  - wait: worker-1 is dead\n');
   const junit = path.join(home, 'results.xml');
@@ -38,7 +38,7 @@ test("scenarios interrupted by a signal are inconclusive", async () => {
   );
 });
 
-test("a scenario that checks nothing is inconclusive, and prints its coverage", async () => {
+test('a scenario that checks nothing is inconclusive, and prints its coverage', async () => {
   const file = path.join(home, 'empty.yaml');
   writeFileSync(file, 'name: x\nopen: { workers: 1, datanodes: 1 }\nsteps: [{ kill: worker-1 }]');
   const { code, out } = await start(['test', file]).ended;
@@ -48,7 +48,7 @@ test("a scenario that checks nothing is inconclusive, and prints its coverage", 
   );
 });
 
-test("a file above the size limit is rejected", async () => {
+test('a file above the size limit is rejected', async () => {
   const file = path.join(home, 'large.yaml');
   writeFileSync(file, 'name: x');
   truncateSync(file, 100_000_000);
@@ -60,7 +60,7 @@ test("a file above the size limit is rejected", async () => {
 
 const OWN = 'name: x\nopen: { workers: 1, datanodes: 1 }\nsteps: [{ wait: all nodes are ready }]';
 
-test("a scenario started in the window replaces the cluster of `up`, and the panel keeps running", async () => {
+test('a scenario started in the window replaces the cluster of `up`, and the panel keeps running', async () => {
   const up = start(['up', '--workers', '1', '--datanodes', '1']);
   await up.printed();
   await withPanel(home, async (client) => {
@@ -78,7 +78,7 @@ test("a scenario started in the window replaces the cluster of `up`, and the pan
   expect((await up.stop()).code).toBe(0);
 });
 
-test("several test commands can run concurrently", async () => {
+test('several test commands can run concurrently', async () => {
   const file = path.join(home, 'own.yaml');
   writeFileSync(file, OWN);
   const both = [start(['test', file]), start(['test', file])];
@@ -89,7 +89,7 @@ test("several test commands can run concurrently", async () => {
   ]);
 });
 
-test("test asks before it starts a project or sends requests to an external service", async () => {
+test('test asks before it starts a project or sends requests to an external service', async () => {
   const file = path.join(home, 'shop.yaml');
   const guarantee =
     "{ name: y, kind: register, target: 'redis://localhost:1', write: { request: 'SET {key} {value}' }, read: { request: 'GET {key}' } }";

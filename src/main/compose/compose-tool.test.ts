@@ -50,7 +50,7 @@ posixTest('passes all of a project’s files to Compose', async () => {
   expect(lines).toEqual(['compose --env-file /a/prod.env -f /a/web.yml -f /a/store.yml stop']);
 });
 
-test("a project uses the files that it was started from, if they still exist", () => {
+test('a project uses the files that it was started from, if they still exist', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [web, settings] = [path.join(folder, 'web.yaml'), path.join(folder, 'prod.env')];
@@ -62,7 +62,7 @@ test("a project uses the files that it was started from, if they still exist", (
   expect(locationFromLabels({ ...found, folder: path.join(folder, 'gone') })).toBeNull();
 });
 
-test("the override file applies even if the default file is named explicitly", () => {
+test('the override file applies even if the default file is named explicitly', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (name: string) => path.join(folder, name);
@@ -123,7 +123,7 @@ posixTest('a slow Compose is reported as slow, not as absent', async () => {
   });
 });
 
-test("a folder resolves to its only Compose file, even under another name or in a subfolder", () => {
+test('a folder resolves to its only Compose file, even under another name or in a subfolder', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   expect(() => locateProject(folder)).toThrow(expect.objectContaining({ code: 'project-not-found' }));
@@ -145,7 +145,7 @@ test("a folder resolves to its only Compose file, even under another name or in 
   expect(locateProject(folder)).toEqual({ folder, files: [] });
 });
 
-test("COMPOSE_FILE applies only to its own folder, and never overrides an explicit file", () => {
+test('COMPOSE_FILE applies only to its own folder, and never overrides an explicit file', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = (...parts: string[]) => path.join(folder, ...parts);
@@ -172,7 +172,7 @@ posixTest('COMPOSE_FILE is withheld from Compose, because it would override the 
   expect(lines).toEqual(['file: , tag: 7']);
 });
 
-test("a service name that begins with a dash is not parsed as an option", () => {
+test('a service name that begins with a dash is not parsed as an option', () => {
   expect(serviceArguments(['web', 'db'])).toEqual(['web', 'db']);
   expect(serviceArguments(['web', '--dry-run'])).toEqual(['--', 'web', '--dry-run']);
 });

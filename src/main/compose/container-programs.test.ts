@@ -11,7 +11,7 @@ test.each([
   ['/bin/prometheus-alertmanager --config.file /etc/prometheus', ['prometheus-alertmanager']],
 ])('%s', (commandLine, names) => expect(programNames(commandLine)).toEqual(names));
 
-test("lists the processes of a container without a shell", async () => {
+test('lists the processes of a container without a shell', async () => {
   const reader = {
     commandLines: async () => ['/traefik --api'],
     readOutput: async () => 'OCI runtime exec failed: exec: "/bin/sh": no such file or directory\r\n',

@@ -33,6 +33,6 @@ test.each([
   ['examples/none', null],
   ['mine/examples/shop', null],
   ['shop', null],
-])("in a clone, %s resolves to %s", (typed, expected) => {
+])('in a clone, %s resolves to %s', (typed, expected) => {
   expect(examplePath(typed, folder)).toBe(expected);
 });

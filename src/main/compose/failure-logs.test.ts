@@ -27,7 +27,7 @@ const job: Seen = {
   log: 'start\nError: no table\n  at x.js',
 };
 
-test("a failed start reports the last error in the failed container’s log", async () => {
+test('a failed start reports the last error in the failed container’s log', async () => {
   expect(await reasonWith(db, job)).toBe('dependency failed to start; job says “Error: no table”');
   expect(await reasonWith(db)).toBe(
     'dependency failed to start; the health check of db says “no answer”; db says “FATAL: no such role”',

@@ -25,7 +25,7 @@ function twoFolders(): [string, string] {
   return folders;
 }
 
-test("a running project is found by its folder, even through a symlink", () => {
+test('a running project is found by its folder, even through a symlink', () => {
   const [first, second] = twoFolders();
   const link = path.join(path.dirname(first), 'link');
   symlinkSync(first, link, 'junction');
@@ -34,7 +34,7 @@ test("a running project is found by its folder, even through a symlink", () => {
   expect(resolveProject([found(first, 1)], { path: second }).found).toBeUndefined();
 });
 
-test("a Compose file resolves to its own project, not to another in the same folder", () => {
+test('a Compose file resolves to its own project, not to another in the same folder', () => {
   const [folder] = twoFolders();
   const file = path.join(folder, 'compose.yaml');
   const other = { ...found(folder, 1), name: 'dev', files: [path.join(folder, 'dev.yaml')] };
@@ -44,12 +44,12 @@ test("a Compose file resolves to its own project, not to another in the same fol
   expect(resolveProject([further], { path: file }).found).toBe(further);
 });
 
-test("the default project name comes from the folder or COMPOSE_PROJECT_NAME", () => {
+test('the default project name comes from the folder or COMPOSE_PROJECT_NAME', () => {
   expect(defaultProjectName('/home/ada/My App 2', {})).toBe('myapp2');
   expect(defaultProjectName('/home/ada/app', { COMPOSE_PROJECT_NAME: 'course' })).toBe('course');
 });
 
-test("a project is not started while one with the same name runs from another folder", () => {
+test('a project is not started while one with the same name runs from another folder', () => {
   const [first, second] = twoFolders();
   const meant = { found: undefined, place: { folder: second, files: [] }, name: 'app' };
   expect(() => stateBefore([found(first, 1)], meant)).toThrow(expect.objectContaining({ code: 'project-name-taken' }));

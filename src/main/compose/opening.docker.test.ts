@@ -52,7 +52,7 @@ const statesOf = async () =>
   Object.fromEntries((await snapshotOf(panel)).nodes.map(({ node, state }) => [node, state]));
 const containers = () => docker('ps', '--all', '--quiet', '--filter', `label=com.docker.compose.project=${name}`);
 
-test("cancelling a start removes the project and resumes the previous cluster", async () => {
+test('cancelling a start removes the project and resumes the previous cluster', async () => {
   const { cluster } = await snapshotOf(panel);
   writeProject('[CMD, /bin/true]', 600);
   const opening = expect(open()).rejects.toMatchObject({ code: 'compose-cancelled' });
@@ -65,7 +65,7 @@ test("cancelling a start removes the project and resumes the previous cluster", 
   expect(back).toMatchObject({ cluster, startFailure: null });
 });
 
-test("a partly started project stays open for inspection until an update fixes it", async () => {
+test('a partly started project stays open for inspection until an update fixes it', async () => {
   writeProject('[CMD, /usr/local/bin/node, -e, "throw Error(`no disk`)"]', 1);
   await expect(open()).rejects.toMatchObject({ code: 'compose-failed', message: expect.stringContaining('no disk') });
   expect(await snapshotOf(panel)).toMatchObject({ phase: 'running', startFailure: { code: 'compose-failed' } });
@@ -87,7 +87,7 @@ test("a partly started project stays open for inspection until an update fixes i
   expect(await containers()).toBe('');
 });
 
-test("captures the calls of a job that exits within a second", async () => {
+test('captures the calls of a job that exits within a second', async () => {
   const run = (code: string) =>
     `image: "\${ORRERY_IMAGE}", init: true, entrypoint: [/usr/local/bin/node, -e, "${code}"]`;
   const store = "require('http').createServer((_, answer) => answer.end()).listen(80)";

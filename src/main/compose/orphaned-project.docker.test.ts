@@ -31,7 +31,7 @@ async function openPanel() {
   return { panel, client: localClient(panel.handlers) };
 }
 
-test("the next panel reopens an orphaned project, and takes it down when another is opened", async () => {
+test('the next panel reopens an orphaned project, and takes it down when another is opened', async () => {
   const first = await openPanel();
   await first.client.call('projects.open', { path: folderOf(name) });
   const running = await containers(name);
@@ -51,7 +51,7 @@ test("the next panel reopens an orphaned project, and takes it down when another
   expect(await containers(`${name}-other`)).toBe('');
 });
 
-test("stopped containers of a same-named project are reused, then stopped again with their data kept", async () => {
+test('stopped containers of a same-named project are reused, then stopped again with their data kept', async () => {
   const shared = `${name}-shared`;
   const folders = ['first', 'second'].map((parent) => path.join(home, parent, shared));
   for (const folder of folders) {

@@ -22,15 +22,15 @@ const leftOn = (title: string) => {
 };
 const here = leftOn('Docker 28.5.2 (unix:///run/docker.sock)');
 
-test("an untouched project keeps the earlier state that the killed panel recorded", async () => {
+test('an untouched project keeps the earlier state that the killed panel recorded', async () => {
   expect(await findOrphanedProject(engineWith(atMs - 60_000), here)).toMatchObject({ before: 'absent' });
 });
 
-test("a project that the user has since restarted keeps running when it is closed", async () => {
+test('a project that the user has since restarted keeps running when it is closed', async () => {
   expect(await findOrphanedProject(engineWith(atMs + 60_000), here)).toMatchObject({ before: 'running' });
 });
 
-test("a same-named project on another engine or in another folder does not match", async () => {
+test('a same-named project on another engine or in another folder does not match', async () => {
   expect(
     await findOrphanedProject(engineWith(atMs), leftOn('Docker 28.5.2 (unix:///run/user/1000/docker.sock)')),
   ).toBeNull();

@@ -20,43 +20,39 @@ function chooseContext(config: string, name: string, host: string): void {
   writeFileSync(path.join(config, 'config.json'), JSON.stringify({ currentContext: name }));
 }
 
-test(
-  "a remote docker context does not move the project to that machine",
-  { tags: ['second-engine'] },
-  async () => {
-    const machines = await startDockerHosts(1);
-    onTestFinished(() => machines.end());
-    const address = machines.hosts[0]?.docker ?? '';
-    const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-elsewhere-'));
-    onTestFinished(() => rmSync(home, { recursive: true, force: true }));
-    chooseContext(path.join(home, 'docker'), 'far', address);
-    vi.stubEnv('DOCKER_CONFIG', path.join(home, 'docker'));
-    onTestFinished(() => void vi.unstubAllEnvs());
-    const folder = path.join(home, path.basename(home).toLowerCase());
-    mkdirSync(folder);
-    const service =
-      'image: "${ORRERY_IMAGE}", init: true, entrypoint: [/usr/local/bin/node, -e, "setInterval(Date, 1e9)"]';
-    writeFileSync(path.join(folder, 'compose.yaml'), `services: { idle: { ${service} } }\n`);
-    shareCache(path.join(home, 'panel'));
-    const panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
-    onTestFinished(() => panel.close());
-    const client = localClient(panel.handlers);
-    await client.call('projects.open', { path: folder });
-    const { nodes, engine } = await client.call('cluster.picture', undefined);
-    expect(nodes).toMatchObject([{ node: 'idle', state: 'ready' }]);
-    expect(engine?.title).not.toContain(address);
-    await client.call('projects.close', { then: 'as-before' });
-    // Events also reveal objects that were created and since removed.
-    const since = ['--since', '0', '--until', `${Math.ceil(Date.now() / 1_000)}`];
-    const filters = [
-      '--filter',
-      'type=container',
-      '--filter',
-      'type=network',
-      '--format',
-      '{{.Action}} {{.Actor.Attributes.name}}',
-    ];
-    const { stdout } = await promisify(execFile)('docker', ['-H', address, 'events', ...since, ...filters]);
-    expect(stdout).not.toContain(path.basename(folder));
-  },
-);
+test('a remote docker context does not move the project to that machine', { tags: ['second-engine'] }, async () => {
+  const machines = await startDockerHosts(1);
+  onTestFinished(() => machines.end());
+  const address = machines.hosts[0]?.docker ?? '';
+  const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-elsewhere-'));
+  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+  chooseContext(path.join(home, 'docker'), 'far', address);
+  vi.stubEnv('DOCKER_CONFIG', path.join(home, 'docker'));
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const folder = path.join(home, path.basename(home).toLowerCase());
+  mkdirSync(folder);
+  const service =
+    'image: "${ORRERY_IMAGE}", init: true, entrypoint: [/usr/local/bin/node, -e, "setInterval(Date, 1e9)"]';
+  writeFileSync(path.join(folder, 'compose.yaml'), `services: { idle: { ${service} } }\n`);
+  shareCache(path.join(home, 'panel'));
+  const panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
+  onTestFinished(() => panel.close());
+  const client = localClient(panel.handlers);
+  await client.call('projects.open', { path: folder });
+  const { nodes, engine } = await client.call('cluster.picture', undefined);
+  expect(nodes).toMatchObject([{ node: 'idle', state: 'ready' }]);
+  expect(engine?.title).not.toContain(address);
+  await client.call('projects.close', { then: 'as-before' });
+  // Events also reveal objects that were created and since removed.
+  const since = ['--since', '0', '--until', `${Math.ceil(Date.now() / 1_000)}`];
+  const filters = [
+    '--filter',
+    'type=container',
+    '--filter',
+    'type=network',
+    '--format',
+    '{{.Action}} {{.Actor.Attributes.name}}',
+  ];
+  const { stdout } = await promisify(execFile)('docker', ['-H', address, 'events', ...since, ...filters]);
+  expect(stdout).not.toContain(path.basename(folder));
+});

@@ -31,7 +31,7 @@ async function cut(oneWay = true, connections: { from: string; to: string; p50Ms
   return { injector, up, healed };
 }
 
-test("a fault ends without error after its container has exited", async () => {
+test('a fault ends without error after its container has exited', async () => {
   const { injector, up, healed } = await cut();
   up.delete('api');
   await injector.renew?.('store', 30_000);
@@ -40,20 +40,20 @@ test("a fault ends without error after its container has exited", async () => {
   expect(healed).toEqual(['cut/web→api/response-loss']);
 });
 
-test("a fault is removed from one container even if the other is down", async () => {
+test('a fault is removed from one container even if the other is down', async () => {
   const { injector, up, healed } = await cut();
   up.delete('web');
   await injector.lift?.();
   expect(healed).toEqual(['cut/web→api/loss']);
 });
 
-test("only the direction with traffic is measured", async () => {
+test('only the direction with traffic is measured', async () => {
   const { injector } = await cut(false, [{ from: 'web', to: 'api', p50Ms: 3 }]);
   expect(await injector.after?.()).toMatchObject([{ subject: 'web→api', found: 3 }]);
   expect(await injector.whole?.()).toMatchObject([{ subject: 'web→api' }]);
 });
 
-test("a pause that fails on one container rejects only after the others have settled", async () => {
+test('a pause that fails on one container rejects only after the others have settled', async () => {
   const slow = Promise.withResolvers<void>();
   const frozen: string[] = [];
   const project = {
@@ -76,7 +76,7 @@ test("a pause that fails on one container rejects only after the others have set
   expect(await frozenWhenItFailed).toEqual(['web']);
 });
 
-test("a service stays paused while any pause fault on it is active", async () => {
+test('a service stays paused while any pause fault on it is active', async () => {
   const states = new Map([
     ['web', 'running'],
     ['api', 'running'],

@@ -34,7 +34,7 @@ const CRASH = `node:internal/modules/cjs/loader:1564
 Error: Cannot find module 'koffi'
 Require stack:`;
 
-test("reports the error of a crashed tap, but nothing if its container has exited", async () => {
+test('reports the error of a crashed tap, but nothing if its container has exited', async () => {
   const told = Promise.withResolvers<void>();
   const measuring: [string, Measuring][] = [];
   const taps = new ProjectTaps({
@@ -91,7 +91,7 @@ const REPORT: TapReport = {
   container: 'id-headnode',
 };
 
-test("host-network containers share one tap, which identifies both ends", async () => {
+test('host-network containers share one tap, which identifies both ends', async () => {
   const told = Promise.withResolvers<void>();
   const watched: string[][] = [];
   const measuring: string[] = [];
@@ -139,7 +139,7 @@ test("host-network containers share one tap, which identifies both ends", async 
   });
 });
 
-test("calls to an exited container are still attributed to it", async () => {
+test('calls to an exited container are still attributed to it', async () => {
   const ended = Promise.withResolvers<void>();
   const taps = new ProjectTaps({
     attach: (container) =>
@@ -159,7 +159,7 @@ test("calls to an exited container are still attributed to it", async () => {
   await taps.close();
 });
 
-test("calls to a reassigned address are not attributed to its new owner, even if it moved before its tap started", async () => {
+test('calls to a reassigned address are not attributed to its new owner, even if it moved before its tap started', async () => {
   const reported = Promise.withResolvers<void>();
   const calls: TapFlow[] = [
     { ...FLOW, direction: 'out', peer: '10.0.0.3', responseBytes: 0, refused: 1 },
@@ -189,7 +189,7 @@ test("calls to a reassigned address are not attributed to its new owner, even if
   await taps.close();
 });
 
-test("taps start a few at a time, and queued ones are skipped once the project is closed", async () => {
+test('taps start a few at a time, and queued ones are skipped once the project is closed', async () => {
   const started: string[] = [];
   const starting = new Map<string | null, PromiseWithResolvers<never>>();
   const taps = new ProjectTaps({
@@ -214,7 +214,7 @@ test("taps start a few at a time, and queued ones are skipped once the project i
   expect(started).toEqual(['a', 'b', 'c', 'd']);
 });
 
-test("calls to a container whose tap is still starting are counted by the caller’s tap", async () => {
+test('calls to a container whose tap is still starting are counted by the caller’s tap', async () => {
   const starting = Promise.withResolvers<never>();
   const calls = { ...REPORT, flows: [{ ...FLOW, direction: 'out' as const, peer: '10.0.0.3' }] };
   const web = reporting(async function* () {
@@ -243,7 +243,7 @@ test("calls to a container whose tap is still starting are counted by the caller
   await taps.close();
 });
 
-test("a service bound to loopback is reported once, after a refused connection", async () => {
+test('a service bound to loopback is reported once, after a refused connection', async () => {
   const news: JournalBody[] = [];
   const done = Promise.withResolvers<void>();
   const taps = new ProjectTaps({
@@ -263,7 +263,7 @@ test("a service bound to loopback is reported once, after a refused connection",
   expect(news).toMatchObject([{ node: 'web', code: 'unreachable', reason: expect.stringContaining('port 5000') }]);
 });
 
-test("streams individual requests with both node names, only while there is a subscriber", async () => {
+test('streams individual requests with both node names, only while there is a subscriber', async () => {
   const isOn: boolean[] = [];
   const switched = Promise.withResolvers<void>();
   const request = { port: 80, protocol: 'http', command: 'GET /', outcome: 'answered' } as const;
@@ -303,7 +303,7 @@ test("streams individual requests with both node names, only while there is a su
   expect(isOn).toEqual([true, false]);
 });
 
-test("requests to a service’s address from before its restart are flagged", async () => {
+test('requests to a service’s address from before its restart are flagged', async () => {
   const switched = Promise.withResolvers<void>();
   const request = { port: 80, protocol: 'http', command: null, direction: 'out', outcome: 'unanswered' } as const;
   const requestTo = (peer: string): NonNullable<TapReport['requests']>[number] => ({
@@ -338,7 +338,7 @@ test("requests to a service’s address from before its restart are flagged", as
   await taps.close();
 });
 
-test("pushed messages get their own edge, only waiting requests are in flight, and a finished node has no heartbeats", async () => {
+test('pushed messages get their own edge, only waiting requests are in flight, and a finished node has no heartbeats', async () => {
   const beat = { from: 'caller', intervalMs: 1_000, lastSeenMs: 0 } as const;
   const samples = Promise.withResolvers<SamplePush>();
   const taps = new ProjectTaps({

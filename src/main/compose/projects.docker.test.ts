@@ -45,14 +45,14 @@ async function states(): Promise<Record<string, string>> {
   return Object.fromEntries((await picture()).nodes.map(({ node, state }) => [node, state]));
 }
 
-test("a stopped project is brought up, and all its services are shown", async () => {
+test('a stopped project is brought up, and all its services are shown', async () => {
   const { project, phase } = await picture();
   expect({ phase, project }).toMatchObject({ phase: 'running', project: { name, before: 'absent' } });
   const ready = ['api', 'packer', 'queue', 'store', 'visitors', 'web'].map((node) => [node, 'ready']);
   expect(await states()).toEqual(Object.fromEntries(ready));
 });
 
-test("containers can be killed, respawned and paused", async () => {
+test('containers can be killed, respawned and paused', async () => {
   // The two containers may swap addresses on restart. The packer serves nothing, so calls to the api's old address
   // fail.
   expect(await client.call('nodes.kill', { nodes: ['api', 'packer'] })).toMatchObject([{ ok: true }, { ok: true }]);
@@ -70,7 +70,7 @@ test("containers can be killed, respawned and paused", async () => {
   expect(await states()).toMatchObject({ store: 'ready' });
 });
 
-test("a service’s log continues after a restart, following a marker", async () => {
+test('a service’s log continues after a restart, following a marker', async () => {
   const reading = new AbortController();
   const log = client.stream('nodes.logs', { node: 'packer', tailLines: 5, follow: true }, reading.signal);
   let isRestarted = false;
@@ -84,7 +84,7 @@ test("a service’s log continues after a restart, following a marker", async ()
   await expect.poll(states).toMatchObject({ packer: 'ready' });
 });
 
-test("each connection points from caller to callee, and a delay affects only its target", async () => {
+test('each connection points from caller to callee, and a delay affects only its target', async () => {
   const connections = () => client.call('projects.connections', undefined);
   const drawn = async () => (await connections()).map(({ from, to, port }) => `${from}→${to}:${port}`);
   const calls = ['visitors→web', 'web→api', 'api→store', 'api→queue', 'packer→queue'].map((call) => `${call}:8000`);
@@ -135,7 +135,7 @@ test('a shell in a container has the size of the window and ends with its termin
   });
 });
 
-test("a container that Compose did not start is shown, and keeps running when the project is taken down", async () => {
+test('a container that Compose did not start is shown, and keeps running when the project is taken down', async () => {
   const { nodes } = await picture();
   const guest = `${name}-guest`;
   const image = nodes[0]?.service?.image ?? '';
@@ -168,7 +168,7 @@ test("a container that Compose did not start is shown, and keeps running when th
 const small = { name: `${name}-small`, folder: path.join(home, `${name}-small`) };
 const listed = async () => (await client.call('projects.list', undefined)).find((found) => found.name === small.name);
 
-test("closing restores the earlier state: an already running project is left untouched", async () => {
+test('closing restores the earlier state: an already running project is left untouched', async () => {
   const port = await freePort();
   mkdirSync(small.folder);
   const service =
@@ -195,7 +195,7 @@ test("closing restores the earlier state: an already running project is left unt
   expect(await listed()).toEqual(before);
 });
 
-test("a folder opens the project running in it, whatever its Compose file is called", async () => {
+test('a folder opens the project running in it, whatever its Compose file is called', async () => {
   const usual = path.join(small.folder, 'compose.yaml');
   const other = path.join(small.folder, 'shop-compose.yaml');
   renameSync(usual, other);
@@ -209,7 +209,7 @@ test("a folder opens the project running in it, whatever its Compose file is cal
   }
 });
 
-test("a requested profile starts its services in a running project, and they are taken down with it", async () => {
+test('a requested profile starts its services in a running project, and they are taken down with it', async () => {
   await client.call('projects.open', { path: small.folder, profiles: ['extra'] });
   expect(await states()).toMatchObject({ seed: 'ready', web: 'ready' });
   // An invalid Compose file does not prevent the teardown.
@@ -218,7 +218,7 @@ test("a requested profile starts its services in a running project, and they are
   expect(await docker('ps', '--all', '--quiet', '--filter', `name=${small.name}`)).toBe('');
 });
 
-test("a project is built from its current sources, and rebuilt when it is reopened", async () => {
+test('a project is built from its current sources, and rebuilt when it is reopened', async () => {
   const built = path.join(home, `${name}-built`);
   mkdirSync(built);
   const build = '{ context: ., args: { BASE: "${ORRERY_IMAGE}" } }';
@@ -238,7 +238,7 @@ test("a project is built from its current sources, and rebuilt when it is reopen
   await tool.run({ folder: built, files: [] }, ['down', '--rmi', 'local'], { env: { ORRERY_IMAGE: '' } });
 });
 
-test("an invalid project reports Compose’s error and leaves nothing behind", async () => {
+test('an invalid project reports Compose’s error and leaves nothing behind', async () => {
   const bad = path.join(home, `${name}-bad`);
   mkdirSync(bad);
   const open = () => client.call('projects.open', { path: bad });

@@ -12,7 +12,7 @@ const WRITTEN: Record<string, LogLine[]> = {
   second: [line(3_001, 'three')],
 };
 
-test("the log continues across a restart and a replaced container, with a marker at each", async () => {
+test('the log continues across a restart and a replaced container, with a marker at each', async () => {
   const ending = new AbortController();
   const latestContainers = new Latest<ReadonlyMap<string, ProjectContainer>>(
     new Map([['web', container('first', 1_000)]]),

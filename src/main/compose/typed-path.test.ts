@@ -12,6 +12,6 @@ test.each([
   ['file://other/srv', isWindows() ? String.raw`\\other\srv` : 'file://other/srv'],
   ['~ada/shop', '~ada/shop'],
   ["shop's", "shop's"],
-])("%s resolves to %s", (typed, expected) => {
+])('%s resolves to %s', (typed, expected) => {
   expect(typedPath(typed, '/home/ada')).toBe(expected);
 });

@@ -33,7 +33,7 @@ test.each<[string, Partial<Installation>, object | null]>([
 test.each([
   '/Volumes/Orrery 0.1.0/Orrery.app/Contents/MacOS/orrery',
   '/private/var/folders/x/AppTranslocation/1/d/Orrery.app/Contents/MacOS/orrery',
-])("rejects the temporary location %s", async (program) => {
+])('rejects the temporary location %s', async (program) => {
   expect(await installCommand({ file: path.join(folder, 'none'), program, mayElevate: false })).toBe('transient');
 });
 

@@ -6,7 +6,7 @@ import { composeReport, CrashReports } from './crash-reports.ts';
 
 const around = { version: '1.2.3', platform: 'linux x64', electron: '45.0.0', nowMs: 0 };
 
-test("a report names what crashed, and redacts the user name and home folder", () => {
+test('a report names what crashed, and redacts the user name and home folder', () => {
   const detail = 'Error: x\n    at /home/ada/orrery/out/main/index.js:1 (data of ada)';
   const report = composeReport({ what: 'the panel', detail }, around, '/home/ada', 'ada');
   expect(report).toContain('Orrery 1.2.3, Electron 45.0.0, linux x64');
@@ -15,7 +15,7 @@ test("a report names what crashed, and redacts the user name and home folder", (
   expect(report).not.toContain('ada');
 });
 
-test("shows only the newest report, once, and keeps the last ten", () => {
+test('shows only the newest report, once, and keeps the last ten', () => {
   const reports = new CrashReports(mkdtempSync(path.join(os.tmpdir(), 'orrery-crash-')));
   expect(reports.takeUnseen()).toBeNull();
   for (let n = 0; n < 12; n += 1) reports.write(`report ${n}`, n * 1_000, true);
@@ -27,14 +27,14 @@ test("shows only the newest report, once, and keeps the last ten", () => {
   expect(readFileSync(path.join(reports.folder, kept[0] ?? ''), 'utf8')).toBe('report 2');
 });
 
-test("an unwritable folder causes no error", () => {
+test('an unwritable folder causes no error', () => {
   const file = path.join(mkdtempSync(path.join(os.tmpdir(), 'orrery-crash-')), 'file');
   writeFileSync(file, '');
   expect(() => new CrashReports(file).write('x', 0, true)).not.toThrow();
   expect(new CrashReports(file).takeUnseen()).toBeNull();
 });
 
-test("a non-fatal crash is saved but not shown", () => {
+test('a non-fatal crash is saved but not shown', () => {
   const reports = new CrashReports(mkdtempSync(path.join(os.tmpdir(), 'orrery-crash-')));
   reports.write('the GPU process', 0, false);
   expect(reports.takeUnseen()).toBeNull();

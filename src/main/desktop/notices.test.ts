@@ -18,7 +18,7 @@ function told(...bodies: JournalBody[]) {
 const wanted: JournalBody = { type: 'node-wanted', node: 'worker-1', role: 'worker', by: 'user' };
 const exited: JournalBody = { type: 'node-exited', node: 'worker-1', cause: 'killed', exitCode: 137, atMs: 2 };
 
-test("notifies of an unexpected exit, but not of an intentional kill", () => {
+test('notifies of an unexpected exit, but not of an intentional kill', () => {
   expect(told(wanted, exited)).toEqual({
     title: 'worker-1 exited: killed',
     body: 'Exit code 137. Open Orrery for details.',
@@ -28,7 +28,7 @@ test("notifies of an unexpected exit, but not of an intentional kill", () => {
   expect(told(exited)).toBeNull();
 });
 
-test("notifies of a lost engine, but not of a routine event", () => {
+test('notifies of a lost engine, but not of a routine event', () => {
   expect(told({ type: 'engine-lost', reason: 'no answer' })).toMatchObject({ body: 'no answer' });
   expect(told(wanted)).toBeNull();
 });

@@ -34,17 +34,17 @@ test.each([
   `orrery://node/${'a'.repeat(65)}`,
   'https://example.org/orrery://page/records',
   '',
-])("%j is not a link", (text) => {
+])('%j is not a link', (text) => {
   expect(readLink(text)).toBeNull();
 });
 
-test("a link can name a project folder", () => {
+test('a link can name a project folder', () => {
   const file = path.resolve('/home/ada/my shop');
   const link = pathToFileURL(file).href.replace('file://', 'orrery://project');
   expect(readLink(link)).toEqual({ show: 'project', path: file });
 });
 
-test("extracts one link and one recording from the launch arguments, and ignores the rest", () => {
+test('extracts one link and one recording from the launch arguments, and ignores the rest', () => {
   const args = ['--no-sandbox', '.', 'orrery://bad', 'orrery://node/master', 'runs/first.orrery', '--x=a.orrery'];
   expect(readLaunchTargets(args, '/home/ada')).toEqual({
     link: { show: 'node', node: 'master' },
@@ -53,7 +53,7 @@ test("extracts one link and one recording from the launch arguments, and ignores
   expect(readLaunchTargets([], '/')).toEqual({ link: null, recording: null });
 });
 
-test("accepts a recording as a file URL, as file managers pass it", () => {
+test('accepts a recording as a file URL, as file managers pass it', () => {
   const file = path.resolve('/home/ada/my runs/50% #1?.orrery');
   expect(readLaunchTargets([pathToFileURL(file).href], '/').recording).toBe(file);
   expect(readLaunchTargets(['file://elsewhere/share/a.orrery', 'file:///%zz.orrery'], '/').recording).toBe(

@@ -21,7 +21,7 @@ test.each([
   ['remove', named, { do: 'close', keepAs: null, project: 'as-before' }],
   ['keep', running, { do: 'close', keepAs: 'orrery-x', project: 'as-before' }],
   ['keep', named, { do: 'close', keepAs: 'lab', project: 'as-before' }],
-] as const)("quit intent %s", (wish, snapshot, choice) => {
+] as const)('quit intent %s', (wish, snapshot, choice) => {
   expect(chooseQuit(wish, snapshot, 'orrery-x')).toEqual(choice);
 });
 
@@ -32,6 +32,6 @@ test.each([
   ['keep', 'absent', { do: 'close', keepAs: undefined, project: 'leave' }],
   ['remove', 'absent', { do: 'close', keepAs: undefined, project: 'as-before' }],
   ['signal', 'absent', { do: 'close', keepAs: undefined, project: 'as-before' }],
-] as const)("quit intent %s with an open project that was %s", (wish, before, choice) => {
+] as const)('quit intent %s with an open project that was %s', (wish, before, choice) => {
   expect(chooseQuit(wish, open(before), 'orrery-x')).toEqual(choice);
 });

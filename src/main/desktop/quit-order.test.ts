@@ -24,7 +24,7 @@ function setUp(close: (keep: QuitDisposition) => Promise<void>, answers: ('remov
   return { told, order, ask, prevented: () => prevented };
 }
 
-test("defers quitting until cleanup finishes, however often it is requested", async () => {
+test('defers quitting until cleanup finishes, however often it is requested', async () => {
   let closed = () => {};
   const { told, ask, prevented } = setUp(() => new Promise((resolve) => (closed = resolve)));
   ask();
@@ -51,7 +51,7 @@ test("follows the user's choice, and allows another quit after Cancel", async ()
   expect(told).toEqual([keeping('x'), 0]);
 });
 
-test("a signal during the quit prompt exits exactly once", async () => {
+test('a signal during the quit prompt exits exactly once', async () => {
   const { told, ask, order } = setUp(() => Promise.resolve(), ['keep']);
   ask();
   order.quit('remove');
@@ -59,7 +59,7 @@ test("a signal during the quit prompt exits exactly once", async () => {
   expect(told.filter((one) => one === 0)).toHaveLength(1);
 });
 
-test("a failed cleanup is reported and the app still exits", async () => {
+test('a failed cleanup is reported and the app still exits', async () => {
   const failure = new Error('engine gone');
   const { told, ask } = setUp(() => Promise.reject(failure));
   ask();

@@ -29,7 +29,7 @@ test.each([
   expect(trayView(snapshot, 'x', say).tooltip).toBe(tooltip);
 });
 
-test("offers only the available actions", () => {
+test('offers only the available actions', () => {
   expect(does(EMPTY_SNAPSHOT)).toEqual([null, 'show', 'quit']);
   expect(does(running)).toEqual([null, 'show', 'quit-remove', 'quit-keep']);
   expect(does({ ...running, faults: [fault(1)] })).toContain('heal');
@@ -37,13 +37,13 @@ test("offers only the available actions", () => {
   expect(trayView(many, 'x', say).entries.length).toBeLessThan(15);
 });
 
-test("shows the name under which data would be kept", () => {
+test('shows the name under which data would be kept', () => {
   const keeps = (snapshot: ClusterSnapshot) => JSON.stringify(trayView(snapshot, 'orrery-1', say).entries);
   expect(keeps(running)).toContain('keep its data as orrery-1');
   expect(keeps({ ...running, name: 'lab' })).toContain('keep its data as lab');
 });
 
-test("the quit entries describe what happens to the open project", () => {
+test('the quit entries describe what happens to the open project', () => {
   const labels = (before: 'running' | 'stopped' | 'absent') =>
     trayView({ ...running, project: { name: 'shop', folder: null, before } }, 'x', say).entries.map((entry) =>
       entry === 'separator' ? '' : entry.label,
@@ -53,7 +53,7 @@ test("the quit entries describe what happens to the open project", () => {
   expect(labels('running').at(-1)).toBe('Quit');
 });
 
-test("is translated into three languages, with all placeholders filled", () => {
+test('is translated into three languages, with all placeholders filled', () => {
   const said = (language: string) =>
     trayView({ ...running, faults: [fault(1)] }, 'n', desktopTranslator(undefined, language));
   const all = ['en-GB', 'fr-CA', 'es', 'de'].map((language) => JSON.stringify(said(language)));

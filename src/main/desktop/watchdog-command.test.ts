@@ -8,7 +8,7 @@ const program = {
   appImage: undefined,
 };
 
-test("the watchdog inherits only the switches that this machine needs", () => {
+test('the watchdog inherits only the switches that this machine needs', () => {
   const args = ['/opt/orrery', '--no-sandbox', '--ozone-platform=wayland', '--inspect', '--workers', '2'];
   expect(watchdogCommand({ ...program, args }, '--watchdog')).toEqual([
     '/opt/orrery',
@@ -18,11 +18,11 @@ test("the watchdog inherits only the switches that this machine needs", () => {
   ]);
 });
 
-test("in a Git clone, the watchdog is passed the app folder", () => {
+test('in a Git clone, the watchdog is passed the app folder', () => {
   expect(watchdogCommand({ ...program, folder: '/home/ada/orrery' }, '--watchdog').at(-2)).toBe('/home/ada/orrery');
 });
 
-test("an AppImage is started from its file, which outlives the panel", () => {
+test('an AppImage is started from its file, which outlives the panel', () => {
   const mounted = { ...program, executable: '/tmp/.mount_orrery/orrery', appImage: '/home/ada/orrery.AppImage' };
   expect(watchdogCommand(mounted, '--watchdog')).toEqual(['/home/ada/orrery.AppImage', '--watchdog']);
 });

@@ -11,7 +11,7 @@ const at = (x: number, y: number, width = 1_000, height = 700) => ({
   maximized: false,
 });
 
-test("the first start lets the system position the window, and fits it to the screen", () => {
+test('the first start lets the system position the window, and fits it to the screen', () => {
   expect(placeWindow(null, [LAPTOP])).toEqual({ width: SIZE.width, height: SIZE.height });
   expect(placeWindow(null, [{ x: 0, y: 0, width: 1_280, height: 672 }])).toEqual({ width: 1_280, height: 672 });
 });
@@ -28,7 +28,7 @@ test.each([
   ['partly outside', at(-900, 100), { x: -900, y: 100, width: 1_000, height: 700 }],
   ['larger than its screen', at(10, 30, 3_000, 2_000), { x: 10, y: 30, width: 1_440, height: 875 }],
   ['too small to use', at(10, 30, 10, 10), { width: SIZE.minWidth, height: SIZE.minHeight }],
-])("restores the saved bounds: %s", (_, kept, expected) => {
+])('restores the saved bounds: %s', (_, kept, expected) => {
   expect(placeWindow(kept, [LAPTOP, BESIDE])).toMatchObject(expected);
 });
 
@@ -36,12 +36,12 @@ test.each([
   ['its screen is gone', at(1_500, 0)],
   ['its title bar is above', at(100, -50)],
   ['nearly all is outside', at(-950, 100)],
-])("discards a saved position that is unreachable: %s", (_, kept) => {
+])('discards a saved position that is unreachable: %s', (_, kept) => {
   const placed = placeWindow(kept, [LAPTOP]);
   expect(placed).toEqual({ width: 1_000, height: 700 });
 });
 
-test("round-trips the window state, and ignores a missing or invalid file", () => {
+test('round-trips the window state, and ignores a missing or invalid file', () => {
   const file = path.join(mkdtempSync(path.join(os.tmpdir(), 'orrery-window-')), 'window.json');
   expect(readWindowState(file)).toBeNull();
   writeWindowState(file, at(1, 2));
@@ -58,7 +58,7 @@ test("round-trips the window state, and ignores a missing or invalid file", () =
   expect(() => writeWindowState('/no/such/folder/window.json', at(1, 2))).not.toThrow();
 });
 
-test("cascades a new window and keeps it on the same screen", () => {
+test('cascades a new window and keeps it on the same screen', () => {
   const { bounds } = at(100, 100);
   expect(cascade(bounds, [LAPTOP, BESIDE])).toEqual({ ...bounds, x: 132, y: 132 });
   const corner = at(440, 200).bounds;

@@ -8,7 +8,7 @@ import { mergeByTime } from './process/process-logs.ts';
 import { Semaphore, KeyedMutex } from './concurrency.ts';
 
 describe('names', () => {
-  test.each(['', '-a', 'A', 'a/b', '../a', 'a'.repeat(50), 'a b'])("%j is not a valid name", (name) => {
+  test.each(['', '-a', 'A', 'a/b', '../a', 'a'.repeat(50), 'a b'])('%j is not a valid name', (name) => {
     expect(() => checkName('node', name)).toThrow('is not a valid node name');
   });
 
@@ -23,7 +23,7 @@ describe('names', () => {
 });
 
 describe('lines', () => {
-  test("are reassembled however the input is chunked", () => {
+  test('are reassembled however the input is chunked', () => {
     const texts = fc.array(fc.string({ unit: 'grapheme' }).map((line) => line.replaceAll(/[\r\n]/g, '')));
     fc.assert(
       fc.property(texts, fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 }), (lines, sizes) => {
@@ -41,21 +41,21 @@ describe('lines', () => {
     );
   });
 
-  test("are split if unterminated, so that memory is bounded", () => {
+  test('are split if unterminated, so that memory is bounded', () => {
     const splitter = new LineSplitter();
     expect(splitter.push(Buffer.alloc(65 * 1024, 'x'))).toHaveLength(1);
     expect(splitter.end()).toEqual([]);
   });
 
-  test("of two streams are merged by time; a line without a timestamp follows its predecessor", () => {
+  test('of two streams are merged by time; a line without a timestamp follows its predecessor', () => {
     const line = (atMs: number | null, text: string) => ({ atMs, stream: 'stdout' as const, text });
     const merged = mergeByTime([[line(1, 'a'), line(5, 'd')], [line(2, 'b'), line(null, 'c')], [line(null, 'e')]]);
     expect(merged.map(({ text }) => text).join('')).toBe('abcde');
   });
 });
 
-describe("concurrency limits", () => {
-  test("a keyed mutex serializes calls with the same key, even after a failure", async () => {
+describe('concurrency limits', () => {
+  test('a keyed mutex serializes calls with the same key, even after a failure', async () => {
     const turns = new KeyedMutex();
     const order: string[] = [];
     const first = turns.run('a', async () => {
@@ -70,7 +70,7 @@ describe("concurrency limits", () => {
     expect(order.indexOf('first')).toBeLessThan(order.indexOf('second'));
   });
 
-  test("a semaphore limits concurrent calls", async () => {
+  test('a semaphore limits concurrent calls', async () => {
     const gate = new Semaphore(2);
     let inside = 0;
     let most = 0;
@@ -86,8 +86,8 @@ describe("concurrency limits", () => {
   });
 });
 
-describe("an event listener", () => {
-  test("receives queued events before the queue ends", async () => {
+describe('an event listener', () => {
+  test('receives queued events before the queue ends', async () => {
     const queue = new EventQueue<number>();
     queue.push(1);
     const reader = queue.read(new AbortController().signal);
@@ -97,7 +97,7 @@ describe("an event listener", () => {
     expect(await next).toMatchObject({ done: true });
   });
 
-  test("that never reads is disconnected", async () => {
+  test('that never reads is disconnected', async () => {
     const queue = new EventQueue<number>();
     for (let item = 0; item <= 10_000; item++) queue.push(item);
     const read = async () => {

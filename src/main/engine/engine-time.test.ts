@@ -3,7 +3,7 @@ import { EngineTime } from './engine-time.ts';
 
 const HOUR_MS = 3_600_000;
 
-test("converts engine timestamps correctly while its clock is behind, and after it is corrected", () => {
+test('converts engine timestamps correctly while its clock is behind, and after it is corrected', () => {
   const time = new EngineTime();
   time.record(100_000, 100_300);
   expect([time.behindMs, time.toPanel(99_000)]).toEqual([0, 99_000]);
@@ -18,7 +18,7 @@ test("converts engine timestamps correctly while its clock is behind, and after 
   expect(stamps.map((stamp) => time.toPanel(stamp))).toEqual([99_000, 106_000 + HOUR_MS, ...stamps.slice(2)]);
 });
 
-test("detects clock skew only beyond the measurement tolerance", () => {
+test('detects clock skew only beyond the measurement tolerance', () => {
   const time = new EngineTime();
   time.record(100_000, 101_200);
   expect([time.behindMs, time.isSkewed(100_000, 101_200), time.isSkewed(100_000, 105_000)]).toEqual([0, false, true]);

@@ -82,7 +82,7 @@ export function engineCases(underTest: EngineUnderTest): void {
 
   // Each node is reused as much as possible: a container and its network cost a second of CPU time.
   describe(`${name} engine`, () => {
-    test("reports its info, and rejects unknown nodes and invalid names", async () => {
+    test('reports its info, and rejects unknown nodes and invalid names', async () => {
       const info = await engine().info();
       expect(info.kind).toBe(engine().kind);
       expect(info.title).toMatch(title);
@@ -100,7 +100,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       await expect(engine().address(ref('worker-1'), 'http')).rejects.toMatchObject({ code: 'bad-request' });
     });
 
-    test("launches, reports, lists, measures, pauses, kills and removes a node, idempotently", async () => {
+    test('launches, reports, lists, measures, pauses, kills and removes a node, idempotently', async () => {
       const before = Date.now();
       await createCluster();
       const wanted = spec('datanode-1', 'datanode');
@@ -143,7 +143,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect(events.types('datanode-1')).toEqual(['started', ...pauses, 'exited', 'removed']);
     });
 
-    test("concurrently launched nodes exit with the right code when killed, stopped or crashing, even if paused", async () => {
+    test('concurrently launched nodes exit with the right code when killed, stopped or crashing, even if paused', async () => {
       const stubborn = { env: { ORRERY_TEST_STUBBORN: '1' } };
       await Promise.all([
         launch(spec('worker-1')),
@@ -166,7 +166,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect((await followed).map((line) => line.text)).toContainEqual(expect.stringContaining('asked to stop'));
     });
 
-    test("a relaunched node keeps its log, and its volume until that is removed, even with a new environment", async () => {
+    test('a relaunched node keeps its log, and its volume until that is removed, even with a new environment', async () => {
       const node = ref('datanode-1', 'datanode');
       await launch(spec('datanode-1', 'datanode'), 1);
       await engine().kill(node);
@@ -214,7 +214,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       expect((await ask('master')).slice(1)).toEqual(master.slice(1));
     });
 
-    test("removing a cluster removes all its resources and no others; clean removes everything", async () => {
+    test('removing a cluster removes all its resources and no others; clean removes everything', async () => {
       const other = { ...spec('datanode-1', 'datanode'), cluster: `${cluster}-b` };
       await createCluster(other.cluster);
       await Promise.all([launch(other), launch(spec('datanode-1', 'datanode')), launch(spec('worker-1'))]);

@@ -33,7 +33,7 @@ const spec: NodeSpec = {
   limits: { memoryBytes: 1, cpus: 1, pids: 1 },
 };
 
-test("a lost engine rejects every call and ends the event stream; nodes keep running", async () => {
+test('a lost engine rejects every call and ends the event stream; nodes keep running', async () => {
   const fake = new FakeEngine();
   await fake.launch(spec);
   const events = fake.events(new AbortController().signal)[Symbol.asyncIterator]();
@@ -46,7 +46,7 @@ test("a lost engine rejects every call and ends the event stream; nodes keep run
   expect(await fake.list()).toMatchObject([{ node: 'worker-1', state: 'running' }]);
 });
 
-test("an injected launch failure occurs only once", async () => {
+test('an injected launch failure occurs only once', async () => {
   const fake = new FakeEngine();
   fake.failLaunch('worker-1');
   await expect(fake.launch(spec)).rejects.toMatchObject({ code: 'engine-failed' });
@@ -54,7 +54,7 @@ test("an injected launch failure occurs only once", async () => {
   expect(fake.calls).toEqual(['launch worker-1', 'launch worker-1']);
 });
 
-test("a crash is reported with its exit code", async () => {
+test('a crash is reported with its exit code', async () => {
   const fake = new FakeEngine();
   await fake.launch(spec);
   const events = fake.events(new AbortController().signal)[Symbol.asyncIterator]();

@@ -22,12 +22,12 @@ const bare: DiscoveryContext = {
 };
 const options = { home: '/nowhere', bundlesFolder: '/nowhere', discoveryContext: bare, pingTimeoutMs: WAIT_TIMEOUT_MS };
 
-test("without Docker, auto falls back to processes", async () => {
+test('without Docker, auto falls back to processes', async () => {
   const engine = await findEngine('auto', options);
   expect(engine.kind).toBe('process');
 });
 
-test("an unreachable DOCKER_HOST is reported with its error", async () => {
+test('an unreachable DOCKER_HOST is reported with its error', async () => {
   const world = { ...bare, env: { DOCKER_HOST: 'unix:///nowhere/docker.sock' } };
   const reason = expect.stringMatching(/unix:\/\/\/nowhere\/docker.sock \(DOCKER_HOST\): .*ENOENT/);
   await expect(findEngine('docker', { ...options, discoveryContext: world })).rejects.toMatchObject({
@@ -35,20 +35,20 @@ test("an unreachable DOCKER_HOST is reported with its error", async () => {
   });
 });
 
-test("requesting Docker when it is unavailable fails without a fallback", async () => {
+test('requesting Docker when it is unavailable fails without a fallback', async () => {
   await expect(findEngine('docker', options)).rejects.toMatchObject({
     code: 'engine-unavailable',
     details: { reason: 'no docker socket was found' },
   });
 });
 
-test("requesting processes skips Docker discovery", async () => {
+test('requesting processes skips Docker discovery', async () => {
   const world = { ...bare, exists: () => expect.fail('looked for a socket') };
   const engine = await findEngine('process', { ...options, discoveryContext: world });
   expect(engine.kind).toBe('process');
 });
 
-test("an engine on another machine is rejected at once, with the reason", async () => {
+test('an engine on another machine is rejected at once, with the reason', async () => {
   // Only the remote-engine check sees the mocked address. If the check were broken, the connection would still go to
   // loopback.
   const lookup = vi.spyOn(dns, 'lookup').mockResolvedValue([{ address: '192.0.2.7', family: 4 }] as never);
@@ -64,14 +64,14 @@ test("an engine on another machine is rejected at once, with the reason", async 
   });
 });
 
-test("tries to connect to an engine on a local port", async () => {
+test('tries to connect to an engine on a local port', async () => {
   const world = { ...bare, env: { DOCKER_HOST: 'tcp://localhost:1' } };
   await expect(findEngine('docker', { ...options, discoveryContext: world })).rejects.toMatchObject({
     details: { reason: expect.stringContaining('ECONNREFUSED') },
   });
 });
 
-describe("an engine that accepts connections but does not respond", () => {
+describe('an engine that accepts connections but does not respond', () => {
   /** Accepts connections immediately but responds only after `wake`, like a resuming virtual machine. */
   async function sleepingEngine() {
     const folder = mkdtempSync(path.join(tmpdir(), 'orrery-sleep-'));
@@ -98,7 +98,7 @@ describe("an engine that accepts connections but does not respond", () => {
     return { wake, options: { ...options, home: folder, discoveryContext: world, pingTimeoutMs: 100 } };
   }
 
-  test.each(['auto', 'docker'] as const)("is waited for, and the wait is reported (%s)", async (kind) => {
+  test.each(['auto', 'docker'] as const)('is waited for, and the wait is reported (%s)', async (kind) => {
     const { wake, options: asleep } = await sleepingEngine();
     const onWaiting = vi.fn<() => void>(wake);
     const engine = await findEngine(kind, { ...asleep, onWaiting });
@@ -107,7 +107,7 @@ describe("an engine that accepts connections but does not respond", () => {
     expect(onWaiting).toHaveBeenCalledTimes(1);
   });
 
-  test("is skipped if the caller cannot wait, and the fallback engine gives the reason", async () => {
+  test('is skipped if the caller cannot wait, and the fallback engine gives the reason', async () => {
     const { options: asleep } = await sleepingEngine();
     const engine = await findEngine('auto', asleep);
     onTestFinished(() => engine.close());

@@ -59,7 +59,7 @@ async function calculate(payload: string): Promise<{ status: string; result: unk
   return (await response.json()) as { status: string; result: unknown };
 }
 
-test("runs a task, keeps a record across a kill, and leaves nothing behind", async () => {
+test('runs a task, keeps a record across a kill, and leaves nothing behind', async () => {
   await vi.waitFor(async () => {
     const health = (await (await master('/health')).json()) as { workers?: unknown };
     expect(JSON.stringify(health)).toMatch(/"ready":1/);

@@ -33,7 +33,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-test.each(olderArchives)("%s: keeps every record and the pending tasks", async (archive) => {
+test.each(olderArchives)('%s: keeps every record and the pending tasks', async (archive) => {
   const { folder: older, answers } = unpackOlderData(archive);
   const ports = { master: await freePort(), headnode: await freePort() };
   const project = `orrery-older-${own.unique}`;

@@ -7,7 +7,7 @@ describe('PostgreSQL without a failover manager', { tags: ['postgres', 'docker']
   beforeAll(() => project.start(POSTGRES_WITH_STANDBY));
   afterAll(() => project.remove());
 
-  test("has no failover, and its primary is restarted", async () => {
+  test('has no failover, and its primary is restarted', async () => {
     const { code, report } = await project.report('--faults', 'kill');
     expect(report).toMatchObject({ system: 'postgres', manager: null, leaderNow: 'primary', warnings: [] });
     expect(report.trials).toMatchObject([{ verdict: 'no-failover', lost: 0, advice: { setting: 'failover manager' } }]);

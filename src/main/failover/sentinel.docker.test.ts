@@ -7,7 +7,7 @@ describe('examples/redis-sentinel', { tags: ['redis', 'docker'] }, () => {
   beforeAll(() => project.start('redis-sentinel'));
   afterAll(() => project.remove());
 
-  test("an isolated primary loses the writes of the client on its side, and the report names the setting", async () => {
+  test('an isolated primary loses the writes of the client on its side, and the report names the setting', async () => {
     const { code, report } = await project.report('--faults', 'partition');
     expect(report).toMatchObject({ system: 'redis', manager: 'Sentinel', warnings: [] });
     expect(report.trials).toMatchObject([

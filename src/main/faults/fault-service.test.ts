@@ -25,7 +25,7 @@ function holdPause(node: string) {
   return go;
 }
 
-test("a pause healed before the engine applies it leaves no node paused", async () => {
+test('a pause healed before the engine applies it leaves no node paused', async () => {
   const panel = await bench.running();
   const go = holdPause('worker-1');
   const injected = panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-1'], forMs: 1_000 });
@@ -38,7 +38,7 @@ test("a pause healed before the engine applies it leaves no node paused", async 
   expect(await paused()).toEqual([]);
 });
 
-test("a pause that fails on one node leaves no other node paused", async () => {
+test('a pause that fails on one node leaves no other node paused', async () => {
   const panel = await bench.running();
   const go = holdPause('worker-1');
   const { engine } = bench.fake;
@@ -56,7 +56,7 @@ test("a pause that fails on one node leaves no other node paused", async () => {
   expect(await paused()).toEqual([]);
 });
 
-test("a node stays paused until its last pause fault ends, even across a restart", async () => {
+test('a node stays paused until its last pause fault ends, even across a restart', async () => {
   const panel = await bench.running();
   const nodes = ['worker-1', 'headnode'];
   await panel.handlers['faults.inject']({ kind: 'pause', nodes, forMs: 60_000 });
@@ -66,7 +66,7 @@ test("a node stays paused until its last pause fault ends, even across a restart
   await until(panel, (now) => nodes.every((name) => node(now, name)?.engineState === 'paused'));
 });
 
-test("a pause that the engine cannot undo ends as failed, not healed", async () => {
+test('a pause that the engine cannot undo ends as failed, not healed', async () => {
   const panel = await bench.running();
   await panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-1'], forMs: 1_000 });
   bench.fake.engine.unpause = () => Promise.reject(new OrreryError('engine-failed', { reason: 'it is busy' }));
@@ -76,7 +76,7 @@ test("a pause that the engine cannot undo ends as failed, not healed", async () 
   ]);
 });
 
-test("a panel opens even if a node that the previous panel paused was removed", async () => {
+test('a panel opens even if a node that the previous panel paused was removed', async () => {
   const panel = await bench.running();
   await panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-2'], forMs: 4_000 });
   await panel.handlers['nodes.kill']({ nodes: ['worker-2'] });

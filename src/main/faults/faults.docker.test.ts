@@ -15,7 +15,7 @@ const link: FaultSpec = { kind: 'link', from: ['worker-2'], to: 'all', ...slow, 
 const pause: FaultSpec = { kind: 'pause', nodes: ['worker-1'], ...LEASE };
 if (await hasControlGroups()) killedPanelCase(panel, [pause, link], ['master', 'worker-1']);
 else {
-  test("an engine that cannot pause reports the reason", () =>
+  test('an engine that cannot pause reports the reason', () =>
     expect(panel.use((client) => client.call('faults.inject', pause))).rejects.toThrow(CANNOT_PAUSE));
   killedPanelCase(panel, [link], ['master']);
 }

@@ -31,7 +31,7 @@ async function broken(spec: FaultSpec): Promise<Record<string, number | null>> {
   return effect;
 }
 
-test("pause: the engine reports the nodes as paused, and no heartbeat arrives", async () => {
+test('pause: the engine reports the nodes as paused, and no heartbeat arrives', async () => {
   expect(await broken({ kind: 'pause', nodes: ['worker-1', 'datanode-1'], forMs })).toEqual({
     'worker-1 frozen': 1,
     'datanode-1 frozen': 1,
@@ -47,12 +47,12 @@ test('partition: nothing passes, in either direction, between any sides', async 
   expect(new Set(Object.values(effect))).toEqual(new Set([0]));
 });
 
-test("one-way partition: the reverse direction stays open", async () => {
+test('one-way partition: the reverse direction stays open', async () => {
   const spec: FaultSpec = { kind: 'partition', sideA: ['master'], sideB: ['worker-2'], oneWay: true, forMs };
   expect(await broken(spec)).toEqual({ 'master→worker-2 passed': 0, 'worker-2→master passed': 10 });
 });
 
-test("delay and loss: match the requested values; two faults on one edge add up and heal independently", async () => {
+test('delay and loss: match the requested values; two faults on one edge add up and heal independently', async () => {
   const link = { kind: 'link' as const, from: ['worker-2'], to: ['master'], jitterMs: 0, forMs };
   const one = await inject({ ...link, bothWays: true, delayMs: 100, lossShare: 0 });
   const two = await inject({ ...link, bothWays: false, delayMs: 50, lossShare: 0.5 });
@@ -68,14 +68,14 @@ test("delay and loss: match the requested values; two faults on one edge add up 
   expect(await panel.residue()).toEqual([]);
 });
 
-test("duplication: the requested fraction of messages arrives twice", async () => {
+test('duplication: the requested fraction of messages arrives twice', async () => {
   const link = { kind: 'link' as const, from: ['worker-2'], to: ['master'], bothWays: false, forMs };
   const effect = await broken({ ...link, duplicationShare: 0.5 });
   expect(effect['worker-2→master duplication']).toBeGreaterThan(0.3);
   expect(effect['worker-2→master duplication']).toBeLessThan(0.7);
 });
 
-test("slow disk: every sync takes at least the injected delay", async () => {
+test('slow disk: every sync takes at least the injected delay', async () => {
   const effect = await broken({ kind: 'slow-disk', nodes: ['datanode-2', 'master'], delayMs: 80, forMs });
   expect(effect['datanode-2 sync-ms']).toBeGreaterThanOrEqual(80);
   expect(effect['master sync-ms']).toBeGreaterThanOrEqual(80);
@@ -90,7 +90,7 @@ async function copied(): Promise<void> {
   await expect.poll(copies).toBe(3);
 }
 
-test("full disk: writes are rejected, records stay readable, and the datanode recovers automatically", async () => {
+test('full disk: writes are rejected, records stay readable, and the datanode recovers automatically', async () => {
   const state = async () => {
     const { nodes } = await panel.use((client) => client.call('cluster.picture', undefined));
     return nodes.find(({ node }) => node === 'datanode-2');
@@ -110,7 +110,7 @@ test("full disk: writes are rejected, records stay readable, and the datanode re
   await copied();
 });
 
-test("kill, stop and restart: measure the duration and the exit code", async () => {
+test('kill, stop and restart: measure the duration and the exit code', async () => {
   const killed = await inject({ kind: 'kill', nodes: ['worker-3'] });
   expect(killed.measured.at(-1)?.measures).toMatchObject([
     { quantity: 'down-ms', ok: true },
@@ -135,7 +135,7 @@ test("kill, stop and restart: measure the duration and the exit code", async () 
   await copied();
 });
 
-test("rejects invalid requests with a reason", async () => {
+test('rejects invalid requests with a reason', async () => {
   await expect(inject({ kind: 'pause', nodes: ['worker-9'], forMs })).rejects.toMatchObject({ code: 'unknown-node' });
   await expect(inject({ kind: 'pause', nodes: ['worker-1'], forMs: 3_600_001 })).rejects.toThrow(
     'must be from 1 s to 1 h',

@@ -11,7 +11,7 @@ export const LEASE = { forMs: 8_000 };
  * be paused or have fault rules right after the kill.
  */
 export function killedPanelCase(panel: TestPanel, faults: readonly FaultSpec[], marked: readonly string[]): void {
-  test("faults leave nothing behind after their lease, even if the panel is killed while they are active", async () => {
+  test('faults leave nothing behind after their lease, even if the panel is killed while they are active', async () => {
     await Promise.all(faults.map((spec) => panel.use((client) => client.call('faults.inject', spec))));
     await panel.kill();
     expect((await panel.residue()).map((line) => line.split(' ')[0]).sort()).toEqual(marked);

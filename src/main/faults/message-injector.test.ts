@@ -4,7 +4,7 @@ import type { NodeWithRole } from '#core/faults/fault-rules.ts';
 import type { FaultContext } from './cluster-fault-site.ts';
 import { MessageInjector } from './message-injector.ts';
 
-test("a fault on all peers also applies to peers that join later, and is removed from them", async () => {
+test('a fault on all peers also applies to peers that join later, and is removed from them', async () => {
   const nodes: NodeWithRole[] = [
     { node: 'master', role: 'master' },
     { node: 'worker-1', role: 'worker' },

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { createLeaseHolder, readLease, type PauseLeaseInput } from './pause-lease.ts';
 
-test("a lease records the host of each paused node", () => {
+test('a lease records the host of each paused node', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-lease-'));
   const file = path.join(folder, 'lease.json');
   const node = { cluster: 'c', run: 'r', node: 'worker-1', role: 'worker', host: 'lab2' } as const;
@@ -31,6 +31,6 @@ test('the watchdog may print an empty line first, as Electron does on Windows', 
   await expect(hold('\r\nheld\r\n', { exits: false })).resolves.toBeUndefined();
 });
 
-test("a watchdog with unexpected output does not hold the lease", async () => {
+test('a watchdog with unexpected output does not hold the lease', async () => {
   await expect(hold('withheld\n', { exits: true })).rejects.toMatchObject({ code: 'fault-not-held' });
 });

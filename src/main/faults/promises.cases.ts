@@ -13,7 +13,7 @@ const forMs = 120_000;
 
 /** Requires a ready cluster with at least two workers and three datanodes. */
 export function promiseCases(panel: TestPanel): void {
-  describe("cluster guarantees", () => {
+  describe('cluster guarantees', () => {
     /** Checked throughout the suite; the last test asserts on them. */
     let guarantees: ReturnType<typeof watchGuarantee>[] = [];
     beforeAll(() => {
@@ -70,7 +70,7 @@ export function promiseCases(panel: TestPanel): void {
       await expect.poll(async () => (await read(master)).text).toBe('new');
     });
 
-    test("the task of a partitioned worker takes effect exactly once", async () => {
+    test('the task of a partitioned worker takes effect exactly once', async () => {
       const master = await endpoint('master');
       const accepted = await fetch(`${master}/submit-task`, {
         method: 'POST',
@@ -97,7 +97,7 @@ export function promiseCases(panel: TestPanel): void {
       ]);
     });
 
-    test("no record was lost or stale during the suite, and every accepted task completed", async () => {
+    test('no record was lost or stale during the suite, and every accepted task completed', async () => {
       const results = await Promise.all(guarantees.map((guarantee) => guarantee.stop()));
       expect(results).toMatchObject([{ verdict: 'kept' }, { verdict: 'kept' }]);
     });

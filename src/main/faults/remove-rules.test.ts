@@ -13,11 +13,11 @@ function heal(engineState: string, nowMs: number): Promise<void> {
   } as unknown as FaultContext);
 }
 
-test("healing fails if a live node does not confirm the removal", async () => {
+test('healing fails if a live node does not confirm the removal', async () => {
   await expect(heal('paused', 0)).rejects.toThrow('master did not confirm');
 });
 
-test("removal needs no confirmation once the node has exited or the lease has expired", async () => {
+test('removal needs no confirmation once the node has exited or the lease has expired', async () => {
   await expect(heal('exited', 0)).resolves.toBeUndefined();
   await expect(heal('paused', 60_000)).resolves.toBeUndefined();
 });

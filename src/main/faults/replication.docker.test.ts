@@ -115,7 +115,7 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     expect(await heal()).toMatchObject({ clean: true });
   });
 
-  test("receives no writes across a one-way partition from the primary", async () => {
+  test('receives no writes across a one-way partition from the primary', async () => {
     const injected = new AbortController();
     const injecting = client.call('faults.inject', cut('primary', 'replica')).finally(() => injected.abort());
     while (!injected.signal.aborted) await write();
@@ -128,7 +128,7 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     await replicated(key);
   });
 
-  test("receives more writes than fit in a TCP window while only its outbound messages are dropped", async () => {
+  test('receives more writes than fit in a TCP window while only its outbound messages are dropped', async () => {
     await client.call('faults.inject', cut('replica', 'primary'));
     for (let count = 0; count < 100; count += 1) await write('x'.repeat(60_000));
     await replicated(await write());
@@ -151,7 +151,7 @@ describe('a Redis replica', { tags: ['slow', 'redis'] }, () => {
     expect(await heal()).toMatchObject({ clean: true });
   });
 
-  test("a fault fails when its tap is killed, and heal does not report that network as clean", async () => {
+  test('a fault fails when its tap is killed, and heal does not report that network as clean', async () => {
     await client.call('faults.inject', cut('primary', 'replica'));
     const key = await write();
     const replica = await docker('inspect', '-f', '{{.Id}}', `${path.basename(folder).toLowerCase()}-replica-1`);

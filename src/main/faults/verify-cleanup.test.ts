@@ -22,7 +22,7 @@ test.each([
   expect(await verifyCleanup(journal, () => projectResidue(project), 0)).toMatchObject(proof);
 });
 
-test("an empty list of checks is not reported as clean", async () => {
+test('an empty list of checks is not reported as clean', async () => {
   expect(await verifyCleanup(journal, async () => [], 0)).toMatchObject({ clean: null });
 });
 

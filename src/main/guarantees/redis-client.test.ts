@@ -32,7 +32,7 @@ test.each([
   ['*3\r\n$1\r\na\r\n:2\r\n$1\r\nc\r\n', done('a', '2', 'c')],
   ['-READONLY no writes here\r\n', { outcome: { kind: 'refused' }, note: 'READONLY no writes here' }],
   ['', { outcome: { kind: 'unknown' }, note: null }],
-])("parses %j", async (reply, expected) => {
+])('parses %j', async (reply, expected) => {
   const { asked, answer } = await converse(reply);
   expect(asked).toBe('*2\r\n$3\r\nGET\r\n$10\r\nschlüssel\r\n');
   expect(answer).toMatchObject(expected);

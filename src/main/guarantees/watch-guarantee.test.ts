@@ -56,7 +56,7 @@ async function untilBroken(guarantee: Guarantee, url: string): Promise<[Violatio
 const callsOf = ({ operations }: Violation): string[] =>
   operations.map(({ call, answer }) => `${call} → ${answer}`.replace(/orrery-\w+-\d+/, 'key'));
 
-test("detects a write lost because it was acknowledged before replication", async () => {
+test('detects a write lost because it was acknowledged before replication', async () => {
   const url = await serve(BROKEN_SERVICES['acknowledges before replicating']('set'));
   const [violation] = await untilBroken(GUARANTEES.set, url);
   const [, value = ''] = /did not find (\d+) after/.exec(violation.sentence) ?? [];
@@ -66,7 +66,7 @@ test("detects a write lost because it was acknowledged before replication", asyn
   expect(read?.answer?.replace(/^200 /, '').split(', ')).not.toContain(value);
 });
 
-test("detects a stale read after a pause", async () => {
+test('detects a stale read after a pause', async () => {
   const url = await serve(BROKEN_SERVICES['reads stale values after a pause']('register'));
   const [violation, result] = await untilBroken(GUARANTEES.register, url);
   expect(violation.sentence).toMatch(/read \d+ after/);
@@ -75,7 +75,7 @@ test("detects a stale read after a pause", async () => {
   expect(result).toMatchObject({ name: 'things stay', verdict: 'broken', violation });
 });
 
-test("detects a task that was delivered twice", async () => {
+test('detects a task that was delivered twice', async () => {
   const url = await serve(BROKEN_SERVICES['does a task twice']('queue'));
   const [violation] = await untilBroken(GUARANTEES.queue, url);
   const [, value = ''] = /^(\d+) was added once/.exec(violation.sentence) ?? [];
@@ -83,7 +83,7 @@ test("detects a task that was delivered twice", async () => {
   expect(callsOf(violation)).toEqual([`PUT /things/key ${value} → 200`, taken, taken]);
 });
 
-test("detects a counter that loses its last increment", async () => {
+test('detects a counter that loses its last increment', async () => {
   const url = await serve(BROKEN_SERVICES['forgets a write']('counter'));
   const [violation] = await untilBroken(GUARANTEES.counter, url);
   const [, last, first, increments] =
@@ -92,7 +92,7 @@ test("detects a counter that loses its last increment", async () => {
   expect(violation.operations).toHaveLength(Number(increments) + 2);
 });
 
-test("a correct service passes, and an unreachable one gets no verdict", async () => {
+test('a correct service passes, and an unreachable one gets no verdict', async () => {
   const unused = { seed: 1, onViolation: () => undefined };
   const url = await serve(correctService('register'));
   const answered = Promise.withResolvers<void>();
@@ -119,7 +119,7 @@ test("a correct service passes, and an unreachable one gets no verdict", async (
 test.each([
   ['http://[api]/', 'PUT /{key}'],
   ['redis://:100%@127.0.0.1:1', 'SET {key} {value}'],
-])("an invalid address such as %s gives an unknown verdict instead of throwing", async (url, request) => {
+])('an invalid address such as %s gives an unknown verdict instead of throwing', async (url, request) => {
   const guarantee = { ...GUARANTEES.register, write: { request }, read: { request } };
   const watch = watchGuarantee(guarantee, {
     connect: async () => hostConnection(url),
@@ -133,7 +133,7 @@ test.each([
 const KINDS = ['register', 'set', 'counter', 'queue'] as const;
 
 test.each(KINDS.flatMap((kind) => ['Values', 'values.wrong'].map((value) => [kind, value] as const)))(
-  "a %s with the wrong value path %s reports no violation",
+  'a %s with the wrong value path %s reports no violation',
   async (kind, value) => {
     const url = await serve(correctService(kind));
     const answered = Promise.withResolvers<void>();
@@ -152,7 +152,7 @@ test.each(KINDS.flatMap((kind) => ['Values', 'values.wrong'].map((value) => [kin
   },
 );
 
-test("reading from a different path than the write reports no violation", async () => {
+test('reading from a different path than the write reports no violation', async () => {
   const url = await serve(correctService('register'));
   const answered = Promise.withResolvers<void>();
   let requests = 0;
@@ -170,7 +170,7 @@ test("reading from a different path than the write reports no violation", async 
   });
 });
 
-test("every target must be reached, even with fewer clients than targets", async () => {
+test('every target must be reached, even with fewer clients than targets', async () => {
   const url = await serve(correctService('set'));
   const answered = Promise.withResolvers<void>();
   let requests = 0;

@@ -73,7 +73,7 @@ afterAll(async () => {
 
 const host = (at: number): TestHost => machines.hosts[at] as TestHost;
 
-test("the same engine cannot be added twice, under any name or address", async () => {
+test('the same engine cannot be added twice, under any name or address', async () => {
   const again = client.call('hosts.add', { name: 'another', docker: host(0).docker });
   await expect(again).rejects.toMatchObject({ code: 'host-unfit', message: expect.stringContaining(host(0).name) });
   const own = { name: 'own', docker: 'unix:///var/run/docker.sock', address: '127.0.0.1' };
@@ -81,7 +81,7 @@ test("the same engine cannot be added twice, under any name or address", async (
   expect(isWhole(await client.call('cluster.picture', undefined))).toBe(true);
 });
 
-test("a duplicate engine in the host list is harmless, and so is removing the duplicate", async () => {
+test('a duplicate engine in the host list is harmless, and so is removing the duplicate', async () => {
   const file = path.join(home, 'hosts.json');
   client.close();
   await panel.close('leave');
@@ -104,17 +104,20 @@ test("a duplicate engine in the host list is harmless, and so is removing the du
   await expectAll();
 });
 
-test.each(['SIGTERM', 'SIGKILL'] as const)("nodes recover after Docker on their host is terminated by %s", async (signal) => {
-  const before = nodesAt(await client.call('cluster.picture', undefined), host(0)).map(({ node }) => node);
-  expect(before.length).toBeGreaterThan(0);
-  const lost = until(({ lostHosts = {} }) => lostHosts[host(0).name] !== undefined);
-  await host(0).restart(signal);
-  await lost;
-  await until(isWhole);
-  await expectAll();
-});
+test.each(['SIGTERM', 'SIGKILL'] as const)(
+  'nodes recover after Docker on their host is terminated by %s',
+  async (signal) => {
+    const before = nodesAt(await client.call('cluster.picture', undefined), host(0)).map(({ node }) => node);
+    expect(before.length).toBeGreaterThan(0);
+    const lost = until(({ lostHosts = {} }) => lostHosts[host(0).name] !== undefined);
+    await host(0).restart(signal);
+    await lost;
+    await until(isWhole);
+    await expectAll();
+  },
+);
 
-test("a datanode recovers even if the headnode restarted while its host was unreachable", async () => {
+test('a datanode recovers even if the headnode restarted while its host was unreachable', async () => {
   await host(1).plug(false);
   await until(({ lostHosts = {} }) => lostHosts[host(1).name] !== undefined);
   const spawn = client.call('nodes.spawn', { role: 'worker', count: 1, host: host(1).name });
@@ -134,7 +137,7 @@ test("a cluster spans its hosts again after this machine's address changes", asy
   await expectAll();
 });
 
-test("a stopped cluster leaves nothing on a host, and removing the host keeps foreign resources", async () => {
+test('a stopped cluster leaves nothing on a host, and removing the host keeps foreign resources', async () => {
   const docker = (...args: string[]) => promisify(execFile)('docker', ['-H', host(0).docker, ...args]);
   await docker('volume', 'create', '--label', 'dev.orrery.cluster=of-another-panel', 'kept');
   const { left } = await client.call('cluster.stop', { keepAs: null });

@@ -29,14 +29,14 @@ async function engine(network: { Attachable: boolean }) {
   return { changes, client: connectDocker({ host: '127.0.0.1', port: address.port, tls: null }) };
 }
 
-test("leaves a Swarm that no container depends on", async () => {
+test('leaves a Swarm that no container depends on', async () => {
   const { client, changes } = await engine({ Attachable: false });
   expect(await leaveSwarm(client)).toEqual([]);
   expect(changes).toEqual(['POST /swarm/leave', 'DELETE /networks/docker_gwbridge']);
   client.close();
 });
 
-test("stays in a Swarm if leaving would disconnect other containers", async () => {
+test('stays in a Swarm if leaving would disconnect other containers', async () => {
   const { client, changes } = await engine({ Attachable: true });
   expect(await leaveSwarm(client)).toEqual(['shop_web_1']);
   expect(changes).toEqual([]);

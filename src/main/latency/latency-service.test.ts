@@ -3,7 +3,7 @@ import type { LatencyRow } from '#core/latency/latency-history.ts';
 import type { Store } from '../store/store.ts';
 import { createLatencyService } from './latency-service.ts';
 
-test("stores latencies even if storing traces fails, so that they do not pile up", async () => {
+test('stores latencies even if storing traces fails, so that they do not pile up', async () => {
   const stored: LatencyRow[] = [];
   const request = async (table: string, _: string, rows: LatencyRow[]) => {
     if (table === 'traces') throw new Error('the disk is full');

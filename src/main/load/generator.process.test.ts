@@ -110,7 +110,7 @@ describe('generator', () => {
     expect(summary).toMatchObject({ ok: 25, errors: {} });
   });
 
-  test("retries an idempotent request if the server has just closed its connection", async () => {
+  test('retries an idempotent request if the server has just closed its connection', async () => {
     // Responds once on each connection, and closes it when the next request arrives.
     const url = await serve((request, response) => {
       if (request.socket.bytesRead > Number(request.headers['x-size'])) request.socket.destroy();
@@ -126,7 +126,7 @@ describe('generator', () => {
     expect((await send('POST', 150)).summary).toMatchObject({ ok: 10, errors: { reset: 10 } });
   });
 
-  test("reports a certificate error, and accepts the certificate in insecure mode", async () => {
+  test('reports a certificate error, and accepts the certificate in insecure mode', async () => {
     const server = https.createServer(SELF_SIGNED, (_, response) => response.end('ok'));
     const url = (await listen(server)).replace('http://127.0.0.1', 'https://localhost');
     const target = { kind: 'http', method: 'GET', url, headers: {}, body: null } as const;
@@ -136,7 +136,7 @@ describe('generator', () => {
     expect(insecure.summary).toMatchObject({ ok: 10, errors: {} });
   });
 
-  test("sends 1,000 requests sequentially", async () => {
+  test('sends 1,000 requests sequentially', async () => {
     let under = 0;
     let most = 0;
     const url = await serve((_, response) => {

@@ -79,7 +79,7 @@ function* drain<T>(queue: T[]): Iterable<T> {
 const constant = (rate: number): LoadPlan['loop'] => ({ kind: 'open', rate, shape: { kind: 'constant' } });
 const never = (): number => Infinity;
 
-test("measures a server stall in full, which a closed-loop client would mostly miss", () => {
+test('measures a server stall in full, which a closed-loop client would mostly miss', () => {
   const respondAt = (sentMs: number): number => (sentMs >= 500 && sentMs < 1_500 ? 1_500 : sentMs + 1);
   const { summary } = run({ loop: constant(100), durationMs: 4_000 }, { respondAt });
   expect(summary).toMatchObject({ offered: 400, ok: 400 });
@@ -104,7 +104,7 @@ test('a pause suspends the schedule', () => {
   expect(summary.intended.maxMs).toBeLessThan(3);
 });
 
-test("a stop waits two seconds for responses, and a run without responses is inconclusive", () => {
+test('a stop waits two seconds for responses, and a run without responses is inconclusive', () => {
   const orders = { 305: (one: Generator) => one.stop() };
   const { summary, endedMs } = run({ loop: constant(100), durationMs: 60_000 }, { respondAt: never, orders });
   expect(endedMs).toBeGreaterThanOrEqual(2_305);
@@ -138,7 +138,7 @@ describe('with timers that step by 15.6 ms, as on Windows', () => {
     expect(run({ ...plan, thresholds }, { ...windows, respondAt: (at) => at + 40 }).summary.verdict).toBe('fail');
   });
 
-  test("a closed loop honours a think time shorter than the timer resolution", () => {
+  test('a closed loop honours a think time shorter than the timer resolution', () => {
     const { summary } = run({ loop: { kind: 'closed', users: 1, thinkMs: 4 }, durationMs: 1_000 }, windows);
     expect(summary.verdict).toBe('none');
     expect(summary.ok).toBeGreaterThan(190);

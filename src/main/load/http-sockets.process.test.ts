@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, test } from 'vitest';
 import { HttpSockets } from './http-sockets.ts';
 
-test("opens a new connection after unsolicited data on an idle one", async () => {
+test('opens a new connection after unsolicited data on an idle one', async () => {
   let said = () => {};
   const server = http.createServer((request, response) => {
     said = () => request.socket.end('HTTP/1.1 408 Request Timeout\r\nConnection: close\r\n\r\n');

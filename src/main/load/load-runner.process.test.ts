@@ -102,7 +102,7 @@ describe('runner', () => {
     expect([...records]).toEqual(users);
   });
 
-  test("reports how many records could not be deleted, or why writing them failed", async () => {
+  test('reports how many records could not be deleted, or why writing them failed', async () => {
     // This server answers 200 to a DELETE, which does not confirm it.
     start({ target: { kind: 'record', action: 'put', keys: 40, valueBytes: 10 }, durationMs: 300 });
     expect((await follow()).cleanedUp).toEqual({ deleted: 0, left: 40 });
@@ -125,7 +125,7 @@ describe('runner', () => {
     expect(written).not.toMatch(/s(@|%40)cret/);
   });
 
-  test("streams the whole run to subscribers, and stores the same data", async () => {
+  test('streams the whole run to subscribers, and stores the same data', async () => {
     const run = start();
     const early = await follow();
     // A window that opens later gets the same from the store.
@@ -144,7 +144,7 @@ describe('runner', () => {
     expect(after.value).toMatchObject({ head: null });
   });
 
-  test("records its start and end in the journal, and marks the events in between", async () => {
+  test('records its start and end in the journal, and marks the events in between', async () => {
     start({ durationMs: ENDLESS_MS });
     let killed = false;
     const run = await follow(({ head }) => {
@@ -161,7 +161,7 @@ describe('runner', () => {
     expect(types).toContain('load-finished');
   });
 
-  test("runs one test at a time", async () => {
+  test('runs one test at a time', async () => {
     start({ durationMs: ENDLESS_MS });
     expect(() => start()).toThrow(expect.objectContaining({ code: 'load-running' }));
     runner.stop();
@@ -171,7 +171,7 @@ describe('runner', () => {
     expect((await follow()).state).toBe('finished');
   });
 
-  test("ends as inconclusive when its target stops, and counts no request in flight as failed", async () => {
+  test('ends as inconclusive when its target stops, and counts no request in flight as failed', async () => {
     server.removeAllListeners('request').on('request', (_, response) => {
       if (!isStopping) response.end('ok');
     });
@@ -200,7 +200,7 @@ describe('runner', () => {
     });
   });
 
-  test("keeps testing an external server when the cluster stops", async () => {
+  test('keeps testing an external server when the cluster stops', async () => {
     const other = http.createServer((_, response) => response.end('ok')).listen(0, '127.0.0.1');
     await once(other, 'listening');
     const port = (other.address() as AddressInfo).port;
@@ -213,7 +213,7 @@ describe('runner', () => {
     expect(run).not.toHaveProperty('endedWithSystem');
   });
 
-  test("does not pass on redirects alone, unless they are the expected status", async () => {
+  test('does not pass on redirects alone, unless they are the expected status', async () => {
     server.removeAllListeners('request').on('request', (_, response) => {
       response.writeHead(302, { Location: '/login?next=%2F' }).end();
     });
@@ -231,7 +231,7 @@ describe('runner', () => {
     expect(invalid.map(({ rule }) => rule)).not.toContain('redirected');
   });
 
-  test("rejects a remote target unless its host is allowed", () => {
+  test('rejects a remote target unless its host is allowed', () => {
     const target: LoadPlan['target'] = {
       kind: 'http',
       method: 'GET',
@@ -246,14 +246,14 @@ describe('runner', () => {
     ).toThrow(refused);
   });
 
-  test("refuses to rerun a stored plan whose secrets were redacted", async () => {
+  test('refuses to rerun a stored plan whose secrets were redacted', async () => {
     const headers = { authorization: 'Bearer secret', accept: 'text/plain' };
     start({ target: { kind: 'http', method: 'GET', url: `${url}?token=secret`, headers, body: null } });
     const { plan: kept } = await follow();
     expect(() => start({ target: kept.target })).toThrow(/authorization, token/);
   });
 
-  test("reports the failure when a host name does not resolve", async () => {
+  test('reports the failure when a host name does not resolve', async () => {
     const target: LoadPlan['target'] = {
       kind: 'http',
       method: 'GET',
@@ -270,8 +270,8 @@ describe('runner', () => {
   });
 });
 
-describe("stored runs", () => {
-  test("accept a name and a note, but are otherwise immutable", async () => {
+describe('stored runs', () => {
+  test('accept a name and a note, but are otherwise immutable', async () => {
     const run = start({ durationMs: 300 });
     const kept = await follow();
     expect(await store.request('loads', 'annotate', { run, name: 'before the fix', note: 'two workers' })).toBe(true);

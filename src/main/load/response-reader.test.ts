@@ -26,7 +26,7 @@ describe('response reader', () => {
     ['a chunked body that also declares a length', CHUNKED.replace('\r\n', '\r\nContent-Length: 21\r\n'), 200],
     ['no body', 'HTTP/1.1 204 No Content\r\nConnection: keep-alive\r\n\r\n', 204],
     ['an interim answer first', `HTTP/1.1 100 Continue\r\n\r\n${FIXED}`, 201],
-  ])("parses %s, however it is chunked", (_, text, status) => {
+  ])('parses %s, however it is chunked', (_, text, status) => {
     for (const size of [1, 2, 3, 7, 16, text.length]) {
       const { reader, last, early } = read(text, { size });
       expect({ size, last, status: reader.status }).toEqual({ size, last: 'done', status });
@@ -35,7 +35,7 @@ describe('response reader', () => {
     }
   });
 
-  test("keeps the body if requested, and resets for the next response", () => {
+  test('keeps the body if requested, and resets for the next response', () => {
     const { reader } = read(FIXED, { size: 9 });
     expect(reader.body).toBe('hello');
     reader.reset();
@@ -44,7 +44,7 @@ describe('response reader', () => {
     expect(read(FIXED, { keepBody: false }).reader.body).toBe('');
   });
 
-  test("detects when a connection is not kept alive", () => {
+  test('detects when a connection is not kept alive', () => {
     expect(read('HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n').reader.keepAlive).toBe(false);
     expect(read('HTTP/1.0 200 OK\r\nContent-Length: 0\r\n\r\n').reader.keepAlive).toBe(false);
     const { reader, last } = read('HTTP/1.1 200 OK\r\n\r\nall until the end');
@@ -62,5 +62,5 @@ describe('response reader', () => {
     `${FIXED}more`,
     'HTTP/1.1 200 OK\r\nContent-Length: -1\r\n\r\n',
     'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nzz\r\n',
-  ])("rejects %j", (text) => expect(read(text).last).toBe('bad'));
+  ])('rejects %j', (text) => expect(read(text).last).toBe('bad'));
 });

@@ -16,8 +16,8 @@ const http = (url: string, more: Partial<Extract<LoadTarget, { kind: 'http' }>> 
 
 const RUN = 'run-1';
 
-describe("serialised targets", () => {
-  test("a synchronous task waits for its result, a durable one does not", () => {
+describe('serialised targets', () => {
+  test('a synchronous task waits for its result, a durable one does not', () => {
     const sync = wireTarget({ kind: 'sync', work: null }, endpoints, RUN);
     expect(sync).toMatchObject({ host: '127.0.0.1', port: 4100, good: [200], task: true });
     expect(text(sync.requests[0])).toBe(
@@ -29,7 +29,7 @@ describe("serialised targets", () => {
     expect(text(durable.requests[0])).toContain('"kind":"work"');
   });
 
-  test("a record target has one request per key", () => {
+  test('a record target has one request per key', () => {
     const { requests } = wireTarget({ kind: 'record', action: 'put', keys: 3, valueBytes: 20 }, endpoints, RUN);
     expect(requests.map((request) => text(request).split(' ')[1])).toEqual([
       '/records/load/run-1/0',
@@ -39,7 +39,7 @@ describe("serialised targets", () => {
     expect(text(requests[0])).toMatch(/Content-Length: 20\r\n.*\r\n\r\n.{20}$/s);
   });
 
-  test("a URL is used unchanged", () => {
+  test('a URL is used unchanged', () => {
     const target = wireTarget(http('http://[::1]:8080/a%20b?c=d', { method: 'PUT', body: 'é' }), null, RUN);
     expect(target).toMatchObject({ host: '::1', port: 8080, tls: false, good: [] });
     expect(text(target.requests[0])).toBe(
@@ -51,7 +51,7 @@ describe("serialised targets", () => {
     expect(text(own.requests[0])).not.toContain('Host: localhost');
   });
 
-  test("headers cannot inject other headers", () => {
+  test('headers cannot inject other headers', () => {
     const refused = expect.objectContaining({ code: 'bad-request' });
     expect(() => wireTarget(http('http://localhost/', { headers: { a: '1\r\nb: 2' } }), null, RUN)).toThrow(refused);
     expect(() => wireTarget(http('http://localhost/', { headers: { 'a b': '1' } }), null, RUN)).toThrow(refused);
@@ -63,7 +63,7 @@ describe("serialised targets", () => {
     expect(text(requests[0])).toContain('\r\nAccept: a/b\r\nAccept: c/d\r\n');
   });
 
-  test("a task target fails without a cluster", () => {
+  test('a task target fails without a cluster', () => {
     expect(() => wireTarget({ kind: 'sync', work: null }, null, RUN)).toThrow(
       expect.objectContaining({ code: 'no-cluster' }),
     );

@@ -22,7 +22,7 @@ async function serve(host: string, seen: string[], text = ''): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-test("calls a program on loopback, and sends the master its response or the error", async () => {
+test('calls a program on loopback, and sends the master its response or the error', async () => {
   const responses: string[] = [];
   const calls: string[] = [];
   const master = { base: `http://127.0.0.1:${await serve('127.0.0.1', responses)}`, secret: 'secret' };
@@ -43,7 +43,7 @@ test("calls a program on loopback, and sends the master its response or the erro
   ]);
 });
 
-test("aborts an endless response", async () => {
+test('aborts an endless response', async () => {
   const responses: string[] = [];
   const master = { base: `http://127.0.0.1:${await serve('127.0.0.1', responses)}`, secret: 'secret' };
   const endless = createServer((_, response) => {

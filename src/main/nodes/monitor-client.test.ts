@@ -53,7 +53,7 @@ afterEach(async () => {
 });
 
 describe('monitor client', () => {
-  test("sends its secret and forwards the lines it receives, however they are chunked", async () => {
+  test('sends its secret and forwards the lines it receives, however they are chunked', async () => {
     const stream = nextStream();
     client.open();
     const response = await stream;
@@ -65,7 +65,7 @@ describe('monitor client', () => {
     expect(client.connected).toBe(true);
   });
 
-  test("reports a lost stream and reconnects", async () => {
+  test('reports a lost stream and reconnects', async () => {
     let stream = nextStream();
     client.open();
     const first = await stream;
@@ -84,7 +84,7 @@ describe('monitor client', () => {
     ['another node', hello({ node: 'headnode' })],
     ['nonsense', 'nonsense\n'],
     ['an event before the hello', `nonsense\n${event('worker-1')}`],
-  ])("rejects %s as the start of a stream, and retries", async (_, text) => {
+  ])('rejects %s as the start of a stream, and retries', async (_, text) => {
     let stream = nextStream();
     client.open();
     const first = await stream;
@@ -95,7 +95,7 @@ describe('monitor client', () => {
     expect(heard).toEqual(['hello 1']);
   });
 
-  test("retries after an error status without reporting a stream", async () => {
+  test('retries after an error status without reporting a stream', async () => {
     let stream = nextStream();
     client.open();
     const first = await stream;
@@ -105,7 +105,7 @@ describe('monitor client', () => {
     expect(heard).toEqual([]);
   });
 
-  test("reports a disconnect once, and does not reconnect until it is opened", async () => {
+  test('reports a disconnect once, and does not reconnect until it is opened', async () => {
     let stream = nextStream();
     client.open();
     client.open();

@@ -55,7 +55,7 @@ afterEach(async () => {
 });
 
 describe('calculate', () => {
-  test("returns the result, worker and duration", async () => {
+  test('returns the result, worker and duration', async () => {
     json(200, { status: 'done', result: 20, assigned_to: 'worker-2' });
     vi.spyOn(performance, 'now').mockReturnValueOnce(1).mockReturnValueOnce(8);
     const request = await calculate('4 * (2 + 3)');
@@ -72,7 +72,7 @@ describe('calculate', () => {
     ]);
   });
 
-  test("a failed task is an error with its reason and its worker", async () => {
+  test('a failed task is an error with its reason and its worker', async () => {
     json(200, { status: 'failed', error: 'division by zero', result: null, assigned_to: 'worker-1' });
     expect(await calculate('1/0')).toMatchObject({
       outcome: 'error',
@@ -81,7 +81,7 @@ describe('calculate', () => {
     });
   });
 
-  test("a task that times out has an unknown outcome", async () => {
+  test('a task that times out has an unknown outcome', async () => {
     json(202, { status: 'pending', result: null, assigned_to: null });
     expect(await calculate('1')).toMatchObject({
       outcome: 'unknown',
@@ -89,7 +89,7 @@ describe('calculate', () => {
     });
   });
 
-  test("an error response keeps its code and message", async () => {
+  test('an error response keeps its code and message', async () => {
     json(400, new OrreryError('bad-expression', { reason: 'a number is missing' }).toBody());
     expect(await calculate('4 *')).toMatchObject({
       outcome: 'error',
@@ -108,12 +108,12 @@ describe('calculate', () => {
     ['was cut off', (request) => request.socket.destroy(), 'unknown', 'outcome-unknown'],
     ['is not from us', (_, response) => response.writeHead(502).end('<html>'), 'unknown', 'internal'],
     ['is no JSON', (_, response) => response.writeHead(200).end('nonsense'), 'unknown', 'internal'],
-  ])("a response that %s", async (_, reply, outcome, code) => {
+  ])('a response that %s', async (_, reply, outcome, code) => {
     answer = reply;
     expect(await calculate('1')).toMatchObject({ outcome, code });
   });
 
-  test("a refused connection is a definite error", async () => {
+  test('a refused connection is a definite error', async () => {
     base = 'http://127.0.0.1:1';
     expect(await calculate('1')).toMatchObject({ outcome: 'error', code: 'starting' });
   });
@@ -128,7 +128,7 @@ const textUnder = (key: string) => ({
 });
 
 describe('records', () => {
-  test("put: returns the replicas and a curl command", async () => {
+  test('put: returns the replicas and a curl command', async () => {
     json(201, { key: "it's", version: 4, replicas: ['datanode-1', 'datanode-3'] });
     const request = await panel['records.put'](textUnder("it's/ü"));
     expect(request).toMatchObject({
@@ -141,7 +141,7 @@ describe('records', () => {
     expect(request.curl).toContain(`-X PUT '${base}/records/it'\\''s%2F%C3%BC'`);
   });
 
-  test("put: sends binary data with its content type, only if the key is absent", async () => {
+  test('put: sends binary data with its content type, only if the key is absent', async () => {
     json(201, { key: 'k', version: 1, replicas: [] });
     const bytes = { key: 'k', value: 'aGVsbG8=', encoding: 'base64', contentType: 'image/png' } as const;
     const { curl } = await panel['records.put']({ ...bytes, ifVersion: 'absent' });
@@ -149,7 +149,7 @@ describe('records', () => {
     expect(curl).toContain('--data-binary @value');
   });
 
-  test("read: returns the bytes and metadata, or null for a missing record", async () => {
+  test('read: returns the bytes and metadata, or null for a missing record', async () => {
     const headers = { ETag: '"7"', 'Content-Type': 'a/b', 'Last-Modified': 'Thu, 26 Nov 2026 00:00:00 GMT' };
     answer = (_, response) => response.writeHead(200, headers).end(Buffer.from([0, 255]));
     expect(await panel['records.read']({ key: 'a' })).toEqual({
@@ -166,13 +166,13 @@ describe('records', () => {
     await expect(panel['records.read']({ key: 'a' })).rejects.toMatchObject({ code: 'views-lost' });
   });
 
-  test("versions: returns each version, or null for a missing record", async () => {
+  test('versions: returns each version, or null for a missing record', async () => {
     answer = (request, response) =>
       request.url === '/records/b' ? response.writeHead(404).end() : response.writeHead(200, { ETag: '"2"' }).end();
     expect(await panel['records.versions']({ keys: ['a', 'b', 'c'] })).toEqual([2, null, 2]);
   });
 
-  test("import: returns one result per record, and journals one request with the failure", async () => {
+  test('import: returns one result per record, and journals one request with the failure', async () => {
     const refused = { key: 'b', status: 503, error: 'Nobody knows.', code: 'outcome-unknown', definite: false };
     json(207, { results: [{ key: 'a', status: 201, version: 1, replicas: [] }, refused] });
     const records = [
@@ -185,7 +185,7 @@ describe('records', () => {
     expect(noted?.answer).toContain('Nobody knows');
   });
 
-  test("get: returns the value, version and replicas, or null for a missing record", async () => {
+  test('get: returns the value, version and replicas, or null for a missing record', async () => {
     answer = (_, response) =>
       response
         .writeHead(200, { ETag: '"7"', 'Content-Type': 'text/plain', 'X-Record-Replicas': 'datanode-1, datanode-2' })
@@ -209,7 +209,7 @@ describe('records', () => {
     });
   });
 
-  test.each(['..', '.', 'a/../b'])("accepts the record key %s", async (key) => {
+  test.each(['..', '.', 'a/../b'])('accepts the record key %s', async (key) => {
     answer = (_, response) => response.writeHead(200, { ETag: '"1"' }).end('dots');
     expect(await panel['records.get']({ key })).toMatchObject({ outcome: 'ok', answer: 'dots' });
     expect(seen.map(({ line }) => decodeURIComponent(line))).toEqual([`GET /records/${key}`]);
@@ -224,11 +224,11 @@ describe('records', () => {
     expect(seen).toMatchObject([{ line: 'DELETE /records/a', condition: 'if-match "3"' }]);
   });
 
-  test("rejects a key that is not valid Unicode", async () => {
+  test('rejects a key that is not valid Unicode', async () => {
     await expect(panel['records.put'](textUnder('\ud800'))).rejects.toMatchObject({ code: 'bad-key' });
   });
 
-  test("list: forwards the query, and rejects with the node’s error", async () => {
+  test('list: forwards the query, and rejects with the node’s error', async () => {
     json(200, { records: [], next: 'b' });
     expect(await panel['records.list']({ prefix: 'a b', contains: 'ü', after: 'k&', limit: 5, values: true })).toEqual({
       records: [],

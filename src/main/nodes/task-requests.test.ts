@@ -37,7 +37,7 @@ afterEach(async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-test("a search sends only the given filters", async () => {
+test('a search sends only the given filters', async () => {
   reply = { status: 200, body: [{ id: 'a' }] };
   const query = { search: '4 * (2', status: 'failed', after: null, limit: 50 } as const;
   expect(await handlers()['tasks.search'](query)).toEqual([{ id: 'a' }]);
@@ -48,13 +48,13 @@ test("a search sends only the given filters", async () => {
   ]);
 });
 
-test("an id is escaped as a single path segment", async () => {
+test('an id is escaped as a single path segment', async () => {
   reply = { status: 200, body: { task: 'a/b', status: 'done', attempts: 1, history: [] } };
   expect(await handlers()['tasks.attempts']({ id: 'a/b' })).toMatchObject({ status: 'done' });
   expect(seen[0]?.line).toBe('GET /tasks/a%2Fb/attempts');
 });
 
-test("submits a batch under the given id", async () => {
+test('submits a batch under the given id', async () => {
   reply = { status: 201, body: { batch: { id: 'o1', total: 2 }, ids: ['o1.1', 'o1.2'] } };
   const payloads = [{ fruit: 'pear' }, { fruit: 'fig' }];
   const batch = await handlers()['tasks.submit-batch']({ id: 'o1', name: null, kind: 'fruit', payloads });
@@ -66,7 +66,7 @@ test("submits a batch under the given id", async () => {
   });
 });
 
-test("a detector change sends the secret, and an error response keeps its code", async () => {
+test('a detector change sends the secret, and an error response keeps its code', async () => {
   reply = { status: 200, body: { thresholdRoute: 6 } };
   for (const monitor of ['headnode', 'master'] as const) {
     expect(await handlers()['detector.set']({ monitor, thresholdRoute: 6 })).toEqual({ thresholdRoute: 6 });
@@ -77,7 +77,7 @@ test("a detector change sends the secret, and an error response keeps its code",
   await expect(handlers()['tasks.attempts']({ id: 'q' })).rejects.toMatchObject({ code: 'not-found' });
 });
 
-test("a redrive and the batch list call the right routes", async () => {
+test('a redrive and the batch list call the right routes', async () => {
   reply = { status: 200, body: { count: 3 } };
   await handlers()['tasks.redrive']({ filter: { kind: 'echo' }, preview: true });
   await handlers()['tasks.batches']({ limit: 20 });

@@ -44,7 +44,7 @@ test.each([
   { headers: { 名前: 'x' } },
   { headers: { 'X-Name': 'a\r\nb' } },
   { body: '!', bodyEncoding: 'base64' as const },
-])("rejects %j as a bad request", (request) =>
+])('rejects %j as a bad request', (request) =>
   expect(() => send(request)).toThrow(expect.objectContaining({ code: 'bad-request' })),
 );
 

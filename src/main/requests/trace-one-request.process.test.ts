@@ -23,7 +23,7 @@ async function refusalOf(server: Server, signal = AbortSignal.timeout(WAIT_TIMEO
   );
 }
 
-test("a plain request to a TLS port fails with a hint to use the https:// URL", async () => {
+test('a plain request to a TLS port fails with a hint to use the https:// URL', async () => {
   expect(await refusalOf(https.createServer(SELF_SIGNED))).toContain(
     'pay:8443/cards speaks TLS; write https://pay:8443/cards',
   );

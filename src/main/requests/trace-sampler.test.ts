@@ -54,7 +54,7 @@ test('a quiet project is traced all the time', async () => {
   expect(passed).toEqual({ followedMs: 20_000, restMs: 0 });
 });
 
-test("a busy project is traced part of the time, and the duty cycle is reported", async () => {
+test('a busy project is traced part of the time, and the duty cycle is reported', async () => {
   expect(await follow(40_000, 8)).toBe(0.25);
   expect(passed).toEqual({ followedMs: 8_000, restMs: 18_000 });
 });

@@ -18,32 +18,36 @@ test('a caller that reconnects only once has not recovered', { tags: ['slow'], t
   expect([statesOf(report, 'pilot'), report.leftWorking]).toEqual([{ restarted: 'fine' }, true]);
 });
 
-test("a tap that dies is not reported as a weak spot of its container", { tags: ['slow'], timeout: RUN_LIMIT_MS }, async () => {
-  const ferry = await openWeakProject('ferry');
-  onTestFinished(() => ferry.close(), RUN_LIMIT_MS);
-  const project = new ProjectUnderTest(ferry.client, new AbortController().signal);
-  onTestFinished(() => project.close());
-  await waitUntilReady(project);
-  const { rows, observed } = await planRun(project, await observeNormalTraffic(project), []);
-  const connection = rows.find(({ from }) => from === 'pilot');
-  if (connection === undefined) throw new Error('the pilot made no call');
+test(
+  'a tap that dies is not reported as a weak spot of its container',
+  { tags: ['slow'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const ferry = await openWeakProject('ferry');
+    onTestFinished(() => ferry.close(), RUN_LIMIT_MS);
+    const project = new ProjectUnderTest(ferry.client, new AbortController().signal);
+    onTestFinished(() => project.close());
+    await waitUntilReady(project);
+    const { rows, observed } = await planRun(project, await observeNormalTraffic(project), []);
+    const connection = rows.find(({ from }) => from === 'pilot');
+    if (connection === undefined) throw new Error('the pilot made no call');
 
-  // The pilot's tap is the container that shares its network.
-  const pilot = (await docker('inspect', '--format', '{{.Id}}', `${ferry.name}-pilot-1`)).trim();
-  const running = (await docker('ps', '--quiet')).trim().split('\n');
-  for (const container of running) {
-    const network = await docker('inspect', '--format', '{{.HostConfig.NetworkMode}}', container).catch(() => '');
-    if (network.trim() === `container:${pilot}`) await docker('kill', container);
-  }
-  const cell = await runCheck({
-    client: ferry.client,
-    project,
-    connection,
-    fault: RESILIENCE_FAULTS.restarted,
-    reference: observed,
-    longPolls: new Set(),
-    inject: (spec) => project.inject(spec),
-    defersRecovery: false,
-  });
-  expect(cell).toMatchObject({ state: 'unclear', weaknesses: [], said: [{ text: 'resilience.note.unobserved' }] });
-});
+    // The pilot's tap is the container that shares its network.
+    const pilot = (await docker('inspect', '--format', '{{.Id}}', `${ferry.name}-pilot-1`)).trim();
+    const running = (await docker('ps', '--quiet')).trim().split('\n');
+    for (const container of running) {
+      const network = await docker('inspect', '--format', '{{.HostConfig.NetworkMode}}', container).catch(() => '');
+      if (network.trim() === `container:${pilot}`) await docker('kill', container);
+    }
+    const cell = await runCheck({
+      client: ferry.client,
+      project,
+      connection,
+      fault: RESILIENCE_FAULTS.restarted,
+      reference: observed,
+      longPolls: new Set(),
+      inject: (spec) => project.inject(spec),
+      defersRecovery: false,
+    });
+    expect(cell).toMatchObject({ state: 'unclear', weaknesses: [], said: [{ text: 'resilience.note.unobserved' }] });
+  },
+);

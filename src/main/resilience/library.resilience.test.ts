@@ -9,21 +9,25 @@ beforeAll(async () => {
 afterAll(() => library.close());
 
 const options = { tags: ['python-clients', 'postgres', 'redis', 'slow'], timeout: RUN_LIMIT_MS };
-test("finds every weak spot, reports none for the resilient caller, and leaves the project unchanged", options, async () => {
-  const before = await library.containers();
-  const broken = await library.report(
-    ['desk → books', 'catalogue → shelf', 'index → poems', 'reader → poems'],
-    ['hung', 'refused'],
-  );
-  expect(weakSpots(broken)).toEqual({
-    desk: ['health-check-lies', 'no-recovery', 'no-timeout'],
-    catalogue: ['cache-needed', 'no-timeout'],
-    index: ['retry-storm'],
-  });
-  expect(statesOf(broken, 'reader')).toEqual({ hung: 'fine', refused: 'broken' });
-  const restarted = await library.report(['index → poems', 'reader → poems'], ['restarted']);
-  expect(weakSpots(restarted)).toEqual({ index: ['no-recovery'] });
-  expect(statesOf(restarted, 'reader')).toEqual({ restarted: 'fine' });
-  expect([broken.leftWorking, restarted.leftWorking]).toEqual([true, true]);
-  expect(await library.containers()).toBe(before);
-});
+test(
+  'finds every weak spot, reports none for the resilient caller, and leaves the project unchanged',
+  options,
+  async () => {
+    const before = await library.containers();
+    const broken = await library.report(
+      ['desk → books', 'catalogue → shelf', 'index → poems', 'reader → poems'],
+      ['hung', 'refused'],
+    );
+    expect(weakSpots(broken)).toEqual({
+      desk: ['health-check-lies', 'no-recovery', 'no-timeout'],
+      catalogue: ['cache-needed', 'no-timeout'],
+      index: ['retry-storm'],
+    });
+    expect(statesOf(broken, 'reader')).toEqual({ hung: 'fine', refused: 'broken' });
+    const restarted = await library.report(['index → poems', 'reader → poems'], ['restarted']);
+    expect(weakSpots(restarted)).toEqual({ index: ['no-recovery'] });
+    expect(statesOf(restarted, 'reader')).toEqual({ restarted: 'fine' });
+    expect([broken.leftWorking, restarted.leftWorking]).toEqual([true, true]);
+    expect(await library.containers()).toBe(before);
+  },
+);

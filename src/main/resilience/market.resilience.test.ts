@@ -9,7 +9,7 @@ beforeAll(async () => {
 afterAll(() => market.close());
 
 test(
-  "finds a caller whose timeout is too short, and one that exits when its callee fails",
+  'finds a caller whose timeout is too short, and one that exits when its callee fails',
   { timeout: RUN_LIMIT_MS },
   async () => {
     expect(weakSpots(await market.report(['stall → prices', 'auditor → prices'], ['slow', 'refused']))).toEqual({

@@ -5,7 +5,7 @@ import { reportJson } from '#core/resilience/report-json.ts';
 import { openWeakProject, RUN_LIMIT_MS } from './weak-project.testing.ts';
 
 test(
-  "a run that cannot restore the project reports that and fails",
+  'a run that cannot restore the project reports that and fails',
   { tags: ['slow'], timeout: RUN_LIMIT_MS },
   async () => {
     const mill = await openWeakProject('mill');

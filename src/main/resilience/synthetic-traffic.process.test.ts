@@ -42,7 +42,7 @@ test('a curl command arrives with its host name, credentials and bytes, and a ne
   expect(second.headers['traceparent']).not.toBe(first.headers['traceparent']);
 });
 
-test("secrets are redacted from the label of a request and from its redirect location", async () => {
+test('secrets are redacted from the label of a request and from its redirect location', async () => {
   const { server, start, nodes, signal } = await openProject();
   server.on('request', (_, response) => response.writeHead(303, { location: '/login;id=s3cret?next=s3cret' }).end());
   const { requests } = await start('http://ada:s3cret@web:80/reset/s3cret?token=s3cret#s3cret');
@@ -58,14 +58,14 @@ test("secrets are redacted from the label of a request and from its redirect loc
   });
 });
 
-test("HTTPS to a plain HTTP port fails with a hint to use http://", async () => {
+test('HTTPS to a plain HTTP port fails with a hint to use http://', async () => {
   const { start, nodes, signal } = await openProject();
   const request = (await start('https://web:80/')).requests[0] ?? expect.unreachable();
   await request.send(nodes, signal);
   expect(request.evidenceSince(0)).toMatchObject({ responses: [], error: 'the port does not use TLS; write http://' });
 });
 
-test("a port outside the project is skipped in a HAR file, and rejected in a curl command", async () => {
+test('a port outside the project is skipped in a HAR file, and rejected in a curl command', async () => {
   const [{ port, start }, other] = [await openProject(), await openProject()];
   const har = (urls: string[]) => {
     const entries = urls.map((url) => ({ request: { method: 'GET', url } }));

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-project.testing.ts';
 
 test(
-  "a cached DNS name and a reconnecting stream survive a restart; datagrams to the old address do not",
+  'a cached DNS name and a reconnecting stream survive a restart; datagrams to the old address do not',
   { tags: ['slow'], timeout: RUN_LIMIT_MS },
   async () => {
     const tower = await openWeakProject('tower');

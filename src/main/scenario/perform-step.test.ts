@@ -51,14 +51,14 @@ async function isTrueOf(until: Condition, snapshot: object): Promise<boolean> {
   );
 }
 
-test("a condition of 0 ready workers holds only if no worker is ready", async () => {
+test('a condition of 0 ready workers holds only if no worker is ready', async () => {
   const nodes = [ready('worker-1', 'worker')];
   expect(await isTrueOf({ kind: 'workers', count: 0 }, { nodes })).toBe(false);
   expect(await isTrueOf({ kind: 'workers', count: 0 }, { nodes: [WORKER] })).toBe(true);
   expect(await isTrueOf({ kind: 'workers', count: 1 }, { nodes })).toBe(true);
 });
 
-test("a replica on an exited datanode counts as missing, even before the headnode notices", async () => {
+test('a replica on an exited datanode counts as missing, even before the headnode notices', async () => {
   const store = { ...EMPTY_STORE, status: { mode: 'linearizable', state: 'serving', waitingFor: [] } };
   const views = [{ shard: 0, epoch: 1, primary: 'datanode-1', members: ['datanode-1', 'datanode-2'] }];
   const [first, second] = [ready('datanode-1', 'datanode'), ready('datanode-2', 'datanode')];

@@ -36,7 +36,7 @@ afterAll(async () => {
 });
 
 test(
-  "a fault on one connection affects its callers, and the project is shut down afterwards",
+  'a fault on one connection affects its callers, and the project is shut down afterwards',
   { tags: ['quick'] },
   async () => {
     const file = path.join(folder, 'slow-store.yaml');
@@ -57,7 +57,7 @@ test(
   },
 );
 
-test("a load test is recorded with its thresholds and faults, and ends when its project closes", async () => {
+test('a load test is recorded with its thresholds and faults, and ends when its project closes', async () => {
   await client.call('projects.open', { path: folder });
   const { nodes, cluster } = await client.call('cluster.picture', undefined);
   const web = nodes.find(({ service }) => service?.service === 'web')?.service;

@@ -56,7 +56,7 @@ async function run(
 
 const PAUSE = (time: string): string => `steps: [{ fault: { kind: pause, nodes: worker-1, for: ${time} } }]`;
 
-test("a fault in the last step runs to its end, and a correct store passes", { tags: ['slow'] }, async () => {
+test('a fault in the last step runs to its end, and a correct store passes', { tags: ['slow'] }, async () => {
   const result = await run((set) => `${PAUSE('1s')}\nexpect: { settle: 200ms, guarantees: [${set('a')}] }`, 'never');
   expect(result).toMatchObject({ verdict: 'pass', coverage: { faults: 1, faultsConfirmed: 1 } });
   expect(result.timeline).toContainEqual(

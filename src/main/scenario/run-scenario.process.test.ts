@@ -76,7 +76,7 @@ async function run(yaml: string): Promise<{ result: ScenarioResult; said: string
 const verdicts = ({ judged }: ScenarioResult) =>
   judged.map(({ verdict, expected }) => `${verdict}: ${describeExpected(expected)}`);
 
-test("opens the system, applies load, runs the steps in order and evaluates the expectations", async () => {
+test('opens the system, applies load, runs the steps in order and evaluates the expectations', async () => {
   const { result, said } = await run(`
 name: A worker dies and comes back
 open: { workers: 2, datanodes: 2 }
@@ -107,7 +107,7 @@ expect: { errors: under 5%, detection: under 2m }`);
   expect(result.load?.summary?.offered).toBe(result.load?.summary?.sent);
 });
 
-test("a step that cannot be executed fails the scenario and stops its load", async () => {
+test('a step that cannot be executed fails the scenario and stops its load', async () => {
   const { result } = await run(`
 name: Nobody is there
 open: { workers: 1, datanodes: 1 }
@@ -119,7 +119,7 @@ steps:
   expect(result.load?.state).toBe('stopped');
 });
 
-test("a wait that times out is a failed expectation", async () => {
+test('a wait that times out is a failed expectation', async () => {
   const { result } = await run(`
 name: Patience
 open: { workers: 1, datanodes: 1 }
@@ -127,7 +127,7 @@ steps: [{ wait: 4 workers are ready, within: 100ms }]`);
   expect(result.judged).toMatchObject([{ verdict: 'fail', reason: { text: 'not within 100ms' } }]);
 });
 
-test("a guarantee violation is reported immediately and ends the scenario", async () => {
+test('a guarantee violation is reported immediately and ends the scenario', async () => {
   const lossy = forgetfulServer();
   const address = await lossy.listen();
   const { result, said } = await run(`

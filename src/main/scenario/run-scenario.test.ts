@@ -29,7 +29,7 @@ function panelWith(events: readonly JournalEvent[], other: Record<string, () => 
 const NO_HOST = `${'x'.repeat(64)}.invalid`;
 const unheard = { folder: import.meta.dirname, signal: new AbortController().signal, onTimelineEntry: () => undefined };
 
-test("keeps running until every expected violation has occurred", async () => {
+test('keeps running until every expected violation has occurred', async () => {
   const values = new Map<string, string>();
   let isLateUp = false;
   // A faulty store: acknowledges every write, but keeps only the first value of each key.
@@ -78,7 +78,7 @@ expect:
   expect(result.verdict).toBe('pass');
 });
 
-test("does not start the load until the project responds", async () => {
+test('does not start the load until the project responds', async () => {
   let asked = 0;
   const server = http.createServer((_, response) => {
     asked += 1;
@@ -102,7 +102,7 @@ test("does not start the load until the project responds", async () => {
   expect(askedBefore).toBe(3);
 });
 
-test("finds a failure detection even if thousands of events follow it", async () => {
+test('finds a failure detection even if thousands of events follow it', async () => {
   const laterMs = Date.now() + 60_000;
   const suspected = { type: 'monitor-event', event: { type: 'member-suspect', node: 'worker-1' } } as JournalBody;
   const events = Array.from({ length: 2_500 }, (_, index): JournalEvent => {
@@ -117,7 +117,7 @@ test("finds a failure detection even if thousands of events follow it", async ()
   expect(judged.at(-1)).toMatchObject({ expected: { figure: 'detection' }, found: { value: expect.any(Number) } });
 });
 
-test("a system that cannot be closed fails the scenario, and the earlier results are kept", async () => {
+test('a system that cannot be closed fails the scenario, and the earlier results are kept', async () => {
   let phase = 'none';
   const client = panelWith([], {
     'cluster.picture': () => ({ ...EMPTY_SNAPSHOT, phase }),
@@ -139,7 +139,7 @@ test("a system that cannot be closed fails the scenario, and the earlier results
 test.each([
   ['open: { workers: 1 }', `http://${NO_HOST}:46051`],
   ['open: { project: nowhere }', `http://${NO_HOST}:8000/`],
-])("%s: sends no request to a remote host unless it is allowed", async (open, target) => {
+])('%s: sends no request to a remote host unless it is allowed', async (open, target) => {
   const opened: string[] = [];
   const note = (what: string) => () => {
     opened.push(what);

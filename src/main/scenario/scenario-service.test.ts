@@ -27,7 +27,7 @@ async function run(place: string | null) {
   throw new Error('it never ended');
 }
 
-test("a relative project path resolves against the folder of the scenario file", async () => {
+test('a relative project path resolves against the folder of the scenario file', async () => {
   const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-keeper-'));
   onTestFinished(() => rmSync(home, { recursive: true }));
   mkdirSync(path.join(home, 'shop'));
@@ -36,13 +36,13 @@ test("a relative project path resolves against the folder of the scenario file",
   expect(result?.verdict).toBe('pass');
 });
 
-test("a relative project path is rejected if the location of the scenario file is unknown", async () => {
+test('a relative project path is rejected if the location of the scenario file is unknown', async () => {
   const { opened, result } = await run(null);
   expect(opened).toEqual([]);
   expect(result?.judged).toMatchObject([{ reason: { text: expect.stringContaining('the full path is needed') } }]);
 });
 
-test("a recorded scenario has one step per kill, whether it was a fault or a node command", async () => {
+test('a recorded scenario has one step per kill, whether it was a fault or a node command', async () => {
   const bench = new PanelBench();
   onTestFinished(() => bench.close());
   const panel = await bench.running();
@@ -55,7 +55,7 @@ test("a recorded scenario has one step per kill, whether it was a fault or a nod
   ]);
 });
 
-test("a recorded scenario includes early actions even if thousands of events follow them", async () => {
+test('a recorded scenario includes early actions even if thousands of events follow them', async () => {
   const nodes = [{ node: 'worker-1', role: 'worker', state: 'ready' }];
   const bodies = [
     { type: 'cluster-starting' },
@@ -76,7 +76,7 @@ test("a recorded scenario includes early actions even if thousands of events fol
   expect(steps.map(({ action }) => action)).toEqual([{ kind: 'kill', nodes: ['worker-1'] }]);
 });
 
-test("the running system is closed only with consent, and never for a rejected scenario", async () => {
+test('the running system is closed only with consent, and never for a rejected scenario', async () => {
   const bench = new PanelBench();
   onTestFinished(() => bench.close());
   const { handlers } = await bench.running();
@@ -99,7 +99,7 @@ test("the running system is closed only with consent, and never for a rejected s
     }
 });
 
-test("a user scenario is saved, listed and removed, even if its YAML is incomplete", async () => {
+test('a user scenario is saved, listed and removed, even if its YAML is incomplete', async () => {
   const bench = new PanelBench();
   onTestFinished(() => bench.close());
   const { handlers } = await bench.open();

@@ -36,7 +36,7 @@ describe('Redis Sentinel', { tags: ['redis', 'docker'] }, () => {
   beforeAll(() => project.start('redis-sentinel'));
   afterAll(() => project.remove());
 
-  test("the count of lost writes in the lesson matches what redis-cli finds", async () => {
+  test('the count of lost writes in the lesson matches what redis-cli finds', async () => {
     const lesson = path.resolve(import.meta.dirname, '../../../examples/scenarios/redis-lost-writes.yaml');
     const result = await run(project, readFileSync(lesson, 'utf8'));
     expect(unpassed(result)).toEqual([]);

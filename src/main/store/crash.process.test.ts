@@ -33,7 +33,7 @@ beforeEach(() => {
 });
 afterEach(() => child.kill('SIGKILL'));
 
-test("flushed events survive kill -9 without gaps, and the lock is released", async () => {
+test('flushed events survive kill -9 without gaps, and the lock is released', async () => {
   const lines = await runUntil((line) => Number(line) > 300);
   const written = Math.max(...lines.map(Number).filter((seq) => !Number.isNaN(seq)));
   const unlock = takePanelLock(lock, process.pid);
@@ -49,7 +49,7 @@ test("flushed events survive kill -9 without gaps, and the lock is released", as
   unlock();
 });
 
-test("taking a lock that another process holds fails with the PID of that process", async () => {
+test('taking a lock that another process holds fails with the PID of that process', async () => {
   let refused: unknown;
   await runUntil(() => {
     try {

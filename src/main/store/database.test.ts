@@ -31,7 +31,7 @@ function makeOldDatabase(): string {
   return file;
 }
 
-test("migrates a database of the first release, and keeps a private backup beside it", () => {
+test('migrates a database of the first release, and keeps a private backup beside it', () => {
   const file = makeOldDatabase();
   const { db } = openDatabase(file, 0);
   const [event] = journalTable(db).ofType({ type: 'external-steps', afterSeq: 0, limit: 9 });

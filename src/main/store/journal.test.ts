@@ -44,7 +44,7 @@ afterEach(async () => {
 });
 
 describe('journal', () => {
-  test("resumes after an unclean shutdown", async () => {
+  test('resumes after an unclean shutdown', async () => {
     const first = await open();
     first.journal.record(starting('r1'));
     first.journal.record({ type: 'node-wanted', node: 'worker-1', role: 'worker', by: 'user' });
@@ -57,7 +57,7 @@ describe('journal', () => {
     expect(second.journal.record(removed('worker-1')).seq).toBe(3);
   });
 
-  test("pages through the events of one type in the latest run, in order", async () => {
+  test('pages through the events of one type in the latest run, in order', async () => {
     const { journal } = await open();
     const steps = (dropped: number): JournalBody => ({ type: 'external-steps', steps: [], dropped });
     journal.record(starting('r1'));
@@ -71,7 +71,7 @@ describe('journal', () => {
     expect(dropped).toEqual(Array.from({ length: 502 }, (_, at) => at + 1));
   });
 
-  test("has a snapshot equal to the reduction of the stored events", async () => {
+  test('has a snapshot equal to the reduction of the stored events', async () => {
     const { journal } = await open();
     for (let index = 0; index < 1_200; index++)
       journal.record({ type: 'node-wanted', node: `worker-${index}`, role: 'worker', by: 'user' });
@@ -81,7 +81,7 @@ describe('journal', () => {
     expect(reduceAll(all)).toEqual(journal.snapshot());
   });
 
-  test("restores the same state from a stored snapshot after reopening", async () => {
+  test('restores the same state from a stored snapshot after reopening', async () => {
     const first = await open();
     first.journal.record(starting('r1'));
     for (let index = 0; index < 700; index++)
@@ -94,7 +94,7 @@ describe('journal', () => {
     expect(second.journal.snapshot()).toEqual(before);
   });
 
-  test("has a strictly increasing clock across restarts, even if the wall clock is set back", async () => {
+  test('has a strictly increasing clock across restarts, even if the wall clock is set back', async () => {
     const first = await open(() => 2_000_000);
     const stamps = [first.journal.record(starting('r1')).hlc, first.journal.record(removed('x')).hlc];
     await first.journal.flush();
@@ -105,7 +105,7 @@ describe('journal', () => {
     expect(new Set(stamps).size).toBe(4);
   });
 
-  test("orders an event after the message that caused it, but ignores a clock that is far ahead", async () => {
+  test('orders an event after the message that caused it, but ignores a clock that is far ahead', async () => {
     const { journal } = await open(() => 1_000);
     const heard = `${(1_200).toString(16).padStart(12, '0')}0005@master`;
     const after = journal.record(removed('x'), heard).hlc;
@@ -114,7 +114,7 @@ describe('journal', () => {
     expect(journal.record(removed('x'), far).hlc < far).toBe(true);
   });
 
-  test("streams from the start of the latest non-adopted run, then continues with live events", async () => {
+  test('streams from the start of the latest non-adopted run, then continues with live events', async () => {
     const { journal } = await open();
     journal.record(starting('r1'));
     journal.record(starting('r2'));
@@ -139,7 +139,7 @@ describe('journal', () => {
     expect(older.map((event) => event.seq)).toEqual([7, 6, 5, 4, 3, 2, 1]);
   });
 
-  test("moves a corrupt database aside, creates a new one and records the problem", async () => {
+  test('moves a corrupt database aside, creates a new one and records the problem', async () => {
     writeFileSync(file, 'this is no database at all, and long enough to be looked at '.repeat(20));
     const { journal } = await open();
     const bodies = (await journal.page(null, 10)).map((event) => event.body.type);
@@ -148,12 +148,12 @@ describe('journal', () => {
     expect(readFileSync(path.join(path.dirname(file), aside ?? ''), 'utf8')).toMatch(/^this is no database/);
   });
 
-  test("fails with journal-failed if its folder is not writable", async () => {
+  test('fails with journal-failed if its folder is not writable', async () => {
     const nowhere = path.join(path.dirname(file), 'absent', 'journal.sqlite');
     await expect(openStore({ file: nowhere, nowMs: 0 })).rejects.toMatchObject({ code: 'journal-failed' });
   });
 
-  test("persists settings, deletes one on null, and rejects an invalid value with journal-failed", async () => {
+  test('persists settings, deletes one on null, and rejects an invalid value with journal-failed', async () => {
     const first = await openStore({ file, nowMs: 0 });
     await first.request('settings', 'write', { name: 'theme', value: { dark: true } });
     await first.request('settings', 'write', { name: 'gone', value: 1 });
@@ -167,7 +167,7 @@ describe('journal', () => {
   });
 });
 
-test("reports a write failure in the snapshot, keeps streaming, and stores the events later", async () => {
+test('reports a write failure in the snapshot, keeps streaming, and stores the events later', async () => {
   const { store } = await open();
   let full = true;
   const failing: Store = {
@@ -192,7 +192,7 @@ test("reports a write failure in the snapshot, keeps streaming, and stores the e
   await journal.close();
 });
 
-test("resumes from the stored events if it was closed during a write failure", async () => {
+test('resumes from the stored events if it was closed during a write failure', async () => {
   const { store } = await open();
   const failing: Store = {
     ...store,
@@ -216,7 +216,7 @@ test("resumes from the stored events if it was closed during a write failure", a
   expect((await open()).journal.snapshot()).toEqual(next.journal.snapshot());
 });
 
-test("trims history to a maximum number of runs and events", () => {
+test('trims history to a maximum number of runs and events', () => {
   const { db } = openDatabase(file, 0);
   const table = journalTable(db);
   const bodies = ['r1', 'r2', 'r3'].flatMap((run) => [starting(run), removed('a'), starting(run, true), removed('b')]);
@@ -229,7 +229,7 @@ test("trims history to a maximum number of runs and events", () => {
   db.close();
 });
 
-test("rejects a database of a later release with its path and version, and leaves it unchanged", () => {
+test('rejects a database of a later release with its path and version, and leaves it unchanged', () => {
   const { db } = openDatabase(file, 0);
   db.pragma('user_version = 99');
   db.close();
@@ -247,7 +247,7 @@ test("rejects a database of a later release with its path and version, and leave
 describe('writer', () => {
   const event = (seq: number): JournalEvent => ({ seq, hlc: '', atMs: 0, body: { type: 'engine-back' } });
 
-  test("writes immediately when idle, and batches events that arrive during a write", async () => {
+  test('writes immediately when idle, and batches events that arrive during a write', async () => {
     const batches: number[][] = [];
     let release = (): void => undefined;
     const writer = new JournalWriter({
@@ -270,7 +270,7 @@ describe('writer', () => {
     expect(batches).toEqual([[1], [2, 3]]);
   });
 
-  test("buffers events after a failed write, reports the failure once, and writes them later in order", async () => {
+  test('buffers events after a failed write, reports the failure once, and writes them later in order', async () => {
     const said: string[] = [];
     const stored: number[] = [];
     let full = true;
@@ -300,7 +300,7 @@ describe('writer', () => {
   });
 });
 
-test("a database with corruption after its first page is also moved aside", async () => {
+test('a database with corruption after its first page is also moved aside', async () => {
   const first = await open();
   first.journal.record(starting('r1'));
   for (let n = 0; n < 2_000; n += 1) first.journal.record(removed(`worker-${n}`));

@@ -36,7 +36,7 @@ const query = (spanMs: number, toMs = NOW_MS) => ({
   group: null,
 });
 
-test("rows for the same window are summed, at every resolution", () => {
+test('rows for the same window are summed, at every resolution', () => {
   const table = latencyTable(db);
   table.add([row(NOW_MS - 10_000, 4, 98)]);
   table.add([row(NOW_MS - 10_000, 400, 2)]);
@@ -48,7 +48,7 @@ test("rows for the same window are summed, at every resolution", () => {
   }
 });
 
-test("old rows are trimmed from the fine resolutions and kept in the coarse ones", () => {
+test('old rows are trimmed from the fine resolutions and kept in the coarse ones', () => {
   const table = latencyTable(db);
   table.add([row(NOW_MS - 2 * HOUR_MS, 5), row(NOW_MS - 48 * HOUR_MS, 5)]);
   table.trim(NOW_MS);
@@ -61,7 +61,7 @@ test("old rows are trimmed from the fine resolutions and kept in the coarse ones
   expect(table.read(query(7 * 24 * HOUR_MS)).points).toHaveLength(2);
 });
 
-test("a query falls back to a coarser resolution where the fine rows were pruned", () => {
+test('a query falls back to a coarser resolution where the fine rows were pruned', () => {
   const table = latencyTable(db);
   const minutesAgo = (minutes: number) => NOW_MS - minutes * 60_000;
   table.add([25, 10, 1].map((minutes) => row(minutesAgo(minutes), 5)));
@@ -72,6 +72,6 @@ test("a query falls back to a coarser resolution where the fine rows were pruned
   expect(table.read(query(4 * 60_000))).toMatchObject({ stepMs: 2_000, points: [{ count: 1 }] });
 });
 
-test("a range without measurements is empty", () => {
+test('a range without measurements is empty', () => {
   expect(latencyTable(db).read(query(60_000))).toMatchObject({ points: [], groups: [] });
 });

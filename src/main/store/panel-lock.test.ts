@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { takePanelLock } from './panel-lock.ts';
 
-test("an unwritable lock file fails with home-unwritable", () => {
+test('an unwritable lock file fails with home-unwritable', () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'orrery-lock-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   // Put a folder at the file's path, so that even root cannot write the file.

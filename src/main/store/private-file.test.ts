@@ -24,7 +24,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const modeOf = (file: string): number => statSync(file).mode & 0o777;
 
-test("rewriting a world-readable file makes it private", () => {
+test('rewriting a world-readable file makes it private', () => {
   const file = path.join(folder, '.env');
   writeFileSync(file, 'an older and longer text', { mode: 0o644 });
   writePrivateFile(file, 'secret');
@@ -32,14 +32,14 @@ test("rewriting a world-readable file makes it private", () => {
 });
 
 // Only administrators can create file links on Windows.
-test.skipIf(isWindows())("a secret is never written through a symlink, even a dangling one", () => {
+test.skipIf(isWindows())('a secret is never written through a symlink, even a dangling one', () => {
   const [file, elsewhere] = [path.join(folder, '.env'), path.join(folder, 'elsewhere')];
   symlinkSync(elsewhere, file);
   writePrivateFile(file, 'secret');
   expect([readFileSync(file, 'utf8'), existsSync(elsewhere)]).toEqual(['secret', false]);
 });
 
-test("an existing journal and its SQLite side files are made private", () => {
+test('an existing journal and its SQLite side files are made private', () => {
   const file = path.join(folder, 'journal.sqlite');
   openDatabase(file, 0).db.close();
   chmodSync(file, 0o644);

@@ -21,7 +21,7 @@ const opened = (run: string, name = 'shop'): LockedProject => ({
   engine: { name: 'docker', title: 'Docker' },
 });
 
-test("a run is rejected until the faults of all other processes have ended", () => {
+test('a run is rejected until the faults of all other processes have ended', () => {
   for (const release of [lockForFaults(opened('window')), lockForFaults(opened('scenario'))]) {
     expect(() => lockForRun(opened('command'))).toThrow('A fault that another Orrery injected into shop');
     release();

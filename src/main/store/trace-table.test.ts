@@ -44,7 +44,7 @@ const part = (n: number, more: Partial<TracePart> = {}): TracePart => ({
 });
 const all: TraceQuery = { fromMs: 0, toMs: 1e12, by: 'node', group: null, failedOnly: false, limit: 3 };
 
-test("lists the slowest traces first, filtered by time range, node or failure", () => {
+test('lists the slowest traces first, filtered by time range, node or failure', () => {
   const table = traceTable(db);
   table.add([1, 5, 2, 4, 3].map((n) => part(n)));
   table.add([part(6, { outcome: 'error', because: 'error' })]);
@@ -55,14 +55,14 @@ test("lists the slowest traces first, filtered by time range, node or failure", 
   expect(took({ failedOnly: true })).toEqual([6]);
 });
 
-test("a trace combines the parts from all nodes, and a duplicate part replaces the earlier one", () => {
+test('a trace combines the parts from all nodes, and a duplicate part replaces the earlier one', () => {
   const table = traceTable(db);
   table.add([part(7), part(7, { part: '2'.padStart(16, '0'), atMs: 900, subject: 'client' }), part(7)]);
   expect(table.read(part(7).trace).map(({ subject }) => subject)).toEqual(['client', 'task 7']);
   expect(table.read('0'.repeat(32))).toEqual([]);
 });
 
-test("trimming drops randomly sampled traces first, then the oldest", () => {
+test('trimming drops randomly sampled traces first, then the oldest', () => {
   const table = traceTable(db);
   table.add(Array.from({ length: 20_001 }, (_, n) => part(n, n >= 19_500 ? { because: 'chance' } : {})));
   table.trim();

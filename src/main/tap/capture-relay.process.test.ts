@@ -23,58 +23,58 @@ async function served(server: Server): Promise<CaptureRelay> {
   return overhear((server.address() as AddressInfo).port);
 }
 
+test('Redis: single and pipelined commands, errors, and blocking commands', { tags: ['redis'] }, async () => {
+  const port = await freePort();
+  const redis = spawn('redis-server', ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '']);
+  onTestFinished(() => void redis.kill());
+  for await (const line of redis.stdout) if (`${line}`.includes('Ready to accept')) break;
+  redis.stdout.resume();
+  const overheard = await overhear(port);
+  const socket = connect(overheard.port, '127.0.0.1').setEncoding('latin1');
+  onTestFinished(() => void socket.destroy());
+  const ask = async (commands: readonly string[], end: string) => {
+    const words = commands.map((command) => command.split(' '));
+    const texts = words.map(
+      (one) => `*${one.length}\r\n${one.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
+    );
+    socket.write(texts.join(''));
+    for (let response = ''; !response.endsWith(end);) response += String(await once(socket, 'data'));
+    return overheard.take();
+  };
+  const none = { protocol: 'redis', requests: 0, failed: 0, timed: 0 };
+  expect(await ask(['HELLO 3', 'CLIENT WHAT EVER'], 'HELP.\r\n')).toEqual([none]);
+  expect(await ask(['SET a b'], 'OK\r\n')).toEqual([{ ...none, requests: 1, timed: 1 }]);
+  expect(await ask(['INCR a', 'SET n 1', 'INCR a', 'INCR n'], ':2\r\n')).toEqual([
+    { ...none, requests: 4, failed: 2, timed: 4 },
+  ]);
+  expect(await ask(['BLPOP nothing 0.01'], '_\r\n')).toEqual([{ ...none, requests: 1 }]);
+});
+
 test(
-  "Redis: single and pipelined commands, errors, and blocking commands",
-  { tags: ['redis'] },
+  'PostgreSQL: login, simple and extended queries, errors, and large responses',
+  { tags: ['postgres'] },
   async () => {
-    const port = await freePort();
-    const redis = spawn('redis-server', ['--port', `${port}`, '--bind', '127.0.0.1', '--save', '']);
-    onTestFinished(() => void redis.kill());
-    for await (const line of redis.stdout) if (`${line}`.includes('Ready to accept')) break;
-    redis.stdout.resume();
-    const overheard = await overhear(port);
-    const socket = connect(overheard.port, '127.0.0.1').setEncoding('latin1');
-    onTestFinished(() => void socket.destroy());
-    const ask = async (commands: readonly string[], end: string) => {
-      const words = commands.map((command) => command.split(' '));
-      const texts = words.map(
-        (one) => `*${one.length}\r\n${one.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`,
-      );
-      socket.write(texts.join(''));
-      for (let response = ''; !response.endsWith(end);) response += String(await once(socket, 'data'));
+    const postgres = await TestPostgres.create();
+    onTestFinished(() => postgres.remove());
+    await postgres.start();
+    const overheard = await overhear(postgres.port);
+    const client = new Client({ connectionString: postgres.url.replace(`${postgres.port}`, `${overheard.port}`) });
+    const ask = async (times: number, text: string, values?: unknown[]) => {
+      for (let count = 0; count < times; count += 1) await client.query(text, values).catch(() => undefined);
       return overheard.take();
     };
-    const none = { protocol: 'redis', requests: 0, failed: 0, timed: 0 };
-    expect(await ask(['HELLO 3', 'CLIENT WHAT EVER'], 'HELP.\r\n')).toEqual([none]);
-    expect(await ask(['SET a b'], 'OK\r\n')).toEqual([{ ...none, requests: 1, timed: 1 }]);
-    expect(await ask(['INCR a', 'SET n 1', 'INCR a', 'INCR n'], ':2\r\n')).toEqual([
-      { ...none, requests: 4, failed: 2, timed: 4 },
-    ]);
-    expect(await ask(['BLPOP nothing 0.01'], '_\r\n')).toEqual([{ ...none, requests: 1 }]);
+    const none = { protocol: 'postgres', requests: 0, failed: 0, timed: 0 };
+    await client.connect();
+    expect(overheard.take()).toEqual([none]);
+    expect(await ask(1, 'CREATE TABLE a (id int PRIMARY KEY)')).toEqual([{ ...none, requests: 1, timed: 1 }]);
+    expect(await ask(3, 'INSERT INTO a VALUES ($1)', [1])).toEqual([{ ...none, requests: 3, failed: 2, timed: 3 }]);
+    expect(await ask(4, "SELECT repeat('E 12 3 Z', 50000)")).toEqual([{ ...none, requests: 4, timed: 4 }]);
+    await client.end();
+    expect(overheard.take()).toEqual([none]);
   },
 );
 
-test("PostgreSQL: login, simple and extended queries, errors, and large responses", { tags: ['postgres'] }, async () => {
-  const postgres = await TestPostgres.create();
-  onTestFinished(() => postgres.remove());
-  await postgres.start();
-  const overheard = await overhear(postgres.port);
-  const client = new Client({ connectionString: postgres.url.replace(`${postgres.port}`, `${overheard.port}`) });
-  const ask = async (times: number, text: string, values?: unknown[]) => {
-    for (let count = 0; count < times; count += 1) await client.query(text, values).catch(() => undefined);
-    return overheard.take();
-  };
-  const none = { protocol: 'postgres', requests: 0, failed: 0, timed: 0 };
-  await client.connect();
-  expect(overheard.take()).toEqual([none]);
-  expect(await ask(1, 'CREATE TABLE a (id int PRIMARY KEY)')).toEqual([{ ...none, requests: 1, timed: 1 }]);
-  expect(await ask(3, 'INSERT INTO a VALUES ($1)', [1])).toEqual([{ ...none, requests: 3, failed: 2, timed: 3 }]);
-  expect(await ask(4, "SELECT repeat('E 12 3 Z', 50000)")).toEqual([{ ...none, requests: 4, timed: 4 }]);
-  await client.end();
-  expect(overheard.take()).toEqual([none]);
-});
-
-test("gRPC: a call fails if its trailers report a server error", async () => {
+test('gRPC: a call fails if its trailers report a server error', async () => {
   const server = http2.createServer();
   server.on('stream', (stream, headers) => {
     const status = String(headers[':path']).slice(1);
@@ -94,7 +94,7 @@ test("gRPC: a call fails if its trailers report a server error", async () => {
   expect(overheard.take()).toEqual([{ protocol: 'http2', requests: 12, failed: 6, timed: 12 }]);
 });
 
-test.each(['TLSv1.2', 'TLSv1.3'] as const)("%s: requests on keep-alive and on new connections", async (maxVersion) => {
+test.each(['TLSv1.2', 'TLSv1.3'] as const)('%s: requests on keep-alive and on new connections', async (maxVersion) => {
   const overheard = await served(
     https.createServer({ ...SELF_SIGNED, maxVersion }, (_, response) => void response.end('hi')),
   );

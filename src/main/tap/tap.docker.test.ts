@@ -63,7 +63,7 @@ const fault = (change: Partial<TapFault>): TapFault => ({
 const quickestMs = (responses: readonly CallerResult[]) => Math.min(...responses.map(({ ms }) => ms));
 const taps = () => docker('ps', '--all', '--quiet', '--filter', `label=${engine.labelPrefix}.cluster=taps`);
 
-test("reports callers, including those on existing connections, and leaves no container behind", async () => {
+test('reports callers, including those on existing connections, and leaves no container behind', async () => {
   const tap = await attached();
   const flows = new Map<string, TapFlow>();
   for await (const report of tap.reports(AbortSignal.timeout(WAIT_TIMEOUT_MS))) {
@@ -76,7 +76,7 @@ test("reports callers, including those on existing connections, and leaves no co
   expect(await taps()).toBe('');
 });
 
-test("reports failed DNS lookups, but not successful ones", async () => {
+test('reports failed DNS lookups, but not successful ones', async () => {
   const lookups = `for (const host of ['storee', '${service}'])
     setInterval(() => require('dns').lookup(host, (error) => console.log(host, error?.code)), 200)`;
   const container = await project.run([], ['-e', lookups]);
@@ -114,7 +114,7 @@ test('a response that a real server cuts off is a failure, with its status', asy
   expect(outcomes).toEqual({ 'GET /whole': '200 answered', 'GET /orders': '200 reset', 'GET /chunks': '200 reset' });
 });
 
-test("delays only the targeted caller, until the fault is healed or expires", async () => {
+test('delays only the targeted caller, until the fault is healed or expires', async () => {
   const tap = await attached();
   await tap.apply(fault({}));
   expect(quickestMs(await alice.next(10))).toBeGreaterThanOrEqual(200);
@@ -132,7 +132,7 @@ test("delays only the targeted caller, until the fault is healed or expires", as
   await vi.waitFor(async () => expect(quickestMs(await alice.next(5))).toBeLessThan(200), WAIT);
 });
 
-test("hangs only the targeted caller, whose requests complete after healing", async () => {
+test('hangs only the targeted caller, whose requests complete after healing', async () => {
   const tap = await attached();
   await tap.apply(fault({ peers: [carol.address], effects: [{ kind: 'hang', share: 1 }] }));
   const answered = carol.next(1);
@@ -142,7 +142,7 @@ test("hangs only the targeted caller, whose requests complete after healing", as
   expect(await answered).toMatchObject([{ failure: null }]);
 });
 
-test("refuses connections from the targeted caller until the fault is healed", async () => {
+test('refuses connections from the targeted caller until the fault is healed', async () => {
   const tap = await attached();
   await tap.apply(fault({ peers: [carol.address], effects: [{ kind: 'refusal', share: 1 }] }));
   expect(await carol.next(1)).toMatchObject([{ failure: expect.stringContaining('ECONNREFUSED') }]);
@@ -150,7 +150,7 @@ test("refuses connections from the targeted caller until the fault is healed", a
   expect(await carol.next(1)).toMatchObject([{ failure: null }]);
 });
 
-test("two taps inject faults concurrently, and each sees the kernel rules of the other", async () => {
+test('two taps inject faults concurrently, and each sees the kernel rules of the other', async () => {
   const [first, second] = [await attached(), await attached()];
   await first.apply(fault({ peers: [carol.address], effects: [{ kind: 'refusal', share: 1 }] }));
   await second.apply(fault({}));
@@ -197,11 +197,11 @@ test('when the panel is killed, its taps end with it', async () => {
   await vi.waitFor(async () => expect((await carol.next(5)).every(({ failure }) => failure === null)).toBe(true), WAIT);
 });
 
-test("attaching to a missing container fails with container-gone", async () => {
+test('attaching to a missing container fails with container-gone', async () => {
   await expect(attachTap({ host: host(), container: 'nobody' })).rejects.toMatchObject({ code: 'container-gone' });
 });
 
-test("containers on the host network share one tap, which tells them apart by their sockets", async () => {
+test('containers on the host network share one tap, which tells them apart by their sockets', async () => {
   const port = await freePort();
   const run = (program: string) => project.run(['--network', 'host'], ['-e', program]);
   const server = await run(
@@ -227,7 +227,7 @@ test("containers on the host network share one tap, which tells them apart by th
   expect.unreachable('no report of the connection came');
 });
 
-test("the report stream ends when the container exits", async () => {
+test('the report stream ends when the container exits', async () => {
   const tap = await attachTap({ host: host(), container: carol.container });
   const reports = tap.reports(AbortSignal.timeout(WAIT_TIMEOUT_MS))[Symbol.asyncIterator]();
   await reports.next();

@@ -39,7 +39,7 @@ function fakeTap(refusal: string | null = null, errors = '') {
   return { output, say, commands, target: { container: 'api', host: { startTap: () => Promise.resolve(process) } } };
 }
 
-test("forwards reports until it is closed", async () => {
+test('forwards reports until it is closed', async () => {
   const { say, target } = fakeTap();
   say({ type: 'ready' });
   const tap = await attachTap(target);
@@ -51,7 +51,7 @@ test("forwards reports until it is closed", async () => {
   expect((await reports.next()).done).toBe(true);
 });
 
-test("a fault that the kernel does not support is rejected with the reason", async () => {
+test('a fault that the kernel does not support is rejected with the reason', async () => {
   const { say, target, commands } = fakeTap('it has no packet queue');
   say({ type: 'ready' });
   const tap = await attachTap(target);
@@ -62,7 +62,7 @@ test("a fault that the kernel does not support is rejected with the reason", asy
   expect(commands).toEqual([{ type: 'apply', fault: FAULT, command: 1 }]);
 });
 
-test("a tap that fails to start reports the reason", async () => {
+test('a tap that fails to start reports the reason', async () => {
   const { output, target } = fakeTap(null, 'socket failed (errno 1)');
   output.end();
   await expect(attachTap(target)).rejects.toMatchObject({
@@ -71,14 +71,14 @@ test("a tap that fails to start reports the reason", async () => {
   });
 });
 
-test("a tap that sends an invalid message is removed", async () => {
+test('a tap that sends an invalid message is removed', async () => {
   const { output, target } = fakeTap();
   output.write('what?\n');
   await expect(attachTap(target)).rejects.toMatchObject({ code: 'tap-refused' });
   expect(output.writableEnded).toBe(true);
 });
 
-test("the report stream ends when the container exits, and fails if only the tap exits", async () => {
+test('the report stream ends when the container exits, and fails if only the tap exits', async () => {
   const stopped = fakeTap();
   stopped.say({ type: 'ready' });
   const tap = await attachTap(stopped.target);

@@ -10,7 +10,7 @@ test.each([
   ['?application_name=x&sslmode=require', [{ rejectUnauthorized: false }]],
   ['?sslmode=verify-full', [{}]],
   ['?sslmode=disable', [false]],
-])("%j selects TLS and certificate verification as psql does", (query, ssl) => {
+])('%j selects TLS and certificate verification as psql does', (query, ssl) => {
   const clients = libpqCompatibleUrls(base + query).map((connectionString) => new pg.Client({ connectionString }));
   expect(clients.map((client): unknown => Reflect.get(client, 'ssl'))).toEqual(ssl);
 });

@@ -6,7 +6,7 @@ import { PostgresDatabase } from './postgres-database.ts';
 /** Startup parameters that PgBouncer accepts by default (see its option ignore_startup_parameters). */
 const ACCEPTED_BY_POOLERS = ['user', 'database', 'client_encoding', 'application_name', 'datestyle', 'timezone'];
 
-test("a connection sends only startup parameters that a pooler accepts", async () => {
+test('a connection sends only startup parameters that a pooler accepts', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

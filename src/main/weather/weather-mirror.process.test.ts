@@ -78,7 +78,7 @@ async function mirrored(cluster: string, city: string, count: number): Promise<R
 }
 
 describe('the mirror', () => {
-  test("creates its schema, copies records in storage order, and returns the history", async () => {
+  test('creates its schema, copies records in storage order, and returns the history', async () => {
     let storedAtMs = Date.now();
     for (const n of [5, 3, 9]) {
       const at = `2026-03-26T00:0${n}:00Z`;
@@ -102,7 +102,7 @@ describe('the mirror', () => {
     expect(await mirror.history('nowhere')).toBeNull();
   });
 
-  test("copies each version exactly once, even across panel restarts", async () => {
+  test('copies each version exactly once, even across panel restarts', async () => {
     const mirror = await mirrorOf('versions');
     put('rome', 1, 10);
     await mirrored('versions', 'rome', 1);
@@ -122,7 +122,7 @@ describe('the mirror', () => {
     await expect.poll(() => again.status.mirrored).toBe(before + 1);
   });
 
-  test("copies each version once when two panels share a database", async () => {
+  test('copies each version once when two panels share a database', async () => {
     putMany('lima', 0, 300);
     const both = await Promise.all([mirrorOf('shared'), mirrorOf('shared')]);
     const copied = await mirrored('shared', 'lima', 300);
@@ -131,7 +131,7 @@ describe('the mirror', () => {
     expect(await rowsOf('shared', 'lima')).toHaveLength(300);
   });
 
-  test("waits while the record store is unavailable, without reporting a database error", async () => {
+  test('waits while the record store is unavailable, without reporting a database error', async () => {
     records.away = true;
     put('dakar', 1);
     const mirror = await mirrorOf('away');
@@ -140,7 +140,7 @@ describe('the mirror', () => {
     expect(await mirrored('away', 'dakar', 1)).toHaveLength(1);
   });
 
-  test("skips values that are not weather records", async () => {
+  test('skips values that are not weather records', async () => {
     records.put('weather/paris/notes', 'rain, I think');
     put('paris', 1);
     const mirror = await mirrorOf('odd');
@@ -149,7 +149,7 @@ describe('the mirror', () => {
   });
 });
 
-test("skips and reports records that the database rejects, and copies all others", async () => {
+test('skips and reports records that the database rejects, and copies all others', async () => {
   const cluster = 'refused';
   putMany('minsk', 0, 5);
   const at = '2026-03-26T01:00:00Z';
@@ -178,8 +178,8 @@ test("skips and reports records that the database rejects, and copies all others
   expect(mirror.status.leftOut?.count).toBe(leftOut?.count);
 });
 
-describe("when the database is unavailable", () => {
-  test("record writes continue, and the mirror catches up in order afterwards", async () => {
+describe('when the database is unavailable', () => {
+  test('record writes continue, and the mirror catches up in order afterwards', async () => {
     const mirror = await mirrorOf('stops');
     put('cairo', 0);
     await mirrored('stops', 'cairo', 1);
@@ -194,7 +194,7 @@ describe("when the database is unavailable", () => {
     expect(mirror.status).toMatchObject({ state: 'mirroring', trouble: null });
   });
 
-  test("a crash during copying loses and duplicates nothing", async () => {
+  test('a crash during copying loses and duplicates nothing', async () => {
     putMany('quito', 0, 1_200);
     await mirrorOf('crash');
     await expect
@@ -208,7 +208,7 @@ describe("when the database is unavailable", () => {
     expect(times).toEqual(times.toSorted((a, b) => a - b));
   });
 
-  test("an unreachable address only sets the state to lost", async () => {
+  test('an unreachable address only sets the state to lost', async () => {
     const mirror = await mirrorOf('nowhere');
     await mirror.use('postgres://nobody@127.0.0.1:1/nothing');
     await expect.poll(() => mirror.status).toMatchObject({ state: 'lost', database: '127.0.0.1:1/nothing' });
@@ -217,7 +217,7 @@ describe("when the database is unavailable", () => {
   });
 });
 
-test("concurrent clients can create the tables without conflict", async () => {
+test('concurrent clients can create the tables without conflict', async () => {
   await rows('CREATE DATABASE shared');
   const shared = postgres.url.replace(/postgres$/, 'shared');
   const opened = await Promise.all(Array.from({ length: 3 }, () => PostgresDatabase.open(shared, () => {})));

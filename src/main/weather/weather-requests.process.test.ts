@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { FakeRecords } from './records.testing.ts';
 import { seenCities } from './weather-requests.ts';
 
-test("lists only the 100 most recently looked-up cities", async () => {
+test('lists only the 100 most recently looked-up cities', async () => {
   const records = await new FakeRecords().start();
   onTestFinished(() => records.stop());
   const place = { latitude: 1, longitude: 2, temperature_c: 3, weather_code: null, source: 'demo' };

@@ -27,7 +27,7 @@ const RUNS_TEXT =
   /\b(eval|exec|compile|Function|__import__)\s*\((?!\))|\beval ["$]|os\.system|subprocess|shell=True|child_process|Runtime\.getRuntime|ScriptEngine|pickle/;
 const ALL_INTERFACES = /0\.0\.0\.0|\(\(""|InetSocketAddress\(PORT\)|listen\(PORT,? *(\)|async|\(\))/;
 
-test.each(texts)("%s does not execute received text, and does not listen on all interfaces", (_, text) => {
+test.each(texts)('%s does not execute received text, and does not listen on all interfaces', (_, text) => {
   expect(text).not.toMatch(RUNS_TEXT);
   expect(text).not.toMatch(ALL_INTERFACES);
 });

@@ -16,7 +16,7 @@ function recipes(note: unknown, content: Buffer): string {
   return folder;
 }
 
-test("finds a bundled base only for its architecture, and unpacks it", async () => {
+test('finds a bundled base only for its architecture, and unpacks it', async () => {
   const folder = recipes({ hash, bytes: 7 }, zstdCompressSync('content'));
   expect(await findBundledBase(folder, 'arm64')).toBeNull();
   const base = await findBundledBase(folder, 'amd64');
@@ -26,7 +26,7 @@ test("finds a bundled base only for its architecture, and unpacks it", async () 
   expect(bytes).toBe(7);
 });
 
-test("ignores a base with invalid metadata, and rejects a corrupt archive", async () => {
+test('ignores a base with invalid metadata, and rejects a corrupt archive', async () => {
   for (const note of [{}, { hash: '../../..', bytes: 1 }, { hash, bytes: -1 }, 'x'])
     expect(await findBundledBase(recipes(note, Buffer.alloc(1)), 'amd64')).toBeNull();
   const damaged = await findBundledBase(recipes({ hash, bytes: 7 }, Buffer.from('no archive')), 'amd64');

@@ -73,7 +73,7 @@ async function until(isSo: () => Promise<boolean>): Promise<void> {
   await vi.waitFor(async () => expect(await isSo()).toBe(true), { timeout: WAIT_TIMEOUT_MS });
 }
 
-test("a webhook worker on the host serves a containerized cluster, via localhost and via a host address", async () => {
+test('a webhook worker on the host serves a containerized cluster, via localhost and via a host address', async () => {
   const hostAddress = ownAddresses(networkInterfaces()).find((address) => isIPv4(address)) ?? expect.fail('no network');
   for (const name of ['localhost', hostAddress]) {
     const worker = startCourseProgram('webhook_worker.py', url, '--bind', '0.0.0.0', '--as', name, '--seconds', 0.2);

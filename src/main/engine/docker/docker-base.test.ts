@@ -49,23 +49,20 @@ test.runIf(process.platform === 'linux')('takes the system’s libraries, not th
   expect(librariesOf(await plan())).toEqual([path.join(folder, 'libstdc++.so.6')]);
 });
 
-test.runIf(process.platform === 'linux')(
-  "the hash depends on the file contents and tracks changes",
-  async () => {
-    await standInLdd();
-    const library = path.join(folder, 'libstdc++.so.6');
-    const hashWith = async (content: string) => {
-      await writeFile(library, content);
-      const base = await plan();
-      return typeof base === 'string' ? base : base.hash;
-    };
-    await writeFile(path.join(folder, 'node'), 'node');
-    const [old, changed, again] = [await hashWith('old'), await hashWith('changed'), await hashWith('old')];
-    expect(old).toMatch(/^[0-9a-f]{64}$/);
-    expect(changed).not.toBe(old);
-    expect(again).toBe(old);
-  },
-);
+test.runIf(process.platform === 'linux')('the hash depends on the file contents and tracks changes', async () => {
+  await standInLdd();
+  const library = path.join(folder, 'libstdc++.so.6');
+  const hashWith = async (content: string) => {
+    await writeFile(library, content);
+    const base = await plan();
+    return typeof base === 'string' ? base : base.hash;
+  };
+  await writeFile(path.join(folder, 'node'), 'node');
+  const [old, changed, again] = [await hashWith('old'), await hashWith('changed'), await hashWith('old')];
+  expect(old).toMatch(/^[0-9a-f]{64}$/);
+  expect(changed).not.toBe(old);
+  expect(again).toBe(old);
+});
 
 test("places libraries next to the C library, where the image's loader finds them", () => {
   const placed = placeLibraries([

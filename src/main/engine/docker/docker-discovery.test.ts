@@ -47,13 +47,13 @@ describe('discovery of a Docker engine', () => {
     });
   });
 
-  test("rejects an engine behind ssh, with the reason", () => {
+  test('rejects an engine behind ssh, with the reason', () => {
     const found = discoverDocker(world({ env: { DOCKER_HOST: 'ssh://ada@box' } }));
     expect(found.candidates).toEqual([]);
     expect(found.rejected[0]?.reason).toContain('another machine');
   });
 
-  test("the current context comes before known sockets, without duplicates", () => {
+  test('the current context comes before known sockets, without duplicates', () => {
     const found = discoverDocker(
       world({ files: { ...colima, '/var/run/docker.sock': '', '/home/ada/.colima/default/docker.sock': '' } }),
     );
@@ -63,17 +63,17 @@ describe('discovery of a Docker engine', () => {
     ]);
   });
 
-  test("DOCKER_CONTEXT overrides the configured context", () => {
+  test('DOCKER_CONTEXT overrides the configured context', () => {
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: 'default' }, files: colima }));
     expect(found.candidates).toEqual([]);
   });
 
-  test("an empty DOCKER_CONTEXT is ignored", () => {
+  test('an empty DOCKER_CONTEXT is ignored', () => {
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: '' }, files: colima }));
     expect(found.candidates.map(({ because }) => because)).toEqual(['docker context colima']);
   });
 
-  test("rejects an unknown DOCKER_CONTEXT by name, without falling back to another engine", () => {
+  test('rejects an unknown DOCKER_CONTEXT by name, without falling back to another engine', () => {
     const files = { ...colima, '/var/run/docker.sock': '' };
     const found = discoverDocker(world({ env: { DOCKER_CONTEXT: 'colina' }, files }));
     expect(found).toEqual({
@@ -88,7 +88,7 @@ describe('discovery of a Docker engine', () => {
     expect(found.candidates.map(({ because }) => because)).toEqual(['docker context colima']);
   });
 
-  test("skips corrupt Docker CLI config files", () => {
+  test('skips corrupt Docker CLI config files', () => {
     const files = { '/home/ada/.docker/config.json': '{"currentContext":', '/var/run/docker.sock': '' };
     expect(discoverDocker(world({ files })).candidates).toHaveLength(1);
   });
@@ -99,7 +99,7 @@ describe('discovery of a Docker engine', () => {
     ['/home/ada/.rd/docker.sock', 'Rancher Desktop'],
     ['/run/user/1000/podman/podman.sock', 'rootless Podman'],
     ['/run/user/1000/docker.sock', 'rootless Docker'],
-  ])("finds the socket %s", (file, owner) => {
+  ])('finds the socket %s', (file, owner) => {
     expect(discoverDocker(world({ files: { [file]: '' } })).candidates).toEqual([
       { url: `unix://${file}`, target: { socketPath: file }, because: `known socket (${owner})` },
     ]);
@@ -115,24 +115,24 @@ describe('discovery of a Docker engine', () => {
     expect(found.candidates[0]?.target).toEqual({ socketPath: '//./pipe/other' });
   });
 
-  test("on Windows the named pipes are tried", () => {
+  test('on Windows the named pipes are tried', () => {
     const found = discoverDocker(world({ platform: 'win32' }));
     expect(found.candidates[0]?.target).toEqual({ socketPath: '//./pipe/docker_engine' });
   });
 });
 
-describe("an explicitly named engine", () => {
+describe('an explicitly named engine', () => {
   const command = (name: string) => {
     const found = namedDocker(name, world({ files: colima }));
     return typeof found !== 'string' && 'command' in found.target ? found.target.command.join(' ') : found;
   };
 
-  test("is reached over ssh in the same way as by the Docker CLI", () => {
+  test('is reached over ssh in the same way as by the Docker CLI', () => {
     expect(command('ssh://ada@box:2222')).toMatch(/^ssh .*-l ada -p 2222 -- box docker system dial-stdio$/);
     expect(command('ssh://box')).toMatch(/ConnectTimeout=5 -- box docker system dial-stdio$/);
   });
 
-  test("never passes an option to ssh as the host", () => {
+  test('never passes an option to ssh as the host', () => {
     expect(command('ssh://-oProxyCommand=evil')).toEqual(expect.stringContaining('another machine'));
   });
 
@@ -142,13 +142,13 @@ describe("an explicitly named engine", () => {
   });
 });
 
-describe("the Docker environment for other programs", () => {
+describe('the Docker environment for other programs', () => {
   const told = (more: Parameters<typeof world>[0]) => {
     const [candidate] = discoverDocker(world(more)).candidates;
     return candidate && dockerEnvironment(candidate);
   };
 
-  test("points to the socket and overrides any docker context", () => {
+  test('points to the socket and overrides any docker context', () => {
     expect(told({ files: { '/var/run/docker.sock': '' } })).toEqual({
       DOCKER_HOST: 'unix:///var/run/docker.sock',
       DOCKER_CONTEXT: '',
@@ -158,7 +158,7 @@ describe("the Docker environment for other programs", () => {
     });
   });
 
-  test("includes the certificates of a docker context", () => {
+  test('includes the certificates of a docker context', () => {
     const meta = `/home/ada/.docker/contexts/meta/${colimaId}/meta.json`;
     const tls = `/home/ada/.docker/contexts/tls/${colimaId}/docker`;
     const files = { ...colima, [meta]: '{"Endpoints":{"docker":{"Host":"tcp://localhost:2376"}}}', [tls]: '' };

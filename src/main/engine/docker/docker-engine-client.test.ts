@@ -12,7 +12,7 @@ test('the debug text that the client builds for every call is short', async () =
   client.close();
 });
 
-test("connects to the given socket regardless of DOCKER_HOST", async () => {
+test('connects to the given socket regardless of DOCKER_HOST', async () => {
   vi.stubEnv('DOCKER_HOST', 'tcp://127.0.0.1:1');
   const client = connectDocker({ socketPath: '/nowhere/docker.sock' });
   vi.unstubAllEnvs();
@@ -29,7 +29,7 @@ const passOn = (port: number): string[] => [
   `const socket = require('net').connect(${port}, '127.0.0.1'); process.stdin.pipe(socket).pipe(process.stdout)`,
 ];
 
-test("reuses one connection to an engine behind a proxy command", async () => {
+test('reuses one connection to an engine behind a proxy command', async () => {
   let connections = 0;
   const server = http.createServer((request, response) =>
     response.end(`${request.url}`.endsWith('/_ping') ? 'OK' : '{}'),
@@ -49,7 +49,7 @@ test("reuses one connection to an engine behind a proxy command", async () => {
   }
 });
 
-test("reports the error of a proxy command that cannot reach the engine", async () => {
+test('reports the error of a proxy command that cannot reach the engine', async () => {
   const complaint = 'console.error("Permission denied (publickey)."); process.exit(255)';
   const client = connectDocker({ command: [process.execPath, '-e', complaint] });
   await expect(client.call(client.docker.ping())).rejects.toMatchObject({

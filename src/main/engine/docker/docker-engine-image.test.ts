@@ -63,7 +63,7 @@ test('a base that was built without npm is replaced once npm can be reached', as
   expect([await make(), builds.length]).toEqual([complete, count]);
 });
 
-test("reports the failed pull if there is no base image", async () => {
+test('reports the failed pull if there is no base image', async () => {
   const { reachable, builds, make } = fakeEngine();
   reachable.registry = false;
   await expect(make()).rejects.toThrow(/could not be pulled \(no such host\)/);

@@ -63,7 +63,7 @@ test.each([
     'curl: (7) Failed to connect to localhost port 80',
   ],
   ['', 'exit code 1'],
-])("parses the output of a failing health check: “%s”", (Output, unhealthy) => {
+])('parses the output of a failing health check: “%s”', (Output, unhealthy) => {
   const inspected = {
     Name: '/db',
     State: {
@@ -94,7 +94,7 @@ test.each([undefined, { Status: 'none' }, { Status: '' }])(
   },
 );
 
-test("merges the Compose files of a project that was started in several steps", () => {
+test('merges the Compose files of a project that was started in several steps', () => {
   const container = (project: string, files: string, State = 'running') => ({
     State,
     Labels: {
@@ -110,7 +110,7 @@ test("merges the Compose files of a project that was started in several steps", 
   ]);
 });
 
-test("a pre_start hook is not mistaken for its service", () => {
+test('a pre_start hook is not mistaken for its service', () => {
   const { project, service, number, folder } = COMPOSE_LABELS;
   const shared = { [project]: 'shop', [service]: 'api' };
   const found = [

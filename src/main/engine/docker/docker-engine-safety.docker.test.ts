@@ -56,7 +56,7 @@ afterEach(async () => {
   for (const node of await engine.list()) await engine.remove(node, { keepVolume: false });
 });
 
-test("a node has minimal privileges, its resources are labelled, and it is found after external recreation", async () => {
+test('a node has minimal privileges, its resources are labelled, and it is found after external recreation', async () => {
   await engine.launch(spec('datanode-1'));
   const { Config, HostConfig, NetworkSettings } = await docker.getContainer(name('datanode-1')).inspect();
   expect(Config.User).toBe('10001:10001');
@@ -86,7 +86,7 @@ test("a node has minimal privileges, its resources are labelled, and it is found
   expect(found).toMatchObject({ node: 'datanode-1', state: 'exited', exitCode: 137 });
 });
 
-test("builds the image once, and rebuilds only the top layer when bundles change", async () => {
+test('builds the image once, and rebuilds only the top layer when bundles change', async () => {
   const again = await steps(new DockerEngine({ home, bundlesFolder: bundles(), candidate, labelPrefix }));
   expect(again).toEqual([
     ['check', 'ready'],
@@ -102,7 +102,7 @@ test("builds the image once, and rebuilds only the top layer when bundles change
   ]);
 });
 
-test("a missing bundle fails the image build and is named in the error", async () => {
+test('a missing bundle fails the image build and is named in the error', async () => {
   const other = new DockerEngine({ home, bundlesFolder: path.join(home, 'none'), candidate, labelPrefix });
   await expect(other.prepare(() => undefined)).rejects.toMatchObject({
     code: 'image-build-failed',
@@ -142,7 +142,7 @@ test('an out-of-memory kill is reported', { tags: ['cgroups'] }, async () => {
   await greedy.close();
 });
 
-test("events and calls fail while the engine is down, and calls work again when it returns", async () => {
+test('events and calls fail while the engine is down, and calls work again when it returns', async () => {
   if (!('socketPath' in candidate.target)) throw new Error('these tests need an engine on a socket');
   const gate = await socketGate(candidate.target.socketPath, path.join(home, 'gate.sock'));
   const through = { url: 'unix://gate', target: { socketPath: path.join(home, 'gate.sock') }, because: 'test' };
@@ -163,7 +163,7 @@ test("events and calls fail while the engine is down, and calls work again when 
   await gate.shut();
 });
 
-test("skips an engine that times out, with the reason", async () => {
+test('skips an engine that times out, with the reason', async () => {
   const socketPath = path.join(home, 'silent.sock');
   const silent = net.createServer(() => undefined).listen(socketPath);
   const world = { ...machineContext(os.homedir()), env: { DOCKER_HOST: `unix://${socketPath}` } };
@@ -175,7 +175,7 @@ test("skips an engine that times out, with the reason", async () => {
   silent.close();
 });
 
-test("the next launch rebuilds a removed image; foreign containers and volumes are never touched", async () => {
+test('the next launch rebuilds a removed image; foreign containers and volumes are never touched', async () => {
   const image = await engine.prepare(() => undefined);
   if (image === null) throw new Error('the Docker engine starts nodes from an image');
   await docker.getImage(image).remove();

@@ -19,7 +19,7 @@ test('a tap that cannot be attached to leaves no container behind', async () => 
   expect(containers).toEqual(new Set());
 });
 
-test("rejects a tap on the host network without cgroups, with the reason", async () => {
+test('rejects a tap on the host network without cgroups, with the reason', async () => {
   const client = {} as DockerClient;
   const taps = new DockerTaps({ client, image: async () => 'orrery', labels: {}, hasControlGroups: async () => false });
   await expect(taps.startTap(null)).rejects.toMatchObject({

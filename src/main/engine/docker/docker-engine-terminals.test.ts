@@ -17,7 +17,7 @@ async function openShell(...chunks: string[]) {
   return { terminal: await terminals.shell('web', 'c1', { columns: 80, rows: 24 }), commands, stream };
 }
 
-test("kills the shell even if its reader aborts before any output", async () => {
+test('kills the shell even if its reader aborts before any output', async () => {
   const { terminal, commands } = await openShell('4711\r\n$ ');
   for await (const text of terminal.output(AbortSignal.abort())) expect.fail(text);
   await terminal.close();
@@ -33,7 +33,7 @@ test("streams a shell's output from its prompt until it exits", async () => {
 });
 
 test.each([['4711\r\n$ '], ['4', '711\r', '\n', '$ '], ['4711\r\n', '$ ']])(
-  "extracts the process id before the prompt, however the output is chunked",
+  'extracts the process id before the prompt, however the output is chunked',
   (...chunks) => {
     const head = new ShellHead();
     expect(chunks.map((chunk) => head.push(chunk)).join('')).toBe('$ ');

@@ -20,14 +20,14 @@ test.each([
     'Windows, reserved',
     'listen tcp4 127.0.0.1:5000: bind: An attempt was made to access a socket in a way forbidden by its access permissions.',
   ],
-])("recognises a port conflict in the message of %s", (_, message) => {
+])('recognises a port conflict in the message of %s', (_, message) => {
   expect(dockerError(answered(`(HTTP code 500) server error - ${message}`))).toMatchObject({
     code: 'port-taken',
     details: { port: 5000 },
   });
 });
 
-test("maps no response to engine-unavailable, 404 to unknown-node, and other errors to engine-failed", () => {
+test('maps no response to engine-unavailable, 404 to unknown-node, and other errors to engine-failed', () => {
   expect(dockerError(new Error('connect ENOENT /var/run/docker.sock')).code).toBe('engine-unavailable');
   expect(
     dockerError(answered('(HTTP code 404) no such container - No such container: x', 404), 'worker-1'),
@@ -38,7 +38,7 @@ test("maps no response to engine-unavailable, 404 to unknown-node, and other err
   });
 });
 
-test("lists every address when all addresses of a host refuse the connection", () => {
+test('lists every address when all addresses of a host refuse the connection', () => {
   const refused = ['::1', '127.0.0.1'].map((address) => new Error(`connect ECONNREFUSED ${address}:1`));
   expect(dockerError(new AggregateError(refused))).toMatchObject({
     code: 'engine-unavailable',

@@ -13,11 +13,11 @@ function refusal(statusCode: number, message: string): Error {
   return Object.assign(new Error(`(HTTP code ${statusCode}) server error - ${message} `), { statusCode });
 }
 
-describe("reported exits", () => {
+describe('reported exits', () => {
   const node = { cluster: 'c', run: 'r', node: 'worker-1', role: 'worker' } as const;
   const exited = (atMs: number) => ({ ...node, type: 'exited' as const, atMs, exitCode: 137, outOfMemory: false });
 
-  test("apply only to their own run, not to a later one", () => {
+  test('apply only to their own run, not to a later one', () => {
     const exits = new ReportedExits();
     exits.note(exited(2_000));
     expect(exits.codeOf(node, 1_000)).toBe(137);
@@ -27,7 +27,7 @@ describe("reported exits", () => {
     expect(exits.codeOf(node, 1_000)).toBeNull();
   });
 
-  test("expire once the container list must have caught up, because a killed process may survive", () => {
+  test('expire once the container list must have caught up, because a killed process may survive', () => {
     vi.useFakeTimers();
     const exits = new ReportedExits();
     exits.note(exited(2_000));
@@ -40,7 +40,7 @@ describe("reported exits", () => {
 });
 
 describe('errors', () => {
-  test("an engine that does not respond is unavailable", () => {
+  test('an engine that does not respond is unavailable', () => {
     const error = dockerError(new Error('connect ENOENT /var/run/docker.sock'));
     expect(error).toMatchObject({
       code: 'engine-unavailable',
@@ -48,14 +48,14 @@ describe('errors', () => {
     });
   });
 
-  test("an engine error keeps its message", () => {
+  test('an engine error keeps its message', () => {
     expect(dockerError(refusal(500, 'no space left on device'))).toMatchObject({
       code: 'engine-failed',
       details: { reason: 'no space left on device' },
     });
   });
 
-  test("a 404 means an unknown node only if the request was about a node", () => {
+  test('a 404 means an unknown node only if the request was about a node', () => {
     expect(dockerError(refusal(404, 'No such container: x'), 'worker-1')).toMatchObject({ code: 'unknown-node' });
     expect(dockerError(refusal(404, 'No such image: x'))).toMatchObject({ code: 'engine-failed' });
   });
@@ -64,7 +64,7 @@ describe('errors', () => {
     'driver failed programming external connectivity on endpoint x (abc): Bind for 127.0.0.1:41200 failed: port is already allocated',
     'driver failed programming external connectivity on endpoint x (abc): Error starting userland proxy: listen tcp4 127.0.0.1:41200: bind: address already in use',
     'failed to bind host port for 127.0.0.1:41200:172.18.0.2:5000/tcp: address already in use',
-  ])("a port conflict is reported with the port number: %s", (message) => {
+  ])('a port conflict is reported with the port number: %s', (message) => {
     expect(dockerError(refusal(500, message))).toMatchObject({ code: 'port-taken', details: { port: 41_200 } });
   });
 });
@@ -90,21 +90,21 @@ describe('events', () => {
     ]);
   });
 
-  test("an out-of-memory kill is reported once, with the exit", () => {
+  test('an out-of-memory kill is reported once, with the exit', () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const text = event('oom') + event('die', { exitCode: '137' }) + event('start') + event('die', { exitCode: '1' });
     const seen = decoder.push(Buffer.from(text));
     expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([true, 'started', false]);
   });
 
-  test("an out-of-memory event does not carry over to the next run", () => {
+  test('an out-of-memory event does not carry over to the next run', () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const ended = event('die', { exitCode: '137' });
     const seen = decoder.push(Buffer.from(ended + event('oom') + event('start') + ended));
     expect(seen.map((one) => (one.type === 'exited' ? one.outOfMemory : one.type))).toEqual([false, 'started', false]);
   });
 
-  test("a SIGKILL is reported as one exit, and other signals are ignored", () => {
+  test('a SIGKILL is reported as one exit, and other signals are ignored', () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const ended = event('kill', { signal: '9' }) + event('die', { exitCode: '137' });
     const seen = decoder.push(Buffer.from(event('kill', { signal: '15' }) + ended + event('start') + ended));
@@ -112,7 +112,7 @@ describe('events', () => {
     expect(seen).toEqual([exited, { ...node, type: 'started', atMs: 5_000 }, exited]);
   });
 
-  test("skips foreign events and invalid JSON", () => {
+  test('skips foreign events and invalid JSON', () => {
     const decoder = new DockerEventDecoder(labelKeys('dev.orrery'));
     const foreign = '{"Action":"die","Actor":{"Attributes":{"name":"db"}}}\nnot json\n\n';
     expect(decoder.push(Buffer.from(foreign + event('exec_start')))).toEqual([]);
@@ -147,7 +147,7 @@ describe('logs', () => {
   }
 
   test.each([true, false])(
-    "a long line has no embedded timestamps, even if a character is split (terminal: %s)",
+    'a long line has no embedded timestamps, even if a character is split (terminal: %s)',
     (tty) => {
       const long = `${'é'.repeat(20_000)}x${'é'.repeat(10_000)}`;
       const pieces = piecesOf(`${long}\n`).concat(piecesOf('next\n'));
@@ -168,7 +168,7 @@ describe('logs', () => {
     expect(decoder.push(Buffer.concat(frames)).map(({ text }) => text)).toEqual(['bye', 'hello']);
   });
 
-  test("an unterminated line is split without losing data", () => {
+  test('an unterminated line is split without losing data', () => {
     const decoder = new DockerLogDecoder();
     const long = 'abcdefg!'.repeat(100_000);
     const lines = [...piecesOf(long).flatMap((piece) => decoder.push(frame(1, piece))), ...decoder.end()];
@@ -200,7 +200,7 @@ describe('stats', () => {
     online_cpus: 2,
   });
 
-  test("reports CPU usage on a kernel without memory accounting, as on a Raspberry Pi", () => {
+  test('reports CPU usage on a kernel without memory accounting, as on a Raspberry Pi', () => {
     const frame = { read: '2026-11-21T09:00:00Z', cpu_stats: cpu(1_500, 3_000), precpu_stats: cpu(1_000, 2_000) };
     expect(parseStats(JSON.stringify({ ...frame, memory_stats: {} }))).toMatchObject({
       cpuShare: 1,
@@ -208,7 +208,7 @@ describe('stats', () => {
     });
   });
 
-  test("one busy CPU of two gives a cpuShare of 1; page cache is not counted", () => {
+  test('one busy CPU of two gives a cpuShare of 1; page cache is not counted', () => {
     const line = JSON.stringify({
       read: '2026-11-21T09:00:00Z',
       cpu_stats: cpu(1_500, 3_000),
@@ -218,12 +218,12 @@ describe('stats', () => {
     expect(parseStats(line)).toEqual({ atMs: Date.parse('2026-11-21T09:00:00Z'), cpuShare: 1, memoryBytes: 70 });
   });
 
-  test("the first frame reports zero CPU usage", () => {
+  test('the first frame reports zero CPU usage', () => {
     const line = JSON.stringify({ read: '', cpu_stats: cpu(9, 9), precpu_stats: {}, memory_stats: { usage: 1 } });
     expect(parseStats(line)).toMatchObject({ cpuShare: 0 });
   });
 
-  test("the frame of an exited container parses to null", () => {
+  test('the frame of an exited container parses to null', () => {
     expect(parseStats('{"memory_stats":{}}')).toBeNull();
     expect(parseStats('')).toBeNull();
   });
@@ -234,14 +234,14 @@ describe('progress', () => {
     for (const text of texts) yield Buffer.from(text);
   }
 
-  test("an error inside the response fails the operation", async () => {
+  test('an error inside the response fails the operation', async () => {
     const seen: string[] = [];
     const response = chunks('{"stream":"Step 1/2"}\n{"err', 'or":"COPY failed"}\n');
     await expect(followProgress(response, (line) => seen.push(line.stream ?? ''))).rejects.toThrow('COPY failed');
     expect(seen).toEqual(['Step 1/2']);
   });
 
-  test("detects a failure from errorDetail alone, which is all that newer engines send", async () => {
+  test('detects a failure from errorDetail alone, which is all that newer engines send', async () => {
     const response = chunks('{"errorDetail":{"message":"COPY failed"}}\n');
     await expect(followProgress(response, () => undefined)).rejects.toThrow('COPY failed');
   });
@@ -266,7 +266,7 @@ test.each([
   expect(options.HostConfig?.NanoCpus).toBe(nanoCpus);
 });
 
-test("an interrupted log stream resumes after its last line", () => {
+test('an interrupted log stream resumes after its last line', () => {
   const line = (text: string, atMs = 1): LogLine => ({ atMs, stream: 'stdout', text });
   const kept = [line('start'), line('again'), line('again', 2), line('asked to stop', 3)];
   expect(kept.filter(isAfter(line('again')))).toEqual(kept.slice(2));

@@ -3,7 +3,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import { FakeEngine } from '../fake-engine.testing.ts';
 import { FleetHost } from './fleet-host.ts';
 
-test("a host that timed out once is used again when it responds, even if its nodes are never listed", async () => {
+test('a host that timed out once is used again when it responds, even if its nodes are never listed', async () => {
   const back = Promise.withResolvers<FleetHost>();
   const host = new FleetHost({
     name: 'lab',
@@ -19,17 +19,17 @@ test("a host that timed out once is used again when it responds, even if its nod
   expect(await host.call((engine) => engine.list())).toEqual([]);
 });
 
-describe("a slow response", () => {
+describe('a slow response', () => {
   const response = Promise.withResolvers<string>();
 
-  test("is awaited if the host responds on a new connection", async () => {
+  test('is awaited if the host responds on a new connection', async () => {
     const ping = () => Promise.resolve(response.resolve('late'));
     const host = new FleetHost({ name: 'busy', engine: new FakeEngine(), ping });
     expect(await host.call(() => response.promise, 1)).toBe('late');
     expect(host.trouble).toBeNull();
   });
 
-  test("is abandoned if the host is unreachable, and pending calls fail", async () => {
+  test('is abandoned if the host is unreachable, and pending calls fail', async () => {
     const waiting = Promise.withResolvers<string>();
     const engine = new FakeEngine();
     engine.close = () => Promise.resolve(waiting.reject(new OrreryError('engine-unavailable', { reason: 'closed' })));

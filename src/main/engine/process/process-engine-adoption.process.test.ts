@@ -68,7 +68,7 @@ test("a later panel lists, follows and kills an earlier panel's node, and report
   expect(await later.list()).toMatchObject([{ state: 'exited', exitCode: 137 }]);
 });
 
-test("a later panel detects that an adopted node has exited", async () => {
+test('a later panel detects that an adopted node has exited', async () => {
   const earlier = panel();
   await earlier.launch(spec);
   await waitForLine(earlier, 'start 1');
@@ -89,7 +89,7 @@ test("a later panel detects that an adopted node has exited", async () => {
   expect(events).toMatchObject([{ ...node, type: 'exited', exitCode: -1 }]);
 });
 
-test("a node keeps its ports across launches and panels", async () => {
+test('a node keeps its ports across launches and panels', async () => {
   const earlier = panel();
   const address = await earlier.address(node, 'frames');
   await earlier.launch(spec);
@@ -100,7 +100,7 @@ test("a node keeps its ports across launches and panels", async () => {
   expect(await later.address(node, 'frames')).toBe(address);
 });
 
-test("nodes reserved concurrently never share a port", async () => {
+test('nodes reserved concurrently never share a port', async () => {
   const engine = panel();
   const names = Array.from({ length: 12 }, (_, index) => `worker-${index}`);
   const ask = (name: string) => engine.address({ ...node, node: name, role: 'worker' }, 'probe');
@@ -141,7 +141,7 @@ test.skipIf(isWindows())("does not kill an unrelated process that reuses a dead 
   await end(stranger);
 });
 
-test("a record is accessible only to its owner and holds no secret", async () => {
+test('a record is accessible only to its owner and holds no secret', async () => {
   const engine = panel();
   await engine.launch({ ...spec, env: { ...spec.env, ORRERY_SECRET: 'a-very-secret-word' } });
   const file = path.join(home, 'processes/left/datanode-1.json');
@@ -149,14 +149,14 @@ test("a record is accessible only to its owner and holds no secret", async () =>
   expect(await readFile(file, 'utf8')).not.toContain('a-very-secret-word');
 });
 
-test("skips a corrupt record", async () => {
+test('skips a corrupt record', async () => {
   const engine = panel();
   await engine.launch(spec);
   await writeFile(path.join(home, 'processes/left/worker-1.json'), '{"node":');
   expect(await engine.list()).toHaveLength(1);
 });
 
-test("clean keeps foreign files in the volume folder", async () => {
+test('clean keeps foreign files in the volume folder', async () => {
   const engine = panel();
   const foreign = new ProcessRegistry(home).volumeFolder({ cluster: 'left', node: 'datanode-2' });
   await engine.launch(spec);
@@ -165,7 +165,7 @@ test("clean keeps foreign files in the volume folder", async () => {
   expect(await readFile(path.join(path.dirname(foreign), 'notes.txt'), 'utf8')).toBe('mine');
 });
 
-test("rejects a published port that another program uses, and names the port", async () => {
+test('rejects a published port that another program uses, and names the port', async () => {
   const port = await freePort();
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening');
@@ -174,7 +174,7 @@ test("rejects a published port that another program uses, and names the port", a
   server.close();
 });
 
-test("a missing bundle fails the preparation and is named in the error", async () => {
+test('a missing bundle fails the preparation and is named in the error', async () => {
   await rm(path.join(home, 'bundles/headnode.mjs'));
   await expect(panel().prepare(() => undefined)).rejects.toMatchObject({
     code: 'image-build-failed',
@@ -182,7 +182,7 @@ test("a missing bundle fails the preparation and is named in the error", async (
   });
 });
 
-test("rotates a long log into one backup file, and followers keep reading", async () => {
+test('rotates a long log into one backup file, and followers keep reading', async () => {
   const files = { stdout: path.join(home, 'a.stdout.log'), stderr: path.join(home, 'a.stderr.log') };
   await writeFile(files.stdout, 'one\ntwo\nthree\n');
   await writeFile(files.stderr, '');
@@ -216,16 +216,12 @@ async function end(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-test.skipIf(isWindows())(
-  "identifies a process regardless of time zone and locale",
-  { tags: ['procps'] },
-  async () => {
-    // Simulate macOS, where a process's start time comes from `ps`.
-    pretendPlatform('darwin');
-    onTestFinished(() => void vi.unstubAllEnvs());
-    vi.stubEnv('TZ', 'Asia/Tokyo');
-    const mark = await markOf(process.pid);
-    vi.stubEnv('TZ', 'America/Lima');
-    expect(await livenessOf({ pid: process.pid, mark })).toBe('running');
-  },
-);
+test.skipIf(isWindows())('identifies a process regardless of time zone and locale', { tags: ['procps'] }, async () => {
+  // Simulate macOS, where a process's start time comes from `ps`.
+  pretendPlatform('darwin');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv('TZ', 'Asia/Tokyo');
+  const mark = await markOf(process.pid);
+  vi.stubEnv('TZ', 'America/Lima');
+  expect(await livenessOf({ pid: process.pid, mark })).toBe('running');
+});

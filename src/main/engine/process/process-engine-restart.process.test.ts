@@ -121,7 +121,7 @@ for (const step of STEPS)
     expect(await next.leftovers()).toEqual({ nodes: 0, networks: 0, volumes: 1 });
   });
 
-test("a late exit report for the previous process does not affect the current one", async () => {
+test('a late exit report for the previous process does not affect the current one', async () => {
   const words = new SlowRegistry(home);
   const [first, late] = [panel(), panel(words)];
   await first.launch(spec);

@@ -20,12 +20,12 @@ const namesIn = (text: string): string[] => {
 
 const all = Object.entries(messages);
 
-test("every translation uses the same placeholders as English", () => {
+test('every translation uses the same placeholders as English', () => {
   const strange = all.filter(([, texts]) => new Set(texts.map((text) => namesIn(text).join())).size > 1);
   expect(strange.map(([key]) => key)).toEqual(['error.todo']);
 });
 
-test("no message is empty or has a straight apostrophe, which is an escape character in ICU", () => {
+test('no message is empty or has a straight apostrophe, which is an escape character in ICU', () => {
   expect(all.filter(([, texts]) => texts.some((text) => text.trim() === '' || text.includes("'")))).toEqual([]);
 });
 
@@ -55,7 +55,7 @@ describe('glossary', () => {
 });
 
 describe('translate', () => {
-  test("fills in placeholders and selects plural forms", () => {
+  test('fills in placeholders and selects plural forms', () => {
     expect(translator(messages, 'en')('bulk.selected', { count: 1 })).toBe('1 node selected');
     expect(translator(messages, 'fr')('bulk.selected', { count: 3 })).toBe('3 nœuds sélectionnés');
     expect(translator(messages, 'es')('action.select-node', { node: 'worker-1' })).toBe('Seleccionar worker-1');
@@ -67,4 +67,6 @@ test.each([
   [['es-MX'], 'es'],
   [['ja'], 'en'],
   [[], 'en'],
-])("the preferred languages %j select %s", (preferred, expected) => expect(preferredLanguage(preferred)).toBe(expected));
+])('the preferred languages %j select %s', (preferred, expected) =>
+  expect(preferredLanguage(preferred)).toBe(expected),
+);

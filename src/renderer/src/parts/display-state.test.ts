@@ -30,14 +30,17 @@ test.each([
     ],
   ],
   ['frozen', 'paused', [{ type: 'node-paused', node: 'worker-1', paused: true, atMs: 2 }]],
-] satisfies [string, string, JournalBody[]][])("a node that was %s has its own display state", (_what, look, bodies) => {
-  const events = [...running, ...bodies].map((body, at) => ({ seq: at + 1, hlc: '', atMs: at, body }));
-  const [node] = events.reduce(reduce, EMPTY_SNAPSHOT).nodes;
-  expect(node && displayStateOf(node)).toBe(look);
-  expect(node && isNodeDown(node)).toBe(true);
-});
+] satisfies [string, string, JournalBody[]][])(
+  'a node that was %s has its own display state',
+  (_what, look, bodies) => {
+    const events = [...running, ...bodies].map((body, at) => ({ seq: at + 1, hlc: '', atMs: at, body }));
+    const [node] = events.reduce(reduce, EMPTY_SNAPSHOT).nodes;
+    expect(node && displayStateOf(node)).toBe(look);
+    expect(node && isNodeDown(node)).toBe(true);
+  },
+);
 
-test("a node that ran to completion is not down", () => {
+test('a node that ran to completion is not down', () => {
   const done: JournalBody = { type: 'node-exited', node: 'worker-1', cause: 'finished', exitCode: 0, atMs: 2 };
   const [node] = [...running, done]
     .map((body, at) => ({ seq: at + 1, hlc: '', atMs: at, body }))

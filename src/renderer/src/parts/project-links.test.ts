@@ -31,7 +31,7 @@ test('unrecognised traffic between members is never shown as calls', () => {
   ]);
 });
 
-test("a closed replication link stays while its source is the leader, and disappears after a failover", () => {
+test('a closed replication link stays while its source is the leader, and disappears after a failover', () => {
   const closed = connection('c', 'a', { purpose: 'replication', open: 0 });
   expect(described([closed])).toEqual(['a→c replication']);
   const { snapshot } = afterPoll(REDIS_PROJECT, 'unreachable', 'leader');

@@ -19,6 +19,6 @@ test.each([
   ['prometheuscommunity/postgres-exporter', 'metrics', ['http'], 'monitor'],
   ['redis:8', 'sentinel-a', ['redis'], 'monitor'],
   ['mongo-express', 'main', ['http'], 'web'],
-] as const)("image %s, named %s and serving %j, has the kind %s", (image, service, served, kind) => {
+] as const)('image %s, named %s and serving %j, has the kind %s', (image, service, served, kind) => {
   expect(serviceKind({ image, service }, served)).toBe(kind);
 });

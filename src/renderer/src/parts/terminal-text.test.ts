@@ -17,7 +17,7 @@ test.each([
   expect(shown(text)).toBe(expected);
 });
 
-test("ANSI colours map to theme colours", () => {
+test('ANSI colours map to theme colours', () => {
   const colours = (text: string) => terminalLine(text).map(({ text, colour }) => [text, colour]);
   expect(colours('\u001B[31mred\u001B[0m plain \u001B[1;92mgreen')).toEqual([
     ['red', 'error'],
@@ -31,7 +31,7 @@ test("ANSI colours map to theme colours", () => {
   ]);
 });
 
-test("bidi control characters are escaped", () => {
+test('bidi control characters are escaped', () => {
   expect(escapeBidi('\u202Etxt.exe')).toBe('[U+202E]txt.exe');
   expect(shown('\u202Etxt.exe')).toBe('[U+202E]txt.exe');
 });

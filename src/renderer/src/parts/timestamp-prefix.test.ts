@@ -23,7 +23,7 @@ test.each([
   expect(rest('2026-05-03T12:00:01Z up', null)).toBe('2026-05-03T12:00:01Z up');
 });
 
-test("removing the prefix preserves the styles of the remaining text", () => {
+test('removing the prefix preserves the styles of the remaining text', () => {
   const piece = (text: string, isBold = false) => ({ text, isBold, colour: null });
   expect(withoutPrefix([piece('12:0'), piece('0 INFO', true), piece(' up')], 6)).toEqual([
     piece('INFO', true),

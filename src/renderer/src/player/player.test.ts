@@ -23,7 +23,7 @@ const recording: Recording = {
 const nodes = async ({ client }: ReturnType<typeof createPlayer>) =>
   (await client.call('cluster.picture', undefined)).nodes.map(({ node }) => node);
 
-test("the snapshot follows the playback position, forwards and backwards", async () => {
+test('the snapshot follows the playback position, forwards and backwards', async () => {
   const player = createPlayer(recording);
   expect(await nodes(player)).toEqual(['worker-1']);
   expect(player.advance(1_000)).toBe(true);
@@ -34,7 +34,7 @@ test("the snapshot follows the playback position, forwards and backwards", async
   expect(await nodes(player)).toEqual(['worker-1']);
 });
 
-test("each stream delivers its own items as playback advances", async () => {
+test('each stream delivers its own items as playback advances', async () => {
   const player = createPlayer(recording);
   const stop = new AbortController();
   const events = player.client.stream('journal.follow', { afterSeq: 1 }, stop.signal)[Symbol.asyncIterator]();
@@ -48,14 +48,14 @@ test("each stream delivers its own items as playback advances", async () => {
   expect((await last).done).toBe(true);
 });
 
-test("after a seek, metric streams first replay the preceding minute", async () => {
+test('after a seek, metric streams first replay the preceding minute', async () => {
   const player = createPlayer(recording);
   player.seek(3_000);
   const usage = player.client.stream('nodes.usage', undefined, new AbortController().signal);
   expect((await usage[Symbol.asyncIterator]().next()).value).toMatchObject([{ node: 'worker-1', atMs: 2_500 }]);
 });
 
-test("latency history includes only samples in the requested range", async () => {
+test('latency history includes only samples in the requested range', async () => {
   const measured = (receivedAtMs: number, count: number) =>
     ({
       atMs: receivedAtMs,
@@ -70,7 +70,7 @@ test("latency history includes only samples in the requested range", async () =>
   expect(points).toMatchObject([{ count: 3 }]);
 });
 
-test("calls that would change something are rejected with a `recorded` error", async () => {
+test('calls that would change something are rejected with a `recorded` error', async () => {
   const { client } = createPlayer(recording);
   expect(await client.call('tasks.batches', { limit: 1 })).toEqual([]);
   for (const call of [

@@ -18,7 +18,7 @@ function nodesAfter(bodies: readonly JournalBody[]): NodeSnapshot[] {
 const offered = (nodes: readonly NodeSnapshot[]): Record<string, string[]> =>
   Object.fromEntries(availableActions(nodes).map(({ action, nodes: on }) => [action.id, on]));
 
-test("each action is offered for exactly the selected nodes that it applies to", () => {
+test('each action is offered for exactly the selected nodes that it applies to', () => {
   const nodes = nodesAfter([
     ...launched('master', 'master'),
     ...launched('worker-1', 'worker'),
@@ -37,7 +37,7 @@ test("each action is offered for exactly the selected nodes that it applies to",
   expect(offered(nodes.filter(({ node }) => node === 'worker-1'))).not.toHaveProperty('respawn');
 });
 
-test("external programs have no actions", () => {
+test('external programs have no actions', () => {
   const externals = nodesAfter(launched('worker-1', 'worker')).map((node) => ({
     ...node,
     external: 'webhook' as const,

@@ -10,7 +10,7 @@ const silentClient = (): Client => ({
   close: () => {},
 });
 
-test("a page feed switches to the new client, and its old subscription is aborted", () => {
+test('a page feed switches to the new client, and its old subscription is aborted', () => {
   vi.stubGlobal('reportError', vi.fn());
   const [panel, recording] = [silentClient(), silentClient()];
   const feed = vi.fn(async () => {});

@@ -11,7 +11,7 @@ afterEach(() => {
   navigationStore.setState({ page: 'topology' });
 });
 
-test("the window goes idle without input, and activity wakes it once", () => {
+test('the window goes idle without input, and activity wakes it once', () => {
   const wake = vi.fn();
   onWake(wake);
   expect(isWindowIdle()).toBe(false);
@@ -23,7 +23,7 @@ test("the window goes idle without input, and activity wakes it once", () => {
   expect(wake).toHaveBeenCalledTimes(1);
 });
 
-test("the window never goes idle on the Heartbeats page", () => {
+test('the window never goes idle on the Heartbeats page', () => {
   navigationStore.setState({ page: 'heartbeats' });
   vi.advanceTimersByTime(5_000);
   expect(isWindowIdle()).toBe(false);

@@ -18,7 +18,7 @@ test('the overall line counts every series and takes its p95 from all of them to
   expect(point?.p95Ms).toBeGreaterThan(39);
 });
 
-test("a window without requests has a null p95, not zero", () => {
+test('a window without requests has a null p95, not zero', () => {
   const history = createOverallLatency();
   history.add({ atMs: 10_000, latencies: [batch('task-sync', 1, 1)] });
   history.add({ atMs: 10_000 + 3 * WINDOW_MS, latencies: [] });
@@ -26,7 +26,7 @@ test("a window without requests has a null p95, not zero", () => {
   expect(line.map((point) => point.p95Ms === null)).toEqual([false, true, true]);
 });
 
-test("a window is omitted until a sample arrives at or after its end", () => {
+test('a window is omitted until a sample arrives at or after its end', () => {
   const history = createOverallLatency();
   history.add({ atMs: 10_000, latencies: [batch('task-sync', 1, 1)] });
   expect(history.overall(10_000, 10_000 + WINDOW_MS - 1)).toEqual([]);
@@ -35,7 +35,7 @@ test("a window is omitted until a sample arrives at or after its end", () => {
   expect(history.overall(10_000, 10_000 + 2 * WINDOW_MS)).toHaveLength(1);
 });
 
-test("backfill adds history before the first live sample, and does not overwrite live data", () => {
+test('backfill adds history before the first live sample, and does not overwrite live data', () => {
   const history = createOverallLatency();
   history.add({ atMs: 10_000, latencies: [batch('task-sync', 1, 10)] });
   history.add({ atMs: 12_000, latencies: [] });

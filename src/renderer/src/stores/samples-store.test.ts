@@ -33,7 +33,7 @@ function take(monitor: SamplePush['monitor'], edges: EdgeCount[], beats: Beat[] 
   recordSample({ monitor, receivedAtMs: 0, sample });
 }
 
-test("edge counters from before a monitor restart are dropped", () => {
+test('edge counters from before a monitor restart are dropped', () => {
   take('headnode', [edge('client', 'headnode', 3)]);
   take('master', [edge('client', 'master', 9), edge('master', 'worker-1', 9)]);
   take('master', [edge('client', 'master', 0)]);
@@ -43,7 +43,7 @@ test("edge counters from before a monitor restart are dropped", () => {
   expect(allEdges()).toHaveLength(2);
 });
 
-test("the first sample only sets the baseline, but the first request on a new edge counts", () => {
+test('the first sample only sets the baseline, but the first request on a new edge counts', () => {
   resetSamples();
   take('headnode', [edge('client', 'headnode', 3)]);
   expect(rateOf('client', 'headnode')).toBe(0);
@@ -51,7 +51,7 @@ test("the first sample only sets the baseline, but the first request on a new ed
   expect(rateOf('datanode-1', 'datanode-2')).toBeGreaterThan(0);
 });
 
-test("backfilled heartbeats precede live ones, without duplicates", () => {
+test('backfilled heartbeats precede live ones, without duplicates', () => {
   const beat: Beat = { node: 'worker-1', incarnation: 1, seq: 3, atMs: 3_000, gapMs: 1_000, inFlight: 0 };
   take('master', [], [beat]);
   backfillBeats({ 'worker-1': [1_000, 2_000, 3_000], 'worker-2': [1_500] });
@@ -64,7 +64,7 @@ test("backfilled heartbeats precede live ones, without duplicates", () => {
   expect(lastBeatOf('worker-1')).toEqual(beat);
 });
 
-test("a dead or restarting node has no requests in flight", () => {
+test('a dead or restarting node has no requests in flight', () => {
   const beat: Beat = { node: 'worker-1', incarnation: 1, seq: 3, atMs: 3_000, gapMs: 1_000, inFlight: 2 };
   take('master', [], [beat]);
   const states = ['ready', 'suspect', 'dead', 'starting'] as const;

@@ -56,14 +56,14 @@ describe('formatting', () => {
     [2_340_000, '2.34 M'],
   ])('a count of %d is %s', (count, expected) => expect(formatCount(count)).toBe(expected));
 
-  test("percentages and rates include their unit", () => {
+  test('percentages and rates include their unit', () => {
     expect(formatPercent(0.0314)).toBe('3.1 %');
     expect(formatRate(12.34)).toBe('12.3/s');
     expect(formatRate(99.96)).toBe('100/s');
     expect(formatRate(1_234)).toBe('1\u202f234/s');
   });
 
-  test("the decimal separator and byte unit follow the language", () => {
+  test('the decimal separator and byte unit follow the language', () => {
     setDecimalSign(',');
     expect([formatMs(17.1), formatElapsed(2_140), formatBytes(2_048), formatRate(12.34)]).toEqual([
       '17,1 ms',
@@ -77,11 +77,11 @@ describe('formatting', () => {
     setDecimalSign('.');
   });
 
-  test("rounding gives 0 % or 100 % only for exactly 0 or 1", () => {
+  test('rounding gives 0 % or 100 % only for exactly 0 or 1', () => {
     expect([0, 0.0004, 0.126, 0.9996, 1].map(wholePercent)).toEqual([0, 1, 13, 99, 100]);
   });
 
-  test("a timestamp from another day includes its date", () => {
+  test('a timestamp from another day includes its date', () => {
     const atMs = new Date(2_026, 0, 2, 3, 4, 5, 6).getTime();
     vi.useFakeTimers({ now: atMs + 60_000 });
     expect(formatTimestamp(atMs)).toBe('03:04:05');
@@ -90,7 +90,7 @@ describe('formatting', () => {
     vi.useRealTimers();
   });
 
-  test("the time of day is zero-padded", () => {
+  test('the time of day is zero-padded', () => {
     const atMs = new Date(2_026, 0, 2, 3, 4, 5, 6).getTime();
     expect(formatClock(atMs)).toBe('03:04:05');
     expect(formatClock(atMs, true)).toBe('03:04:05.006');

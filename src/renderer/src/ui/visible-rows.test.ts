@@ -2,11 +2,11 @@ import { describe, expect, test } from 'vitest';
 import { ROW_HEIGHT, visibleRows } from './visible-rows.ts';
 
 describe('visible rows', () => {
-  test("a short table renders all its rows", () => {
+  test('a short table renders all its rows', () => {
     expect(visibleRows(0, 500, 6)).toEqual({ first: 0, end: 6, before: 0, after: 0 });
   });
 
-  test("a long table renders only the rows in view, and spacers keep its total height", () => {
+  test('a long table renders only the rows in view, and spacers keep its total height', () => {
     const { first, end, before, after } = visibleRows(100 * ROW_HEIGHT, 10 * ROW_HEIGHT, 1_000);
     expect(first).toBeLessThan(100);
     expect(end).toBeGreaterThan(110);

@@ -27,7 +27,7 @@ const journal = (...bodies: (JournalBody | MonitorEvent)[]): JournalEvent[] =>
         : { type: 'monitor-event', monitor: 'master', hlc: '', event: body as MonitorEvent },
   }));
 
-test("each scale-up lists the workers that it activated, with their startup times", () => {
+test('each scale-up lists the workers that it activated, with their startup times', () => {
   const events = journal(
     ready('worker-2', 410),
     decided(1, 1, 3),
@@ -44,13 +44,13 @@ test("each scale-up lists the workers that it activated, with their startup time
   ]);
 });
 
-test("a promotion without a scale-up is ignored, and an unknown startup time is null", () => {
+test('a promotion without a scale-up is ignored, and an unknown startup time is null', () => {
   expect(decisionsIn(journal(tookOver('worker-2', true)), 10)).toEqual([]);
   const [only] = decisionsIn(journal(decided(1, 1, 2), tookOver('worker-9', true)), 10);
   expect(only?.takenOver).toMatchObject([{ startMs: null }]);
 });
 
-test("decisions that change nothing get the warning colour on a chart", () => {
+test('decisions that change nothing get the warning colour on a chart', () => {
   expect(decisionMarks(journal(decided(1, 1, 2), decided(2, 2, 2)))).toMatchObject([
     { colour: 'accent' },
     { colour: 'retry' },

@@ -33,7 +33,7 @@ const shape = (events: JournalEvent[], seconds: number) =>
     ({ active, standby, starting, desired }) => `${starting} ${standby} ${active} of ${desired ?? '–'}`,
   );
 
-test("counts workers as they start, stand by, are promoted, drain and die, with the latest target", () => {
+test('counts workers as they start, stand by, are promoted, drain and die, with the latest target', () => {
   const events = journal(
     [begin, wanted('worker-1'), wanted('worker-2')],
     [member('member-ready', 'worker-1'), member('member-standby', 'worker-2')],
@@ -52,7 +52,7 @@ test("counts workers as they start, stand by, are promoted, drain and die, with 
   ]);
 });
 
-test("there are no points before a cluster starts or after it stops, and a new cluster starts at zero", () => {
+test('there are no points before a cluster starts or after it stops, and a new cluster starts at zero', () => {
   const left = { nodes: 0, networks: 0, volumes: 0 };
   const events = journal([], [begin, wanted('worker-1')], [{ type: 'cluster-stopped', left }], [], [begin]);
   expect(pastPoints(events, undefined, { fromMs: 0, toMs: 6_000 }).map(({ atMs }) => atMs)).toEqual([
@@ -61,7 +61,7 @@ test("there are no points before a cluster starts or after it stops, and a new c
   expect(shape(events, 6)).toEqual(['1 0 0 of –', '0 0 0 of –', '0 0 0 of –']);
 });
 
-test("rates and p95 come from the stored latency history", () => {
+test('rates and p95 come from the stored latency history', () => {
   const points = [{ atMs: 2_000, count: 30, values: [120], heat: [] }];
   const seen = pastPoints(journal([begin]), { stepMs: 2_000, points }, { fromMs: 0, toMs: 5_000 });
   expect(seen.map(({ ratePerS, p95Ms }) => [ratePerS, p95Ms])).toEqual([

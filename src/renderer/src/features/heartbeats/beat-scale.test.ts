@@ -11,14 +11,14 @@ const beat = (atMs: number, gapMs: number | null): Beat => ({
   inFlight: 0,
 });
 
-describe("the heartbeat strip", () => {
-  test("puts the newest heartbeat at the right, and drops those that are too old", () => {
+describe('the heartbeat strip', () => {
+  test('puts the newest heartbeat at the right, and drops those that are too old', () => {
     const nowMs = 1_000_000;
     const beats = [beat(nowMs - STRIP_SPAN_MS - 1, null), beat(nowMs - STRIP_SPAN_MS / 2, 1_000), beat(nowMs, 1_000)];
     expect(beatTicks(beats, nowMs, 400, 1_000).map((tick) => tick.x)).toEqual([200, 400]);
   });
 
-  test("marks a heartbeat after a long gap as late, but not the first heartbeat", () => {
+  test('marks a heartbeat after a long gap as late, but not the first heartbeat', () => {
     const ticks = beatTicks([beat(1_000, null), beat(4_000, 3_000), beat(5_000, 1_000)], 5_000, 100, 1_000);
     expect(ticks.map((tick) => tick.late)).toEqual([false, true, false]);
   });

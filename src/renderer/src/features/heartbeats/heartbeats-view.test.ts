@@ -18,7 +18,7 @@ describe('countdown', () => {
     expect(phi(silentMs + dead.leftMs, 3_000, 200)).toBeCloseTo(12, 1);
   });
 
-  test("stops at zero, and ignores a clock that goes backwards", () => {
+  test('stops at zero, and ignores a clock that goes backwards', () => {
     expect(countdownOf({ ...suspicion, lastBeatAgoMs: 9_000 }, -50, parameters)).toMatchObject({
       silentMs: 9_000,
       suspect: { leftMs: 0 },
@@ -27,8 +27,8 @@ describe('countdown', () => {
   });
 });
 
-describe("histogram of heartbeat intervals", () => {
-  test("every interval is in a bin, and the expected counts add up to the total", () => {
+describe('histogram of heartbeat intervals', () => {
+  test('every interval is in a bin, and the expected counts add up to the total', () => {
     const histogram = gapHistogram([990, 1_000, 1_010, 5_000], 1_000, 200);
     expect(histogram?.bins.reduce((sum, bin) => sum + bin.count, 0)).toBe(4);
     expect(histogram?.bins.at(-1)?.count).toBe(1);
@@ -36,10 +36,10 @@ describe("histogram of heartbeat intervals", () => {
     expect(histogram?.meanMs).toBe(2_000);
   });
 
-  test("is null without intervals", () => expect(gapHistogram([], 1_000, 200)).toBeNull());
+  test('is null without intervals', () => expect(gapHistogram([], 1_000, 200)).toBeNull());
 });
 
-test("missed heartbeats are counted in long intervals and in the current silence", () => {
+test('missed heartbeats are counted in long intervals and in the current silence', () => {
   const beat = (gapMs: number | null) => ({
     node: 'w',
     incarnation: 1,
@@ -72,7 +72,7 @@ describe('verdicts', () => {
     expect(verdictsIn(events, 10)).toMatchObject([{ verdict: 'suspect', afterExitMs: null }]);
   });
 
-  test("are listed newest first, with their detection times", () => {
+  test('are listed newest first, with their detection times', () => {
     const found = verdictsIn(
       [
         at(1, told({ type: 'member-suspect', node, incarnation, phi: 8.2, silentMs: 2_100 })),

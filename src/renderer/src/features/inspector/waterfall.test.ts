@@ -29,7 +29,7 @@ const part = (...spans: TraceSpan[]): TracePart => ({
   spans,
 });
 
-test("parts from several nodes merge into one tree, in time order", () => {
+test('parts from several nodes merge into one tree, in time order', () => {
   const master = part(
     span('root', 'client', 12, 40, 'request'),
     span('a2', 'root', 30, 40, 'attempt'),
@@ -47,7 +47,7 @@ test("parts from several nodes merge into one tree, in time order", () => {
   ]);
 });
 
-test("a span whose parent is missing becomes a root", () => {
+test('a span whose parent is missing becomes a root', () => {
   expect(waterfallOf([part(span('root', 'elsewhere', 1, 2, 'request'))])?.rows).toHaveLength(1);
   expect(waterfallOf([])).toBeNull();
 });

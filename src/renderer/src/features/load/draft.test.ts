@@ -18,14 +18,14 @@ describe('a draft', () => {
     expect(plan && readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
   });
 
-  test.each([...BEGINNER_PRESETS, ...OTHER_PRESETS])("of the preset %s parses to a valid plan", (preset) => {
+  test.each([...BEGINNER_PRESETS, ...OTHER_PRESETS])('of the preset %s parses to a valid plan', (preset) => {
     const { plan, problems } = readDraft(presetDraft(preset), 'seed');
     expect(problems).toEqual({});
     expect(loadPlan.parse(plan)).toEqual(plan);
   });
 
   test.each(TARGETS.flatMap((target) => SHAPES.map((shape) => [target, shape] as const)))(
-    "for %s and %s round-trips through its plan",
+    'for %s and %s round-trips through its plan',
     (target, shape) => {
       const { plan } = readDraft({ ...FIRST_DRAFT, target, shape, work: '20ms,exponential' }, 'seed');
       expect(plan).not.toBeNull();
@@ -33,20 +33,20 @@ describe('a draft', () => {
     },
   );
 
-  test("of a closed loop round-trips through its plan", () => {
+  test('of a closed loop round-trips through its plan', () => {
     const { plan } = readDraft(presetDraft('row'), 'seed');
     expect(plan).toMatchObject({ loop: { kind: 'closed', users: 1 }, requestsMax: 1_000, warmupMs: 0 });
     if (plan !== null) expect(readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
   });
 
-  test("reports an error for each invalid field", () => {
+  test('reports an error for each invalid field', () => {
     const wrong = { ...FIRST_DRAFT, duration: 'long', thresholds: 'p95', work: '5', shape: 'sine' as const };
     const { plan, problems } = readDraft({ ...wrong, shapeArguments: { ...wrong.shapeArguments, sine: 'x' } }, 'seed');
     expect(plan).toBeNull();
     expect(Object.keys(problems).sort()).toEqual(['duration', 'shape', 'thresholds', 'work']);
   });
 
-  test("needs a positive rate, unless it ramps up from zero", () => {
+  test('needs a positive rate, unless it ramps up from zero', () => {
     const idle = { ...FIRST_DRAFT, rate: '0' };
     expect(readDraft(idle, 'seed')).toMatchObject({ plan: null, problems: { rate: { reason: 'no requests' } } });
     const rising = { ...FIRST_DRAFT.shapeArguments, ramp: '50' };

@@ -9,7 +9,7 @@ const exit = (seq: number, node: string, atMs: number): LoadMark => ({
   body: { type: 'node-exited', node, cause: 'killed', exitCode: 137, atMs },
 });
 
-test("names the node whose exit had the most impact, and ignores exits during the warm-up", () => {
+test('names the node whose exit had the most impact, and ignores exits during the warm-up', () => {
   const loop = { kind: 'open', rate: 50, shape: { kind: 'constant' } } as const;
   const slow = (atMs: number): boolean => atMs >= 20_000 && atMs < 22_000;
   const { plan, seconds } = runVirtually({ loop, durationMs: 40_000 }, (atMs) => ({
@@ -35,7 +35,7 @@ test('names only nodes on the path of the target', () => {
   expect(named({ kind: 'http', method: 'GET', url: 'http://localhost/', headers: {}, body: null })).toBeUndefined();
 });
 
-test("has one row per incident, and always includes the incident that the verdict names", () => {
+test('has one row per incident, and always includes the incident that the verdict names', () => {
   const { plan, seconds } = runVirtually({ durationMs: 20_000 }, (atMs) => ({ doneMs: atMs + 5 }));
   const repairs = Array.from({ length: 150 }, (_, shard) => {
     const event = { type: 'repair-started', repair: `r${shard}`, shard, reason: { code: 'dead', node: 'datanode-1' } };

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runVirtually } from '#core/load/virtual-run.testing.ts';
 import { cachedPoints, POINTS_MAX } from './load-points.ts';
 
-test("in a downsampled run, only the points whose rows changed are recomputed", () => {
+test('in a downsampled run, only the points whose rows changed are recomputed', () => {
   const loop = { kind: 'open', rate: 2, shape: { kind: 'constant' } } as const;
   const { seconds } = runVirtually({ loop, durationMs: 2 * POINTS_MAX * 1_000 }, (atMs) => ({ doneMs: atMs + 5 }));
   const before = cachedPoints(seconds);

@@ -25,7 +25,7 @@ test('every published TCP port is a target, named by its service', () => {
   ]);
 });
 
-test("a task draft is pointed at the first port, and an HTTP draft keeps its URL", () => {
+test('a task draft is pointed at the first port, and an HTTP draft keeps its URL', () => {
   const targets = [{ url: 'http://localhost:32774/', label: 'web' }];
   const { plan } = readDraft(fitToProject(FIRST_DRAFT, targets), 'seed');
   expect(plan?.target).toMatchObject({ kind: 'http', url: 'http://localhost:32774/' });

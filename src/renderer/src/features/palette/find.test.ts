@@ -11,7 +11,7 @@ test.each([
   expect(hasWords(text, query)).toBe(expected);
 });
 
-test("label matches rank above description matches", () => {
+test('label matches rank above description matches', () => {
   const groups = [
     { group: 'a', actions: [{ label: 'Stop', description: 'ends the load' }] },
     { group: 'b', actions: [{ label: 'Load' }, { label: 'Tasks' }] },

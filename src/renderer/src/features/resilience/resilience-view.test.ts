@@ -16,7 +16,7 @@ const cell = (change: Partial<Cell>): Cell => ({
   ...change,
 });
 
-test("lists connections between services, excluding traffic to and from outside the project", () => {
+test('lists connections between services, excluding traffic to and from outside the project', () => {
   const node = (name: string, service: string) => ({ node: name, service: { service } }) as never;
   const nodes = [node('web-1', 'web'), node('web-2', 'web'), node('store', 'store')];
   const edges = [
@@ -39,7 +39,7 @@ test('connections without a result follow those of the report', () => {
   ]);
 });
 
-test("caller behaviour lists only what the fault can reveal, including a missing timeout or recovery", () => {
+test('caller behaviour lists only what the fault can reveal, including a missing timeout or recovery', () => {
   expect(callerBehaviourOf(cell({}))).toEqual([
     ['Timeout', '5.00 s'],
     ['Attempts per request', '3.0'],

@@ -6,7 +6,7 @@ import { duplicate, scenariosStore, shownScenario } from './scenarios-store.ts';
 const before = scenariosStore.getState();
 afterEach(() => scenariosStore.setState(before, true));
 
-test("a duplicate does not overwrite a scenario that another window has just saved", async () => {
+test('a duplicate does not overwrite a scenario that another window has just saved', async () => {
   const files = new Map([['split-2.yaml', 'what somebody wrote in the other window']]);
   const call = vi.fn(async (method: string, input: { id: string; text: string }) => {
     if (method === 'scenarios.keep') files.set(input.id, input.text);

@@ -105,12 +105,12 @@ test('an older journal, which did not record tasks, does not claim that there we
   expect(rowsOf(killed('w1', 10_000, master), 'w1').at(-1)).toBe('50 master: The master declared w1 dead');
 });
 
-test("a verdict is ordered after the kill even if the clock of the monitor is behind", () => {
+test('a verdict is ordered after the kill even if the clock of the monitor is behind', () => {
   const rows = rowsOf(killed('d1', 10_000, reporter('headnode', -400)), 'd1');
   expect(rows.at(-1)).toBe('55 headnode: The headnode declared d1 dead');
 });
 
-test("each failure of a node has its own events, and a suspicion alone is not a failure", () => {
+test('each failure of a node has its own events, and a suspicion alone is not a failure', () => {
   const node = { node: 'd1', incarnation: 2 };
   const journal = journalOf([
     ...killed('d1', 10_000),

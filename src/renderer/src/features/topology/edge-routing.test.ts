@@ -38,7 +38,7 @@ describe('the links of a cluster', () => {
     );
   });
 
-  test("the links between datanodes are hidden by default only if there are many", () => {
+  test('the links between datanodes are hidden by default only if there are many', () => {
     const folded = (count: number): number => {
       const nodes = numbered('datanode', count).map(({ node }) => node);
       const pairs = nodes.flatMap((from) => nodes.map((to) => ({ from, to })));

@@ -59,7 +59,7 @@ test('during a fault, only a noticeable change of latency is shown', () => {
   expect(labelOf({}, { comparison: { beforeMs: 4, nowMs: 6 } })).toEqual(['10 req/s', 'p50 4.00 ms']);
 });
 
-test("a missing latency shows \"no response\" only while requests are in flight", () => {
+test('a missing latency shows "no response" only while requests are in flight', () => {
   const silent = { comparison: { beforeMs: 87, nowMs: null } };
   expect(labelOf({ requestsPerS: 0 }, silent)).toEqual([]);
   expect(labelOf({ requestsPerS: 0, waiting: 3 }, silent)).toEqual(['no response']);

@@ -43,7 +43,7 @@ test.each(['master', 'headnode', 'datanode-2'])(
   },
 );
 
-test("in a crowded graph labels are shortened or left out, but a high-priority label stays complete", () => {
+test('in a crowded graph labels are shortened or left out, but a high-priority label stays complete', () => {
   const [callers, callees] = ['web shop admin gate', 'db cache queue store'].map((names) => names.split(' '));
   const links = linksIn((callers ?? []).flatMap((from) => (callees ?? []).map((to) => `${from}>${to}`)).join(' '));
   const texts = ['120 req/s', '5.0 pushed/s', 'p50 3.12 ms'];

@@ -10,7 +10,7 @@ const points = new Map([
   ['client', { x: -336, y: 62 }],
 ]);
 
-describe("arrow key navigation", () => {
+describe('arrow key navigation', () => {
   test.each([
     ['master', 'up', 'worker-1'],
     ['worker-1', 'left', 'worker-2'],
@@ -19,7 +19,7 @@ describe("arrow key navigation", () => {
     ['master', 'down', 'headnode'],
     ['master', 'left', 'client'],
     ['client', 'right', 'master'],
-  ] as const)("from %s, moving %s reaches %s", (start, direction, expected) => {
+  ] as const)('from %s, moving %s reaches %s', (start, direction, expected) => {
     expect(neighbour(points, start, direction)).toBe(expected);
   });
 

@@ -47,7 +47,7 @@ describe('planTrace', () => {
     ]);
   });
 
-  test("an empty trace has no legs", () => {
+  test('an empty trace has no legs', () => {
     expect(planTrace([], 5)).toEqual({ legs: [], endMs: 5 });
   });
 });

@@ -14,7 +14,7 @@ const point = (atMs: number, temperature_c: number): WeatherPoint => ({
   source: 'demo',
 });
 
-test("cities measured at the same time share a row", () => {
+test('cities measured at the same time share a row', () => {
   const rows = chartRows({ a: [point(1, 10), point(3, 11)], 'b.c': [point(2, -5), point(3, 0)] }, 'C');
   expect(rows).toEqual([
     { atMs: 1, [columnOf('a')]: 10 },
@@ -45,13 +45,13 @@ test.each([
   expect(skyOf(code).text).toBe(text);
 });
 
-test("formats temperatures in Celsius and Fahrenheit", () => {
+test('formats temperatures in Celsius and Fahrenheit', () => {
   expect(formatTemperature(-3.25, 'C')).toBe('−3.3 °C');
   expect(formatTemperature(-0.04, 'C')).toBe('0.0 °C');
   expect(formatTemperature(20, 'F')).toBe('68.0 °F');
 });
 
-test("extreme coordinates project inside the map, and its outline is small", () => {
+test('extreme coordinates project inside the map, and its outline is small', () => {
   for (const [longitude, latitude] of [
     [-180, 90],
     [180, -90],
@@ -67,7 +67,7 @@ test("extreme coordinates project inside the map, and its outline is small", () 
   expect(WORLD_PATH.length).toBeLessThan(20_000);
 });
 
-test("map labels do not overlap or leave the map", () => {
+test('map labels do not overlap or leave the map', () => {
   const dot = (slug: string, x: number, y: number) => ({ slug, city: slug, x, y });
   const labels = placeLabels([
     dot('london', 100, 50),
