@@ -26,6 +26,7 @@ export const theme = createTheme({
     Checkbox: { defaultProps: { size: 'xs' } },
     Button: { defaultProps: { size: 'compact-sm', variant: 'default' } },
     ActionIcon: { defaultProps: { size: 28, variant: 'subtle', color: 'gray' } },
+    NativeSelect: { defaultProps: { size: 'xs' } },
     Select: { defaultProps: { size: 'xs', allowDeselect: false } },
     Tooltip: { defaultProps: { openDelay: 400, withArrow: false, fz: 12 } },
     Modal: { defaultProps: { centered: true, overlayProps: { backgroundOpacity: 0.45 } } },

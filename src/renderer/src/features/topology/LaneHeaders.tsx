@@ -116,7 +116,7 @@ function Spawn({ role, hosts, disabled }: { role: SpawnableRole; hosts: string[]
             { value: '', label: t('spawn.any-host') },
             ...hosts.map((value) => ({ value, label: hostName(value) })),
           ]}
-          w={132}
+          w={120}
           disabled={disabled}
         />
       )}
