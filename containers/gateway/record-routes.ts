@@ -266,9 +266,7 @@ function writeOptionsOf(request: HttpRequest) {
 
 /**
  * Converts If-Unmodified-Since to a precondition on the record's current version, so that no other write can slip in
- * after the check. The header is ignored for a missing record. A modified record gets a precondition that never
- * matches, so that the datanode decides the response. The gateway cannot respond with 412 itself: the request may be a
- * retry of a write that succeeded, and only the datanode can tell.
+ * after the check. The header is ignored for a missing record.
  */
 async function withTimeCondition<Write extends { key: string; precondition?: Precondition }>(
   { client }: RecordRoutesOptions,
@@ -278,6 +276,8 @@ async function withTimeCondition<Write extends { key: string; precondition?: Pre
 ): Promise<Write> {
   if (!hasTimeCondition(headers)) return write;
   const entry = (await client.get(write.key, trace))?.entry;
+  // The record may have been modified by an earlier attempt of this same write. Only the datanode can tell, so forward
+  // the write with a precondition that always fails, instead of responding with 412 here.
   if (entry !== undefined && isModifiedSince(headers['if-unmodified-since'], entry) === true)
     return { ...write, precondition: { match: [] } };
   return { precondition: { match: entry === undefined ? 'none' : [entry.version] }, ...write };

@@ -14,7 +14,7 @@ export class ShadowLog {
   last = 0;
   /** Commits up to this seq have been checked. */
   checkedTo = 0;
-  /** Identifies each entry from `base + 1` to `last`, by seq (see `nameOf`). */
+  /** Maps each seq from `base + 1` to `last` to a string that identifies its entry (see `nameOf`). */
   readonly names = new Map<number, string>();
 
   /** Whether the log has this entry at `seq`. Entries covered by the snapshot are assumed to match. */

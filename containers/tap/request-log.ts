@@ -41,7 +41,7 @@ export type LoggedRequest = {
   isOver: boolean;
   /** The protocol says that more of the response must follow. */
   isIncomplete: boolean;
-  /** Whether the request is expected to block, like a consumer waiting on a queue. It is not reported as `waiting`. */
+  /** Whether the request normally blocks, like a read from an empty queue. It is not reported while in flight. */
   isBlocking: boolean;
 };
 

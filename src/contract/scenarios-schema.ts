@@ -29,8 +29,8 @@ export const scenarioStart = z.strictObject({
   path: z.string().min(1).max(4_096).nullable(),
   text: z.string().min(1).max(TEXT_MAX),
   /**
-   * The running cluster or project that the user agreed to close; null if nothing is running. `cluster` is the
-   * snapshot's `cluster` field. If `keepAs` is set, a built-in cluster's data is kept under that name.
+   * The running cluster or project that the user agreed to close; null if nothing is running. `cluster` is the id
+   * of either. If `keepAs` is set, a built-in cluster's data is kept under that name.
    */
   closes: z
     .strictObject({ cluster: z.string().max(100), keepAs: z.string().regex(CLUSTER_NAME).nullable() })

@@ -277,7 +277,8 @@ async function withEngines<Result>(home: string, use: (engineFor: EngineFinder) 
 }
 
 /**
- * Reads the course log of the latest run in this data folder, without a running panel. Rejects with `journal-failed`.
+ * Reads the log of what students' programs sent to the most recent cluster in this data folder. Needs no running panel.
+ * Rejects with `journal-failed`.
  */
 export async function* readOldCourseLog(folder: string): AsyncGenerator<string> {
   const store = await openStore({ file: openHome(folder).journal, nowMs: Date.now() });

@@ -231,8 +231,8 @@ function consumeKeyword(session: SocketSession, effects: SessionEffect[], comple
     close(session, effects);
   } else if (content === '') session.rest = new Uint8Array();
   else {
-    // The peer sent text without first identifying itself with a keyword. Treat it as a client, because most clients
-    // written for other headnodes send no keyword.
+    // The peer sent text without first identifying itself with a keyword. Treat it as a client, because most
+    // students' clients send none.
     session.role = 'client';
     session.undeclared = true;
     effects.push({ kind: 'is', role: 'client' });

@@ -9,7 +9,7 @@ export class Counters {
   accepted = 0;
   done = 0;
   failed = 0;
-  /** Fruit-order tasks handed over to an external master. */
+  /** Tasks of the fruit-salad course that were handed over to a student's own master. */
   handedOver = 0;
   /** Number of attempts that ended with the task being requeued for a retry. */
   retried = 0;

@@ -96,7 +96,7 @@ const EXTRA_FOR_MS_MAX = 960_000;
  */
 const REVERSAL_WINDOW_MS = 60_000;
 const BACKOFF_RESET_MS = 300_000;
-/** Maximum scale-down delay. Waiting longer would cost more than starting the worker again. */
+/** Backoff does not raise the scale-down delay above this. Waiting longer would cost more than starting the worker again. */
 const SCALE_DOWN_DELAY_MS_MAX = 60_000;
 
 /** The default scaling rule, which sizes the worker pool with the Erlang C queueing model. Mutates `memory`. */
@@ -190,8 +190,8 @@ function sizeForLatency(
 }
 
 /**
- * Prevents a scale-down while asynchronous tasks are queued. The scaling rules would miss that backlog, because they
- * look only at client latency.
+ * Prevents a scale-down while asynchronous tasks are queued. That backlog does not show in client latency, so some
+ * scaling rules would miss it.
  */
 export function keepForBacklog(
   choice: ScalingChoice,

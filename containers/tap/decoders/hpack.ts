@@ -100,8 +100,8 @@ export class HeaderTable {
       else if (name === 'grpcStatus' && isLast) outcome.grpcStatus = Number(value);
       else if (name === 'unknown' && isLast && looksLikeGrpcStatus(value)) outcome.grpcStatus ??= Number(value);
     }
-    // The table is known to be correct again if the block yielded a gRPC status, or if its first index pointed directly
-    // to a `:status` entry.
+    // After missed bytes, our indices into the dynamic table may be offset from the sender's (`#isShifted`). Trust them
+    // again once a status was decoded: a gRPC status, or a `:status` that needed no guess.
     const hasConfirmedIndex = startsWithDynamicIndex && outcome.status !== null && !isGuess;
     if (block.isTruncated) this.miss();
     else if (outcome.grpcStatus !== null || hasConfirmedIndex) this.#isShifted = false;

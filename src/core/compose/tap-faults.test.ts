@@ -20,7 +20,7 @@ const link: LinkSpec = {
   forMs: 5_000,
 };
 const cut: MessageFault = { kind: 'partition', sideA: ['web'], sideB: ['api'], oneWay: true, forMs: 1_000 };
-const partsOf = (spec: MessageFault) => tapRulesOf('f', spec, nodes, taps, 5_000).held;
+const partsOf = (spec: MessageFault) => tapRulesOf('f', spec, nodes, taps, 5_000).rules;
 const where = (spec: MessageFault) =>
   partsOf(spec).map(({ node, fault }) => `${node} ${fault.direction} ${fault.peers.join()} ${fault.openedBy ?? 'any'}`);
 const judge = (spec: MessageFault, state?: Partial<TapFaultState>) =>
@@ -60,7 +60,7 @@ test('an edge without any tap is reported as untapped', () => {
   const others = [...nodes, { node: 'other-host', role: 'service' as const }];
   const spec = { ...link, from: ['host'], to: ['other-host'] };
   expect(tapRulesOf('f', spec, others, taps, 5_000)).toEqual({
-    held: [],
+    rules: [],
     untapped: [{ from: 'host', to: 'other-host' }],
   });
 });

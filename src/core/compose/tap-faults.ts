@@ -23,7 +23,7 @@ export type TappedNodes = { addressesOf(node: string): readonly string[]; isTapp
 type FaultComponent = Pick<TapFault, 'effects' | 'openedBy' | 'passesAcks'> & { name: string; at: keyof Direction };
 
 /**
- * Returns the tap rules that implement a fault (`held`), and the directions for which neither node can apply a rule
+ * Returns the tap rules that implement a fault (`rules`), and the directions for which neither node can apply a rule
  * (`untapped`). A node can apply a rule only if it has a tap and its peer's addresses are known.
  */
 export function tapRulesOf(
@@ -32,8 +32,8 @@ export function tapRulesOf(
   nodes: readonly NodeWithRole[],
   { addressesOf, isTapped }: TappedNodes,
   forMs: number,
-): { held: TapRule[]; untapped: Direction[] } {
-  const held: TapRule[] = [];
+): { rules: TapRule[]; untapped: Direction[] } {
+  const allRules: TapRule[] = [];
   const untapped: Direction[] = [];
   const edges = edgesOf(spec, nodes);
   const isDelayed = delayedDirections(spec, edges);
@@ -48,10 +48,10 @@ export function tapRulesOf(
         const isAtReceiver = at === 'to' ? canApply.to : !canApply.from;
         const [node, peer, direction] = isAtReceiver ? ([to, from, 'in'] as const) : ([from, to, 'out'] as const);
         const partId = `${id}/${edgeName({ from, to })}/${name}`;
-        held.push({ node, from, to, fault: { id: partId, direction, peers: addressesOf(peer), ...scope, forMs } });
+        allRules.push({ node, from, to, fault: { id: partId, direction, peers: addressesOf(peer), ...scope, forMs } });
       }
   }
-  return { held, untapped };
+  return { rules: allRules, untapped };
 }
 
 /**
@@ -67,20 +67,26 @@ function delayedDirections(spec: MessageFault, edges: readonly Direction[]): (ed
 }
 
 /**
- * Splits a fault into components, and chooses which end of the connection applies each one. The server's tap drops
- * packets, because requests are measured there. The receiver's tap delays packets. A delay at the sender would fill the
- * socket's send queue and throttle the sender.
+ * Splits a fault into components for one direction of traffic, and chooses the tap that applies each one. For packets
+ * that travel from `web` to `db`:
+ *
+ * | Component     | Applies to                      | Tap | Reason                                          |
+ * | ------------- | ------------------------------- | --- | ----------------------------------------------- |
+ * | loss          | connections that `web` opened   | db  | `db` is their server, which measures requests   |
+ * | response-loss | connections that `db` opened    | web | `web` is their server                           |
+ * | connections   | connections that `web` opened   | db  | only a server can hang or refuse                |
+ * | delay         | all packets, or only requests   | db  | a delay at `web` would fill its send queue      |
  */
 function componentsOf(spec: MessageFault, isDelayed: boolean): FaultComponent[] {
   const effects = effectsOf(spec);
   const ofKinds = (...kinds: MessageEffect['kind'][]) => effects.filter(({ kind }) => kinds.includes(kind));
   const isOneWay = spec.kind === 'partition' ? spec.oneWay : !spec.bothWays;
+  // A one-way fault lets bare acknowledgements through, so that traffic in the opposite direction keeps flowing.
   const loss = { effects: ofKinds('loss'), ...(isOneWay && { passesAcks: true }) };
   const bySender = { openedBy: 'sender' } as const;
   const isRequestsOnly = spec.kind === 'link' && spec.delayOn === 'requests';
   const parts: FaultComponent[] = [
-    // In a link fault, this rule covers only connections that the sender opened. In a partition, it covers all
-    // connections, because the two taps may disagree about which end opened a UDP connection.
+    // A partition applies this rule to all connections, because the taps may disagree about who opened a UDP flow.
     { name: 'loss', at: 'to', ...loss, ...(spec.kind === 'link' && bySender) },
     { name: 'response-loss', at: 'from', ...loss, openedBy: 'receiver' },
     { name: 'connections', at: 'to', effects: ofKinds('hang', 'refusal'), ...bySender },
@@ -100,10 +106,10 @@ const TOLERANCE = 0.1;
  */
 export function evaluateTapRules(
   spec: MessageFault,
-  held: readonly TapRule[],
+  allRules: readonly TapRule[],
   stateOf: (part: TapRule) => TapFaultState | undefined,
 ): Measure[] {
-  return [...Map.groupBy(held, edgeName)].flatMap(([subject, rules]) =>
+  return [...Map.groupBy(allRules, edgeName)].flatMap(([subject, rules]) =>
     effectsOf(spec).flatMap((effect): Measure[] => {
       const rulesWithEffect = rules.filter(({ fault }) => fault.effects.some(({ kind }) => kind === effect.kind));
       if (rulesWithEffect.length === 0) return [];

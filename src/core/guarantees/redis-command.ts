@@ -6,7 +6,7 @@ const ESCAPES: Record<string, string> = { n: '\n', r: '\r', t: '\t' };
 
 /**
  * Splits a command into words. Quotes group words, as in redis-cli. A quote inside a word is literal, so that `{"a":1}`
- * needs no escaping. Returns null if a quote is not closed.
+ * needs no escaping. Returns null if a quoted word is not closed, or is directly followed by more text.
  */
 export function splitCommand(text: string): string[] | null {
   const matches = [...text.matchAll(WORD)];

@@ -77,9 +77,9 @@ export function linkByFifo(
 }
 
 /**
- * Returns the pairs of requests that were waiting for their response at the same time, with all their calls finished.
- * Each pair is ordered by whose calls finished first. A FIFO service responds in that order. The replay does not use
- * the order of responses, so comparing the two orders is an independent check of its links.
+ * Sorts the requests by when their last call finished, and returns the neighbouring pairs that were waiting for their
+ * response at the same time. A FIFO service responds to each pair in that order. The replay never orders requests by
+ * their responses, so these pairs can be used to check its links.
  * @param parents maps each call to its parent request
  */
 function competingResponses(parents: ReadonlyMap<Call, Call>): [first: Call, second: Call][] {

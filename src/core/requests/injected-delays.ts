@@ -17,7 +17,7 @@ export function withInjectedDelays(
   // Collect the rules that the taps would apply (`held`) for each link fault. Each rule covers one direction of
   // traffic.
   const rules = faults.flatMap(({ fault, spec }) =>
-    spec.kind === 'link' ? tapRulesOf(fault, spec, nodes, ALL_TAPPED, 0).held : [],
+    spec.kind === 'link' ? tapRulesOf(fault, spec, nodes, ALL_TAPPED, 0).rules : [],
   );
   if (rules.length === 0) return tree;
 

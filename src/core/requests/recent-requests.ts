@@ -6,7 +6,7 @@
  *
  * As in stream processing, the *watermark* is the time up to which all taps have reported. Each `take` returns:
  * - the requests that ended between the previous watermark and the current one. All their calls have been reported by
- *   then, and each is returned exactly once;
+ *   then, and each is returned only once;
  * - the requests that are still in flight, with the calls reported so far. Later calls to `take` return them again.
  */
 import { lifetimeOfRequest, type Lifetime } from '../compose/requests.ts';

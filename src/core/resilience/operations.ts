@@ -213,8 +213,8 @@ function slowLatencyMs(late: readonly ObservedRequest[], endMs: number): number 
 }
 
 /**
- * Predicts an operation's state while some of its late requests are still in flight, assuming that they will end like
- * the `finished` ones.
+ * Predicts the state of an operation that still has requests in flight. Assumes that they will end like the `finished`
+ * ones.
  */
 function predictOutcome(finished: readonly ObservedRequest[], othersFailed: boolean): OperationState {
   if (finished.length === 0) return 'stalls';

@@ -166,8 +166,8 @@ function invalidatesErrorLimit({ invalid }: LoadSummary, verdict: Evaluation['ve
  */
 function invalidatesLatencyLimit({ invalid }: LoadSummary, limit: Limit, low: number | null): boolean {
   if (limit.side === 'under') return invalid.length > 0;
-  // Any other problem counts as infinite lag, so it is never tolerated.
-  const lateMs = invalid.reduce((sum, reason) => (isGeneratorLag(reason) ? sum + reason.value : Infinity), 0);
+  if (!invalid.every(isGeneratorLag)) return true;
+  const lateMs = invalid.reduce((sum, { value }) => sum + value, 0);
   return lateMs > 0 && low !== null && low - lateMs <= limit.value;
 }
 

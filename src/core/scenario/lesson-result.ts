@@ -40,7 +40,7 @@ export function resultSentence(
     }
 
     const named = figures.filter(({ expected }) => expected.kind === 'figure' && expected.figure === name);
-    // Leave the text unchanged if it names no checked metric.
+    // Leave a placeholder such as `{p95}` as it is if the scenario has no expectation for that metric.
     if (position === undefined && named.length === 0) return text;
     const figure = position === undefined ? named[indexAmongNamed] : figures[Number(position) - 1];
     const measuredValue = figure?.found?.value ?? null;

@@ -1,5 +1,5 @@
 /**
- * User requests on nodes, such as kill or respawn. Each records a journal event and changes the node's desired state
+ * User requests on nodes, such as kill or respawn. Most record a journal event and change the node's desired state
  * (its `intent`). The control loop then acts on the engine.
  */
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';

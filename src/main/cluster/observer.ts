@@ -106,9 +106,10 @@ export class Observer {
   }
 
   /**
-   * Reconciles the snapshot with the engine's list of nodes. A node that changed since `listMark` returned `mark` is
-   * skipped until the next list. Set `afterLoss` after an engine outage, so that nodes that exited during the outage
-   * are restarted.
+   * Reconciles the snapshot with the engine's list of nodes. Skips nodes that changed while the list was being fetched,
+   * because their entries may be stale.
+   * @param mark the result of `listMark` from just before the list was requested
+   * @param afterLoss true after an engine outage; nodes that exited during the outage are then restarted
    */
   engineList(list: readonly EngineNode[], mark: ReadonlyMap<string, number>, afterLoss: boolean): void {
     const clusterNodes = list.filter((node) => node.cluster === this.#state.file.cluster);

@@ -161,8 +161,7 @@ export async function findComposeTool(
   folders: readonly string[] = toolFolders(),
 ): Promise<ComposeTool> {
   const userEnv = usersEnvironment(env);
-  // Run Compose with the usual Docker installation folders added to PATH, even if it was found without them. They also
-  // hold the registry credential helpers.
+  // Always run Compose with Docker's installation folders on PATH, because it needs the credential helpers in them.
   const extendedEnv = withFolders(userEnv, folders);
   const [command, version] =
     (await installedTool(userEnv, limitMs)) ?? (await installedTool(extendedEnv, limitMs)) ?? [];

@@ -110,7 +110,7 @@ class ConnectionInjector implements FaultInjector {
   /** Rejects a fault that no tap can apply, then measures the normal round-trip times. */
   before(): Promise<Measure[]> {
     const targets = nodesOf(this.#spec);
-    const { held: rules, untapped } = this.#plan(PLACEHOLDER_DURATION_MS);
+    const { rules, untapped } = this.#plan(PLACEHOLDER_DURATION_MS);
     for (const node of targets) {
       // A node that shares another container's network has no tap. The fault can reach the node only if the fault also
       // targets that other container.
@@ -141,7 +141,7 @@ class ConnectionInjector implements FaultInjector {
    */
   #measureRoundTrips(): Promise<Measure[]> {
     const { connections } = this.#context.project.taps;
-    const { held: rules } = this.#plan(PLACEHOLDER_DURATION_MS);
+    const { rules } = this.#plan(PLACEHOLDER_DURATION_MS);
     const pairs = new Set(rules.flatMap(({ from, to }) => [edgeName({ from, to }), edgeName({ from: to, to: from })]));
     const used = Map.groupBy(
       connections.filter((connection) => pairs.has(edgeName(connection))),
@@ -155,7 +155,7 @@ class ConnectionInjector implements FaultInjector {
   }
 
   async apply(endsAtMs: number): Promise<void> {
-    const { held: rules } = this.#plan(endsAtMs - this.#context.clock.nowMs());
+    const { rules } = this.#plan(endsAtMs - this.#context.clock.nowMs());
     const ids = new Set(rules.map(({ fault }) => fault.id));
     this.#installedRules = [...this.#installedRules.filter(({ fault }) => !ids.has(fault.id)), ...rules];
     await settleAll(rules.map(async ({ node, fault }) => (await this.#tap(node)).apply(fault)));
@@ -196,12 +196,12 @@ class ConnectionInjector implements FaultInjector {
   /** Reapplies the fault after an affected container restarts, since it has a new tap and possibly a new address. */
   async renew(node: string, endsAtMs: number): Promise<void> {
     await this.#context.project.refresh();
-    const { held: rules } = this.#plan(PLACEHOLDER_DURATION_MS);
+    const { rules } = this.#plan(PLACEHOLDER_DURATION_MS);
     if (rules.some(({ from, to }) => from === node || to === node)) await this.apply(endsAtMs);
   }
 
   /**
-   * Computes the fault's tap rules for the running containers. In the result, `held` lists the rules, and `untapped`
+   * Computes the fault's tap rules for the running containers. In the result, `rules` lists the rules, and `untapped`
    * lists the sender and receiver pairs for which no tap can apply the fault.
    */
   #plan(forMs: number): ReturnType<typeof tapRulesOf> {

@@ -142,8 +142,8 @@ function buildReport(
 }
 
 /**
- * Returns the connections that first appeared after planning, and so were not tested. If every call on a connection
- * failed, it is omitted: such calls are assumed to target the old address of a restarted service.
+ * Returns the connections that first appeared after planning, and so were not tested. Omits connections that probably
+ * went to the old address of a restarted service, which shows in their failed calls.
  */
 async function findLateConnections(
   project: ProjectUnderTest,

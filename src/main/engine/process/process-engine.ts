@@ -134,8 +134,7 @@ export class ProcessEngine implements ContainerEngine {
     // Take a global lock (the key ''), so that no two nodes choose the same port.
     return this.#mutex.run('', async () => {
       const existing = await this.#registry.read(node);
-      // A launch replaces the published ports with `node.publish`. `address()` may pass only some of the ports, so for
-      // that caller, merge them with the existing ones.
+      // A launch lists all published ports, and so replaces the old ones. Any other call may list only some of them.
       const published = { ...(isLaunch ? {} : existing?.published), ...node.publish };
       if (existing && isDeepStrictEqual(published, existing.published)) return existing;
       const others = (await this.#registry.all()).filter((record) => keyOf(record) !== keyOf(node));

@@ -143,8 +143,9 @@ let lastId = 0;
 /** Merges a batch in timestamp order. Lines without a timestamp sort last, in arrival order. */
 function withLines(existing: readonly LogLine[], batch: readonly LogLine[]): LogLine[] {
   const lines = [...existing, ...batch];
-  const isUnordered = (existing.at(-1)?.atMs ?? 0) > Math.min(...batch.map(({ atMs }) => atMs ?? Infinity));
-  if (isUnordered || batch.length > 1) lines.sort((a, b) => (a.atMs ?? Infinity) - (b.atMs ?? Infinity) || a.id - b.id);
+  const timeOf = (line: LogLine | undefined): number => line?.atMs ?? Infinity;
+  const isUnordered = timeOf(existing.at(-1)) > timeOf(batch[0]);
+  if (isUnordered || batch.length > 1) lines.sort((a, b) => timeOf(a) - timeOf(b) || a.id - b.id);
   return lines.slice(-LINES_KEPT);
 }
 
