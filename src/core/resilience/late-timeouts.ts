@@ -26,6 +26,17 @@ export const endedTooLate = (call: ObservedRequest, evidence: Evidence): boolean
   call.endedUs !== null &&
   (outlastsUpstream(call, evidence) || endedByProcessKill(call, evidence));
 
+/**
+ * Counts the calls that ended too late. If the caller has a timeout, calls that ended at about that timeout are not
+ * counted: the timeout worked, and only their clients were impatient.
+ */
+export function countLateCalls(evidence: Evidence, timeoutMs: number | null): number {
+  const minWaitMs = timeoutMs === null ? 0 : timeoutMs + OUTLAST_MARGIN_MS;
+  return callsDuringFault(evidence).filter(
+    (call) => endedTooLate(call, evidence) && elapsedMs(call, evidence.during.endMs) >= minWaitMs,
+  ).length;
+}
+
 /** Whether every client that was waiting on this call gave up long before the call ended. */
 function outlastsUpstream(call: ObservedRequest, evidence: Evidence): boolean {
   const upstream = upstreamRequestsOf(call, evidence);

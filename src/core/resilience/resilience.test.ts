@@ -87,6 +87,24 @@ describe('a callee that hangs', () => {
     expect(kinds(ending('gave-up', 29_000))).toEqual([]);
   });
 
+  test('a timeout on one call does not excuse another call that ends far too late', () => {
+    const [during, after] = [
+      { startMs: 3_000, endMs: 40_000 },
+      { startMs: 40_000, endMs: 44_000 },
+    ];
+    const timely = [request(SITE, 3_100, 6_010, 'error'), request(READ, 3_105, 6_000, 'gave-up')];
+    const withSecondCall = (site: TapOutcome, siteMs: number, readMs: number) => {
+      const second = [request(SITE, 9_500, siteMs, site), request(READ, 9_505, readMs, 'gave-up')];
+      const requests = [...healthyTraffic(), ...timely, ...second, ...healthyTraffic(after)];
+      return kinds(hung.evaluate(evidence(requests, { during, after })));
+    };
+    // The application server killed the stuck process.
+    expect(withSecondCall('reset', 30_006, 30_000)).toEqual(['no-timeout']);
+    expect(withSecondCall('gave-up', 3_000, 20_000)).toEqual(['no-timeout']);
+    // The same timeout as on the first call, with an impatient client.
+    expect(withSecondCall('gave-up', 500, 6_000)).toEqual([]);
+  });
+
   test('late requests in flight are expected to end like the earlier ones', () => {
     const waiting = (outcome: TapOutcome) => [
       ...every(200, DURING, (atMs) =>

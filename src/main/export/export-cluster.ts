@@ -15,7 +15,7 @@ import type { NodeSettings } from '../cluster/node-spec.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 
 const COUNT_DEFAULT = 3;
-/** The courses whose ports are exported by default. `sockets` is left out, because it shares a port with another. */
+/** The courses whose ports are exported by default. `sockets` is left out, because it conflicts with `calculator`. */
 const COURSE_PORTS_DEFAULT = ['calculator', 'salad', 'lines'] as const;
 
 type ExportSources = {

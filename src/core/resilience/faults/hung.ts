@@ -28,7 +28,7 @@ import { abandonedBlockingRead } from '../blocking-reads.ts';
 import type { Assessment, FaultDefinition, Measurements } from '../check.ts';
 import { elapsedMs, endedMs, isInFlightAt, type Evidence } from '../evidence.ts';
 import { findMisleadingHealthCheck } from '../health-checks.ts';
-import { endedTooLate, upstreamTimeoutMs } from '../late-timeouts.ts';
+import { countLateCalls, upstreamTimeoutMs } from '../late-timeouts.ts';
 import { assessMessages } from '../message-flows.ts';
 import type { ResilienceMessage } from '../messages.ts';
 import { affectedUpstream, describeOperations, haveFirstRequestsFinished, impactOn } from '../operations.ts';
@@ -59,10 +59,6 @@ export const MESSAGE_HANG_MS = 8_000;
 
 const passed = (observations: ResilienceMessage[]): Assessment => ({ impact: 'fine', observations, findings: [] });
 const inconclusive = (reason: ResilienceMessage): Assessment => ({ ...passed([]), inconclusiveReason: reason });
-const missingTimeout = (description: ResilienceMessage): Assessment => ({
-  ...passed([]),
-  findings: [{ kind: 'no-timeout', description }],
-});
 
 export const hung: FaultDefinition = {
   name: 'hung',
@@ -122,10 +118,7 @@ function assess(evidence: Evidence, { operations, timing, recoveryMs }: Measurem
     return upstream.length > 0 ? inconclusive(phrases.callsNotSeen) : assessWithoutCalls(evidence, recoveryMs);
   }
 
-  const ofTimeout =
-    timing.timeoutMs === null
-      ? assessCallerWithoutTimeout(evidence, timing)
-      : assessCallerWithTimeout(evidence, timing, timing.timeoutMs);
+  const ofTimeout = assessTimeout(evidence, timing);
   const attempts = Math.round(timing.attempts ?? 1);
   return {
     ...ofTimeout,
@@ -139,40 +132,37 @@ function assess(evidence: Evidence, { operations, timing, recoveryMs }: Measurem
   };
 }
 
-/** Assesses a caller that timed out on some calls. Its other calls may still lack a timeout. */
-function assessCallerWithTimeout(evidence: Evidence, { longestWaitMs }: CallerTiming, timeoutMs: number): Assessment {
-  const { blocking, abandoned, background } = countOverdueCalls(evidence);
-  const timesOut = phrases.timesOutAfter(timeoutMs);
-  if (blocking > abandoned + background)
-    return { ...missingTimeout(phrases.stillWaitsAfter(evidence.edge, longestWaitMs)), observations: [timesOut] };
-  if (blocking + background > 0) return inconclusive(phrases.someCallsStillOpenAfter(longestWaitMs));
-  return passed([timesOut]);
-}
-
-/** Assesses a caller that never timed out. It is either stuck, or has moved on without closing its sockets. */
-function assessCallerWithoutTimeout(evidence: Evidence, { longestWaitMs }: CallerTiming): Assessment {
+/** Applies the table at the top of this file. */
+function assessTimeout(evidence: Evidence, { timeoutMs, longestWaitMs }: CallerTiming): Assessment {
   const { edge, during, exits } = evidence;
-  // If the caller exited, its calls only appear to be waiting, so they do not show a missing timeout. The exit is
-  // reported as a separate weak spot.
-  if (exits.some(({ service, atMs }) => service === edge.from && atMs < during.endMs)) return passed([]);
+  const observations = timeoutMs === null ? [] : [phrases.timesOutAfter(timeoutMs)];
+  // If the caller exited, its calls only appear to be waiting. The exit is reported as a separate weak spot.
+  if (exits.some(({ service, atMs }) => service === edge.from && atMs < during.endMs)) return passed(observations);
 
-  const { blocking, abandoned, background } = countOverdueCalls(evidence);
-  // A call that was closed too late also counts as stuck. Either the upstream clients had given up long before, or the
-  // call closed only because the caller was killed.
-  const closedTooLate = callsDuringFault(evidence).filter((call) => endedTooLate(call, evidence)).length;
-  const stuck = blocking + background + closedTooLate;
-  if (stuck > abandoned) {
-    // The timeout of the upstream clients. Null unless the caller closed its calls long after those clients gave up.
-    const clientTimeoutMs = upstreamTimeoutMs(evidence);
-    return missingTimeout(
-      clientTimeoutMs === null
-        ? phrases.stillWaitsAfter(edge, longestWaitMs)
-        : phrases.waitsLongerThanItsClients(edge, longestWaitMs, clientTimeoutMs),
-    );
+  const overdue = countOverdueCalls(evidence);
+  const { abandoned, background } = overdue;
+  const blocking = overdue.blocking + countLateCalls(evidence, timeoutMs);
+  if (timeoutMs !== null) {
+    if (blocking > abandoned + background) return missingTimeout(evidence, longestWaitMs, observations);
+    if (blocking + background > 0) return inconclusive(phrases.someCallsStillOpenAfter(longestWaitMs));
+    return passed(observations);
   }
+
+  const stuck = blocking + background;
+  if (stuck > abandoned) return missingTimeout(evidence, longestWaitMs, observations);
   if (stuck === 0 && abandoned > 0) return passed([phrases.continuesWithoutResponse]);
   // Two cases remain: no call is overdue yet, or at least as many calls are abandoned as stuck.
   return inconclusive(phrases.noTimeoutWithin(longestWaitMs));
+}
+
+function missingTimeout(evidence: Evidence, longestWaitMs: number, observations: ResilienceMessage[]): Assessment {
+  // The timeout of the upstream clients. Null unless the caller closed its calls long after those clients gave up.
+  const clientTimeoutMs = upstreamTimeoutMs(evidence);
+  const description =
+    clientTimeoutMs === null
+      ? phrases.stillWaitsAfter(evidence.edge, longestWaitMs)
+      : phrases.waitsLongerThanItsClients(evidence.edge, longestWaitMs, clientTimeoutMs);
+  return { ...passed(observations), findings: [{ kind: 'no-timeout', description }] };
 }
 
 /**
