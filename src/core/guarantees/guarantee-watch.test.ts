@@ -40,6 +40,33 @@ test('the verdict is unknown if the service is down before any acknowledged writ
   });
 });
 
+test('failed dequeues during an outage do not excuse a queue that lost its backlog', () => {
+  const guarantee = GUARANTEES.find(({ kind }) => kind === 'queue') ?? expect.fail('no queue');
+  const watch = new GuaranteeWatch({ guarantee, random: createRandom(1), run: 1 });
+  let nowMs = 0;
+  let service = correctService('queue');
+  const send = (respond: (key: string, written: string | null) => string[] | null): void => {
+    const pending = watch.next('client 1', (nowMs += 100));
+    if (pending === null) return;
+    const values = respond(pending.slot.key, pending.operation.written);
+    const outcome = values === null ? ({ kind: 'unknown' } as const) : ({ kind: 'done', values } as const);
+    watch.ended(pending, { outcome, note: null }, (nowMs += 1));
+  };
+  let backlog = 0;
+  const work = (key: string, written: string | null) => {
+    const values = service(key, written, nowMs);
+    backlog += written === null ? -values.length : 1;
+    return values;
+  };
+  for (let n = 0; n < 100 || backlog < 5; n += 1) send(work);
+  // The queue restarts empty after an outage in which every request had an unknown outcome.
+  for (let n = 0; n < 500; n += 1) send(() => null);
+  service = correctService('queue');
+  watch.finish();
+  for (let n = 0; n < 500; n += 1) send(work);
+  expect(watch.result()).toMatchObject({ verdict: 'broken' });
+});
+
 /** Expected messages; the capture group, if any, is the value of the offending write. */
 const EXPECTED: [keyof typeof BROKEN_SERVICES, string, RegExp][] = [
   [

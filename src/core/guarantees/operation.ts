@@ -35,9 +35,11 @@ export interface KeyCheck {
   isFull(): boolean;
   /** If true, the caller starts no operation on this key until those in flight have ended. */
   needsQuiescence?(): boolean;
+  /** If true, the caller stops reading this key too, if it can, and leaves the rest to the final read. */
+  needsRetirement?(): boolean;
   /** Whether every write has been checked by a later read. */
   isSettled(): boolean;
-  /** Frees the history of a key for which `isSettled` is true. Keeps only what is needed to check a later read. */
+  /** Frees the history of a retired key. Keeps only what is needed to check a later read. */
   compact(): void;
   /** Why some operations could not be checked; null when all were. */
   gap?(): string | null;

@@ -59,13 +59,12 @@ export class QueueCheck implements KeyCheck {
     return null;
   }
 
+  isFull = (): boolean => this.#addedInRound >= ROUND_MAX || this.needsRetirement();
   /**
-   * Whether the key should take no more writes. This happens at `ROUND_MAX` elements. If only this test writes the key,
-   * it also happens once a dequeue gets no response. That dequeue may have removed an element, so it could hide a lost
-   * one.
+   * Each dequeue without a response may have removed an element, and so excuses one lost element. Retrying during an
+   * outage would soon excuse them all, so the key is retired after the first such dequeue.
    */
-  isFull = (): boolean =>
-    this.#addedInRound >= ROUND_MAX || (this.#options.isOwnKey && this.#indeterminateDequeues.length > 0);
+  needsRetirement = (): boolean => this.#options.isOwnKey && this.#indeterminateDequeues.length > 0;
   isSettled = (): boolean => this.#isEmpty;
 
   /**
