@@ -34,7 +34,11 @@ export const hostConnection = (base: string): Connection => ({
   async send({ command, description, role, timeoutMs }) {
     try {
       const url = new URL(base);
-      if (command.system === 'redis') return await sendRedisCommand(url, command.words, timeoutMs);
+      if (command.system === 'redis') {
+        const select = (value: unknown) => parseCommandResult(description, role, { status: 'ok', value });
+        const hasSelection = description.value !== undefined || description.encoding !== undefined;
+        return await sendRedisCommand(url, command.words, timeoutMs, hasSelection ? select : undefined);
+      }
       if (command.system !== 'http') throw new Error(`${command.system} targets must be services of a project`);
       const { method, path, headers, body } = command;
       const call = { method, base, path: url.pathname.replace(/\/$/, '') + path, headers, timeoutMs };

@@ -5,13 +5,19 @@
 import { connect } from 'node:net';
 import { listText, type ParsedResponse } from '#core/guarantees/request-text.ts';
 
-type Reply = { values: string[] } | { error: string };
+type RedisValue = string | null | RedisValue[];
+type Reply = { value: RedisValue } | { error: string };
 
 /**
  * Sends `command`, an argument list such as `['SET', 'a', '1']`, after authenticating with the URL's credentials. Never
- * rejects.
+ * rejects. `parse` interprets a successful reply; by default, all strings in it are the values.
  */
-export function sendRedisCommand(url: URL, command: readonly string[], timeoutMs: number): Promise<ParsedResponse> {
+export function sendRedisCommand(
+  url: URL,
+  command: readonly string[],
+  timeoutMs: number,
+  parse = allValues,
+): Promise<ParsedResponse> {
   const commands = [...loginOf(url), command];
   return new Promise((resolve) => {
     const socket = connect({ host: url.hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(url.port || 6379) });
@@ -33,7 +39,8 @@ export function sendRedisCommand(url: URL, command: readonly string[], timeoutMs
       const [replies] = repliesAt(received, 0, commands.length) ?? [];
       // Report the first error, which may be from AUTH; otherwise the reply to the command itself.
       const reply = replies?.find((candidate) => 'error' in candidate) ?? replies?.at(-1);
-      if (reply !== undefined) end(responseOf(reply));
+      if (reply === undefined) return;
+      end('error' in reply ? { outcome: { kind: 'refused' }, note: reply.error } : parse(reply.value));
     });
     socket.on('error', ({ message }) =>
       end(isConnected ? UNKNOWN : { outcome: { kind: 'refused' }, note: `no connection: ${message}` }),
@@ -53,13 +60,17 @@ function encoded(command: readonly string[]): string {
   return [`*${words.length}\r\n`, ...words.map((word) => `$${word.length}\r\n${word}\r\n`)].join('');
 }
 
-function responseOf(reply: Reply): ParsedResponse {
-  if ('error' in reply) return { outcome: { kind: 'refused' }, note: reply.error };
-  const values = reply.values.map((value) => Buffer.from(value, 'latin1').toString());
+const stringsIn = (value: RedisValue): string[] =>
+  typeof value === 'string' ? [value] : (value ?? []).flatMap(stringsIn);
+
+function allValues(value: RedisValue): ParsedResponse {
+  const values = stringsIn(value);
   return { outcome: { kind: 'done', values }, note: listText(values) || 'nothing' };
 }
 
-/** Parses the RESP reply at `start`, flattening arrays. Returns it with its end offset, or undefined if incomplete. */
+const decoded = (latin1: string): string => Buffer.from(latin1, 'latin1').toString();
+
+/** Parses the RESP reply at `start`. Returns it with its end offset, or undefined if incomplete. */
 function replyAt(text: string, start: number): [Reply, number] | undefined {
   const lineEnd = text.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
@@ -70,19 +81,19 @@ function replyAt(text: string, start: number): [Reply, number] | undefined {
       return [{ error: line }, next];
     case '$': {
       const length = Number(line);
-      if (length < 0) return [{ values: [] }, next];
+      if (length < 0) return [{ value: null }, next];
       return text.length < next + length + 2
         ? undefined
-        : [{ values: [text.slice(next, next + length)] }, next + length + 2];
+        : [{ value: decoded(text.slice(next, next + length)) }, next + length + 2];
     }
     case '*': {
       const [items, end] = repliesAt(text, next, Number(line)) ?? [];
       if (items === undefined || end === undefined) return undefined;
-      const values = items.flatMap((item) => ('values' in item ? item.values : []));
-      return [items.find((item) => 'error' in item) ?? { values }, end];
+      const value = items.map((item) => ('value' in item ? item.value : null));
+      return [items.find((item) => 'error' in item) ?? { value }, end];
     }
     default:
-      return [{ values: [line] }, next];
+      return [{ value: decoded(line) }, next];
   }
 }
 
