@@ -58,6 +58,12 @@ test('a complete failover is safe, and writes without an acknowledgement are not
   });
 });
 
+test('a new leader that stops accepting writes for good is not safe', () => {
+  const rejected = { ...write('client-1', 'b', 9_990, 'failed'), error: 'OOM' };
+  const trial = evaluateTrial({ ...SAFE, writes: [...SAFE.writes.slice(0, -1), rejected] });
+  expect(trial).toMatchObject({ verdict: 'inconclusive', unavailableMs: null, reason: expect.stringContaining('OOM') });
+});
+
 test('writes that the isolated leader acknowledged are lost, and do not shorten the outage', () => {
   const trial = evaluateTrial({ ...SAFE, writes: [...SAFE.writes, write('client-1', 'a', 3_000)] });
   expect(trial).toMatchObject({

@@ -1,7 +1,7 @@
 /**
  * Computes the measurements and the verdict of one failover trial, in which one fault hits the leader while two clients
- * write. The verdict is `safe` only if the fault was in force, a new leader accepted writes, the cluster recovered, and
- * a final read found every acknowledged write.
+ * write. The verdict is `safe` only if the fault was in force, a new leader accepted writes, the cluster recovered and
+ * still accepted writes, and a final read found every acknowledged write.
  */
 import type { ClientWrite, StoreSettings, StoreSystem } from '#protocol/store-client.ts';
 import { formatElapsed } from '../format.ts';
@@ -80,6 +80,10 @@ export const hasFailedOver = (observed: Observations): boolean =>
   leaderClaims(observed).length > 0 &&
   acknowledgedDuringFault(observed).some(({ node }) => node !== null && node !== observed.leader);
 
+/** Whether the cluster acknowledged a write that began after the fault had ended. */
+export const hasWrittenAfterFault = ({ writes, times }: Observations): boolean =>
+  writes.some(({ outcome, startMs }) => outcome === 'acknowledged' && startMs >= times.endMs);
+
 /**
  * Estimates when the fault took effect, which on a busy machine is well after it was requested. The estimate is the
  * earliest time at which the old leader stopped acknowledging a client's writes.
@@ -104,13 +108,14 @@ export function evaluateTrial(evidence: TrialEvidence): FailoverTrial {
     .sort((a, b) => a.startMs - b.startMs);
   const count = (outcome: RecordedWrite['outcome']) => writes.filter((write) => write.outcome === outcome).length;
   const claims = leaderClaims(evidence);
+  const hasOutageEnded = hasFailedOver(evidence) && hasWrittenAfterFault(evidence);
   const faults = [{ fault, nodes: evidence.affected, startMs, endMs: times.endMs }];
   return {
     fault,
     leader,
     newLeader: claims.at(-1)?.node ?? null,
     electionMs: claims[0] === undefined ? null : Math.max(0, claims[0].atMs - startMs),
-    unavailableMs: hasFailedOver(evidence) && 'values' in finalRead ? longestGap(writes, startMs) : null,
+    unavailableMs: hasOutageEnded && 'values' in finalRead ? longestGap(writes, startMs) : null,
     dualLeaderMs: dualLeaderMs(evidence.roles, durationMs),
     acknowledged: count('acknowledged') + count('lost'),
     lost: 'values' in finalRead ? count('lost') : null,
@@ -153,6 +158,10 @@ function verdictOf(evidence: TrialEvidence, lost: readonly RecordedWrite[]): Ver
     );
   }
   if (unhealthy !== null) return inconclusive(`The cluster did not recover: ${unhealthy}.`);
+  if (!hasWrittenAfterFault(evidence)) {
+    const error = evidence.writes.findLast((write) => write.error)?.error;
+    return inconclusive(`The cluster acknowledged no write after the fault had ended (${error ?? 'no error'}).`);
+  }
   if ('error' in finalRead) return inconclusive(`The final read failed: ${finalRead.error}.`);
   return { verdict: 'safe', reason: null, advice: advice.outage ?? null };
 }

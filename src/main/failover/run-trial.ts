@@ -9,6 +9,7 @@ import { nodesOfStore } from '#core/failover/choose-store.ts';
 import {
   evaluateTrial,
   hasFailedOver,
+  hasWrittenAfterFault,
   leaderClaims,
   trialNotRun,
   type TrialEvidence,
@@ -76,6 +77,8 @@ export async function runTrial(test: StoreUnderTest, options: FailoverTrialOptio
     // rejoins.
     const isHealed = warning === null;
     const healthWhileWriting = await awaitRecovery(test, isHealed);
+    if (healthWhileWriting.problem === null)
+      await pollUntil(test, DISCOVERY_TIMEOUT_MS, () => hasWrittenAfterFault(observed));
     await recorder.stopWrites();
     onStep('reading');
     // Check the cluster's health again after the writes have stopped, so that the final read goes to the current
