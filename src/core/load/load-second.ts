@@ -81,6 +81,9 @@ export const errorsIn = (rows: readonly LoadSecond[]): Record<string, number> =>
 export const redirectsIn = (rows: readonly LoadSecond[]): Record<string, number> =>
   sumByKey(rows.map(({ redirects }) => redirects));
 
+export const redirectCount = (rows: readonly Pick<LoadSecond, 'redirects'>[]): number =>
+  rows.flatMap(({ redirects = {} }) => Object.values(redirects)).reduce((sum, times) => sum + times, 0);
+
 export const outageMsIn = (rows: readonly LoadSecond[]): number =>
   rows.reduce((sum, { outageMs = 0 }) => sum + outageMs, 0);
 

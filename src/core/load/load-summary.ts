@@ -14,7 +14,7 @@ import {
   type LoadCoverage,
 } from './load-coverage.ts';
 import type { LoadPlan } from './load-plan.ts';
-import { errorsIn, outageMsIn, redirectsIn, total, type LoadSecond } from './load-second.ts';
+import { errorsIn, outageMsIn, redirectCount, redirectsIn, total, type LoadSecond } from './load-second.ts';
 
 /** Latency percentiles in ms. A value is null if there were no requests, or if it falls among the failed requests. */
 export type Percentiles = Record<'p50Ms' | 'p90Ms' | 'p95Ms' | 'p99Ms' | 'p999Ms' | 'maxMs', number | null>;
@@ -134,7 +134,7 @@ export function summarise(
   const redirects = redirectsIn(seconds);
   const outageRatio = measuredMs === 0 ? 0 : outageMsIn(seconds) / measuredMs;
   const gaps = workloadGaps(plan, all, { ...interruptions, measuredMs });
-  const unobserved = { unanswered, redirects: countRedirects(redirects), outageRatio };
+  const unobserved = { unanswered, redirects: redirectCount(seconds), outageRatio };
   const { judgements, verdict, reasons } = evaluate(plan, population, unobserved, gaps);
   // A generator that fell behind makes the run invalid, unless the verdict can be trusted anyway.
   const isHarmless = VERDICT_HOLDS_DESPITE[verdict] ?? (() => false);
@@ -232,10 +232,8 @@ const REDIRECTED_MAX = 0.5;
 
 type Redirected = Pick<LoadSummary, 'redirects' | 'ok'>;
 
-const countRedirects = (redirects: Record<string, number> = {}): number =>
-  Object.values(redirects).reduce((sum, times) => sum + times, 0);
-const redirectRatio = ({ redirects, ok }: Redirected): number =>
-  Math.min(1, countRedirects(redirects) / Math.max(1, ok));
+const redirectRatio = ({ redirects = {}, ok }: Redirected): number =>
+  Math.min(1, redirectCount([{ redirects }]) / Math.max(1, ok));
 
 export const isMostlyRedirects = (summary: Redirected): boolean => redirectRatio(summary) > REDIRECTED_MAX;
 

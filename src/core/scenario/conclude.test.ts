@@ -90,6 +90,20 @@ test.each([
   expect(guarantees).toMatchObject([{ verdict: 'unknown', reason: expect.stringContaining(reason) }]);
 });
 
+test('a heal step without a time counts when it ran, which may be after the load', () => {
+  const healing = readScenario(
+    `name: x
+load: { duration: 10s }
+steps: [{ at: 2s, fault: { kind: partition, between: a, and: b, for: 60s } }, { heal: all }]
+expect: { errors: under 5% }`,
+    'test.yaml',
+  );
+  const resultIfHealedAt = (runMs: number) =>
+    conclude(healing, { ...RUN, guarantees: [], steps: new Map([...RUN.steps, [1, { atMs: runMs, runMs }]]) }).judged;
+  expect(resultIfHealedAt(7_000)).toMatchObject([{ verdict: 'pass' }]);
+  expect(resultIfHealedAt(30_000)).toMatchObject([{ verdict: 'inconclusive', reason: 'load-too-short' }]);
+});
+
 test('measurements from a halted run do not pass', () => {
   const [errors] = conclude(scenario, { ...RUN, halt: 'failure' }).judged;
   expect(errors).toMatchObject({ verdict: 'inconclusive', reason: 'cut-short' });

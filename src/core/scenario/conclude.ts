@@ -77,7 +77,11 @@ export function coverageOf({ steps }: Scenario, { judged, guarantees, load, conf
   };
 }
 
-export function injectedFaultsOf({ steps }: Scenario, started: RunRecord['steps']): InjectedFault[] {
+export function injectedFaultsOf({ steps: planned }: Scenario, started: RunRecord['steps']): InjectedFault[] {
+  // A `heal` without `at` can run much later than planned, for example after a `wait`. Use its actual time.
+  const steps = planned.map((step, index) =>
+    step.action.kind === 'heal' ? { ...step, atMs: step.atMs ?? started.get(index)?.runMs ?? null } : step,
+  );
   return [...started].flatMap(([index, { atMs, runMs }]) => {
     const step = steps[index];
     const nodes = step === undefined ? null : silencedBy(step.action);

@@ -56,6 +56,29 @@ test('a time range without requests reports that nothing was measured', () => {
   ]);
 });
 
+test('a range that begins within a second does not pass by skipping that second', () => {
+  const during = [{ from: '2.5s', to: '16s', errors: 'under 1%' }];
+  const failing = findings((at) => ({ doneMs: at + 1, ...(at >= 2_500 && at < 2_900 && { error: 'reset' }) }));
+  expect(evaluateExpectations(expecting({ during }), failing)).toMatchObject([{ reason: 'partial-second' }]);
+  expect(
+    verdicts(
+      { during },
+      findings((at) => ({ doneMs: at + 1 })),
+    ),
+  ).toEqual(['pass']);
+});
+
+test('fast redirects after a fault are neither a recovery nor a low latency', () => {
+  const healthy = findings((at) => ({ doneMs: at + 1 }), { faults: [killAt(5_000)] });
+  const load = healthy.load ?? expect.fail('no load');
+  const seconds = load.seconds.map((row) =>
+    row.second < 5 ? row : { ...row, redirects: { '302 → /login': row.offered } },
+  );
+  const expected = { 'closed-loop-p90': 'under 10ms', recovery: 'under 5s' };
+  expect(verdicts(expected, healthy)).toEqual(['pass', 'pass']);
+  expect(verdicts(expected, { ...healthy, load: { ...load, seconds } })).toEqual(['inconclusive', 'fail']);
+});
+
 test('closed-loop latency hides a stall that open-loop latency shows', () => {
   expect(verdicts({ p90: 'over 500ms', 'closed-loop-p90': 'under 10ms' }, findings(standing))).toEqual([
     'pass',

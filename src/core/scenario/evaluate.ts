@@ -6,7 +6,7 @@ import type { GuaranteeResult } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
 import type { LoadPlan, Threshold } from '../load/load-plan.ts';
 import type { LoadRun } from '../load/load-run.ts';
-import { errorsIn, total, type LoadSecond } from '../load/load-second.ts';
+import { errorsIn, redirectCount, total, type LoadSecond } from '../load/load-second.ts';
 import { basisOf, type Invalidity, type LoadSummary, measured, summarise } from '../load/load-summary.ts';
 import type { Limit } from '../input/parse-values.ts';
 import { type InjectedFault, detectionMs } from './detection.ts';
@@ -72,17 +72,30 @@ function evaluateMetric(
   const expected = { kind: 'figure', figure, limit, during } as const;
   if (figure === 'detection') return [{ expected, ...evaluateDetection(limit, during, observations) }];
   const { load, faults } = observations;
-  const rows = (load === null ? [] : measured(load.seconds, load.plan)).filter(
-    ({ second }) => during === null || (second * 1_000 >= during.fromMs && second * 1_000 < during.toMs),
-  );
+  const rows = load === null ? [] : rowsIn(load, during);
   if (load === null || total(rows, 'offered') === 0) return [{ expected, ...inconclusiveBecause('nothing-measured') }];
   const result =
     figure === 'recovery'
       ? evaluateRecovery(limit, load.plan, rows, faults)
       : evaluateLoad(figure, limit, load.plan, rows);
-  const gap = result.verdict === 'pass' ? missingLoadEvidence(load, during, faults) : null;
-  return [gap === null ? { expected, ...result } : inconclusive({ expected, ...result }, gap)];
+  const check = { expected, ...result };
+  if (result.verdict !== 'pass') return [check];
+  const gap = missingLoadEvidence(load, during, faults);
+  if (gap !== null) return [inconclusive(check, gap)];
+  // The load is counted in whole seconds. If the range begins within a second, it must also pass with that second.
+  if (during !== null && during.fromMs % 1_000 !== 0) {
+    const widened = rowsIn(load, { ...during, fromMs: during.fromMs - (during.fromMs % 1_000) });
+    if (evaluateLoad(figure, limit, load.plan, widened).verdict !== 'pass')
+      return [inconclusive(check, 'partial-second')];
+  }
+  return [check];
 }
+
+/** The measured seconds that begin within the range. */
+const rowsIn = ({ seconds, plan }: LoadRun, range: TimeRange): LoadSecond[] =>
+  measured(seconds, plan).filter(
+    ({ second }) => range === null || (second * 1_000 >= range.fromMs && second * 1_000 < range.toMs),
+  );
 
 /** Tolerance for comparing times with the end of the load, which is measured in whole seconds. */
 const END_TOLERANCE_MS = 1_000;
@@ -111,7 +124,8 @@ function evaluateClosedLoop(limit: Limit, plan: LoadPlan, rows: readonly LoadSec
   const { naive, invalid, failed, offered } = summarise(plan, rows);
   const result = compareWithLimit(limit, naive.p90Ms);
   if (exceedsLimit(result, limit) && invalid.length > 0) return { ...result, verdict: 'invalid' };
-  const isAmongFailures = failed > offered * P90_FAILED_MAX;
+  // Redirects count as failures here, because the page behind them was not measured.
+  const isAmongFailures = failed + redirectCount(rows) > offered * P90_FAILED_MAX;
   return result.verdict === 'pass' && isAmongFailures
     ? { ...result, verdict: 'inconclusive', reason: 'failed-requests' }
     : result;

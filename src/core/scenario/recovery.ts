@@ -1,6 +1,6 @@
 /** Measures how long latency and errors take to return to their baseline after a fault. */
 import { populationOf, quantileMs } from '../load/latency-counts.ts';
-import type { LoadSecond } from '../load/load-second.ts';
+import { redirectCount, type LoadSecond } from '../load/load-second.ts';
 import { type Basis, populationDue } from '../load/load-summary.ts';
 import { TOLERANCES, toleratedMs } from '../statistics.ts';
 
@@ -38,7 +38,9 @@ export function recoveryOf(rows: readonly LoadSecond[], basis: Basis, faultS: nu
   const baselineMs = quantileMs(populationOf(before.map((row) => row[basis])), P95);
   if (before.length < BASELINE_MIN_S || baselineMs === null) return { kind: 'no-baseline' };
   const after = rows.filter(({ second }) => second >= start);
-  const disturbed = disturbedSeconds(after, basis, toleratedMs(baselineMs, TOLERANCES.notRecovered));
+  const limitMs = toleratedMs(baselineMs, TOLERANCES.notRecovered);
+  // A target that starts to redirect after the fault, to a login or error page for example, has not recovered.
+  const disturbed = disturbedSeconds(after, basis, { limitMs, redirectsFail: redirectCount(before) === 0 });
   const lastOutage = after.findLastIndex(
     ({ second }, at) => second < Math.floor(nextS) && disturbed[at] === true && disturbed[at + 1] === true,
   );
@@ -55,14 +57,19 @@ export function recoveryOf(rows: readonly LoadSecond[], basis: Basis, faultS: nu
 }
 
 /** For each row, whether its second is disturbed. A row's `offered` is the number of requests that were due in it. */
-function disturbedSeconds(rows: readonly LoadSecond[], basis: Basis, limitMs: number): boolean[] {
+function disturbedSeconds(
+  rows: readonly LoadSecond[],
+  basis: Basis,
+  { limitMs, redirectsFail }: { limitMs: number; redirectsFail: boolean },
+): boolean[] {
   let isDisturbed = false;
   return rows.map((row) => {
     const due = populationDue(row, basis);
+    const failed = due.failed + (redirectsFail ? redirectCount([row]) : 0);
     // A second without requests may mean that all closed-loop users are stuck waiting. It counts as disturbed if
     // requests are in flight, or if the previous second was disturbed.
     if (row.offered === 0) isDisturbed ||= row.inFlight > 0;
-    else isDisturbed = due.failed > row.offered * FAILED_RATIO || (quantileMs(due, P95) ?? 0) > limitMs;
+    else isDisturbed = failed > row.offered * FAILED_RATIO || (quantileMs(due, P95) ?? 0) > limitMs;
     return isDisturbed;
   });
 }

@@ -286,6 +286,11 @@ export const scenarios = {
     'La charge a été suspendue ou arrêtée avant la fin',
     'La carga se pausó o se detuvo antes de tiempo',
   ],
+  'scenario.reason.partial-second': [
+    'The result depends on the second in which the range begins; start the range at a whole second',
+    'Le résultat dépend de la seconde où commence l’intervalle ; commencez-le à une seconde entière',
+    'El resultado depende del segundo en que empieza el intervalo; empiécelo en un segundo entero',
+  ],
   'scenario.reason.load-too-short': [
     'The load ended before the fault or the time range did; increase its duration',
     'La charge s’est terminée avant la panne ou l’intervalle ; allongez sa durée',
