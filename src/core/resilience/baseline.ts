@@ -13,6 +13,7 @@ import { isStoreLink } from './coverage.ts';
 import { connectionKey, type ServiceEdge } from './evidence.ts';
 import { edgeFilter, normalizeEdge, REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
 import { message, formatRoundedMs, type ResilienceMessage } from './messages.ts';
+import type { OperationState } from './operations.ts';
 import { isRare } from './traffic-pattern.ts';
 
 const STATES = ['fine', 'slower', 'broken', 'weak', 'unclear'] as const satisfies readonly CellState[];
@@ -24,6 +25,8 @@ const entrySchema = z.object({
   /** The caller's timeout. */
   givesUpAfterMs: z.number().nullable().default(null),
   recoveredMs: z.number().nullable().default(null),
+  /** For a check in which some requests failed or that found a weak spot: the operations that were not affected. */
+  unaffected: z.array(z.string()).optional(),
 });
 type BaselineEntry = z.infer<typeof entrySchema>;
 const baselineFile = z.object({
@@ -104,7 +107,7 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     for (const cell of row.cells.filter(isConclusive)) {
       const check = { edge: connectionKey(row), fault: cell.fault };
       const before = byEdge.get(normalizeEdge(check.edge))?.[cell.fault];
-      const said = findRegression(before ?? NO_ENTRY, toEntry(cell, row));
+      const said = findRegression(before ?? NO_ENTRY, cell, row);
       const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
       if (hasVerdict) result.compared += 1;
       if (said !== null) result.worse.push({ ...check, said });
@@ -161,12 +164,14 @@ export function describeComparison(
 
 const NO_ENTRY: BaselineEntry = entrySchema.parse({ state: 'unclear' });
 
-/** Describes the first way in which `after` is worse than `before`; null if it is not worse. */
-function findRegression(before: BaselineEntry, after: BaselineEntry): ResilienceMessage | null {
+/** Describes the first way in which the check is worse than `before`; null if it is not worse. */
+function findRegression(before: BaselineEntry, cell: Cell, row: ConnectionRow): ResilienceMessage | null {
+  const after = toEntry(cell, row);
   const newKinds = after.weaknesses.filter((kind) => !before.weaknesses.includes(kind));
   if (newKinds.length > 0) return message('resilience.worse.weak', { kinds: newKinds.join(', ') });
   const isWorking = ({ state }: BaselineEntry): boolean => state === 'fine' || state === 'slower';
-  if (isWorking(before) && after.state === 'broken') return message('resilience.worse.fails');
+  const hasNewFailure = operationsIn(cell, 'fails').some((operation) => before.unaffected?.includes(operation));
+  if (hasNewFailure || (isWorking(before) && after.state === 'broken')) return message('resilience.worse.fails');
   for (const field of ['addedMs', 'givesUpAfterMs', 'recoveredMs'] as const) {
     // The baseline stores no added latency for a check that was `fine`, so compare with 0.
     const previous = field === 'addedMs' && before.state === 'fine' ? 0 : before[field];
@@ -177,6 +182,10 @@ function findRegression(before: BaselineEntry, after: BaselineEntry): Resilience
   return null;
 }
 
+/** Names the operations that had this state during the fault, such as `(outside) → web GET /orders`. */
+const operationsIn = ({ operations }: Cell, expected: OperationState): string[] =>
+  operations.flatMap(({ from, to, name, state }) => (state === expected ? `${from} → ${to} ${name}` : [])).toSorted();
+
 function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
   const { state, weaknesses, operations, patience, recoveredMs } = cell;
   const added = operations.flatMap(({ beforeMs, duringMs }) =>
@@ -184,6 +193,7 @@ function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
   );
   const rounded = (ms: number | null | undefined): number | null =>
     ms === null || ms === undefined ? null : Math.round(ms);
+  const unaffected = state === 'broken' || state === 'weak' ? operationsIn(cell, 'same') : [];
   return {
     state,
     weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),
@@ -191,5 +201,6 @@ function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
     givesUpAfterMs: rounded(patience?.givesUpAfterMs),
     // Omit the recovery time for rare traffic. It is mostly the wait for the next request, and differs from run to run.
     recoveredMs: traffic !== undefined && isRare(traffic) ? null : rounded(recoveredMs),
+    ...(unaffected.length > 0 && { unaffected }),
   };
 }

@@ -175,12 +175,15 @@ function compareSamples(
   minReference: number,
 ): Pick<OperationResult, 'state' | 'beforeMs' | 'duringMs' | 'failed'> {
   const [beforeMs, duringMs] = [latencyMs(reference, endMs, usageRatio), latencyMs(faulted, endMs, usageRatio)];
-  const failed = faulted.filter((request) => hasFailedBy(request, endMs)).length / Math.max(1, faulted.length);
+  const failedCount = faulted.filter((request) => hasFailedBy(request, endMs)).length;
+  const failed = failedCount / Math.max(1, faulted.length);
   const figures = { beforeMs, duringMs, failed };
   const hasReference = reference.length >= minReference && failureRatio(reference) < 0.5;
   if (beforeMs === null || duringMs === null || !hasReference) return { ...figures, state: 'unclear' };
   if (failed >= 0.5) return { ...figures, state: 'fails' };
-  const failsMore = failed > failureRatio(reference) + FAILURE_RATIO_TOLERANCE;
+  // If a cache serves most requests, even the failure of every miss can stay within the tolerance.
+  const mostMissesFail = failureRatio(reference) === 0 && failedCount >= 2 && failed >= usageRatio / 2;
+  const failsMore = mostMissesFail || failed > failureRatio(reference) + FAILURE_RATIO_TOLERANCE;
   // Blocking reads also wait without a fault, so only their failures are compared.
   if (reference.every(isBlockingRead)) return { ...figures, state: failsMore ? 'fails-partly' : 'same' };
 

@@ -152,6 +152,22 @@ describe('against a baseline', () => {
     expect(outcome(now)).toBe(expected);
   });
 
+  test('an operation that lost its fallback is worse, even if another one already failed', () => {
+    const withCatalog = (state: 'same' | 'fails') => {
+      const operation = { from: '(outside)', to: 'web', calls: 1, beforeMs: 5, duringMs: 5, failed: 0 };
+      const operations: Cell['operations'] = [
+        { ...operation, name: 'POST /checkout', state: 'fails' },
+        { ...operation, name: 'GET /catalog', state },
+      ];
+      return report([row('store', { ...cell('broken'), operations })]);
+    };
+    const baseline = baselineText(withCatalog('same'));
+    expect([outcome(withCatalog('same'), baseline), outcome(withCatalog('fails'), baseline)]).toEqual([
+      'done',
+      'failed',
+    ]);
+  });
+
   test('a known weak spot passes, even if the baseline spells the arrow as ->', () => {
     const weak = report([row('store', cell('weak'))]);
     expect(outcome(weak, baselineText(weak).replace(' → ', '->'))).toBe('done');

@@ -6,7 +6,7 @@
  */
 import type { ObservedRequest } from '../compose/requests.ts';
 import { elapsedMs, isInFlightAt, type Evidence } from './evidence.ts';
-import { callsDuringFault, upstreamRequestsOf } from './upstream.ts';
+import { callsDuringFault, isBackgroundConnection, upstreamRequestsOf } from './upstream.ts';
 
 /** A call that has waited this long is overdue. The value is just above 30 s, the longest common client timeout. */
 export const OVERDUE_AFTER_MS = 33_000;
@@ -31,8 +31,9 @@ export function countOverdueCalls(evidence: Evidence): OverdueCalls {
   for (const call of callsDuringFault(evidence)) {
     if (!isInFlightAt(call, endMs) || elapsedMs(call, endMs) < OVERDUE_AFTER_MS) continue;
     const upstream = upstreamRequestsOf(call, evidence);
-    if (upstream.length === 0) counts.background += 1;
-    else if (upstream.some(gotNoResponse)) counts.blocking += 1;
+    if (upstream.some(gotNoResponse)) counts.blocking += 1;
+    // An inbound request that completed while a background job was waiting does not show that the job moved on.
+    else if (upstream.length === 0 || isBackgroundConnection(evidence)) counts.background += 1;
     else counts.abandoned += 1;
   }
   return counts;

@@ -16,6 +16,7 @@ import { describeMissingMessages, hasIdleProducers, resumedAfterMs } from './mes
 import { message, formatRoundedMs, type ResilienceMessage } from './messages.ts';
 import { phrases } from './phrases.ts';
 import { hasCalls, isRare, nextRequestWithinMs } from './traffic-pattern.ts';
+import { isBackgroundConnection } from './upstream.ts';
 
 /** Time that a caller has to recover. It covers a backoff or an open circuit breaker of 30 s. */
 const RECOVERY_TIMEOUT_MS = 35_000;
@@ -174,7 +175,7 @@ export function findRecoveryWeaknesses(evidence: Evidence): Finding[] {
 
 /** The message that says how a caller failed to recover. Null if it may simply have had nothing to send or receive. */
 function symptomOf(evidence: Evidence): ResilienceMessage['text'] | null {
-  const { edge, before, after, requests, traffic, origins } = evidence;
+  const { edge, before, after, requests, traffic } = evidence;
   const hasResponse = callRecoveryMs(evidence) !== null;
   if (!hasResponse && callsStaleAddress(evidence)) return 'resilience.weak.no-recovery.address';
   if (!hasResponse && callsIn(evidence, after).some(hasFailed)) return 'resilience.weak.no-recovery';
@@ -188,7 +189,7 @@ function symptomOf(evidence: Evidence): ResilienceMessage['text'] | null {
   const isWorker = !requests.some(({ to }) => to === edge.from);
   // The caller may use this connection only for background work, such as a cleanup queue. In that case its inbound
   // requests give it no reason to make a call.
-  const isBackground = origins.length > 0 && origins.every(({ from }) => from === edge.from);
+  const isBackground = isBackgroundConnection(evidence);
   const hasReasonToCall = isWorker || (!isBackground && upstreamIn(evidence, after).length >= MIN_UPSTREAM_REQUESTS);
   if (!hasReasonToCall) return null;
   // If calls work again, or the connection has none, then the caller's one-way messages are what is missing.

@@ -138,6 +138,22 @@ describe('a callee that hangs', () => {
     expect(longHang(2_000)).toMatchObject({ state: 'broken', weaknesses: [] });
   });
 
+  test('a blocked background job is not excused by unrelated requests that complete', () => {
+    const [during, after] = [
+      { startMs: 3_000, endMs: 37_000 },
+      { startMs: 37_000, endMs: 40_000 },
+    ];
+    const unrelated = every(100, during, (atMs) => request(SITE, atMs, 20));
+    const requests = [
+      ...healthyTraffic(),
+      ...unrelated,
+      request(READ, 3_105, null, 'waiting'),
+      ...healthyTraffic(after),
+    ];
+    const origins = [{ name: 'GET /items', from: 'web', to: 'store', share: 1, calls: 1 }];
+    expect(kinds(hung.evaluate(evidence(requests, { during, after, origins })))).toEqual(['no-timeout']);
+  });
+
   test('retries are counted per upstream request', () => {
     const tries = every(1_000, DURING, (atMs) => request(READ, atMs, 900, 'gave-up'));
     const asked = every(3_000, DURING, (atMs) => request(SITE, atMs, 2_900, 'error'));
@@ -161,6 +177,19 @@ describe('a callee that refuses connections', () => {
     const cell = refused.evaluate(evidence([...healthyTraffic(), ...refusing(), ...healthyTraffic(AFTER)]));
     expect(cell).toMatchObject({ state: 'broken', recoveredMs: 15, weaknesses: [] });
     expect(textOf(cell)).toBe('fails: GET /shop; recovers after 15 ms');
+  });
+
+  test('an operation that a cache mostly serves fails partly if its misses fail', () => {
+    const origins = [{ name: 'GET /shop', from: '(outside)', to: 'web', share: 0.08, calls: 1 }];
+    const stateWith = (missOutcome: TapOutcome) => {
+      const isMiss = (atMs: number) => atMs % 1_300 === 0;
+      const served = every(100, DURING, (atMs) => request(SITE, atMs, 20, isMiss(atMs) ? missOutcome : 'answered'));
+      const calls = every(1_300, DURING, (atMs) => request({ ...READ, command: null }, atMs, 0, 'refused'));
+      return refused.evaluate(
+        evidence([...healthyTraffic(), ...served, ...calls, ...healthyTraffic(AFTER)], { origins }),
+      ).state;
+    };
+    expect([stateWith('error'), stateWith('answered')]).toEqual(['broken', 'fine']);
   });
 
   test('a caller restarted by its restart policy is reported, but is not a weak spot', () => {

@@ -17,6 +17,10 @@ export const callsDuringFault = ({ edge, during, requests, longPolls }: Evidence
     (call) => isOnEdge(edge, call) && (longPolls?.has(call.command) !== true || hasFailedBy(call, during.endMs)),
   );
 
+/** Whether the caller uses the connection only for work that it starts itself, such as a scheduled job. */
+export const isBackgroundConnection = ({ edge, origins }: Evidence): boolean =>
+  origins.length > 0 && origins.every(({ from }) => from === edge.from);
+
 export const upstreamRequestsOf = (call: ObservedRequest, { edge, requests }: Evidence): ObservedRequest[] =>
   requests.filter(
     (request) =>
