@@ -15,18 +15,21 @@ test('the bundled recording plays without an engine, is seekable and read-only, 
   await expect(bar).toContainText('first-look: replay (read-only).');
   await topology.expectState('worker-1', 'ready');
 
-  await test.step('seek to the end and back to the start', async () => {
+  await test.step('seek to the end', async () => {
     await position.press('End');
     await topology.expectState('worker-2', 'dead');
     await expect(topology.node('worker-5')).toBeVisible();
-    await position.press('Home');
-    await expect(topology.node('worker-5')).toBeHidden();
   });
   await test.step('requests and node actions are disabled', async () => {
     await expect(calculator.form.getByRole('button', { name: 'Calculate' })).toBeDisabled();
     await topology.select('worker-1');
     await expect(window.inspector.panel.getByRole('button', { name: 'Kill' })).toBeDisabled();
     await window.inspector.close();
+  });
+  await test.step('seek back to the start', async () => {
+    await position.press('Home');
+    await expect(topology.node('worker-5')).toBeHidden();
+    await expect(topology.node('master')).toBeVisible();
   });
   await bar.getByRole('button', { name: 'Close the recording' }).click();
   await expect(bar).toBeHidden();

@@ -77,11 +77,12 @@ async function decompress(compressed: ArrayBuffer): Promise<string> {
 
 function tick(): void {
   const playback = playbackStore.getState();
-  if (current === null || !playback?.playing) return;
+  if (current === null || playback === null) return;
   const { player, startedAtMs } = current;
-  const hasMore = player.advance(STEP_MS * playback.speed);
+  const hasMore = playback.playing && player.advance(STEP_MS * playback.speed);
+  // Also while paused, or the window's clock would keep running.
   setClockOffset(player.atMs() - Date.now());
-  playbackStore.setState({ playing: hasMore, positionMs: player.atMs() - startedAtMs });
+  if (playback.playing) playbackStore.setState({ playing: hasMore, positionMs: player.atMs() - startedAtMs });
 }
 
 /** Resets the stores and reloads them at the player's position. */

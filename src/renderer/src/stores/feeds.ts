@@ -160,6 +160,8 @@ export function addFeed(feed: Feed): void {
 export function connectFeeds(client: Client): void {
   feedController.abort();
   resetStores();
+  // A recording has no progress stream, so nothing else would replace the live progress.
+  clusterStore.setState({ progress: null });
   feedController = new AbortController();
   feedClient = client;
   const { signal } = feedController;
