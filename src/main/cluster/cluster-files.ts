@@ -2,7 +2,7 @@
  * Persistent metadata, one file per cluster. The file is written before any resource is created. After a crash, the
  * next panel can therefore find what is still running, and take it over or remove it.
  */
-import { readFileSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { ROLES } from '#protocol/roles.ts';
@@ -90,7 +90,7 @@ export function createClusterFiles(folder: string) {
      * its data.
      */
     all(): ClusterFile[] {
-      const names = readdirSync(folder).filter((name) => name.endsWith('.json'));
+      const names = (existsSync(folder) ? readdirSync(folder) : []).filter((name) => name.endsWith('.json'));
       return names.sort().flatMap((name) => {
         const json = readJson(path.join(folder, name));
         rejectNewerFormat(path.join(folder, name), json);
