@@ -206,7 +206,7 @@ export class Clusters {
     this.#firstChoice ??= options.engine;
     const choice = options.engine === 'auto' ? (keptFile?.engine ?? this.#firstChoice) : options.engine;
     const engine = await this.#options.engineFor(choice);
-    const { title, file } = await newFile(options, engine, keptFile, ports);
+    const { title, file, volumes } = await newFile(options, engine, keptFile, ports);
     const { cluster } = file;
     this.#pendingPreset = options.master ?? {};
     this.#hadMaster = false;
@@ -214,7 +214,7 @@ export class Clusters {
       files.save(file);
       this.kept.clearInterrupted();
       journal.record(startingEvent(file, title, false));
-      if (keptFile !== undefined) await reportLostVolumes(engine, keptFile, journal);
+      if (keptFile !== undefined) reportLostVolumes(keptFile, volumes, journal);
       for (const { node, role } of file.desired.nodes) journal.record({ type: 'node-wanted', node, role, by: actor });
       await settleAll([
         engine.prepare((progress) => this.progress.set(progress)),

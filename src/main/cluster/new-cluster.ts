@@ -12,15 +12,16 @@ import type { ClusterFile } from './cluster-files.ts';
 import { checkCoursePorts, type PortPool } from './port-pool.ts';
 
 /**
- * Builds the cluster file for a requested cluster, and returns it with the engine's title. `keptFile` is the file of
- * the stopped cluster with the same name, if any. Throws `conflict`, `port-taken`, `ports-exhausted`.
+ * Builds the cluster file for a requested cluster. Also returns the engine's title, and the number of volumes that the
+ * cluster still has. `keptFile` is the file of the stopped cluster with the same name, if any. Throws `conflict`,
+ * `port-taken`, `ports-exhausted`.
  */
 export async function newFile(
   options: ClusterOptions,
   engine: ContainerEngine,
   keptFile: ClusterFile | undefined,
   ports: PortPool,
-): Promise<{ title: string; file: ClusterFile }> {
+): Promise<{ title: string; file: ClusterFile; volumes: number }> {
   if (keptFile !== undefined && keptFile.engine !== engine.kind)
     throw new OrreryError('conflict', {
       reason: `Cluster ${keptFile.name} is stored on the ${keptFile.engine} runtime`,
@@ -28,9 +29,10 @@ export async function newFile(
   const { id: engineId, title } = await engine.info();
   if (keptFile !== undefined && isOnOtherEngine(keptFile, engineId))
     throw new OrreryError('conflict', { reason: `Cluster ${keptFile.name} is not stored on ${title}` });
+  const volumes = keptFile === undefined ? 0 : (await engine.leftovers(keptFile.cluster)).volumes;
   // If all of a kept cluster's volumes are gone, its record store starts as a new one. Otherwise keep `storeExists`, so
   // that the headnode does not mistake the existing store for a new one.
-  const storeExists = keptFile?.storeExists === true && (await engine.leftovers(keptFile.cluster)).volumes > 0;
+  const storeExists = keptFile?.storeExists === true && volumes > 0;
   const counts = { worker: options.workers, datanode: options.datanodes };
   const { coursePorts } = options;
   await checkCoursePorts(ports, coursePorts, []);
@@ -54,7 +56,7 @@ export async function newFile(
     coursePorts,
     desired: keptFile === undefined ? initialDesired(counts) : resumed(keptFile.desired, counts),
   };
-  return { title, file };
+  return { title, file, volumes };
 }
 
 /** Whether the cluster is stored on a different engine. False for older files, which have no engine id. */
@@ -69,8 +71,7 @@ export async function createNetwork(engine: ContainerEngine, file: ClusterFile, 
 }
 
 /** Records a journal event if a kept cluster has lost volumes since it stopped, e.g. to `docker volume prune`. */
-export async function reportLostVolumes(engine: ContainerEngine, kept: ClusterFile, journal: Journal): Promise<void> {
-  const { volumes: remainingVolumes } = await engine.leftovers(kept.cluster);
+export function reportLostVolumes(kept: ClusterFile, remainingVolumes: number, journal: Journal): void {
   const lost = (kept.volumes ?? 0) - remainingVolumes;
   if (lost > 0) journal.record({ type: 'volumes-lost', name: kept.name ?? kept.cluster, lost, of: kept.volumes ?? 0 });
 }
