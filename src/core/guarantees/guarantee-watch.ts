@@ -272,8 +272,7 @@ export class GuaranteeWatch {
     const isSettling = isFull && check?.isSettled() === false;
     const mustRunAlone = !hasInitialValue || check?.needsQuiescence?.() === true || isSettling;
     if (inFlight > 0 && mustRunAlone) return null;
-    // A service that evicts old keys may have dropped this one by the final read, so keep reading it now.
-    const isRetiredEarly = check?.needsRetirement?.() === true && this.#options.guarantee.evictsOldKeys !== true;
+    const isRetiredEarly = check?.needsRetirement?.() === true;
     const isUsedUp = check === null || (hasInitialValue && isFull && (check.isSettled() || isRetiredEarly));
     if (isUsedUp && this.#isOwnKey && this.#retire(slot)) {
       this.#active[index] = this.#newSlot();
