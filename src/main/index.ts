@@ -75,8 +75,8 @@ function fireAndForget(where: Method | 'start', action: Promise<unknown>): void 
 
 /** Opens the link or recording in the launch arguments. */
 function openLaunchTargets(args: readonly string[], folder: string): void {
-  const { link: ask, recording } = readLaunchTargets(args, folder);
-  if (ask !== null) windowRequests.send(ask);
+  const { link, recording } = readLaunchTargets(args, folder);
+  if (link !== null) windowRequests.send(link);
   if (recording === null) return;
   try {
     windowRequests.send({

@@ -51,7 +51,6 @@ export const elastic = {
     'Aucune décision pour l’instant. Quand l’autoscaler est actif, chaque décision apparaît ici avec sa raison.',
     'Aún no hay decisiones. Con el autoescalador activo, aquí aparece cada decisión con su motivo.',
   ],
-  'elastic.inputs': ['Observed', 'Observé', 'Observado'],
   'elastic.decided': ['Decided', 'Décidé', 'Decidido'],
   'elastic.next': ['Next', 'Ensuite', 'Después'],
   'elastic.took-over': [

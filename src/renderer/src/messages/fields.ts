@@ -6,6 +6,7 @@ export const fields = {
   'field.name': ['Name', 'Nom', 'Nombre'],
   'field.role': ['Role', 'Rôle', 'Rol'],
   'field.address': ['Address', 'Adresse', 'Dirección'],
+  'field.observed': ['Observed', 'Observé', 'Observado'],
   'field.state': ['State', 'État', 'Estado'],
   'field.last-beat': ['Last heartbeat', 'Dernier battement', 'Último latido'],
   'field.in-flight': ['In flight', 'En cours', 'En curso'],

@@ -279,7 +279,7 @@ function DecisionLog() {
           { title: t('elastic.decided'), className: textClass, cell: (logged) => <DecisionCell logged={logged} /> },
           { title: t('elastic.policy'), cell: ({ decision }) => t(`scaling.policy.${decision.policy}`) },
           {
-            title: t('elastic.inputs'),
+            title: t('field.observed'),
             className: textClass,
             cell: ({ decision }) => describeInputs(decision.facts),
           },

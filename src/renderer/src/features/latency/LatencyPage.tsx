@@ -97,8 +97,8 @@ export function LatencyPage() {
   const [failedOnly, setFailedOnly] = useState(false);
   const quantiles = useMemo(() => [...chosen].sort((a, b) => a - b), [chosen]);
   const systemStartMs = useSystemStartMs();
-  const [tracedFraction, setFollowedShare] = useState(1);
-  useEffect(() => (isProject ? followRequests(setFollowedShare) : undefined), [isProject]);
+  const [tracedFraction, setTracedFraction] = useState(1);
+  useEffect(() => (isProject ? followRequests(setTracedFraction) : undefined), [isProject]);
   const [withEarlier, setWithEarlier] = useState(false);
   const data = useLatencyData({
     span,

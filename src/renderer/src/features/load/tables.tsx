@@ -26,7 +26,7 @@ import styles from './load.module.css';
 
 export function ThresholdTable({ summary }: { summary: LoadSummary }) {
   const rows = summary.judgements.map((result) => ({
-    judgement: result,
+    result,
     texts: thresholdTexts(result, summary, translateReport),
   }));
   return (
@@ -35,19 +35,19 @@ export function ThresholdTable({ summary }: { summary: LoadSummary }) {
         isPlain
         label={translateReport('thresholds')}
         rows={rows}
-        keyOf={({ judgement }) => formatThreshold(judgement.threshold)}
+        keyOf={({ result }) => formatThreshold(result.threshold)}
         columns={[
           {
             title: translateReport('limit'),
             mono: true,
-            cell: ({ judgement }) => formatThreshold(judgement.threshold),
+            cell: ({ result }) => formatThreshold(result.threshold),
           },
           { title: translateReport('value'), num: true, cell: ({ texts }) => texts.value },
           { title: translateReport('interval'), num: true, cell: ({ texts }) => texts.interval },
           { title: translateReport('margin'), num: true, cell: ({ texts }) => texts.margin },
           {
             title: translateReport('verdict'),
-            cell: ({ judgement, texts }) => <Outcome status={judgement.verdict}>{texts.verdict}</Outcome>,
+            cell: ({ result, texts }) => <Outcome status={result.verdict}>{texts.verdict}</Outcome>,
           },
         ]}
       />

@@ -48,7 +48,7 @@ function LastSeen() {
   const age = formatElapsed(nowMs - Date.parse(newest.observed_at));
   return (
     <div className="stack pad">
-      <Sky of={newest} isDay={null} more={`${t('elastic.inputs')}: ${t('age.ago', { age })}`} />
+      <Sky of={newest} isDay={null} more={`${t('field.observed')}: ${t('age.ago', { age })}`} />
       <Attribution source={newest.source} />
     </div>
   );
@@ -170,7 +170,7 @@ function WeatherDetails({ answer, atMs }: { answer: WeatherResponse; atMs: numbe
     <PropertyList
       properties={[
         [t('weather.source'), from],
-        [t('elastic.inputs'), `${formatClock(observedMs)}, ${ago(nowMs - observedMs)}`],
+        [t('field.observed'), `${formatClock(observedMs)}, ${ago(nowMs - observedMs)}`],
         [t('weather.fetched'), fetched],
         [t('record.title'), stored],
       ]}

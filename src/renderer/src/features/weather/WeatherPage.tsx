@@ -267,7 +267,7 @@ function SeenTable() {
             ),
           },
           {
-            title: t('elastic.inputs'),
+            title: t('field.observed'),
             num: true,
             hideWhenNarrow: true,
             cell: ({ observed_at, latitude, longitude }) => (
