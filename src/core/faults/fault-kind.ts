@@ -97,6 +97,7 @@ export type DiskFault = {
 export type FaultInjector = {
   /** Set if the fault affects too many pairs of nodes to measure them all. Says how many were measured. */
   sample?: EdgeSample;
+  /** Also does any slow preparation, because the fault's duration starts only afterwards. */
   before?(): Promise<Measure[]>;
   /**
    * Applies the fault. Even if this fails, `lift` must be called to undo it. The promise rejects only after all

@@ -64,7 +64,7 @@ test('a pause that fails on one container rejects only after the others have set
       frozen.push(node);
     },
   };
-  const world = { project, leases: { hold: async () => undefined } } as unknown as ProjectFaultContext;
+  const world = { project, leases: { setEnd: () => undefined } } as unknown as ProjectFaultContext;
   const injector = projectFaultSite('ice', world).freeze(['web', 'api'], 30_000);
   const frozenWhenItFailed = injector.apply(30_000).then(
     () => null,
@@ -74,6 +74,21 @@ test('a pause that fails on one container rejects only after the others have set
   await new Promise(setImmediate);
   slow.resolve();
   expect(await frozenWhenItFailed).toEqual(['web']);
+});
+
+test('the watchdog starts before a pause is timed, so a slow start does not shorten the pause', async () => {
+  const calls: unknown[] = [];
+  const project = {
+    container: (node: string) => ({ id: node }),
+    refresh: async () => undefined,
+    do: async (_node: string, action: string) => calls.push(action),
+  };
+  const leases = { hold: async () => calls.push('hold'), setEnd: (_fault: string, atMs: number) => calls.push(atMs) };
+  const injector = projectFaultSite('ice', { project, leases } as unknown as ProjectFaultContext).freeze(['web'], 5);
+  await injector.before?.();
+  expect(calls).toEqual(['hold']);
+  await injector.apply(30_000);
+  expect(calls).toEqual(['hold', 30_000, 'pause']);
 });
 
 test('a service stays paused while any pause fault on it is active', async () => {
@@ -87,7 +102,7 @@ test('a service stays paused while any pause fault on it is active', async () =>
     refresh: async () => undefined,
     do: async (node: string, action: string) => states.set(node, action === 'pause' ? 'paused' : 'running'),
   };
-  const leases = { hold: async () => undefined, release: () => undefined };
+  const leases = { setEnd: () => undefined, release: () => undefined };
   const site = projectFaultSite('ice', { project, leases } as unknown as ProjectFaultContext);
   const [one, other] = [site.freeze(['web', 'api'], 30_000), site.freeze(['web'], 30_000)];
   for (const injector of [one, other]) await injector.apply(30_000);

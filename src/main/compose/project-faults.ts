@@ -70,9 +70,13 @@ function pauseInjector(fault: string, nodes: readonly string[], context: Project
     await project.refresh();
   }
   return {
-    async apply(endsAtMs) {
+    async before() {
       const containers = nodes.map((node) => project.container(node).id);
-      await leases.hold(fault, { engine: 'docker', home, nodes: [], containers, endsAtMs });
+      await leases.hold(fault, { engine: 'docker', home, nodes: [], containers });
+      return [];
+    },
+    async apply(endsAtMs) {
+      leases.setEnd(fault, endsAtMs);
       await act('pause', nodes);
     },
     during: () => measurePaused(1),

@@ -43,12 +43,8 @@ async function kill(test: StoreUnderTest, { leader, forMs, restartsEmpty }: Lead
   const { session, panel, leases, home, store, login } = test;
   const lease = `kill-${randomBytes(3).toString('hex')}`;
   const killed = { panelPid: process.pid, project: session.project.name, node: leader, store, restartsEmpty };
-  const endsAtMs = Date.now() + forMs + 2 * DETACH_TIMEOUT_MS;
-  await leases.hold(
-    lease,
-    { engine: 'docker', home, nodes: [], killed, endsAtMs },
-    { [LOGIN_VARIABLE]: JSON.stringify(login) },
-  );
+  await leases.hold(lease, { engine: 'docker', home, nodes: [], killed }, { [LOGIN_VARIABLE]: JSON.stringify(login) });
+  leases.setEnd(lease, Date.now() + forMs + 2 * DETACH_TIMEOUT_MS);
 
   /**
    * Restarts the killed leader, unless it would restart without its data and wipe the replicas that still follow it. If

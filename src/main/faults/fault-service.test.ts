@@ -38,6 +38,16 @@ test('a pause healed before the engine applies it leaves no node paused', async 
   expect(await paused()).toEqual([]);
 });
 
+test('healing all faults includes one that is still being prepared', async () => {
+  const panel = await bench.running();
+  const injected = panel.handlers['faults.inject']({ kind: 'pause', nodes: ['worker-1'], forMs: 1_000 });
+  panel.handlers['faults.heal']({ fault: 'all' }).catch(() => undefined);
+  await injected;
+  await until(panel, ({ faults }) => faults.length === 0);
+  expect(await bodies(panel, 'fault-ended')).toMatchObject([{ reason: 'healed' }]);
+  expect(await paused()).toEqual([]);
+});
+
 test('a pause that fails on one node leaves no other node paused', async () => {
   const panel = await bench.running();
   const go = holdPause('worker-1');

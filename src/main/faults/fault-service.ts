@@ -49,6 +49,8 @@ type TrackedFault = {
 export class FaultService {
   readonly #options: FaultServiceOptions;
   readonly #tracked = new Map<string, TrackedFault>();
+  /** Preparations of faults that are requested but not yet in the journal. */
+  readonly #preparations = new Set<Promise<unknown>>();
   readonly #unsubscribe: () => void;
   /** The cleanup check in flight, if any. */
   #cleanupCheck: Promise<CleanupResult> | null = null;
@@ -80,7 +82,14 @@ export class FaultService {
     const validationError = validateFault(spec, targets);
     if (validationError !== null) throw new OrreryError(validationError.code, validationError.details);
     const injector = kindOf(spec).inject(site, spec);
-    const before = (await injector.before?.()) ?? [];
+    const preparation = injector.before?.() ?? Promise.resolve([]);
+    this.#preparations.add(preparation);
+    let before: Measure[];
+    try {
+      before = await preparation;
+    } finally {
+      this.#preparations.delete(preparation);
+    }
     const leaseMs = leaseMsOf(spec);
     const endsAtMs = leaseMs === null ? null : clock.nowMs() + leaseMs;
     journal.record({ type: 'fault-asked', fault, spec, by, endsAtMs });
@@ -117,6 +126,8 @@ export class FaultService {
    * the cleanup is verified. Throws `unknown-fault`.
    */
   async heal(requested: string): Promise<FaultsHealed> {
+    // A fault that was requested earlier must not begin after this call has returned.
+    if (requested === 'all' && this.#preparations.size > 0) await Promise.allSettled(this.#preparations);
     const activeIds = this.list().map(({ fault }) => fault);
     if (requested !== 'all' && !activeIds.includes(requested))
       throw new OrreryError('unknown-fault', { fault: requested });

@@ -23,15 +23,16 @@ const lease = readLease(file);
 if (lease !== null) await hold(lease);
 
 async function hold(lease: PauseLease): Promise<void> {
-  const { engine: kind, home, endsAtMs, killed } = lease;
+  const { engine: kind, home, killed } = lease;
   // The panel pauses the nodes once it reads HELD. Connect to the engine first, so that nodes are paused only if the
-  // watchdog can resume them.
-  const engine = await findEngine(kind, { home, bundlesFolder: findBundlesFolder() });
+  // watchdog can resume them. With `onWaiting`, the search waits for a busy engine instead of skipping it.
+  const engine = await findEngine(kind, { home, bundlesFolder: findBundlesFolder(), onWaiting: () => undefined });
   let isTerminated = false;
   process.once('SIGTERM', () => (isTerminated = true));
   writeSync(process.stdout.fd, `${HELD}\n`);
   const isReleased = (): boolean => !existsSync(file);
-  const hasExpired = (): boolean => Date.now() >= endsAtMs + PANEL_GRACE_MS;
+  // Reread the lease, because the panel sets its end only after the watchdog has started.
+  const hasExpired = (): boolean => Date.now() >= (readLease(file) ?? lease).endsAtMs + PANEL_GRACE_MS;
   // A killed member is restarted as soon as the panel has exited. Paused nodes stay paused until the lease expires.
   const isKillAbandoned = (): boolean => killed !== undefined && !isRunning(killed.panelPid);
   while (!isTerminated && !isReleased() && !hasExpired() && !isKillAbandoned()) await delay(POLL_MS);

@@ -36,14 +36,8 @@ export function pauseInjector(
   const measureHeartbeats = (fromMs: number, toMs: number, asked: 0 | null): Measure[] =>
     refs.map(({ node }) => {
       const found = beats.count(node, fromMs, toMs);
-      return {
-        subject: node,
-        quantity: 'beats',
-        asked,
-        found,
-        ok: asked === null ? null : found === asked,
-        overMs: toMs - fromMs,
-      };
+      const ok = asked === null ? null : found === asked;
+      return { subject: node, quantity: 'beats', asked, found, ok, overMs: toMs - fromMs };
     });
 
   async function states() {
@@ -57,9 +51,12 @@ export function pauseInjector(
     (await states()).map(({ ref, state }) => measurePauseState(ref.node, state, asked));
 
   return {
-    before: () => Promise.resolve(measureHeartbeats(clock.nowMs() - silenceMs, clock.nowMs(), null)),
+    async before() {
+      if (engine.kind !== 'fake') await leases.hold(fault, { engine: engine.kind, home, nodes: refs });
+      return measureHeartbeats(clock.nowMs() - silenceMs, clock.nowMs(), null);
+    },
     async apply(endsAtMs) {
-      if (engine.kind !== 'fake') await leases.hold(fault, { engine: engine.kind, home, nodes: refs, endsAtMs });
+      if (engine.kind !== 'fake') leases.setEnd(fault, endsAtMs);
       pausedAtMs = clock.nowMs();
       await settleAll(refs.map((ref) => engine.pause(ref)));
     },

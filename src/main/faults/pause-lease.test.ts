@@ -24,7 +24,7 @@ function hold(output: string, { exits }: { exits: boolean }): Promise<void> {
   const wait = 'setInterval(() => fs.existsSync(process.argv[1]) || process.exit(), 20)';
   const program = `fs.writeSync(1, ${JSON.stringify(output)}); ${exits ? '' : wait}`;
   const holder = createLeaseHolder(home, [process.execPath, '-e', program]);
-  return holder.hold('fault-1', { engine: 'process', home, nodes: [], endsAtMs: 1 });
+  return holder.hold('fault-1', { engine: 'process', home, nodes: [] });
 }
 
 test('the watchdog may print an empty line first, as Electron does on Windows', async () => {

@@ -3,9 +3,10 @@
  * resumes them at that time even if the panel has died.
  */
 import { spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import { writeAtomicSync } from '#containers/atomic-write.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { ROLES } from '#protocol/roles.ts';
 import type { KilledMember } from '../failover/restart-member.ts';
@@ -34,15 +35,22 @@ export type PauseLeaseInput = z.input<typeof pauseLease>;
 
 /** The line that the watchdog prints when it holds the lease. */
 export const HELD = 'held';
-const START_LIMIT_MS = 10_000;
+/** The watchdog loads the engine's client and connects to it, which can take tens of seconds on a busy machine. */
+const START_LIMIT_MS = 60_000;
+/** A lease whose end is never set expires after this time, so that its watchdog exits. */
+const UNUSED_LEASE_MS = 2 * START_LIMIT_MS;
+const FILE_MODE = 0o600;
 const NODE_COMMAND = [process.execPath, entryFile('./faults/fault-watchdog.ts')];
 
 export type LeaseHolder = {
   /**
-   * Resolves when a process that outlives the panel holds the lease; rejects with `fault-not-held`.
+   * Resolves when a process that outlives the panel holds the lease; rejects with `fault-not-held`. Call it before the
+   * fault's clock starts, because the time that the process needs to start would otherwise shorten the fault.
    * @param secrets environment variables for that process, which must not be written to the lease file
    */
-  hold(fault: string, lease: PauseLeaseInput, secrets?: Record<string, string>): Promise<void>;
+  hold(fault: string, lease: Omit<PauseLeaseInput, 'endsAtMs'>, secrets?: Record<string, string>): Promise<void>;
+  /** Sets the end of a held lease. Call it before applying the fault. Throws `fault-not-held` if the lease is gone. */
+  setEnd(fault: string, endsAtMs: number): void;
   /** Deletes the lease, which makes its watchdog exit. Call it after resuming the nodes. */
   release(fault: string): void;
 };
@@ -63,13 +71,18 @@ export function createLeaseHolder(
     async hold(fault, lease, secrets = {}) {
       try {
         mkdirSync(folder, { recursive: true, mode: 0o700 });
-        writeFileSync(fileOf(fault), JSON.stringify(lease), { mode: 0o600 });
+        writeAtomicSync(fileOf(fault), JSON.stringify({ ...lease, endsAtMs: Date.now() + UNUSED_LEASE_MS }), FILE_MODE);
         await startWatchdog(command, fileOf(fault), { ...(await environmentOf(lease.engine)), ...secrets });
       } catch (error) {
         rmSync(fileOf(fault), { force: true });
         if (error instanceof OrreryError) throw error;
         throw new OrreryError('fault-not-held', { reason: String(toOrreryError(error).details['reason']) });
       }
+    },
+    setEnd(fault, endsAtMs) {
+      const lease = readLease(fileOf(fault));
+      if (lease === null) throw new OrreryError('fault-not-held', { reason: 'its lease is gone' });
+      writeAtomicSync(fileOf(fault), JSON.stringify({ ...lease, endsAtMs }), FILE_MODE);
     },
     release(fault) {
       try {
