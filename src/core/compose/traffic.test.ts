@@ -252,3 +252,16 @@ test("a socket left open by an address's previous owner is not attributed to the
   expect(named(withoutMisattributed(used, 'api', '10.0.0.3', 500), 1_000)).toEqual([]);
   expect(named(withoutMisattributed(used, 'api', '10.0.0.3', 2_000), 1_000)).toHaveLength(1);
 });
+
+test('a request counts once, even if its socket opened during an earlier report', () => {
+  const totalOf = (...counts: Partial<TapFlow>[]) => {
+    const idle = { opened: 0, requests: 0, errors: 0 };
+    const reports = counts.map((one, index) => ({ node: 'api', nowMs: index, flows: [flow({ ...idle, ...one })] }));
+    return connectionsOf(after(...reports), counts.length)[0]?.requests;
+  };
+  expect(totalOf({ opened: 1 }, { requests: 1, open: 0 })).toBe(1);
+  expect(totalOf({ opened: 1 }, {}, { requests: 3 }, { requests: 1 })).toBe(4);
+  expect(totalOf({ opened: 1 }, { opened: 1, requests: 1 }, { requests: 1 })).toBe(2);
+  // A socket that closes unused, as a TCP health check does, is a request of its own.
+  expect(totalOf({ opened: 1 }, { open: 0 }, { opened: 1, requests: 2 })).toBe(3);
+});

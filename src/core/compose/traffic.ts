@@ -55,6 +55,8 @@ type Tracked = {
   requests: number;
   pushed: number;
   failed: number;
+  /** Open sockets that were counted as a request when they opened, and have not carried one yet. */
+  unusedSockets: number;
   history: History;
   /** When the connection was first reported, and when it last had traffic or an open socket. */
   firstMs: number;
@@ -107,16 +109,20 @@ const keyOf = (from: string, to: string, { transport, port }: TapFlow) => `${fro
 const failuresOf = ({ errors, refused, reset }: TapFlow) => errors + refused + reset;
 /**
  * Counts the requests in a flow, including refused connections. If the protocol does not reveal requests, each new
- * connection counts as one.
+ * connection counts as one. A socket's first request may arrive in a later report, and must not count again.
  */
-const requestsOf = ({ requests, opened, refused }: TapFlow) => Math.max(requests, opened) + refused;
+const requestsOf = ({ requests, opened, refused, pushed }: TapFlow, unusedSockets: number) =>
+  Math.max(requests - Math.min(unusedSockets, requests - pushed), opened) + refused;
+
+const unusedSocketsAfter = ({ requests, opened, open }: TapFlow, unusedSockets: number): number =>
+  Math.min(open, Math.max(0, unusedSockets + opened - requests));
 
 const isCallerSilent = ({ opened, refused, requestBytes }: TapFlow): boolean => opened + refused + requestBytes === 0;
 
 /** Extracts a flow's counts from one report, as the input for rates and latencies. */
-const sliceOf = (flow: TapFlow, { sampledOneIn, missed }: TapReport, atMs: number): Slice => ({
+const sliceOf = (flow: TapFlow, { sampledOneIn, missed }: TapReport, atMs: number, unusedSockets: number): Slice => ({
   atMs,
-  requests: requestsOf(flow),
+  requests: requestsOf(flow, unusedSockets),
   pushed: flow.pushed,
   failed: failuresOf(flow),
   unclear: flow.unclear,
@@ -180,7 +186,8 @@ export function withReport(
     const key = keyOf(from, to, flow);
     const before = connections.get(key);
     if (before === undefined && mayBeOfPreviousOwner(flow, to, known)) continue;
-    const slice = sliceOf(flow, report, nowMs);
+    const unusedSockets = before?.unusedSockets ?? 0;
+    const slice = sliceOf(flow, report, nowMs, unusedSockets);
     // Count one-way messages to a node's former address as failed. They are lost without any error.
     if (flow.direction === 'out' && flow.responseBytes === 0 && isFormer(flow.peer))
       slice.failed = Math.max(slice.failed, slice.requests);
@@ -198,6 +205,7 @@ export function withReport(
       requests: (before?.requests ?? 0) + slice.requests,
       pushed: (before?.pushed ?? 0) + slice.pushed,
       failed: (before?.failed ?? 0) + slice.failed,
+      unusedSockets: unusedSocketsAfter(flow, unusedSockets),
       history: withSlice(before?.history ?? NO_HISTORY, slice),
       firstMs: before?.firstMs ?? nowMs,
       client: flow.client ?? before?.client,
