@@ -116,11 +116,11 @@ export class ProjectSession {
   }
 
   /** Attaches taps to the dependencies that are already running, before their dependents start. */
-  async measureDependencies(): Promise<void> {
+  async measureDependencies(signal: AbortSignal): Promise<void> {
     await this.refresh();
     for (const { container } of this.containers) this.#dependencies.add(container.service);
     await this.refresh();
-    await this.taps.waitUntilStarted();
+    await this.taps.waitUntilStarted(signal);
   }
 
   /** Brings the journal up to date with the engine. Never rejects. */

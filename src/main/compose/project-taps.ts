@@ -67,7 +67,7 @@ export type ProjectTapsOptions = {
 
 const SAMPLE_MS = 250;
 /** Maximum time that a project's start waits for the taps of its dependencies. */
-const START_LIMIT_MS = 5_000;
+const START_LIMIT_MS = 20_000;
 /**
  * After an IP address moves to another node, callers may still be trying to reach its previous owner for this long
  * (rule 3 in the file header).
@@ -209,10 +209,10 @@ export class ProjectTaps {
     this.#traffic = withoutKnown(this.#traffic, (address) => this.#nodeAt(address));
   }
 
-  /** Resolves when all requested taps have started or failed, or on timeout. */
-  async waitUntilStarted(): Promise<void> {
+  /** Resolves when all requested taps have started or failed, on timeout, or when `signal` aborts. */
+  async waitUntilStarted(signal: AbortSignal): Promise<void> {
     const starting = Promise.allSettled([...this.#attached.values()].map(({ tap }) => tap));
-    await Promise.race([starting, delay(START_LIMIT_MS, undefined, { ref: false })]);
+    await Promise.race([starting, delay(START_LIMIT_MS, undefined, { ref: false, signal }).catch(() => undefined)]);
   }
 
   /** Reconciles the taps with the running containers: attaches missing ones and detaches stale ones. */

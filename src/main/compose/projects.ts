@@ -286,7 +286,7 @@ export class Projects {
         // Wait for the first running container. The timeout is needed because a container that exits immediately is
         // never seen running.
         await Promise.race([sessionStart, pause(FIRST_CONTAINER_TIMEOUT_MS, signal)]);
-        await this.#open?.session.measureDependencies();
+        await this.#open?.session.measureDependencies(signal);
       };
       await this.#compose.up(runTarget, config, signal, tapDependencies).finally(() => upFinished.abort());
       await sessionStart;
