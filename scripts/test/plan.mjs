@@ -27,11 +27,11 @@ const QUICK = [
 ];
 const ALL = [
   [staticStages, [unitStage]],
-  // The third track mostly waits for timeouts or for containers.
+  // Resilience verdicts are inconclusive on an overloaded machine, so only light stages run beside these tests.
+  [[resilience], [podman, desktop]],
   [
     [processes, docker],
-    [browser, desktop],
-    [resilience, browserOnDocker, podman],
+    [browser, browserOnDocker],
   ],
 ];
 

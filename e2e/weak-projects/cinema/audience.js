@@ -1,8 +1,9 @@
 import axios from 'axios';
 
-const urls = ['box-office:8000/free', 'ushers:8000/row', 'programme:8000/tonight', 'poster:8000', 'website:8000'];
+const visit = (url) => axios.get(`http://${url}`, { timeout: 60_000 }).catch(() => undefined);
+
+const urls = ['box-office:8000/free', 'ushers:8000/row', 'programme:8000/tonight', 'website:8000'];
 let turn = 0;
-setInterval(() => {
-  axios.get(`http://${urls[turn]}`, { timeout: 60_000 }).catch(() => undefined);
-  turn = (turn + 1) % urls.length;
-}, 50);
+setInterval(() => visit(urls[turn++ % urls.length]), 62);
+// Less often, so that the poster's retries do not saturate a slow machine. Waiting for the CPU looks like backoff.
+setInterval(() => visit('poster:8000'), 750);
