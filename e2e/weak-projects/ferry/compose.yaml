@@ -1,4 +1,4 @@
-# A caller that reconnects only once (ferry), beside one that always does (pilot).
+# Callers that reconnect only once, and then give up (ferry) or crash (barge), beside one that always does (pilot).
 x-service: &service
   image: ${ORRERY_IMAGE:-node:24-slim}
   entrypoint: ['/usr/local/bin/node', '/ferry/ferry.mjs']
@@ -8,4 +8,5 @@ x-service: &service
 services:
   dock: { <<: *service, command: [dock] }
   ferry: { <<: *service, command: [ferry] }
+  barge: { <<: *service, command: [barge] }
   pilot: { <<: *service, command: [pilot] }

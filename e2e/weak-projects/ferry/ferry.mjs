@@ -18,9 +18,10 @@ if (role === 'dock')
 else {
   let hasGivenUp = false;
   setInterval(() => hasGivenUp || call(), 250);
-  if (role === 'ferry') {
+  if (role !== 'pilot') {
     await sessionEnded();
     await sessionEnded();
+    if (role === 'barge') process.exit(1);
     hasGivenUp = true;
   }
 }

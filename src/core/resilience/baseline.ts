@@ -25,7 +25,7 @@ const entrySchema = z.object({
   /** The caller's timeout. */
   givesUpAfterMs: z.number().nullable().default(null),
   recoveredMs: z.number().nullable().default(null),
-  /** For a check in which some requests failed or that found a weak spot: the operations that were not affected. */
+  /** For a check in which some requests failed or that found a weak spot: the operations that still worked. */
   unaffected: z.array(z.string()).optional(),
 });
 type BaselineEntry = z.infer<typeof entrySchema>;
@@ -170,7 +170,7 @@ function findRegression(before: BaselineEntry, cell: Cell, row: ConnectionRow): 
   const newKinds = after.weaknesses.filter((kind) => !before.weaknesses.includes(kind));
   if (newKinds.length > 0) return message('resilience.worse.weak', { kinds: newKinds.join(', ') });
   const isWorking = ({ state }: BaselineEntry): boolean => state === 'fine' || state === 'slower';
-  const hasNewFailure = operationsIn(cell, 'fails').some((operation) => before.unaffected?.includes(operation));
+  const hasNewFailure = operationsIn(cell, FAILING).some((operation) => before.unaffected?.includes(operation));
   if (hasNewFailure || (isWorking(before) && after.state === 'broken')) return message('resilience.worse.fails');
   for (const field of ['addedMs', 'givesUpAfterMs', 'recoveredMs'] as const) {
     // The baseline stores no added latency for a check that was `fine`, so compare with 0.
@@ -182,9 +182,15 @@ function findRegression(before: BaselineEntry, cell: Cell, row: ConnectionRow): 
   return null;
 }
 
-/** Names the operations that had this state during the fault, such as `(outside) → web GET /orders`. */
-const operationsIn = ({ operations }: Cell, expected: OperationState): string[] =>
-  operations.flatMap(({ from, to, name, state }) => (state === expected ? `${from} → ${to} ${name}` : [])).toSorted();
+/** A slower operation still works, for example by falling back after a timeout. */
+const WORKING: readonly OperationState[] = ['same', 'slower'];
+const FAILING: readonly OperationState[] = ['fails', 'fails-partly', 'stalls'];
+
+/** Names the operations that had one of these states during the fault, such as `(outside) → web GET /orders`. */
+const operationsIn = ({ operations }: Cell, states: readonly OperationState[]): string[] =>
+  operations
+    .flatMap(({ from, to, name, state }) => (states.includes(state) ? `${from} → ${to} ${name}` : []))
+    .toSorted();
 
 function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
   const { state, weaknesses, operations, patience, recoveredMs } = cell;
@@ -193,7 +199,7 @@ function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
   );
   const rounded = (ms: number | null | undefined): number | null =>
     ms === null || ms === undefined ? null : Math.round(ms);
-  const unaffected = state === 'broken' || state === 'weak' ? operationsIn(cell, 'same') : [];
+  const unaffected = state === 'broken' || state === 'weak' ? operationsIn(cell, WORKING) : [];
   return {
     state,
     weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),

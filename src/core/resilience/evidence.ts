@@ -40,10 +40,14 @@ export type Evidence = {
   exits: readonly { service: string; exitCode: number; atMs: number }[];
   /** Whether the caller exited since the fault began and was restarted by its restart policy. */
   callerRestarted: boolean;
+  /** Set if the fault restarted the callee. Responses during such a fault may be from before the callee stopped. */
+  calleeRestarted?: boolean;
   /** Commands on this connection that wait for a long time in normal operation, such as long polls. */
   longPolls?: ReadonlySet<string | null>;
   /** Set if the check does not wait for recovery, because a later check of the same connection will show it. */
   defersRecovery?: boolean;
+  /** Set if the containers had to wait for the CPU. In the traffic, such a wait looks like a backoff. */
+  isMachineOverloaded?: boolean;
   /** By service: whether its health check passed during the fault. */
   healthChecks: ReadonlyMap<string, boolean>;
 };

@@ -152,8 +152,13 @@ describe('against a baseline', () => {
     expect(outcome(now)).toBe(expected);
   });
 
-  test('an operation that lost its fallback is worse, even if another one already failed', () => {
-    const withCatalog = (state: 'same' | 'fails') => {
+  test.each([
+    ['same', 'fails'],
+    ['slower', 'fails'],
+    ['same', 'fails-partly'],
+    ['same', 'stalls'],
+  ] as const)('an operation that goes from %s to %s is worse, even if another one already failed', (before, after) => {
+    const withCatalog = (state: typeof before | typeof after) => {
       const operation = { from: '(outside)', to: 'web', calls: 1, beforeMs: 5, duringMs: 5, failed: 0 };
       const operations: Cell['operations'] = [
         { ...operation, name: 'POST /checkout', state: 'fails' },
@@ -161,11 +166,8 @@ describe('against a baseline', () => {
       ];
       return report([row('store', { ...cell('broken'), operations })]);
     };
-    const baseline = baselineText(withCatalog('same'));
-    expect([outcome(withCatalog('same'), baseline), outcome(withCatalog('fails'), baseline)]).toEqual([
-      'done',
-      'failed',
-    ]);
+    const baseline = baselineText(withCatalog(before));
+    expect([outcome(withCatalog(before), baseline), outcome(withCatalog(after), baseline)]).toEqual(['done', 'failed']);
   });
 
   test('a known weak spot passes, even if the baseline spells the arrow as ->', () => {

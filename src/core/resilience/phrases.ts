@@ -26,6 +26,7 @@ export const phrases = {
   connectionUnused: message('resilience.said.silent'),
   callsNotSeen: message('resilience.said.calls-unseen'),
   tooFewRequests: message('resilience.said.few'),
+  tooBusyToMeasureBackoff: message('resilience.said.too-busy'),
   recoveryNotSeen: message('resilience.said.recovery-unseen'),
   onlyLongPolls: message('resilience.said.long-polls'),
   faultNotInForce: message('resilience.said.not-in-force'),

@@ -85,9 +85,10 @@ export function recoveryTimeMs(evidence: Evidence): number | null {
 /**
  * Whether the check must wait for the caller to recover. With rare traffic that wait takes a whole polling interval. It
  * is skipped if a later check will show the recovery (`defersRecovery`), or if traffic is rare and every call during
- * the fault got a response.
+ * the fault got a response. After a restart it is never skipped.
  */
 export function needsRecovery(evidence: Evidence): boolean {
+  if (evidence.calleeRestarted === true) return true;
   if (evidence.defersRecovery === true) return false;
   const calls = callsIn(evidence, evidence.during);
   const gotResponse = (call: ObservedRequest): boolean =>
@@ -160,17 +161,22 @@ export function calleeReadyMs(evidence: TrafficAfter): number {
 
 /** Finds a caller that exited, or whose connection did not work again although the callee was up. */
 export function findRecoveryWeaknesses(evidence: Evidence): Finding[] {
-  const { edge, after, exits } = evidence;
-  const exit = exits.find(({ service }) => service === edge.from);
-  if (exit !== undefined) {
-    const description = message('resilience.weak.caller-ends', { ...edge, code: exit.exitCode });
-    return [{ kind: 'caller-ends', description }];
-  }
+  const { edge, after } = evidence;
+  const exitFindings = findCallerExit(evidence);
+  if (exitFindings.length > 0) return exitFindings;
   if (recoveryTimeMs(evidence) !== null || !needsRecovery(evidence) || isCalleeStarting(evidence)) return [];
   const key = symptomOf(evidence);
   if (key === null) return [];
   const time = formatRoundedMs(after.endMs - after.startMs);
   return [{ kind: 'no-recovery', description: message(key, { ...edge, time }) }];
+}
+
+export function findCallerExit({ edge, exits }: Pick<Evidence, 'edge' | 'exits'>): Finding[] {
+  const exit = exits.find(({ service }) => service === edge.from);
+  if (exit === undefined) return [];
+  const { from, to, port } = edge;
+  const description = message('resilience.weak.caller-ends', { from, to, port, code: exit.exitCode });
+  return [{ kind: 'caller-ends', description }];
 }
 
 /** The message that says how a caller failed to recover. Null if it may simply have had nothing to send or receive. */

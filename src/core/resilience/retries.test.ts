@@ -38,6 +38,14 @@ test.each(RATES)('at %i requests a second, many retries without backoff are a st
   expect(kinds(refused.evaluate(retrying(perS, times(3, 0))))).toEqual([]);
 });
 
+test('on an overloaded machine, an apparent backoff is inconclusive, and a storm is still reported', () => {
+  const stateOf = (pausesMs: number[], isMachineOverloaded: boolean) =>
+    refused.evaluate({ ...retrying(2, pausesMs), isMachineOverloaded }).state;
+  const callers = [[], times(19, 130), times(19, 3)];
+  expect(callers.map((pausesMs) => stateOf(pausesMs, false))).toEqual(['broken', 'broken', 'weak']);
+  expect(callers.map((pausesMs) => stateOf(pausesMs, true))).toEqual(['broken', 'unclear', 'weak']);
+});
+
 test('a retrying caller is observed for the full duration, unless a storm is already certain', () => {
   const isSeen = (pausesMs: number[]) => refused.hasEnoughEvidence(retrying(2, pausesMs, refused.minDurationMs));
   expect([[], times(3, 0), times(19, 130), times(19, 3)].map(isSeen)).toEqual([true, false, false, true]);

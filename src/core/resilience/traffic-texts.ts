@@ -134,6 +134,11 @@ export const trafficTexts = {
     'Ces conteneurs n’ont pas pu être observés ; des connexions peuvent manquer : {names}',
     'No se pudieron observar estos contenedores, así que pueden faltar conexiones: {names}',
   ],
+  'resilience.note.exited': [
+    '{names} exited during the fault “{fault}” on {edges}',
+    '{names} : arrêt pendant la panne « {fault} » sur {edges}',
+    '{names}: terminó durante el fallo «{fault}» en {edges}',
+  ],
   'resilience.note.moved': [
     'These services have a new IP address: {names}',
     'Ces services ont une nouvelle adresse IP : {names}',

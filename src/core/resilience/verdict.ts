@@ -21,7 +21,8 @@ export type ResilienceFault = FaultDefinition & { evaluate(evidence: Evidence): 
 
 export const withEvaluation = (fault: FaultDefinition): ResilienceFault => ({
   ...fault,
-  evaluate: (evidence) => evaluate(fault, withStatusesChecked(evidence)),
+  evaluate: (evidence) =>
+    evaluate(fault, { ...withStatusesChecked(evidence), calleeRestarted: fault.name === 'restarted' }),
 });
 
 export const inconclusiveCell = (fault: FaultName, inconclusiveReason: ResilienceMessage): Cell =>

@@ -54,6 +54,21 @@ test('if only some requests time out, the caller is observed until the others en
   const seenAfter = (endMs: number, requests = mixed) =>
     hung.hasEnoughEvidence(evidence(requests, { ...of(WRITE), during: { ...LONG, endMs } }));
   expect([seenAfter(9_000), seenAfter(9_000, mixed.slice(0, -1))]).toEqual([false, true]);
+  // The write has not yet waited longer than the reads' timeout, but no write has ever timed out.
+  const withLateWrite = [...mixed.slice(0, -1), request(WRITE, 8_500, null, 'waiting')];
+  expect(seenAfter(9_000, withLateWrite)).toBe(false);
+});
+
+test('a poll that succeeds while the callee shuts down does not prove a recovery from its restart', () => {
+  const polls = [request(WRITE, 1_000, 5), request(WRITE, 4_000, 5)];
+  const stateWith = (outcome: TapOutcome) =>
+    restarted.evaluate(
+      evidence([...polls, request(WRITE, 19_000, 5, outcome)], {
+        ...of(WRITE),
+        traffic: { flows: ['calls'], intervalMs: 15_000 },
+      }),
+    ).state;
+  expect([stateWith('answered'), stateWith('gave-up')]).toEqual(['fine', 'weak']);
 });
 
 test('a tight retry loop is a storm on a busy machine too; exponential or fixed backoff is not', () => {

@@ -14,7 +14,7 @@ test('a caller that reconnects only once has not recovered', { tags: ['slow'], t
   const ferry = await openWeakProject('ferry');
   onTestFinished(() => ferry.close(), RUN_LIMIT_MS);
   const report = await ferry.report([], ['restarted']);
-  expect(weakSpots(report)).toEqual({ ferry: ['no-recovery'] });
+  expect(weakSpots(report)).toEqual({ ferry: ['no-recovery'], barge: ['caller-ends'] });
   expect([statesOf(report, 'pilot'), report.leftWorking]).toEqual([{ restarted: 'fine' }, true]);
 });
 

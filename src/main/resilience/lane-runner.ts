@@ -16,8 +16,8 @@ import { message, type ResilienceMessage } from '#core/resilience/messages.ts';
 import { edgeKey } from '#core/resilience/origins.ts';
 import { phrases } from '#core/resilience/phrases.ts';
 import { MIN_REFERENCE_MS, referenceMs } from '#core/resilience/progress.ts';
-import { findLastingFailures } from '#core/resilience/recovery.ts';
-import type { ConnectionRow, PlannedRow } from '#core/resilience/report.ts';
+import { findCallerExit, findLastingFailures } from '#core/resilience/recovery.ts';
+import { edgeText, type ConnectionRow, type PlannedRow } from '#core/resilience/report.ts';
 import type { TrafficSample } from '#core/resilience/steady-state.ts';
 import { isRare, isVeryRare } from '#core/resilience/traffic-pattern.ts';
 import type { Trial } from '#core/resilience/trials.ts';
@@ -126,6 +126,7 @@ export class LaneRunner {
   async #runTrial(trial: Trial, rows: PlannedRow[], reference: TrafficSample, later: PlannedRow[]): Promise<void> {
     const { client, project, plan, progress, restarts } = this.#context;
     const { fault } = trial;
+    const startMs = Date.now();
     const shared = { client, project, fault: RESILIENCE_FAULTS[fault], inject: deduplicatedInjector(project) };
     const runChecks = async (): Promise<void> => {
       const checks = rows.map(async (row) => {
@@ -148,8 +149,33 @@ export class LaneRunner {
         await runChecks();
         for (const callee of new Set(rows.map(({ to }) => to))) await restoreAddress(project, plan, callee);
       });
+    await this.#recordExits({ fault, rows }, startMs);
     const callers = rows.filter((row) => needsRestart(cellOf(row, fault))).map(({ from }) => from);
     if (callers.length > 0 || (await this.#hasExits())) await this.#restart(callers);
+  }
+
+  /**
+   * Records the exits that no check has reported, before a restart hides them: those of callers after their check, and
+   * those of the lane's other services.
+   */
+  async #recordExits({ fault, rows }: Trial, sinceMs: number): Promise<void> {
+    const { project, notes } = this.#context;
+    const exits = (await project.permanentExits()).filter(
+      ({ service, atMs }) => this.#services.has(service) && atMs >= sinceMs,
+    );
+    for (const edge of rows)
+      updateCell(edge, fault, (cell) =>
+        needsRestart(cell) ? cell : withFindings(cell, findCallerExit({ edge, exits })),
+      );
+    const others = new Set(exits.flatMap(({ service }) => (rows.some(({ from }) => from === service) ? [] : service)));
+    if (others.size > 0)
+      notes.push(
+        message('resilience.note.exited', {
+          names: [...others].join(', '),
+          fault,
+          edges: rows.map(edgeText).join(', '),
+        }),
+      );
   }
 
   async #hasExits(): Promise<boolean> {

@@ -17,6 +17,7 @@ import type { PlannedRow } from '#core/resilience/report.ts';
 import type { TrafficSample } from '#core/resilience/steady-state.ts';
 import { hasCalls, isRare, nextRequestWithinMs } from '#core/resilience/traffic-pattern.ts';
 import { faultStartMs, inconclusiveCell, markInconclusive, type ResilienceFault } from '#core/resilience/verdict.ts';
+import { excessiveLoad } from './machine-load.ts';
 import { Interference, type ProjectUnderTest } from './project-under-test.ts';
 
 /** How long a restarted service may refuse connections before the check stops waiting for it. */
@@ -183,7 +184,8 @@ async function evaluate(check: Check, phase: FaultPhase, after: TimeRange): Prom
   const [caller, callee] = [await project.startTimes(connection.from), await project.startTimes(connection.to)];
   // Docker's restart policy, not Orrery, restarted the caller after it exited.
   const callerRestarted = caller.autoRestartMs >= requestedMs;
-  const cell = fault.evaluate({ ...trafficEvidence(check, during, after), exits, callerRestarted, healthChecks });
+  const containerEvidence = { exits, callerRestarted, healthChecks, isMachineOverloaded: excessiveLoad(1) !== null };
+  const cell = fault.evaluate({ ...trafficEvidence(check, during, after), ...containerEvidence });
   const restartDidNotHappen = fault.name === 'restarted' && callee.upMs < requestedMs;
   return restartDidNotHappen ? markInconclusive(cell, phrases.calleeNotRestarted) : cell;
 }

@@ -2,7 +2,6 @@
  * Runs a plan's independent groups of connections (lanes) in parallel. Afterwards it repeats the checks whose results
  * are unreliable, one lane at a time, and restores the project.
  */
-import { availableParallelism, loadavg } from 'node:os';
 import type { Client } from '#contract/contract.ts';
 import { FAULT_NAMES, hasReason, isInconclusive, type FaultName } from '#core/resilience/cell.ts';
 import { connectionKey } from '#core/resilience/evidence.ts';
@@ -14,14 +13,12 @@ import { isRare } from '#core/resilience/traffic-pattern.ts';
 import { trialsOf, type Trial } from '#core/resilience/trials.ts';
 import { Semaphore, settleAll } from '../engine/concurrency.ts';
 import { cellOf, LaneRunner, needsRestart, type LaneEnd, type RunContext } from './lane-runner.ts';
+import { excessiveLoad } from './machine-load.ts';
 import type { RunPlan } from './plan.ts';
 import { Interference, type ProjectUnderTest } from './project-under-test.ts';
 import { movedServices, reopenStreams, restartInOrder, restoreAddress } from './restore.ts';
 import { RunProgress, type UpdateProgress } from './run-progress.ts';
 import { STEADY_TIMEOUT_MS, waitForSteadyState } from './steady-state-watch.ts';
-
-/** Above this load average per core, CPU wait times are comparable to the injected delay and distort the results. */
-const MAX_LOAD_PER_CORE = 4;
 
 type RunnerOptions = {
   client: Client;
@@ -136,16 +133,10 @@ export class TrialRunner {
   }
 }
 
-/**
- * Returns a warning if the machine was overloaded. Uses the five-minute load average, because a run takes about that
- * long. Windows reports no load average.
- */
+/** Returns a warning if the machine was overloaded. Looks back five minutes, because a run takes about that long. */
 function describeOverload(): ResilienceMessage[] {
-  const [, load = 0] = loadavg();
-  const cores = availableParallelism();
-  return load > MAX_LOAD_PER_CORE * cores
-    ? [message('resilience.note.overloaded', { load: Math.round(load), cores })]
-    : [];
+  const overload = excessiveLoad(5);
+  return overload === null ? [] : [message('resilience.note.overloaded', overload)];
 }
 
 /**

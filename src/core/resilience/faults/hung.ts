@@ -93,7 +93,8 @@ function hasEnoughEvidence(evidence: Evidence): boolean {
 
 /**
  * Whether the caller has shown that it has a timeout. This needs a call that timed out more than `RETRY_WINDOW_MS` ago,
- * so that any retry has been seen. It is false while a call in flight has waited well past that timeout.
+ * so that any retry has been seen. It is false while a call in flight has waited well past that timeout, or has a
+ * command that has never timed out: a caller may set a timeout on its reads and none on its writes.
  */
 function hasShownTimeout(calls: readonly ObservedRequest[], nowMs: number): boolean {
   // `gave-up` means that the caller closed the connection while it waited.
@@ -101,9 +102,10 @@ function hasShownTimeout(calls: readonly ObservedRequest[], nowMs: number): bool
   const hadTimeToRetry = timedOut.some((call) => nowMs - (endedMs(call) ?? 0) > RETRY_WINDOW_MS);
   if (!hadTimeToRetry) return false;
   const timeoutMs = Math.max(...timedOut.map((call) => elapsedMs(call, nowMs)));
-  const isPastTimeout = (call: ObservedRequest): boolean =>
-    isInFlightAt(call, nowMs) && elapsedMs(call, nowMs) > timeoutMs + RETRY_WINDOW_MS;
-  return !calls.some(isPastTimeout);
+  const endedCommands = new Set(calls.flatMap((call) => (isInFlightAt(call, nowMs) ? [] : [call.command])));
+  const mayLackTimeout = (call: ObservedRequest): boolean =>
+    !endedCommands.has(call.command) || elapsedMs(call, nowMs) > timeoutMs + RETRY_WINDOW_MS;
+  return !calls.some((call) => isInFlightAt(call, nowMs) && mayLackTimeout(call));
 }
 
 /**

@@ -8,7 +8,7 @@ import { describeOperations, hasSampledFault, impactOn, isEvaluated } from '../o
 import { phrases } from '../phrases.ts';
 import { describeRecovery } from '../recovery.ts';
 import { findRetryStorm } from '../retries.ts';
-import { measureCallerTiming } from '../timeouts.ts';
+import { measureCallerTiming, type CallerTiming } from '../timeouts.ts';
 import { hasCalls } from '../traffic-pattern.ts';
 
 export const refused: FaultDefinition = {
@@ -20,9 +20,8 @@ export const refused: FaultDefinition = {
   spec: ({ from, to }, forMs) => ({ kind: 'link', from: [from], to: [to], bothWays: false, refusalShare: 1, forMs }),
   hasEnoughEvidence(evidence) {
     const timing = measureCallerTiming(evidence);
-    // If the caller makes more than two attempts, keep the fault active until a retry storm is detected or the maximum
-    // duration is reached.
-    if (timing !== null && (timing.attempts ?? 1) > 2) return findRetryStorm(evidence, timing).length > 0;
+    // Keep the fault active until a retry storm is detected or the maximum duration is reached.
+    if (timing !== null && retriesRepeatedly(timing)) return findRetryStorm(evidence, timing).length > 0;
     return hasSampledFault(evidence);
   },
   // No call can succeed on a refused connection, so every successful call has bypassed the fault.
@@ -30,8 +29,11 @@ export const refused: FaultDefinition = {
   assess(evidence, measurements) {
     const { operations, timing, recoveryMs } = measurements;
     const effect = assessEffect(evidence, measurements);
+    // A caller that waits for the CPU makes fewer attempts and seems to back off, so a storm cannot be ruled out.
+    const mayHideStorm = evidence.isMachineOverloaded === true && timing !== null && retriesRepeatedly(timing);
     return {
       ...effect,
+      ...(mayHideStorm && { inconclusiveReason: phrases.tooBusyToMeasureBackoff }),
       observations: [...effect.observations, ...describeRecovery(evidence, recoveryMs)],
       findings: [
         ...(timing === null ? [] : findRetryStorm(evidence, timing)),
@@ -41,6 +43,8 @@ export const refused: FaultDefinition = {
     };
   },
 };
+
+const retriesRepeatedly = ({ attempts }: CallerTiming): boolean => (attempts ?? 1) > 2;
 
 function assessEffect(evidence: Evidence, { operations }: Measurements): Assessment {
   // Treat slower operations as `fine`. A caller that uses a slower fallback has still coped with the outage.

@@ -20,6 +20,11 @@ export const resilience = {
     'Un petit fichier à versionner : les rapports suivants lui sont comparés',
     'Un archivo pequeño para versionar: los informes posteriores se comparan con él',
   ],
+  'resilience.baseline-incomplete': [
+    'The run was incomplete or inconclusive, so it cannot be a baseline',
+    'L’exécution est incomplète ou non concluante : elle ne peut pas servir de référence',
+    'La ejecución está incompleta o no es concluyente, así que no puede servir de referencia',
+  ],
   'resilience.compare': ['Compare with baseline', 'Comparer à une référence', 'Comparar con una referencia'],
   'resilience.none': ['Not tested yet', 'Pas encore testé', 'Aún sin probar'],
   'resilience.none-text': [

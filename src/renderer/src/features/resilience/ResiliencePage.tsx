@@ -5,6 +5,7 @@
 import { Button, FileButton, Progress, SegmentedControl } from '@mantine/core';
 import { useEffect } from 'react';
 import { baselineText } from '#core/resilience/baseline.ts';
+import { outcomeOf } from '#core/resilience/outcome.ts';
 import type { ResilienceProgress } from '#core/resilience/progress.ts';
 import type { ResilienceReport } from '#core/resilience/report.ts';
 import { formatElapsed } from '#core/format.ts';
@@ -136,10 +137,17 @@ function Toolbar({ connections, report }: { connections: readonly string[]; repo
 }
 
 function BaselineButtons({ report }: { report: ResilienceReport }) {
+  // Checks that are missing from a baseline could later get worse unnoticed.
+  const isComplete = outcomeOf(report, null) === 'done';
   const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
   return (
     <>
-      <Button variant="subtle" title={t('resilience.baseline-hint')} onClick={save}>
+      <Button
+        variant="subtle"
+        title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
+        disabled={!isComplete}
+        onClick={save}
+      >
         {t('resilience.save-baseline')}
       </Button>
       <FileButton
