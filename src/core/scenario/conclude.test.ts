@@ -61,6 +61,31 @@ test('a run with all its evidence passes, and states its coverage', () => {
   );
 });
 
+test('a limit on the load does not pass if a fault took effect too late for it', () => {
+  const reasonWith = (step: string, events: JournalEvent[], expected = 'errors: under 5%') => {
+    const text = `name: x\nload: { duration: 10s }\nsteps: [{ at: 2s, ${step} }]\nexpect: { ${expected} }`;
+    return conclude(readScenario(text, 'test.yaml'), { ...RUN, guarantees: [], events }).judged.map(
+      ({ verdict, reason }) => reason ?? verdict,
+    );
+  };
+  const [, ...confirmation] = faultEvents([passed(0, 20)]);
+  const stoppedAt = (atMs: number) => [
+    event(2_000, { type: 'fault-asked', endsAtMs: null, spec: { kind: 'stop', nodes: ['a'] } }),
+    { atMs, body: { type: 'node-exited', node: 'a', atMs } } as JournalEvent,
+    ...confirmation,
+  ];
+  const stop = 'fault: { kind: stop, nodes: a }';
+  expect([6_000, 12_000].flatMap((atMs) => reasonWith(stop, stoppedAt(atMs)))).toEqual(['pass', 'fault-late']);
+
+  const partition = 'fault: { kind: partition, between: a, and: b, for: 4s }';
+  const range = 'during: [{ from: 2s, to: 6s, errors: under 5% }]';
+  const appliedAt = (atMs: number) => [event(atMs, { type: 'fault-asked' }), ...confirmation];
+  expect([3_000, 5_000].flatMap((atMs) => reasonWith(partition, appliedAt(atMs), range))).toEqual([
+    'pass',
+    'fault-late',
+  ]);
+});
+
 test.each([
   ['was never measured', faultEvents([]), 'its effect was not measured'],
   ['met no traffic', faultEvents([passed(0, 0)]), 'its effect was not measured'],
@@ -68,6 +93,14 @@ test.each([
   [
     'dropped far fewer packets than requested',
     faultEvents([{ subject: 'a→b', quantity: 'loss', asked: 0.5, found: 0.01, ok: false, of: 1_000 }]),
+    'its effect was not measured',
+  ],
+  [
+    'had the right size in only one direction',
+    faultEvents([
+      { subject: 'a→b', quantity: 'loss', asked: 0.5, found: 0.5, ok: true, of: 1_000 },
+      { subject: 'b→a', quantity: 'loss', asked: 0.5, found: 0.01, ok: false, of: 1_000 },
+    ]),
     'its effect was not measured',
   ],
   ['was healed by the user', faultEvents([passed(0, 20)], { reason: 'healed' }), 'ended from outside'],

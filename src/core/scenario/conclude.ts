@@ -9,6 +9,7 @@ import type { LoadRun } from '../load/load-run.ts';
 import { type InjectedFault, silencedBy, unmeasuredSteps } from './detection.ts';
 import { whyUnconfirmed } from './fault-evidence.ts';
 import { evaluateExpectations, evaluateGuarantees } from './evaluate.ts';
+import { missesRange } from './late-faults.ts';
 import { inconclusive, type CheckResult, type CheckReason, type ScenarioCoverage } from './scenario-result.ts';
 import { isProject, type Scenario } from './scenario-schema.ts';
 import { faultEndMs, isFault } from './schedule.ts';
@@ -49,7 +50,9 @@ export function conclude(scenario: Scenario, run: RunRecord): Conclusion {
     // inconclusive.
     if (halt !== null)
       return check.verdict === 'fail' && check.found !== null ? check : inconclusive(check, 'cut-short');
-    return check.verdict === 'pass' && unconfirmed.size > 0 ? inconclusive(check, 'depends-on-fault') : check;
+    if (check.verdict !== 'pass') return check;
+    if (unconfirmed.size > 0) return inconclusive(check, 'depends-on-fault');
+    return isMissedByFault(check, scenario, run) ? inconclusive(check, 'fault-late') : check;
   });
   const judged = [
     ...evaluateSteps(scenario, run, unconfirmed),
@@ -61,6 +64,12 @@ export function conclude(scenario: Scenario, run: RunRecord): Conclusion {
   if (judged.length === 0) judged.push(inconclusive({ expected: { kind: 'something' } }, 'nothing-expected'));
   const confirmed = [...run.steps.values()].filter(({ fault }) => fault !== undefined).length - unconfirmed.size;
   return { judged, guarantees, coverage: coverageOf(scenario, { judged, guarantees, load, confirmed }) };
+}
+
+function isMissedByFault({ expected }: CheckResult, scenario: Scenario, run: RunRecord): boolean {
+  // Detection is measured from the fault itself, not by the load.
+  if (expected.kind !== 'figure' || expected.figure === 'detection' || run.load === null) return false;
+  return missesRange(scenario, run, expected.during ?? { fromMs: 0, toMs: run.load.plan.durationMs });
 }
 
 type Covered = Pick<RunRecord, 'guarantees' | 'load'> & { judged: readonly CheckResult[]; confirmed: number };

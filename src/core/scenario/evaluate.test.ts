@@ -68,6 +68,23 @@ test('a range that begins within a second does not pass by skipping that second'
   ).toEqual(['pass']);
 });
 
+test('errors and recovery do not pass if the generator stalled for seconds', () => {
+  const withStall = (stallMs: number) => {
+    const plan = { loop: { kind: 'open', rate: 100, shape: { kind: 'constant' } }, durationMs: 20_000 } as const;
+    const run = runVirtually(
+      plan,
+      (at) => ({ doneMs: at + 1 }),
+      (at) => (at === 5_000 ? stallMs : 1),
+    );
+    const found = findings(standing, { load: run as unknown as LoadRun, faults: [killAt(5_000)] });
+    return verdicts({ errors: 'under 1%', recovery: 'under 10s' }, found);
+  };
+  expect([withStall(500), withStall(3_000)]).toEqual([
+    ['pass', 'pass'],
+    ['invalid', 'invalid'],
+  ]);
+});
+
 test('fast redirects after a fault are neither a recovery nor a low latency', () => {
   const healthy = findings((at) => ({ doneMs: at + 1 }), { faults: [killAt(5_000)] });
   const load = healthy.load ?? expect.fail('no load');

@@ -165,12 +165,16 @@ const INVERTED = { pass: 'fail', fail: 'pass', inconclusive: 'inconclusive' } as
 
 const isGeneratorLag = ({ rule }: Invalidity): boolean => rule === 'lag' || rule === 'wake';
 
+/** With more lag than this, the requests that were due during a short fault may have been sent only after it. */
+const HARMLESS_LAG_MAX_MS = 1_000;
+const isStall = (reason: Invalidity): boolean => isGeneratorLag(reason) && reason.value > HARMLESS_LAG_MAX_MS;
+
 /**
- * Whether problems in the load test make the verdict on an error limit invalid. Generator lag invalidates only a
- * `fail`. Any other problem invalidates every verdict.
+ * Whether problems in the load test make the verdict on an error limit invalid. A short generator lag invalidates only
+ * a `fail`. Any other problem invalidates every verdict.
  */
 function invalidatesErrorLimit({ invalid }: LoadSummary, verdict: Evaluation['verdict']): boolean {
-  return invalid.some((reason) => verdict === 'fail' || !isGeneratorLag(reason));
+  return invalid.some((reason) => verdict === 'fail' || !isGeneratorLag(reason) || isStall(reason));
 }
 
 /**
@@ -213,7 +217,8 @@ function evaluateRecovery(
   else if (kinds.has('no-baseline')) result = inconclusiveBecause('measured-too-late');
   else if (kinds.has('ongoing') || kinds.has('too-few-seconds')) result = inconclusiveBecause('ended-too-early');
   // Generator lag can look like slow recovery, so a slow result counts only if the load test was valid.
-  const isInvalid = exceedsLimit(result, limit) && summarise(plan, rows).invalid.length > 0;
+  const { invalid } = summarise(plan, rows);
+  const isInvalid = exceedsLimit(result, limit) ? invalid.length > 0 : invalid.some(isStall);
   return isInvalid ? { ...result, verdict: 'invalid' } : result;
 }
 

@@ -22,7 +22,7 @@ export function whyUnconfirmed(
   const measures = faultEvents.flatMap(({ body }) =>
     body.type === 'fault-measured' && (body.phase === 'during' || body.phase === 'whole') ? body.measures : [],
   );
-  return measures.some(showsEffect) && !measures.some(isLeak) ? null : 'fault-unconfirmed';
+  return measures.some(showsEffect) && !measures.some(contradictsFault) ? null : 'fault-unconfirmed';
 }
 
 /**
@@ -31,5 +31,8 @@ export function whyUnconfirmed(
  */
 const showsEffect = ({ ok, of, found }: Measure): boolean => of !== 0 && (ok ?? (of !== undefined && (found ?? 0) > 0));
 
-/** Whether messages got through although the fault should have blocked them all. */
-const isLeak = ({ quantity, asked, ok }: Measure): boolean => quantity === 'passed' && asked === 0 && ok === false;
+/**
+ * Whether the fault leaked or had the wrong size. Heartbeats of a paused node are exempt: they can arrive late on a
+ * busy machine, and the engine confirms the pause.
+ */
+const contradictsFault = ({ quantity, ok }: Measure): boolean => ok === false && quantity !== 'beats';

@@ -67,6 +67,17 @@ test('an isolated leader that still claims to lead is neither an election nor a 
   expect([roles.isMet(ELECTED, rejoined), roles.isMet(REJOINED, rejoined)]).toEqual([false, false]);
 });
 
+test('a leader that an earlier fault isolated does not count as elected after the next fault', () => {
+  const roles = new RoleTracker();
+  resolve(ISOLATE, REDIS_PROJECT, roles);
+  const split = afterPoll(REDIS_PROJECT, 'leader', 'leader').snapshot;
+  expect(roles.isMet(ELECTED, split)).toBe(true);
+  expect(resolve('kill: leader', split, roles)).toMatchObject({ nodes: ['b'] });
+  const killed = applying(split, { type: 'node-exited', node: 'b', cause: 'killed', exitCode: 137, atMs: 1 });
+  expect(roles.isMet(ELECTED, killed)).toBe(false);
+  expect(roles.isMet(ELECTED, afterPoll(killed, 'leader', 'unreachable', 'leader').snapshot)).toBe(true);
+});
+
 test('a leader that comes back without a failover was not elected', () => {
   const roles = new RoleTracker();
   resolve('kill: leader', REDIS_PROJECT, roles);

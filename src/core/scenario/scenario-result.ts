@@ -44,6 +44,7 @@ export const REASONS = {
   'cut-short': 'the run ended early',
   'load-stopped': 'the load was paused or stopped early',
   'load-too-short': 'the load ended before the fault or the time range did; increase its duration',
+  'fault-late': 'a fault took effect too late for the measured time; leave more time after it',
   'partial-second': 'the result depends on the second in which the range begins; start the range at a whole second',
   'never-reached': 'no request succeeded, so the load may not have reached its target',
   'failed-requests': 'too many requests failed to measure this latency',

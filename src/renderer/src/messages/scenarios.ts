@@ -286,6 +286,11 @@ export const scenarios = {
     'La charge a été suspendue ou arrêtée avant la fin',
     'La carga se pausó o se detuvo antes de tiempo',
   ],
+  'scenario.reason.fault-late': [
+    'A fault took effect too late for the measured time; leave more time after it',
+    'Une panne a pris effet trop tard pour la période mesurée ; laissez plus de temps après elle',
+    'Un fallo surtió efecto demasiado tarde para el periodo medido; deje más tiempo después',
+  ],
   'scenario.reason.partial-second': [
     'The result depends on the second in which the range begins; start the range at a whole second',
     'Le résultat dépend de la seconde où commence l’intervalle ; commencez-le à une seconde entière',
