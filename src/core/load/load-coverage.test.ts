@@ -98,6 +98,13 @@ describe('a closed loop', () => {
     expect(summary).toMatchObject({ verdict: 'inconclusive', inconclusive: ['outage'] });
   });
 
+  test('does not pass when its target hangs from the warm-up on', () => {
+    const summary = measure({ ...closed, warmupMs: 2_000, timeoutMs: 10_000 }, (at) =>
+      at >= 1_500 && at < 2_000 ? { doneMs: Infinity } : instant(at),
+    );
+    expect(summary).toMatchObject({ failed: 0, verdict: 'inconclusive', inconclusive: ['outage'] });
+  });
+
   test('passes with scattered errors below its threshold', () => {
     let count = 0;
     const server: VirtualServer = (at) => ({ ...instant(at), ...(++count % 300 === 0 && { error: 'status-500' }) });

@@ -142,6 +142,17 @@ export class SecondRecorder {
     return open;
   }
 
+  /** Adds an outage to the seconds that it covers. The part in forgotten seconds goes to the next recorded one. */
+  addOutage(fromMs: number, toMs: number): void {
+    let countedToMs = fromMs;
+    for (let second = Math.floor(fromMs / 1_000); second * 1_000 < toMs; second += 1) {
+      if (!this.#open.has(second)) continue;
+      const endMs = Math.min(toMs, (second + 1) * 1_000);
+      this.at(second).outageMs += endMs - countedToMs;
+      countedToMs = endMs;
+    }
+  }
+
   /** Returns the rows that changed since the last call, and forgets the rows that can no longer change. */
   take(nowSecond: number): RecordedSecond[] {
     const changed: RecordedSecond[] = [];

@@ -187,11 +187,16 @@ function closedLoop(
     ended(slot: number, error: string | null, worker: string | null): void {
       const now = nowMs();
       const runMs = now - clock.offsetMs;
-      if (error === null) outages.succeeded(runMs);
-      else flights.dueSecond(slot).outageMs += outages.failed(sentMs[slot] ?? runMs, Math.min(runMs, plan.durationMs));
       flights.end(slot, now, error, worker);
-      if (error === null) thinking.push(runMs + load.thinkMs);
-      else recovering.push(runMs + errorBackoffMs);
+      if (error === null) {
+        outages.succeeded(runMs);
+        thinking.push(runMs + load.thinkMs);
+        return;
+      }
+      const toMs = Math.min(runMs, plan.durationMs);
+      const outageMs = outages.failed(sentMs[slot] ?? runMs, toMs);
+      if (outageMs > 0) recorder.addOutage(toMs - outageMs, toMs);
+      recovering.push(runMs + errorBackoffMs);
     },
     stop(): void {
       stopped = true;
