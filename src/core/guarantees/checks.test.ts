@@ -7,6 +7,7 @@ import type { SeededRandom } from '#algorithms/seeded-random.ts';
 import { CounterCheck } from './counter-check.ts';
 import { isDone, valuesOf } from './operation.ts';
 import type { Contradiction, KeyCheck, GuaranteeOperation, GuaranteeOutcome } from './operation.ts';
+import { QueueCheck } from './queue-check.ts';
 import { RegisterCheck } from './register-check.ts';
 import { SetCheck } from './set-check.ts';
 
@@ -152,4 +153,39 @@ test('a set that loses an element is unsettled during the grace period, and viol
   expect([run(5_000, null, ['1']), check.isSettled()]).toEqual([null, true]);
   expect([run(55_000, null, []), check.isSettled()]).toEqual([null, false]);
   expect(run(61_000, null, [])?.sentence).toContain('did not find 1');
+});
+
+/** Runs one operation of 1 ms that overlaps no other. */
+function runAlone(check: KeyCheck, atMs: number, written: string | null, outcome: GuaranteeOutcome) {
+  const operation = {
+    client: 'client',
+    call: '',
+    response: null,
+    written,
+    startedMs: atMs,
+    endedMs: atMs + 1,
+    outcome,
+  };
+  check.started(operation);
+  return check.ended(operation);
+}
+const EMPTY: GuaranteeOutcome = { kind: 'done', values: [] };
+
+test('each element of a queue must appear within its own grace period, however busy the queue is', () => {
+  const check = new QueueCheck({ ...OPTIONS, withinMs: 2_000 });
+  const violations = [0, 1_000, 2_000].map((atMs) => {
+    runAlone(check, atMs, `added at ${atMs}`, EMPTY);
+    return runAlone(check, atMs + 500, null, EMPTY)?.sentence;
+  });
+  expect(violations).toEqual([undefined, undefined, expect.stringContaining('added at 0 was acknowledged')]);
+});
+
+test('a shared register reports that its writes have stopped', () => {
+  const check = new RegisterCheck({ ...OPTIONS, isOwnKey: false });
+  runAlone(check, 0, null, EMPTY);
+  for (let n = 1; !check.isFull(); n += 1) {
+    expect(check.gap()).toBeNull();
+    runAlone(check, 2 * n, String(n), { kind: 'unknown' });
+  }
+  expect(check.gap()).toContain('Writes stopped after 5000');
 });

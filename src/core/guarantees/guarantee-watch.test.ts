@@ -40,8 +40,13 @@ test('the verdict is unknown if the service is down before any acknowledged writ
   });
 });
 
-test('failed dequeues during an outage do not excuse a queue that lost its backlog', () => {
-  const guarantee = GUARANTEES.find(({ kind }) => kind === 'queue') ?? expect.fail('no queue');
+test.each([
+  ['with {key}', '{key}', 0, 'broken'],
+  ['without {key}', 'jobs', 0, 'unknown'],
+  ['that is down during the final read', '{key}', 200, 'unknown'],
+])('failed dequeues do not excuse the lost backlog of a queue %s', (_, key, failedFinalReads, verdict) => {
+  const queue = GUARANTEES.find(({ kind }) => kind === 'queue') ?? expect.fail('no queue');
+  const guarantee = JSON.parse(JSON.stringify(queue).replaceAll('{key}', key));
   const watch = new GuaranteeWatch({ guarantee, random: createRandom(1), run: 1 });
   let nowMs = 0;
   let service = correctService('queue');
@@ -63,8 +68,9 @@ test('failed dequeues during an outage do not excuse a queue that lost its backl
   for (let n = 0; n < 500; n += 1) send(() => null);
   service = correctService('queue');
   watch.finish();
+  for (let n = 0; n < failedFinalReads; n += 1) send(() => null);
   for (let n = 0; n < 500; n += 1) send(work);
-  expect(watch.result()).toMatchObject({ verdict: 'broken' });
+  expect(watch.result()).toMatchObject({ verdict, reason: expect.stringContaining('acknowledged') });
 });
 
 /** Expected messages; the capture group, if any, is the value of the offending write. */

@@ -25,6 +25,8 @@ export class QueueCheck implements KeyCheck {
   #indeterminateDequeues: GuaranteeOperation[] = [];
   #addedInRound = 0;
   #inFlight = 0;
+  #inFlightMax = 0;
+  #gap: string | null = null;
   /** End time of the latest operation that may have changed the queue. */
   #lastEndedMs = -Infinity;
   /** Whether the queue was found drained, and no operation has started since. */
@@ -37,6 +39,7 @@ export class QueueCheck implements KeyCheck {
 
   started(operation: GuaranteeOperation): void {
     this.#inFlight += 1;
+    this.#inFlightMax = Math.max(this.#inFlightMax, this.#inFlight);
     this.#isEmpty = false;
     if (operation.written === null) return;
     this.#addedInRound += 1;
@@ -66,6 +69,7 @@ export class QueueCheck implements KeyCheck {
    */
   needsRetirement = (): boolean => this.#options.isOwnKey && this.#indeterminateDequeues.length > 0;
   isSettled = (): boolean => this.#isEmpty;
+  gap = (): string | null => this.#gap;
 
   /**
    * Forgets delivered and rejected elements. If such an element is delivered later, it is reported as an element that
@@ -104,12 +108,11 @@ export class QueueCheck implements KeyCheck {
   /** Checks for lost elements after the queue reported being empty while no other operation was in flight. */
   #checkEmpty(dequeue: GuaranteeOperation): Contradiction | null {
     const missing = [...this.#elements.values()].filter(({ added, taken }) => taken === null && isDone(added));
-    // Within the grace period (`withinMs`), the missing elements may still appear.
-    const isInGracePeriod = this.#lastEndedMs + this.#options.withinMs >= dequeue.startedMs;
-    if (missing.length > 0 && isInGracePeriod) return null;
+    // Within its grace period (`withinMs`), a missing element may still appear.
+    const overdue = missing.filter(({ added }) => added.endedMs + this.#options.withinMs < dequeue.startedMs);
     // Each dequeue without a response can account for one missing element.
-    if (missing.length > this.#indeterminateDequeues.length) {
-      const witnesses = missing.slice(0, this.#indeterminateDequeues.length + 1).map(({ added }) => added);
+    if (overdue.length > this.#indeterminateDequeues.length) {
+      const witnesses = overdue.slice(0, this.#indeterminateDequeues.length + 1).map(({ added }) => added);
       const values = witnesses.map(({ written }) => written).join(', ');
       const sentence =
         witnesses.length === 1
@@ -117,6 +120,11 @@ export class QueueCheck implements KeyCheck {
           : `Adding ${values} was acknowledged, but the queue is empty, and requests without a response can have taken only ${this.#indeterminateDequeues.length} of them.`;
       return { sentence, operations: [...witnesses, ...this.#indeterminateDequeues, dequeue] };
     }
+    if (overdue.length < missing.length) return null;
+    // Retries during an outage could excuse the loss of the whole backlog. Retiring the key prevents that, but not for
+    // a shared key or during the final read.
+    if (missing.length > this.#inFlightMax)
+      this.#gap ??= `${missing.length} acknowledged elements were never delivered, but requests without a response may have taken them.`;
     // Assume that each missing element was taken by a dequeue that got no response. This ends the round.
     for (const element of missing) element.taken = 'lost';
     this.#indeterminateDequeues = this.#indeterminateDequeues.slice(missing.length);

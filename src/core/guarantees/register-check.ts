@@ -82,10 +82,13 @@ export class RegisterCheck implements KeyCheck {
   needsQuiescence = (): boolean => this.#window.length >= WINDOW_MAX;
   isSettled = (): boolean => this.#inFlight === 0 && this.#lastReadStartedMs > this.#lastWriteEndedMs;
 
-  gap = (): string | null =>
-    this.#hasAbandonedSearch
-      ? `A linearizability search was abandoned after ${this.#searchSteps} steps. Use fewer \`clients\` or more \`keys\`.`
+  gap(): string | null {
+    if (this.#hasAbandonedSearch)
+      return `A linearizability search was abandoned after ${this.#searchSteps} steps. Use fewer \`clients\` or more \`keys\`.`;
+    return this.#indeterminate.length >= INDETERMINATE_MAX.sharedKey
+      ? `Writes stopped after ${INDETERMINATE_MAX.sharedKey} unknown outcomes. Use {key} in both requests, or lower \`rate\`.`
       : null;
+  }
 
   compact(): void {
     this.#recentHistory = [];
