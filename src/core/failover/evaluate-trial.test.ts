@@ -64,6 +64,11 @@ test('a new leader that stops accepting writes for good is not safe', () => {
   expect(trial).toMatchObject({ verdict: 'inconclusive', unavailableMs: null, reason: expect.stringContaining('OOM') });
 });
 
+test('a cluster that stops accepting writes when the old leader rejoins is not safe', () => {
+  const verdictIf = (rejoinedMs: number) => evaluateTrial({ ...SAFE, times: { ...SAFE.times, rejoinedMs } }).verdict;
+  expect([verdictIf(9_500), verdictIf(10_500)]).toEqual(['safe', 'inconclusive']);
+});
+
 test('writes that the isolated leader acknowledged are lost, and do not shorten the outage', () => {
   const trial = evaluateTrial({ ...SAFE, writes: [...SAFE.writes, write('client-1', 'a', 3_000)] });
   expect(trial).toMatchObject({

@@ -17,8 +17,11 @@ import {
 
 export type ObservedWrite = ClientWrite & { client: FailoverClient };
 
-/** `startMs` is when the fault was requested. The fault was certainly in effect from `inForceMs` until `endMs`. */
-export type FaultTimes = { startMs: number; inForceMs: number; endMs: number };
+/**
+ * `startMs` is when the fault was requested. The fault was certainly in effect from `inForceMs` until `endMs`.
+ * `rejoinedMs` is when every member was healthy again; absent if that never happened.
+ */
+export type FaultTimes = { startMs: number; inForceMs: number; endMs: number; rejoinedMs?: number };
 
 /** Everything that was observed during one trial (one fault on the leader). All times are in ms since `startedAtMs`. */
 export type TrialEvidence = {
@@ -80,9 +83,9 @@ export const hasFailedOver = (observed: Observations): boolean =>
   leaderClaims(observed).length > 0 &&
   acknowledgedDuringFault(observed).some(({ node }) => node !== null && node !== observed.leader);
 
-/** Whether the cluster acknowledged a write that began after the fault had ended. */
+/** Whether the cluster acknowledged a write that began after the fault had ended and the old leader had rejoined. */
 export const hasWrittenAfterFault = ({ writes, times }: Observations): boolean =>
-  writes.some(({ outcome, startMs }) => outcome === 'acknowledged' && startMs >= times.endMs);
+  writes.some(({ outcome, startMs }) => outcome === 'acknowledged' && startMs >= (times.rejoinedMs ?? times.endMs));
 
 /**
  * Estimates when the fault took effect, which on a busy machine is well after it was requested. The estimate is the

@@ -12,6 +12,7 @@ import {
   hasWrittenAfterFault,
   leaderClaims,
   trialNotRun,
+  type FaultTimes,
   type TrialEvidence,
 } from '#core/failover/evaluate-trial.ts';
 import { leadersIn } from '#core/failover/health.ts';
@@ -66,7 +67,7 @@ export async function runTrial(test: StoreUnderTest, options: FailoverTrialOptio
     // The fault's times count from the start of the trial, as the recorded writes and roles do.
     const startMs = injected.startMs - recorder.startedAtMs;
     const inForceMs = injected.inForceMs - recorder.startedAtMs;
-    const times = { startMs, inForceMs, endMs: Infinity };
+    const times: FaultTimes = { startMs, inForceMs, endMs: Infinity };
     const observed = { leader, writes: recorder.writes, roles: recorder.roles, times };
     onStep('holding');
     const disturbance = await hold(test, options, injected, observed).catch((error: unknown) => messageOf(error));
@@ -77,8 +78,10 @@ export async function runTrial(test: StoreUnderTest, options: FailoverTrialOptio
     // rejoins.
     const isHealed = warning === null;
     const healthWhileWriting = await awaitRecovery(test, isHealed);
-    if (healthWhileWriting.problem === null)
+    if (healthWhileWriting.problem === null) {
+      times.rejoinedMs = recorder.nowMs;
       await pollUntil(test, DISCOVERY_TIMEOUT_MS, () => hasWrittenAfterFault(observed));
+    }
     await recorder.stopWrites();
     onStep('reading');
     // Check the cluster's health again after the writes have stopped, so that the final read goes to the current
