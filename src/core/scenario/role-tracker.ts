@@ -42,10 +42,10 @@ export class RoleTracker {
    */
   readonly #oldLeaders = new Map<string, string>();
   /**
-   * For each store id, the nodes that claimed to lead at the time of a fault, including an isolated former leader. The
-   * condition `a leader is elected` waits for a different leader. The entry is cleared once the condition is met.
+   * For each store id, the leader at the time of a fault. The condition `a leader is elected` waits for a different
+   * leader. The entry is cleared once the condition is met.
    */
-  readonly #leadersToReplace = new Map<string, readonly string[]>();
+  readonly #leadersToReplace = new Map<string, string>();
 
   /** Returns the action with node names in place of roles. Call it when the step starts. Throws `role-unresolved`. */
   resolve(action: StepAction, snapshot: StoresSnapshot): StepAction {
@@ -69,8 +69,7 @@ export class RoleTracker {
     const store = selectStore(snapshot, condition.store ?? undefined);
     const leaders = activeLeaders(snapshot, store);
     if (condition.kind === 'leader-elected') {
-      const [leader] = leaders;
-      const isElected = leader !== undefined && this.#leadersToReplace.get(store.id)?.includes(leader) !== true;
+      const isElected = leaders.length > 0 && leaders[0] !== this.#leadersToReplace.get(store.id);
       if (isElected) this.#leadersToReplace.delete(store.id);
       return isElected;
     }
@@ -82,13 +81,10 @@ export class RoleTracker {
 
   #noteFault(action: StepAction, snapshot: StoresSnapshot): StepAction {
     const targets = namesIn(action);
-    for (const store of snapshot.replicatedStores ?? []) {
-      const { id, lastLeader } = store;
+    for (const { id, lastLeader } of snapshot.replicatedStores ?? []) {
       if (lastLeader === null) continue;
-      const isTargeted = targets.includes(lastLeader);
-      if (isTargeted || !this.#oldLeaders.has(id)) this.#oldLeaders.set(id, lastLeader);
-      if (isTargeted || !this.#leadersToReplace.has(id))
-        this.#leadersToReplace.set(id, [lastLeader, ...activeLeaders(snapshot, store)]);
+      for (const leaders of [this.#oldLeaders, this.#leadersToReplace])
+        if (targets.includes(lastLeader) || !leaders.has(id)) leaders.set(id, lastLeader);
     }
     return action;
   }

@@ -41,7 +41,7 @@ export async function findStore(
   /** The store that the previous pass detected, with its health at the end of the wait. */
   let candidate: { store: ReplicatedStore; health: Health } | null = null;
   // Wait for the taps (the packet-capture sidecars), because detection needs the listening ports that they report.
-  await session.taps.waitUntilStarted();
+  await session.taps.waitUntilStarted(signal);
   for (;;) {
     signal.throwIfAborted();
     const detection = await session.stores.detect({ login, includeSingle: true });

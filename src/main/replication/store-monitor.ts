@@ -19,7 +19,7 @@ import type { Journal } from '../store/journal.ts';
 export type MonitoredProject = {
   readonly project: { name: string };
   readonly stores: Pick<ProjectStores, 'detect' | 'watchRoles' | 'failoverBlocker'>;
-  readonly taps: { waitUntilStarted(): Promise<unknown> };
+  readonly taps: { waitUntilStarted(signal: AbortSignal): Promise<unknown> };
   readonly containers: readonly { node: string; container: Pick<ProjectContainer, 'id' | 'state' | 'startedAtMs'> }[];
 };
 
@@ -111,7 +111,7 @@ export class StoreMonitor {
   async #detectRepeatedly(signal: AbortSignal): Promise<void> {
     // Wait for the taps (the packet-capture sidecars). They report which ports each container listens on, so that only
     // those ports are probed.
-    await this.#session.taps.waitUntilStarted();
+    await this.#session.taps.waitUntilStarted(signal);
     for (const pauseMs of [0, ...DETECTION_PAUSES_MS]) {
       await delay(pauseMs, undefined, { signal, ref: false });
       // Ignore a failed detection. This loop repeats it, and `problem` reports the cause.
