@@ -15,6 +15,8 @@ import { HELD, readLease, type PauseLease } from './pause-lease.ts';
  */
 const PANEL_GRACE_MS = 1_000;
 const POLL_MS = 200;
+/** How long to wait for the panel to set the lease's end. */
+const UNUSED_LEASE_MS = 60_000;
 /** How long to keep retrying while the engine is down. */
 const GIVE_UP_MS = 3_600_000;
 
@@ -31,11 +33,16 @@ async function hold(lease: PauseLease): Promise<void> {
   process.once('SIGTERM', () => (isTerminated = true));
   writeSync(process.stdout.fd, `${HELD}\n`);
   const isReleased = (): boolean => !existsSync(file);
-  // Reread the lease, because the panel sets its end only after the watchdog has started.
-  const hasExpired = (): boolean => Date.now() >= (readLease(file) ?? lease).endsAtMs + PANEL_GRACE_MS;
+  // The panel sets the lease's end only after the watchdog has started.
+  let { endsAtMs } = lease;
+  const readEnd = (): number | null => (endsAtMs ??= readLease(file)?.endsAtMs ?? null);
+  const unusedAtMs = Date.now() + UNUSED_LEASE_MS;
+  const hasExpired = (): boolean => Date.now() >= (readEnd() ?? unusedAtMs) + PANEL_GRACE_MS;
   // A killed member is restarted as soon as the panel has exited. Paused nodes stay paused until the lease expires.
   const isKillAbandoned = (): boolean => killed !== undefined && !isRunning(killed.panelPid);
   while (!isTerminated && !isReleased() && !hasExpired() && !isKillAbandoned()) await delay(POLL_MS);
+  // The fault was never applied, so there is nothing to undo. Its nodes may be paused by another fault.
+  if (readEnd() === null) rmSync(file, { force: true });
   if (killed !== undefined && !isReleased()) {
     const { restartAbandoned } = await import('../failover/restart-member.ts');
     await restartAbandoned(engine, killed).catch(() => undefined);

@@ -28,7 +28,8 @@ const pauseLease = z.strictObject({
   containers: z.array(z.string()).default([]),
   /** A store member that a failover trial killed. The watchdog starts it again as soon as the panel is gone. */
   killed: z.custom<KilledMember>().optional(),
-  endsAtMs: z.number(),
+  /** Null until the fault is applied. */
+  endsAtMs: z.number().nullable(),
 });
 export type PauseLease = z.infer<typeof pauseLease>;
 export type PauseLeaseInput = z.input<typeof pauseLease>;
@@ -37,8 +38,6 @@ export type PauseLeaseInput = z.input<typeof pauseLease>;
 export const HELD = 'held';
 /** The watchdog loads the engine's client and connects to it, which can take tens of seconds on a busy machine. */
 const START_LIMIT_MS = 60_000;
-/** A lease whose end is never set expires after this time, so that its watchdog exits. */
-const UNUSED_LEASE_MS = 2 * START_LIMIT_MS;
 const FILE_MODE = 0o600;
 const NODE_COMMAND = [process.execPath, entryFile('./faults/fault-watchdog.ts')];
 
@@ -71,7 +70,7 @@ export function createLeaseHolder(
     async hold(fault, lease, secrets = {}) {
       try {
         mkdirSync(folder, { recursive: true, mode: 0o700 });
-        writeAtomicSync(fileOf(fault), JSON.stringify({ ...lease, endsAtMs: Date.now() + UNUSED_LEASE_MS }), FILE_MODE);
+        writeAtomicSync(fileOf(fault), JSON.stringify({ ...lease, endsAtMs: null }), FILE_MODE);
         await startWatchdog(command, fileOf(fault), { ...(await environmentOf(lease.engine)), ...secrets });
       } catch (error) {
         rmSync(fileOf(fault), { force: true });
