@@ -70,6 +70,8 @@ describe('members', () => {
       rig.boot();
     }
     rig.join('worker-1', { link: 8, incarnation: 8 });
+    // Nor do they count as a slow response of the worker.
+    expect(rig.state.membership.members.get('worker-1')?.record.ewmaMs).toBeNull();
     const { token } = rig.takeOrders()[0] ?? expect.fail('no order');
     const result = { task: 't1', token, serviceMs: 1, outcome: { ok: true, result: 'x' } as const };
     rig.feed({ kind: 'results', link: 8, node: 'worker-1', reply: 1, results: [result] });

@@ -14,7 +14,7 @@ import { recordResponse } from '../workers/worker-record.ts';
 import type { WorkerMember } from '../workers/worker-member.ts';
 import type { MasterOutbox } from './outbox.ts';
 import { inFlightOf, enqueueAtWorker } from '../queue/task-queue.ts';
-import { isRequest, type TaskRow } from '../queue/task-row.ts';
+import { isRequest, type Lease, type TaskRow } from '../queue/task-row.ts';
 
 /** Returns when to retry a failed task, or null for never. `lost` means its worker disappeared. */
 export function retryAtMs(out: MasterOutbox, row: TaskRow, outcome: 'failed' | 'lost'): number | null {
@@ -55,11 +55,13 @@ function otherWorker(out: MasterOutbox, row: TaskRow): WorkerMember | null {
 }
 
 /** Updates a worker's latency and error statistics. `error` means a worker-side failure, not an invalid task. */
-export function recordWorkerOutcome(out: MasterOutbox, node: string, sinceMs: number, outcome: 'ok' | 'error'): void {
+export function recordWorkerOutcome(out: MasterOutbox, lease: Lease, outcome: 'ok' | 'error'): void {
   const { state, nowMs } = out;
-  const { membership, settings, balancing, counters } = state;
+  const { membership, settings, balancing, counters, queue } = state;
+  const { worker: node, sinceMs, token } = lease;
   const member = membership.members.get(node);
-  if (member === undefined) return;
+  // A lease from before the master's restart says nothing about the worker: its age includes the cluster's downtime.
+  if (member === undefined || token[0] !== queue.epoch) return;
   // Record an error as a response that took at least the latency threshold, so that a worker that fails fast does not
   // attract tasks.
   const leastMs = outcome === 'ok' ? 0 : settings.autoscaler.thresholdMs;

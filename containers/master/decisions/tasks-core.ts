@@ -180,7 +180,7 @@ export function loseLease(out: MasterOutbox, row: TaskRow, reason: string, refun
   if (refundAttempt || isForPollingWorker || isFromEarlierRun) row.attempts--;
   counters.count(worker, 'failed');
   counters.leasesLost++;
-  recordWorkerOutcome(out, worker, lease.sinceMs, 'error');
+  recordWorkerOutcome(out, lease, 'error');
   const retryMs = retryAtMs(out, row, 'lost');
   const error = retryMs === null ? `given up after ${row.attempts} attempts: ${reason}` : reason;
   const rejection: MasterResponse = { kind: 'refused', code: 'worker-lost', details: { worker, reason } };
@@ -199,7 +199,7 @@ export function applyOutcome(out: MasterOutbox, row: TaskRow, outcome: TaskOutco
     counters.count(worker, outcome.ok ? 'ok' : 'failed');
     // A failure that no retry can fix, such as a division by zero, does not count against the worker.
     const isWorkerError = !outcome.ok && outcome.retry;
-    recordWorkerOutcome(out, worker, sinceMs, isWorkerError ? 'error' : 'ok');
+    recordWorkerOutcome(out, row.lease, isWorkerError ? 'error' : 'ok');
     if (row.lane === 'sync' && !isDemo(row))
       recordServiceTime(scaling, { worker, heldMs: nowMs - sinceMs, concurrency: queue.leasedCount }, nowMs);
     // If this is a newly promoted worker's first result, report how long that took.
