@@ -53,6 +53,22 @@ describe('comparison', () => {
     expect(compare(random, runs(random, 5, 20), failing)).toMatchObject({ difference: 'not-enough-data', ratio: null });
   });
 
+  test('leaves out a closed-loop run with an outage, which adds hardly any requests', () => {
+    const closedRun = (hangsMs: number) => {
+      const { plan, seconds } = runVirtually(
+        { loop: { kind: 'closed', users: 2, thinkMs: 10 }, durationMs: 60_000 },
+        (at) => ({ doneMs: at >= 25_000 && at < 25_000 + hangsMs ? Infinity : at + 5 }),
+      );
+      return { plan, seconds, state: 'finished' as const, summary: summarise(plan, seconds) };
+    };
+    const against = (hangsMs: number) =>
+      compareRuns([closedRun(0)], [closedRun(hangsMs)], { quantile: 0.95, random: createRandom('outage').next });
+    expect([against(0), against(1_000)]).toMatchObject([
+      { difference: 'same', excluded: 0 },
+      { difference: 'not-enough-data', excluded: 1 },
+    ]);
+  });
+
   function record(durationMs: number, tookMs: number, inFlightMax = 4_000) {
     const loop = { kind: 'open', rate: 20, shape: { kind: 'poisson' } } as const;
     const { plan, seconds } = runVirtually({ loop, durationMs, inFlightMax }, (at) => ({ doneMs: at + tookMs }));

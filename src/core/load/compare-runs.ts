@@ -4,7 +4,9 @@
 import { bucketUpperUs } from '#algorithms/histogram.ts';
 import type { Random } from '#protocol/step.ts';
 import type { Population } from './latency-counts.ts';
+import { workloadGaps } from './load-coverage.ts';
 import type { LoadRun } from './load-run.ts';
+import { outageMsIn } from './load-second.ts';
 import { headline, isMostlyRedirects, measured } from './load-summary.ts';
 
 /** `better`: the second set of runs is faster. `same`: the latencies differ by less than the factor `SAME_WITHIN`. */
@@ -58,11 +60,13 @@ export function compareRuns(
 
 /**
  * Whether a run can be used in a comparison. Excludes runs that skipped part of their load or measured mostly
- * redirects, because they make the target look too fast.
+ * redirects, because they make the target look too fast. A closed loop also skips load during an outage.
  */
-function isComparable({ state, summary }: ComparedRun): boolean {
+function isComparable({ state, summary, plan, seconds }: ComparedRun): boolean {
   if (state !== 'finished' || summary === null || summary.verdict === 'invalid') return false;
-  return summary.offered > 0 && summary.coverage?.paused !== true && !isMostlyRedirects(summary);
+  const { offered, measuredMs, coverage } = summary;
+  const gaps = workloadGaps(plan, seconds, { endedEarly: null, paused: coverage?.paused === true, measuredMs });
+  return offered > 0 && gaps.length === 0 && outageMsIn(measured(seconds, plan)) === 0 && !isMostlyRedirects(summary);
 }
 
 /** Like `compareRuns`, for latencies that are already split into samples (one per run or per 10 s block). */

@@ -154,13 +154,16 @@ export class HttpSockets {
 
   #onResponse(connection: Connection): void {
     const { slot, reader } = connection;
+    const now = this.#options.nowMs();
+    // `sweep` runs only periodically, so a response can arrive after its timeout.
+    if (now - connection.sentMs >= this.#options.timeoutMs) return this.#fail(connection, 'timeout');
     connection.unlink();
     connection.slot = -1;
     connection.responses += 1;
     if (connection.responses === 1 && reader.idleTimeoutS !== null)
       this.#idleMs = Math.min(this.#idleMs, Math.max(0, reader.idleTimeoutS * 1_000 - IDLE_MARGIN_MS));
     if (reader.keepAlive && !this.#closed) {
-      connection.idleSinceMs = this.#options.nowMs();
+      connection.idleSinceMs = now;
       this.#idle.push(connection);
     } else this.#drop(connection);
     this.#options.events.responded(slot, reader);

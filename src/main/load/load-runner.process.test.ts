@@ -190,6 +190,21 @@ describe('runner', () => {
     });
   });
 
+  test('does not pass if it is stopped while the users of a closed loop still wait', async () => {
+    let count = 0;
+    server.removeAllListeners('request').on('request', (_, response) => ++count < 100 && response.end('ok'));
+    const loop = { kind: 'closed', users: 1, thinkMs: 0 } as const;
+    const thresholds = [{ metric: 'errors' as const, limitShare: 0.5 }];
+    start({ loop, durationMs: ENDLESS_MS, timeoutMs: 60_000, requestsMax: 100, thresholds });
+    let isStopped = false;
+    const run = await follow(({ head }) => {
+      if (isStopped || head?.state !== 'draining') return;
+      isStopped = true;
+      runner.stop();
+    });
+    expect(run.summary).toMatchObject({ ok: 99, verdict: 'inconclusive', inconclusive: ['stopped'] });
+  });
+
   test('does not pass after a pause', async () => {
     start({ durationMs: ENDLESS_MS, requestsMax: 50, thresholds: [{ metric: 'errors', limitShare: 0.5 }] });
     runner.pause(true);

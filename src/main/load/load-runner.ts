@@ -177,7 +177,7 @@ export class LoadRunner {
 
   stop(): void {
     const current = this.#requireRunning();
-    if (isSending(current)) current.interruptions.endedEarly = 'stopped';
+    if (isCutShortByStop(current)) current.interruptions.endedEarly = 'stopped';
     current.isStopRequested = true;
     current.worker.order({ kind: 'stop' });
   }
@@ -188,7 +188,7 @@ export class LoadRunner {
    */
   #endWithSystem(current: ActiveRun): void {
     if (current.isStopRequested || isOver(current.head.state)) return;
-    if (isSending(current)) current.interruptions.endedEarly = 'target-closed';
+    if (isCutShortByStop(current)) current.interruptions.endedEarly = 'target-closed';
     current.isStopRequested = true;
     this.#update(current, { endedWithSystem: true });
     current.worker.order({ kind: 'stop', waitMs: 0 });
@@ -301,10 +301,11 @@ export class LoadRunner {
   }
 }
 
-/**
- * Whether the run is still sending requests. A pause or a stop is recorded as an interruption only while this is true.
- */
 const isSending = ({ head, isStopRequested }: ActiveRun): boolean => !isStopRequested && head.state !== 'draining';
+
+/** A closed loop learns of an outage only when its last requests time out, so a stop cuts even its drain short. */
+const isCutShortByStop = (run: ActiveRun): boolean =>
+  isSending(run) || (!run.isStopRequested && run.head.plan.loop.kind === 'closed');
 
 function activeStateOf(isPaused: boolean, isDraining: boolean): 'paused' | 'draining' | 'running' {
   if (isPaused) return 'paused';
