@@ -4,7 +4,7 @@ import type { GuaranteeResult } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
 import type { LoadRun } from '../load/load-run.ts';
 import { runVirtually } from '../load/virtual-run.testing.ts';
-import { conclude, type RunRecord } from './conclude.ts';
+import { conclude, injectedFaultsOf, type RunRecord } from './conclude.ts';
 import { readScenario } from './read-scenario.ts';
 import { describeCoverage, describeActual } from './result-text.ts';
 import { overallVerdict } from './scenario-result.ts';
@@ -84,6 +84,24 @@ test('a limit on the load does not pass if a fault took effect too late for it',
     'pass',
     'fault-late',
   ]);
+});
+
+test('a timed heal that cuts a late fault short leaves the load limit inconclusive', () => {
+  const [, measured] = faultEvents([passed(0, 20)]);
+  const reasonIfAppliedAt = (atMs: number) => {
+    const events = [
+      event(atMs, { type: 'fault-asked' }),
+      measured,
+      event(5_000, { type: 'fault-ended', reason: 'expired' }),
+    ];
+    return conclude(scenario, { ...RUN, events: events as JournalEvent[] }).judged[0]?.reason;
+  };
+  expect([2_000, 4_900].map(reasonIfAppliedAt)).toEqual([null, 'fault-late']);
+});
+
+test('the preparation of a fault does not count as recovery time', () => {
+  const [fault] = injectedFaultsOf(scenario, RUN.steps, [event(3_500, { type: 'fault-asked' })]);
+  expect(fault).toMatchObject({ atMs: 3_500, runMs: 3_500 });
 });
 
 test.each([

@@ -9,7 +9,7 @@ import type { LoadRun } from '../load/load-run.ts';
 import { type InjectedFault, silencedBy, unmeasuredSteps } from './detection.ts';
 import { whyUnconfirmed } from './fault-evidence.ts';
 import { evaluateExpectations, evaluateGuarantees } from './evaluate.ts';
-import { missesRange } from './late-faults.ts';
+import { lastingPeriod, missesRange } from './late-faults.ts';
 import { inconclusive, type CheckResult, type CheckReason, type ScenarioCoverage } from './scenario-result.ts';
 import { isProject, type Scenario } from './scenario-schema.ts';
 import { faultEndMs, isFault } from './schedule.ts';
@@ -44,7 +44,7 @@ export function conclude(scenario: Scenario, run: RunRecord): Conclusion {
   const unconfirmed = unconfirmedFaults(scenario, run);
   const guarantees = run.guarantees.map((result) => withEvidence(result, run, unconfirmed));
   const hasDetector = !isProject(scenario.open);
-  const observations = { load, faults: injectedFaultsOf(scenario, run.steps), events, endedAtMs, hasDetector };
+  const observations = { load, faults: injectedFaultsOf(scenario, run.steps, events), events, endedAtMs, hasDetector };
   const metricChecks = evaluateExpectations(scenario.expect, observations).map((check): CheckResult => {
     // If the run ended early, a check that failed on a measured value still fails. All other checks become
     // inconclusive.
@@ -86,17 +86,24 @@ export function coverageOf({ steps }: Scenario, { judged, guarantees, load, conf
   };
 }
 
-export function injectedFaultsOf({ steps: planned }: Scenario, started: RunRecord['steps']): InjectedFault[] {
+export function injectedFaultsOf(
+  { steps: planned }: Scenario,
+  started: RunRecord['steps'],
+  events: RunRecord['events'],
+): InjectedFault[] {
   // A `heal` without `at` can run much later than planned, for example after a `wait`. Use its actual time.
   const steps = planned.map((step, index) =>
     step.action.kind === 'heal' ? { ...step, atMs: step.atMs ?? started.get(index)?.runMs ?? null } : step,
   );
-  return [...started].flatMap(([index, { atMs, runMs }]) => {
+  return [...started].flatMap(([index, { atMs, runMs, fault }]) => {
     const step = steps[index];
     const nodes = step === undefined ? null : silencedBy(step.action);
     if (step === undefined || nodes === null) return [];
     const isLasting = step.action.kind === 'fault' && leaseMsOf(step.action.spec) !== null;
-    return { atMs, runMs, nodes, isLasting, endRunMs: faultEndMs(steps, index, step.atMs ?? runMs) };
+    // The time that Orrery needs to prepare a fault must not count as the system's recovery or detection time.
+    const preparationMs = (lastingPeriod(fault, events)?.fromMs ?? atMs) - atMs;
+    const endRunMs = faultEndMs(steps, index, step.atMs ?? runMs);
+    return { atMs: atMs + preparationMs, runMs: runMs + preparationMs, nodes, isLasting, endRunMs };
   });
 }
 

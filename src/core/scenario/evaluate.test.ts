@@ -94,6 +94,15 @@ test('fast redirects after a fault are neither a recovery nor a low latency', ()
   const expected = { 'closed-loop-p90': 'under 10ms', recovery: 'under 5s' };
   expect(verdicts(expected, healthy)).toEqual(['pass', 'pass']);
   expect(verdicts(expected, { ...healthy, load: { ...load, seconds } })).toEqual(['inconclusive', 'fail']);
+  const onlyRedirects = load.seconds.map((row) => ({ ...row, redirects: { '302 → /login': row.offered } }));
+  const redirected = { ...healthy, load: { ...load, seconds: onlyRedirects } };
+  expect(verdicts({ recovery: 'under 5s' }, redirected)).toEqual(['inconclusive']);
+});
+
+test('an earlier fault does not inflate the baseline of a later one', () => {
+  const isSlow = (at: number) => (at >= 3_000 && at < 5_000) || (at >= 9_000 && at < 16_000);
+  const found = findings((at) => ({ doneMs: at + (isSlow(at) ? 500 : 1) }), { faults: [killAt(3_000), killAt(9_000)] });
+  expect(lines({ recovery: 'under 5s' }, found)).toEqual(['fail: recovery under 5s: 7000 ms']);
 });
 
 test('closed-loop latency hides a stall that open-loop latency shows', () => {

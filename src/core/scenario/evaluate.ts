@@ -203,11 +203,10 @@ function evaluateRecovery(
   faults: readonly InjectedFault[],
 ): Evaluation {
   if (faults.length === 0) return inconclusiveBecause('nothing-broken');
-  const recoveries = faults.map(({ runMs }) => {
-    const nextMs = Math.min(...faults.map((other) => other.runMs).filter((otherMs) => otherMs > runMs));
-    return recoveryOf(rows, basisOf(plan), runMs / 1_000, nextMs / 1_000);
-  });
+  const faultsS = faults.map(({ runMs }) => runMs / 1_000);
+  const recoveries = faultsS.map((faultS) => recoveryOf(rows, basisOf(plan), faultS, faultsS));
   const kinds = new Set(recoveries.map(({ kind }) => kind));
+  if (kinds.has('redirected')) return inconclusiveBecause('redirected');
   const slowestMs = Math.max(0, ...recoveries.map((item) => ('ms' in item ? item.ms : 0)));
   // `ongoing` means that the system had not recovered when the load ended. The true recovery time is then at least the
   // measured one.

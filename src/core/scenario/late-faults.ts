@@ -21,17 +21,28 @@ export function missesRange({ steps }: Scenario, run: Pick<RunRecord, 'steps' | 
     if (fault === undefined) return false;
     const plannedMs = steps[index]?.atMs ?? runMs;
     const plannedEndMs = faultEndMs(steps, index, plannedMs);
-    const delayMs = runMs + (tookEffectAtMs(fault, run.events) ?? atMs) - atMs - plannedMs;
-    const actualMs = overlapMs(plannedMs + delayMs, plannedEndMs + delayMs);
+    const toRunMs = (wallClockMs: number): number => runMs + wallClockMs - atMs;
+    const lasting = lastingPeriod(fault, run.events);
+    const fromMs = toRunMs(lasting?.fromMs ?? exitAtMs(fault, run.events) ?? atMs);
+    // A `heal` step keeps its time, so it can also cut a late fault short.
+    const actualMs = overlapMs(fromMs, Math.min(fromMs + plannedEndMs - plannedMs, toRunMs(lasting?.toMs ?? Infinity)));
     return actualMs < OVERLAP_RATIO_MIN * overlapMs(plannedMs, plannedEndMs);
   });
 }
 
-/** When a lasting fault was applied, or when the first target of a kill, stop or restart exited. */
-function tookEffectAtMs(fault: string, events: readonly JournalEvent[]): number | undefined {
+/** The wall-clock period of a lasting fault, which begins after its preparation; null for a kill, stop or restart. */
+export function lastingPeriod(fault: string | undefined, events: readonly JournalEvent[]): Range | null {
+  const asked = events.find(({ body }) => body.type === 'fault-asked' && body.fault === fault);
+  if (asked?.body.type !== 'fault-asked' || asked.body.endsAtMs === null) return null;
+  const ended = events.find(({ body }) => body.type === 'fault-ended' && body.fault === fault);
+  return { fromMs: asked.atMs, toMs: ended?.atMs ?? Infinity };
+}
+
+/** When the first target of a kill, stop or restart exited. */
+function exitAtMs(fault: string, events: readonly JournalEvent[]): number | undefined {
   const index = events.findIndex(({ body }) => body.type === 'fault-asked' && body.fault === fault);
   const asked = events[index];
-  if (asked?.body.type !== 'fault-asked' || asked.body.endsAtMs !== null) return asked?.atMs;
+  if (asked?.body.type !== 'fault-asked') return undefined;
   const targets = nodesOf(asked.body.spec);
   const exit = events.slice(index).find(({ body }) => body.type === 'node-exited' && targets.includes(body.node));
   return exit?.body.type === 'node-exited' ? exit.body.atMs : asked.atMs;

@@ -1,10 +1,10 @@
 /** Measures how long latency and errors take to return to their baseline after a fault. */
 import { populationOf, quantileMs } from '../load/latency-counts.ts';
-import { redirectCount, type LoadSecond } from '../load/load-second.ts';
-import { type Basis, populationDue } from '../load/load-summary.ts';
+import { redirectCount, redirectsIn, total, type LoadSecond } from '../load/load-second.ts';
+import { type Basis, isMostlyRedirects, populationDue } from '../load/load-summary.ts';
 import { TOLERANCES, toleratedMs } from '../statistics.ts';
 
-/** Seconds before the fault that form the baseline. */
+/** Seconds before the first fault that form the baseline. */
 const BASELINE_S = 10;
 const BASELINE_MIN_S = 2;
 /**
@@ -22,22 +22,33 @@ const P95 = 0.95;
  * - `ongoing`: requests were still affected when the load ended, after `ms`.
  * - `no-baseline`: too little was measured before the fault.
  * - `too-few-seconds`: too little was measured after the fault.
+ * - `redirected`: most responses before the fault were redirects, so the load did not reach the page behind them.
  */
-export type Recovery = { kind: 'recovered' | 'ongoing'; ms: number } | { kind: 'no-baseline' | 'too-few-seconds' };
+export type Recovery =
+  | { kind: 'recovered' | 'ongoing'; ms: number }
+  | { kind: 'no-baseline' | 'too-few-seconds' | 'redirected' };
 
 /**
  * Measures the recovery from a fault. A fault's effect may be delayed, so the search for recovery starts after the last
  * outage: two or more consecutive seconds with errors or high latency.
  * @param basis whether latency counts from a request's scheduled time or from its send time
  * @param faultS start of the fault, in seconds of run time
- * @param nextS start of the next fault, to which any later outages belong
+ * @param faultsS starts of all faults. Outages after the next fault belong to that one.
  */
-export function recoveryOf(rows: readonly LoadSecond[], basis: Basis, faultS: number, nextS: number): Recovery {
-  const start = Math.floor(faultS);
-  const before = rows.filter(({ second }) => second >= Math.max(0, start - BASELINE_S) && second < start);
+export function recoveryOf(
+  rows: readonly LoadSecond[],
+  basis: Basis,
+  faultS: number,
+  faultsS: readonly number[],
+): Recovery {
+  const nextS = Math.min(...faultsS.filter((otherS) => otherS > faultS));
+  // The baseline precedes the first fault, because the effect of an earlier fault would inflate it.
+  const firstSecond = Math.floor(Math.min(...faultsS));
+  const before = rows.filter(({ second }) => second >= Math.max(0, firstSecond - BASELINE_S) && second < firstSecond);
   const baselineMs = quantileMs(populationOf(before.map((row) => row[basis])), P95);
   if (before.length < BASELINE_MIN_S || baselineMs === null) return { kind: 'no-baseline' };
-  const after = rows.filter(({ second }) => second >= start);
+  if (isMostlyRedirects({ redirects: redirectsIn(before), ok: total(before, 'ok') })) return { kind: 'redirected' };
+  const after = rows.filter(({ second }) => second >= Math.floor(faultS));
   const limitMs = toleratedMs(baselineMs, TOLERANCES.notRecovered);
   // A target that starts to redirect after the fault, to a login or error page for example, has not recovered.
   const disturbed = disturbedSeconds(after, basis, { limitMs, redirectsFail: redirectCount(before) === 0 });

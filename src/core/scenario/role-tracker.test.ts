@@ -75,7 +75,11 @@ test('a leader that an earlier fault isolated does not count as elected after th
   expect(resolve('kill: leader', split, roles)).toMatchObject({ nodes: ['b'] });
   const killed = applying(split, { type: 'node-exited', node: 'b', cause: 'killed', exitCode: 137, atMs: 1 });
   expect(roles.isMet(ELECTED, killed)).toBe(false);
-  expect(roles.isMet(ELECTED, afterPoll(killed, 'leader', 'unreachable', 'leader').snapshot)).toBe(true);
+  const stale = afterPoll(killed, 'leader', 'unreachable').snapshot;
+  expect(roles.isMet(ELECTED, stale)).toBe(false);
+  // Once it has stepped down, it can be elected again.
+  const steppedDown = afterPoll(stale, 'follower', 'unreachable').snapshot;
+  expect(roles.isMet(ELECTED, afterPoll(steppedDown, 'leader', 'unreachable').snapshot)).toBe(true);
 });
 
 test('a leader that comes back without a failover was not elected', () => {

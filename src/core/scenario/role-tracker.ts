@@ -69,7 +69,12 @@ export class RoleTracker {
     const store = selectStore(snapshot, condition.store ?? undefined);
     const leaders = activeLeaders(snapshot, store);
     if (condition.kind === 'leader-elected') {
-      const isElected = leaders.length > 0 && leaders[0] !== this.#leadersToReplace.get(store.id);
+      const [leader] = leaders;
+      // A leader that an earlier fault isolated may still claim to lead. It comes later in the election order.
+      const order = store.electionOrder ?? store.leaders;
+      const replaced = this.#leadersToReplace.get(store.id);
+      const notNewer = replaced !== undefined && order.includes(replaced) ? order.slice(order.indexOf(replaced)) : [];
+      const isElected = leader !== undefined && !notNewer.includes(leader);
       if (isElected) this.#leadersToReplace.delete(store.id);
       return isElected;
     }

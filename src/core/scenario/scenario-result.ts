@@ -47,6 +47,7 @@ export const REASONS = {
   'fault-late': 'a fault took effect too late for the measured time; leave more time after it',
   'partial-second': 'the result depends on the second in which the range begins; start the range at a whole second',
   'never-reached': 'no request succeeded, so the load may not have reached its target',
+  redirected: 'most responses were redirects, so the load did not reach the page behind them',
   'failed-requests': 'too many requests failed to measure this latency',
   'no-detector': 'a Compose project has no failure detector to measure',
   'silence-too-short': 'the node was silent for less than the limit',

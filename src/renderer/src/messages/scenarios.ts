@@ -286,6 +286,11 @@ export const scenarios = {
     'La charge a été suspendue ou arrêtée avant la fin',
     'La carga se pausó o se detuvo antes de tiempo',
   ],
+  'scenario.reason.redirected': [
+    'Most responses were redirects, so the load did not reach the page behind them',
+    'La plupart des réponses étaient des redirections : la charge n’a pas atteint la page visée',
+    'La mayoría de las respuestas fueron redirecciones, así que la carga no llegó a la página de destino',
+  ],
   'scenario.reason.fault-late': [
     'A fault took effect too late for the measured time; leave more time after it',
     'Une panne a pris effet trop tard pour la période mesurée ; laissez plus de temps après elle',
