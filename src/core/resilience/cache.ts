@@ -15,7 +15,7 @@ export function findRequiredCache(evidence: Evidence, operations: readonly Opera
   // Count stalled operations as failing too. Some clients keep reconnecting to the cache while the upstream request
   // waits.
   const failing = operations
-    .filter(({ state }) => state === 'fails' || state === 'stalls')
+    .filter(({ state }) => state === 'fails' || state === 'fails-partly' || state === 'stalls')
     // Ignore the caller's own calls to the cache, which always fail during the fault. Only the effect on the caller's
     // clients matters.
     .filter(({ from, to }) => from !== edge.from || to !== edge.to);

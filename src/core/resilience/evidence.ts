@@ -48,8 +48,8 @@ export type Evidence = {
   defersRecovery?: boolean;
   /** Set if the containers had to wait for the CPU. In the traffic, such a wait looks like a backoff. */
   isMachineOverloaded?: boolean;
-  /** By service: whether its health check passed during the fault. */
-  healthChecks: ReadonlyMap<string, boolean>;
+  /** By service: whether its health check passed during the fault. Null if the health checks could not run. */
+  healthChecks: ReadonlyMap<string, boolean> | null;
 };
 
 export const startedMs = ({ askedUs }: ObservedRequest): number => askedUs / 1_000;

@@ -1,7 +1,7 @@
 /** Detects a health check that passes while most requests to its service fail. Pure. */
-import { hasFailed } from '../compose/requests.ts';
+import { hasFailed, type ObservedRequest } from '../compose/requests.ts';
 import type { Finding } from './check.ts';
-import { startedIn, startedMs, isInFlightAt, type Evidence } from './evidence.ts';
+import { elapsedMs, startedIn, startedMs, isInFlightAt, type Evidence } from './evidence.ts';
 import { message } from './messages.ts';
 
 const MIN_REQUESTS = 3;
@@ -18,7 +18,7 @@ const FINAL_WINDOW_MS = 3_000;
 
 export function findMisleadingHealthCheck(evidence: Evidence): Finding[] {
   const { edge, healthChecks } = evidence;
-  if (healthChecks.get(edge.from) !== true || !isCallerFailing(evidence)) return [];
+  if (healthChecks?.get(edge.from) !== true || !isCallerFailing(evidence)) return [];
   return [{ kind: 'health-check-lies', description: message('resilience.weak.health-check-lies', edge) }];
 }
 
@@ -29,6 +29,14 @@ export function isCallerFailing({ edge, during, requests }: Evidence): boolean {
     .toSorted((a, b) => startedMs(a) - startedMs(b));
   const last = inbound.filter((request) => startedMs(request) >= during.endMs - FINAL_WINDOW_MS);
   const sample = last.length < MIN_REQUESTS ? inbound.slice(-MIN_REQUESTS) : last;
-  const unserved = sample.filter((request) => hasFailed(request) || isInFlightAt(request, during.endMs));
+  const isOpen = (request: ObservedRequest): boolean => isInFlightAt(request, during.endMs);
+  // A caller that falls back after a timeout always has requests in flight. They are not hanging if others succeeded
+  // after as long a wait.
+  const servedWithinMs = inbound
+    .filter((request) => !isOpen(request) && !hasFailed(request))
+    .reduce((longestMs, request) => Math.max(longestMs, elapsedMs(request, during.endMs)), 0);
+  const unserved = sample.filter((request) =>
+    isOpen(request) ? elapsedMs(request, during.endMs) > servedWithinMs || hasFailed(request) : hasFailed(request),
+  );
   return sample.length >= MIN_REQUESTS && unserved.length > sample.length * MAX_FAILURE_RATIO;
 }

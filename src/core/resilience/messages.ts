@@ -18,11 +18,6 @@ export const resilienceTexts = {
   'resilience.said.slower': ['gets slower: {names}', 'ralentit : {names}', 'va más lento: {names}'],
   'resilience.said.same': ['works: {names}', 'fonctionne : {names}', 'funciona: {names}'],
   'resilience.said.few': ['too few requests', 'trop peu de requêtes', 'muy pocas peticiones'],
-  'resilience.said.too-busy': [
-    'the machine was too busy to measure the backoff',
-    'la machine était trop chargée pour mesurer le backoff',
-    'la máquina estaba demasiado ocupada para medir el backoff',
-  ],
   'resilience.said.silent': [
     'no request used the connection',
     'aucune requête n’a utilisé la connexion',

@@ -15,6 +15,7 @@ import { callsToReplacement, isHandshake } from './failover.ts';
 import { describeMissingMessages, hasIdleProducers, resumedAfterMs } from './message-flows.ts';
 import { message, formatRoundedMs, type ResilienceMessage } from './messages.ts';
 import { phrases } from './phrases.ts';
+import { healthyStatuses, withStatusChecked } from './status.ts';
 import { hasCalls, isRare, nextRequestWithinMs } from './traffic-pattern.ts';
 import { isBackgroundConnection } from './upstream.ts';
 
@@ -63,6 +64,15 @@ function firstSuccessfulCall({ edge, before, after, requests, traffic }: Evidenc
   const toCallee = responses.filter((call) => isOnEdge(edge, call) && !(normallyHasRealCalls && isHandshake(call)));
   const calls = toCallee.length > 0 ? toCallee : callsToReplacement(edge, normal, responses);
   return calls.toSorted((a, b) => (endedMs(a) ?? 0) - (endedMs(b) ?? 0))[0];
+}
+
+/**
+ * Whether a rare call got another HTTP status after the fault than before it, such as 401 in place of 200. For frequent
+ * calls, the wait for a steady state detects that.
+ */
+export function recoveredWithOtherStatus(evidence: Evidence): boolean {
+  const call = isRare(evidence.traffic) ? firstSuccessfulCall(evidence) : undefined;
+  return call !== undefined && hasFailed(withStatusChecked(call, healthyStatuses(callsIn(evidence, evidence.before))));
 }
 
 /** Time from the end of the fault until a call succeeded; null if none has. */

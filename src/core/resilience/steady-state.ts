@@ -1,12 +1,13 @@
 /** Decides whether a project is in a *steady state*: whether its traffic is as it was before the first fault. Pure. */
 import { OUTSIDE } from '../compose/traffic.ts';
-import type { ObservedRequest } from '../compose/requests.ts';
+import { hasFailed, type ObservedRequest } from '../compose/requests.ts';
 import { exceeds, median, type Tolerance } from '../statistics.ts';
 import {
   connectionKey,
   elapsedMs,
   failureRatio,
   isBlockingRead,
+  isInFlightAt,
   isOnEdge,
   startedMs,
   type MessageBatch,
@@ -25,6 +26,31 @@ const PAUSE_FACTOR = 1.5;
 
 const medianMs = (requests: readonly ObservedRequest[], { endMs }: TimeRange): number =>
   median(requests.flatMap((request) => (isBlockingRead(request) ? [] : elapsedMs(request, endMs)))) ?? 0;
+
+/** A command needs this many requests, both normally and now, to be judged on its own. */
+const MIN_COMMAND_REQUESTS = 2;
+/** A request in flight is stuck once it exceeds the command's longest normal latency by this much. */
+const STUCK_TOLERANCE: Tolerance = { factor: 5, marginMs: 2_000 };
+
+/**
+ * Whether a command that always worked no longer does. One dead endpoint among many moves neither the connection's
+ * failure ratio nor its median enough.
+ */
+function hasDeadCommand(
+  before: readonly ObservedRequest[],
+  now: readonly ObservedRequest[],
+  range: TimeRange,
+): boolean {
+  const normalByCommand = Map.groupBy(before, ({ command }) => command);
+  return [...Map.groupBy(now, ({ command }) => command)].some(([command, requests]) => {
+    const normal = normalByCommand.get(command) ?? [];
+    const hasSamples = Math.min(normal.length, requests.length) >= MIN_COMMAND_REQUESTS;
+    if (!hasSamples || normal.some((one) => hasFailed(one) || isBlockingRead(one))) return false;
+    if (requests.some((one) => !hasFailed(one) && !isInFlightAt(one, range.endMs))) return false;
+    const longestMs = normal.reduce((ms, one) => Math.max(ms, elapsedMs(one, range.endMs)), 0);
+    return requests.some((one) => hasFailed(one) || exceeds(elapsedMs(one, range.endMs), longestMs, STUCK_TOLERANCE));
+  });
+}
 
 /** Holds a recording of normal traffic, and compares later traffic with it. */
 export class NormalTraffic {
@@ -57,7 +83,8 @@ export class NormalTraffic {
         now.length === 0
           ? !isTrafficDue(before.map(startedMs))
           : failureRatio(now) <= failureRatio(before) + FAILURE_RATIO_TOLERANCE &&
-            !exceeds(medianMs(now, current.range), medianMs(before, normal.range), tolerance);
+            !exceeds(medianMs(now, current.range), medianMs(before, normal.range), tolerance) &&
+            !hasDeadCommand(before, now, current.range);
       // A caller that has failed over to another replica counts as normal.
       return !isNormal && callsToReplacement(edge, normal.requests, current.requests).length === 0;
     });

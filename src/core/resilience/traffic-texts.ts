@@ -134,6 +134,21 @@ export const trafficTexts = {
     'Ces conteneurs n’ont pas pu être observés ; des connexions peuvent manquer : {names}',
     'No se pudieron observar estos contenedores, así que pueden faltar conexiones: {names}',
   ],
+  'resilience.said.too-busy': [
+    'the machine was too busy to measure the backoff',
+    'la machine était trop chargée pour mesurer le backoff',
+    'la máquina estaba demasiado ocupada para medir el backoff',
+  ],
+  'resilience.said.opaque': [
+    'upstream responses are encrypted, so errors cannot be seen',
+    'les réponses en amont sont chiffrées : les erreurs ne sont pas visibles',
+    'las respuestas aguas arriba están cifradas, así que no se ven los errores',
+  ],
+  'resilience.said.health-unchecked': [
+    'the health checks could not be run',
+    'les health checks n’ont pas pu être lancés',
+    'no se pudieron ejecutar los health checks',
+  ],
   'resilience.note.exited': [
     '{names} exited during the fault “{fault}” on {edges}',
     '{names} : arrêt pendant la panne « {fault} » sur {edges}',

@@ -8,11 +8,18 @@ import { abandonedBlockingRead } from './blocking-reads.ts';
 import { isInconclusive, toCell, type Cell, type FaultName } from './cell.ts';
 import type { Assessment, FaultDefinition, Measurements } from './check.ts';
 import { endedMs, inFlightIn, isInFlightAt, isOnEdge, startedIn, type Evidence, type TimeRange } from './evidence.ts';
+import { isCallerFailing } from './health-checks.ts';
 import { missingMessageEvidence } from './message-flows.ts';
 import { message, type ResilienceMessage } from './messages.ts';
 import { evaluateOperations, isEvaluated, namesOf, type OperationResult } from './operations.ts';
 import { phrases } from './phrases.ts';
-import { findRecoveryWeaknesses, needsRecovery, recoveryTimeMs, whyRecoveryIsUnknown } from './recovery.ts';
+import {
+  findRecoveryWeaknesses,
+  needsRecovery,
+  recoveredWithOtherStatus,
+  recoveryTimeMs,
+  whyRecoveryIsUnknown,
+} from './recovery.ts';
 import { healthyStatuses, withStatusChecked } from './status.ts';
 import { measureCallerTiming } from './timeouts.ts';
 import { hasCalls } from './traffic-pattern.ts';
@@ -69,13 +76,28 @@ function evaluate(fault: FaultDefinition, evidence: Evidence): Cell {
   const inconclusiveReason =
     missingFaultEvidence(fault, evidence) ??
     (needsWorkload && hasNoWorkload ? phrases.tooFewRequests : null) ??
-    (measurements.recoveryMs === null && needsRecovery(evidence) ? whyRecoveryIsUnknown(evidence) : null);
+    (measurements.recoveryMs === null && needsRecovery(evidence) ? whyRecoveryIsUnknown(evidence) : null) ??
+    findBlindSpot(fault.name, assessment, operations, evidence);
   if (inconclusiveReason !== null) return toCell(fault.name, { ...assessment, inconclusiveReason }, measurements);
 
   const unevaluated = operations.filter((operation) => !isEvaluated(operation));
   if (unevaluated.length > 0)
     assessment.observations.push(message('resilience.said.not-judged', { names: namesOf(unevaluated) }));
   return toCell(fault.name, assessment, measurements);
+}
+
+/** Returns why a failure could have gone unnoticed, although the traffic showed none; null if it could not. */
+function findBlindSpot(
+  fault: FaultName,
+  { impact }: Assessment,
+  operations: readonly OperationResult[],
+  evidence: Evidence,
+): ResilienceMessage | null {
+  // Under TLS, a quick error response looks like a success.
+  const isEncrypted = operations.some(({ from, name }) => from !== evidence.edge.from && name === 'tls');
+  if (isEncrypted && impact !== 'broken' && (fault === 'hung' || fault === 'refused')) return phrases.errorsNotVisible;
+  if (evidence.healthChecks === null && isCallerFailing(evidence)) return phrases.healthChecksNotRun;
+  return recoveredWithOtherStatus(evidence) ? phrases.projectDidNotSettle : null;
 }
 
 /**

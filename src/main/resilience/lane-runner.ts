@@ -27,7 +27,7 @@ import type { RunPlan } from './plan.ts';
 import type { ProjectUnderTest } from './project-under-test.ts';
 import { recheckRecovery } from './recheck-recovery.ts';
 import { restartInOrder, restoreAddress } from './restore.ts';
-import { runCheck, type InjectFault } from './run-check.ts';
+import { RESTART_GRACE_MS, runCheck, type InjectFault } from './run-check.ts';
 import { expectedTrialMs, type RunProgress } from './run-progress.ts';
 import { waitForSteadyState, type SteadyWait } from './steady-state-watch.ts';
 
@@ -160,9 +160,12 @@ export class LaneRunner {
    */
   async #recordExits({ fault, rows }: Trial, sinceMs: number): Promise<void> {
     const { project, notes } = this.#context;
-    const exits = (await project.permanentExits()).filter(
-      ({ service, atMs }) => this.#services.has(service) && atMs >= sinceMs,
-    );
+    const readExits = async () =>
+      (await project.permanentExits()).filter(({ service, atMs }) => this.#services.has(service) && atMs >= sinceMs);
+    const isSettled = async () => (await readExits()).every(({ atMs }) => Date.now() - atMs > RESTART_GRACE_MS);
+    // A restart policy may yet start a container that has just exited.
+    if (!(await isSettled())) await project.pollUntil(RESTART_GRACE_MS, isSettled);
+    const exits = await readExits();
     for (const edge of rows)
       updateCell(edge, fault, (cell) =>
         needsRestart(cell) ? cell : withFindings(cell, findCallerExit({ edge, exits })),

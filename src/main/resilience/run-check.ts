@@ -23,7 +23,7 @@ import { Interference, type ProjectUnderTest } from './project-under-test.ts';
 /** How long a restarted service may refuse connections before the check stops waiting for it. */
 const STARTUP_TIMEOUT_MS = 60_000;
 /** Docker's restart policy restarts an exited container within this time. */
-const RESTART_GRACE_MS = 5_000;
+export const RESTART_GRACE_MS = 5_000;
 /** A network fault expires by itself this long after its planned end, so that it cannot outlive a crash of Orrery. */
 const EXPIRY_MARGIN_MS = 30_000;
 /**
@@ -59,8 +59,8 @@ type FaultPhase = {
   /** The period in which the fault was in force and traffic was observed. */
   during: TimeRange;
   healedMs: number;
-  /** For each service, whether its Docker health check passed during the fault. */
-  healthChecks: ReadonlyMap<string, boolean>;
+  /** For each service, whether its Docker health check passed during the fault; null if the checks could not run. */
+  healthChecks: ReadonlyMap<string, boolean> | null;
 };
 
 /**
@@ -112,7 +112,7 @@ async function holdNetworkFault(check: Check): Promise<FaultPhase> {
     const calls = project.log.since(requestedMs).filter((request) => isOnEdge(connection, request));
     return { startMs: faultStartMs(fault, calls, injection), endMs };
   };
-  let healthChecks: Promise<Map<string, boolean>> | undefined;
+  let healthChecks: Promise<FaultPhase['healthChecks']> | undefined;
   try {
     const { endMs } = await project.pollUntil(maxDurationMs, ({ endMs: nowMs }) => {
       const during = faultPeriod(nowMs);
@@ -124,7 +124,7 @@ async function holdNetworkFault(check: Check): Promise<FaultPhase> {
       return fault.hasEnoughEvidence(evidence) || hasStayedUnused(evidence);
     });
     if (fault.checksHealth) healthChecks ??= runHealthChecks(check);
-    const results = (await healthChecks) ?? new Map<string, boolean>();
+    const results = await (healthChecks ?? new Map<string, boolean>());
     return { requestedMs, during: faultPeriod(endMs), healthChecks: results, healedMs: Date.now() };
   } finally {
     await client.call('faults.heal', { fault: faultId });
@@ -229,8 +229,9 @@ function faultSpec({ project, fault, connection }: Check, forMs: number): FaultS
 }
 
 /** Runs all health checks and returns the results by service. A service is healthy if any of its replicas is. */
-async function runHealthChecks({ client, project }: Check): Promise<Map<string, boolean>> {
-  const results = await client.call('projects.check-health', undefined, { signal: project.signal }).catch(() => []);
+async function runHealthChecks({ client, project }: Check): Promise<FaultPhase['healthChecks']> {
+  const results = await client.call('projects.check-health', undefined, { signal: project.signal }).catch(() => null);
+  if (results === null) return null;
   const byService = new Map<string, boolean>();
   for (const { node, isHealthy } of results) {
     const service = project.serviceOf(node);

@@ -27,7 +27,7 @@ import type { ObservedRequest } from '../../compose/requests.ts';
 import { abandonedBlockingRead } from '../blocking-reads.ts';
 import type { Assessment, FaultDefinition, Measurements } from '../check.ts';
 import { elapsedMs, endedMs, isInFlightAt, type Evidence } from '../evidence.ts';
-import { findMisleadingHealthCheck } from '../health-checks.ts';
+import { findMisleadingHealthCheck, isCallerFailing } from '../health-checks.ts';
 import { countLateCalls, upstreamTimeoutMs } from '../late-timeouts.ts';
 import { assessMessages } from '../message-flows.ts';
 import type { ResilienceMessage } from '../messages.ts';
@@ -122,13 +122,19 @@ function assess(evidence: Evidence, { operations, timing, recoveryMs }: Measurem
 
   const ofTimeout = assessTimeout(evidence, timing);
   const attempts = Math.round(timing.attempts ?? 1);
+  // Background calls belong to no request, but can still occupy all of the caller's workers.
+  const blocksCaller =
+    operations.every(({ from }) => from === evidence.edge.from) &&
+    isCallerFailing(evidence) &&
+    !isCallerFailing({ ...evidence, during: evidence.before });
   return {
     ...ofTimeout,
-    impact: impactOn(upstream),
+    impact: blocksCaller ? 'broken' : impactOn(upstream),
     observations: [
       ...ofTimeout.observations,
       ...(attempts > 1 ? [phrases.attempts(attempts)] : []),
       ...describeOperations(upstream),
+      ...(blocksCaller ? [phrases.callerStalls(evidence.edge)] : []),
     ],
     findings: [...ofTimeout.findings, ...findRetryStorm(evidence, timing), ...findMisleadingHealthCheck(evidence)],
   };
