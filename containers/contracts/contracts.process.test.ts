@@ -22,6 +22,9 @@ const CHANGED: Record<Release, RegExp[]> = {
   a295cf7c: [/settings\.maximum: /],
 };
 
+/** The calls inject a random loss of 1%, which now and then drops a heartbeat. */
+const BY_CHANCE = /\.(rules|past)\.\d+\.out\.dropped: 0 is \d+$/;
+
 test.for(Object.keys(CALLS) as Release[])('responses are compatible with release %s', async (release) => {
   const file = path.join(import.meta.dirname, `${release}.json`);
   const then = JSON.parse(await readFile(file, 'utf8')) as Answer[];
@@ -29,7 +32,7 @@ test.for(Object.keys(CALLS) as Release[])('responses are compatible with release
   expect(then.map(({ call }) => call)).toEqual(now.map(({ call }) => call));
   const changed = then.flatMap((response, at) =>
     differences(response, now[at])
-      .filter((difference) => !CHANGED[release].some((known) => known.test(difference)))
+      .filter((difference) => ![BY_CHANCE, ...CHANGED[release]].some((known) => known.test(difference)))
       .map((difference) => `${response.call} ${difference}`),
   );
   expect(changed).toEqual([]);
