@@ -133,28 +133,6 @@ test.each([
   expect(end(operation(null, 500), 501, count)?.sentence).toMatch(sentence);
 });
 
-test('a set that loses an element is unsettled during the grace period, and violated after it', () => {
-  const check = new SetCheck({ ...OPTIONS, withinMs: 60_000 });
-  const run = (atMs: number, written: string | null, values: string[]): Contradiction | null => {
-    const outcome: GuaranteeOutcome = { kind: 'done', values };
-    const operation = {
-      client: 'client',
-      call: '',
-      response: null,
-      written,
-      startedMs: atMs,
-      endedMs: atMs + 1,
-      outcome,
-    };
-    check.started(operation);
-    return check.ended(operation);
-  };
-  run(0, '1', []);
-  expect([run(5_000, null, ['1']), check.isSettled()]).toEqual([null, true]);
-  expect([run(55_000, null, []), check.isSettled()]).toEqual([null, false]);
-  expect(run(61_000, null, [])?.sentence).toContain('did not find 1');
-});
-
 /** Runs one operation of 1 ms that overlaps no other. */
 function runAlone(check: KeyCheck, atMs: number, written: string | null, outcome: GuaranteeOutcome) {
   const operation = {
@@ -170,6 +148,16 @@ function runAlone(check: KeyCheck, atMs: number, written: string | null, outcome
   return check.ended(operation);
 }
 const EMPTY: GuaranteeOutcome = { kind: 'done', values: [] };
+
+test('a set that loses an element is unsettled during the grace period, and violated after it', () => {
+  const check = new SetCheck({ ...OPTIONS, withinMs: 60_000 });
+  const run = (atMs: number, written: string | null, values: string[]) =>
+    runAlone(check, atMs, written, { kind: 'done', values });
+  run(0, '1', []);
+  expect([run(5_000, null, ['1']), check.isSettled()]).toEqual([null, true]);
+  expect([run(55_000, null, []), check.isSettled()]).toEqual([null, false]);
+  expect(run(61_000, null, [])?.sentence).toContain('did not find 1');
+});
 
 test('each element of a queue must appear within its own grace period, however busy the queue is', () => {
   const check = new QueueCheck({ ...OPTIONS, withinMs: 2_000 });

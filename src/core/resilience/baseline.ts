@@ -13,7 +13,7 @@ import { isStoreLink } from './coverage.ts';
 import { connectionKey, type ServiceEdge } from './evidence.ts';
 import { edgeFilter, normalizeEdge, REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
 import { message, formatRoundedMs, type ResilienceMessage } from './messages.ts';
-import type { OperationState } from './operations.ts';
+import { isFailing, type OperationResult } from './operations.ts';
 import { isRare } from './traffic-pattern.ts';
 
 const STATES = ['fine', 'slower', 'broken', 'weak', 'unclear'] as const satisfies readonly CellState[];
@@ -170,7 +170,7 @@ function findRegression(before: BaselineEntry, cell: Cell, row: ConnectionRow): 
   const newKinds = after.weaknesses.filter((kind) => !before.weaknesses.includes(kind));
   if (newKinds.length > 0) return message('resilience.worse.weak', { kinds: newKinds.join(', ') });
   const isWorking = ({ state }: BaselineEntry): boolean => state === 'fine' || state === 'slower';
-  const hasNewFailure = operationsIn(cell, FAILING).some((operation) => before.unaffected?.includes(operation));
+  const hasNewFailure = operationsIn(cell, isFailing).some((operation) => before.unaffected?.includes(operation));
   if (hasNewFailure || (isWorking(before) && after.state === 'broken')) return message('resilience.worse.fails');
   for (const field of ['addedMs', 'givesUpAfterMs', 'recoveredMs'] as const) {
     // The baseline stores no added latency for a check that was `fine`, so compare with 0.
@@ -183,13 +183,13 @@ function findRegression(before: BaselineEntry, cell: Cell, row: ConnectionRow): 
 }
 
 /** A slower operation still works, for example by falling back after a timeout. */
-const WORKING: readonly OperationState[] = ['same', 'slower'];
-const FAILING: readonly OperationState[] = ['fails', 'fails-partly', 'stalls'];
+const stillWorks = ({ state }: OperationResult): boolean => state === 'same' || state === 'slower';
 
-/** Names the operations that had one of these states during the fault, such as `(outside) → web GET /orders`. */
-const operationsIn = ({ operations }: Cell, states: readonly OperationState[]): string[] =>
+/** Names the selected operations, such as `(outside) → web GET /orders`. */
+const operationsIn = ({ operations }: Cell, isSelected: (operation: OperationResult) => boolean): string[] =>
   operations
-    .flatMap(({ from, to, name, state }) => (states.includes(state) ? `${from} → ${to} ${name}` : []))
+    .filter(isSelected)
+    .map(({ from, to, name }) => `${from} → ${to} ${name}`)
     .toSorted();
 
 function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
@@ -199,7 +199,7 @@ function toEntry(cell: Cell, { traffic }: ConnectionRow): BaselineEntry {
   );
   const rounded = (ms: number | null | undefined): number | null =>
     ms === null || ms === undefined ? null : Math.round(ms);
-  const unaffected = state === 'broken' || state === 'weak' ? operationsIn(cell, WORKING) : [];
+  const unaffected = state === 'broken' || state === 'weak' ? operationsIn(cell, stillWorks) : [];
   return {
     state,
     weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),

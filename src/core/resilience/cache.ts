@@ -2,7 +2,7 @@
 import type { ObservedRequest } from '../compose/requests.ts';
 import type { Finding } from './check.ts';
 import { startedIn, isOnEdge, type Evidence } from './evidence.ts';
-import { namesOf, type OperationResult } from './operations.ts';
+import { isFailing, namesOf, type OperationResult } from './operations.ts';
 import { message } from './messages.ts';
 
 /** Redis commands typical of a cache. Queues and counters use others. */
@@ -15,7 +15,7 @@ export function findRequiredCache(evidence: Evidence, operations: readonly Opera
   // Count stalled operations as failing too. Some clients keep reconnecting to the cache while the upstream request
   // waits.
   const failing = operations
-    .filter(({ state }) => state === 'fails' || state === 'fails-partly' || state === 'stalls')
+    .filter(isFailing)
     // Ignore the caller's own calls to the cache, which always fail during the fault. Only the effect on the caller's
     // clients matters.
     .filter(({ from, to }) => from !== edge.from || to !== edge.to);

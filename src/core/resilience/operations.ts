@@ -89,9 +89,15 @@ export function evaluateOperations({ origins, traffic, before, during, requests 
       faulted: requestsDuring.filter((request) => hasRoute(request) && (hasName(request) || isFailedConnect(request))),
     };
     const result = compareSamples(samples, during.endMs, share, minReference);
-    const isFailing = result.state === 'fails' || result.state === 'fails-partly' || result.state === 'stalls';
     const finished = samples.faulted.filter((request) => !isInFlightAt(request, during.endMs));
-    return { name, from, to, calls, ...result, ...(isFailing && statusChange({ ...samples, faulted: finished })) };
+    return {
+      name,
+      from,
+      to,
+      calls,
+      ...result,
+      ...(isFailing(result) && statusChange({ ...samples, faulted: finished })),
+    };
   });
 }
 
@@ -109,6 +115,9 @@ function statusChange({ reference, faulted }: Samples): Pick<OperationResult, 's
   return ratioIn(faulted) > 2 * ratioIn(reference) + FAILURE_RATIO_TOLERANCE ? { status: { before, during } } : {};
 }
 
+export const isFailing = ({ state }: Pick<OperationResult, 'state'>): boolean =>
+  state === 'fails' || state === 'fails-partly' || state === 'stalls';
+
 export const isEvaluated = ({ state }: OperationResult): boolean => state !== 'unclear';
 
 /** The operations that the fault affected, excluding those that the caller initiates itself. */
@@ -119,9 +128,8 @@ export const affectedUpstream = (operations: readonly OperationResult[], edge: S
 
 /** The worst effect on any of the operations. */
 export function impactOn(operations: readonly OperationResult[]): Impact {
-  const states = new Set(operations.map(({ state }) => state));
-  if (states.has('fails') || states.has('fails-partly') || states.has('stalls')) return 'broken';
-  return states.has('slower') ? 'slower' : 'fine';
+  if (operations.some(isFailing)) return 'broken';
+  return operations.some(({ state }) => state === 'slower') ? 'slower' : 'fine';
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { TapProtocol } from '#protocol/tap.ts';
 import { WEAKNESS_KINDS, type Cell, type FaultName, type WeaknessKind } from './cell.ts';
 import type { ServiceEdge } from './evidence.ts';
-import { namesOf } from './operations.ts';
+import { isFailing, namesOf } from './operations.ts';
 import type { Origin } from './origins.ts';
 import type { RequestCheck } from './preflight.ts';
 import type { IdentifiedCaller } from './settings.ts';
@@ -104,7 +104,7 @@ export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins
     const states = relevant.flatMap(({ operations }) =>
       operations.filter((operation) => operation.name === name && operation.from === from && operation.to === to),
     );
-    if (states.some(({ state }) => state === 'fails' || state === 'fails-partly' || state === 'stalls')) return 'needs';
+    if (states.some(isFailing)) return 'needs';
     // Only a `hung` or `refused` check can show that an operation works without the connection. A restart may be so
     // short that none of the operation's requests overlaps it.
     const works = outages.length > 0 && states.some(({ state }) => state === 'same' || state === 'slower');

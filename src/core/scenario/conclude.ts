@@ -86,10 +86,11 @@ export function coverageOf({ steps }: Scenario, { judged, guarantees, load, conf
   };
 }
 
+/** `events` is needed only for the exact start of lasting faults. */
 export function injectedFaultsOf(
   { steps: planned }: Scenario,
   started: RunRecord['steps'],
-  events: RunRecord['events'],
+  events: RunRecord['events'] = [],
 ): InjectedFault[] {
   // A `heal` without `at` can run much later than planned, for example after a `wait`. Use its actual time.
   const steps = planned.map((step, index) =>

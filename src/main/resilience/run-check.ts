@@ -59,8 +59,7 @@ type FaultPhase = {
   /** The period in which the fault was in force and traffic was observed. */
   during: TimeRange;
   healedMs: number;
-  /** For each service, whether its Docker health check passed during the fault; null if the checks could not run. */
-  healthChecks: ReadonlyMap<string, boolean> | null;
+  healthChecks: Evidence['healthChecks'];
 };
 
 /**

@@ -253,7 +253,7 @@ class ScenarioRun {
     // 2. If the scenario limits the detection time, give the failure detector that long to notice killed nodes.
     await waitForFailureDetection(
       this.#scenario,
-      injectedFaultsOf(this.#scenario, this.#steps, await this.#readEvents()),
+      injectedFaultsOf(this.#scenario, this.#steps),
       () => this.#readEvents(),
       signal,
     );

@@ -94,7 +94,7 @@ function hasEnoughEvidence(evidence: Evidence): boolean {
 /**
  * Whether the caller has shown that it has a timeout. This needs a call that timed out more than `RETRY_WINDOW_MS` ago,
  * so that any retry has been seen. It is false while a call in flight has waited well past that timeout, or has a
- * command that has never timed out: a caller may set a timeout on its reads and none on its writes.
+ * command of which no call has ended yet: a caller may set a timeout on its reads and none on its writes.
  */
 function hasShownTimeout(calls: readonly ObservedRequest[], nowMs: number): boolean {
   // `gave-up` means that the caller closed the connection while it waited.
