@@ -50,6 +50,13 @@ test('a health check may pass while the caller falls back after a timeout, but n
   expect([kindsWith(pages(2_020, 'answered')), kindsWith(pages(null, 'waiting'))]).toEqual([[], ['health-check-lies']]);
 });
 
+test('one slow success does not excuse a passing health check of a caller that hangs', () => {
+  const inbound = [request(SITE, DURING.startMs, 4_000), ...pages(null, 'waiting').slice(1)];
+  const healthChecks = new Map([['web', true]]);
+  const cell = hung.evaluate(evidence([...healthy, ...timedOutCalls, ...inbound], { healthChecks }));
+  expect(kinds(cell)).toEqual(['health-check-lies']);
+});
+
 test('background calls that block all workers of the caller do not pass a hang', () => {
   const origins = [{ name: READ.command, from: 'web', to: 'store', share: 1, calls: 1 }];
   const stateWith = (inbound: ObservedRequest[]) =>

@@ -1,5 +1,6 @@
 /** Detects a health check that passes while most requests to its service fail. Pure. */
 import { hasFailed, type ObservedRequest } from '../compose/requests.ts';
+import { exceeds, TOLERANCES } from '../statistics.ts';
 import type { Finding } from './check.ts';
 import { elapsedMs, startedIn, startedMs, isInFlightAt, type Evidence } from './evidence.ts';
 import { message } from './messages.ts';
@@ -30,13 +31,12 @@ export function isCallerFailing({ edge, during, requests }: Evidence): boolean {
   const last = inbound.filter((request) => startedMs(request) >= during.endMs - FINAL_WINDOW_MS);
   const sample = last.length < MIN_REQUESTS ? inbound.slice(-MIN_REQUESTS) : last;
   const isOpen = (request: ObservedRequest): boolean => isInFlightAt(request, during.endMs);
-  // A caller that falls back after a timeout always has requests in flight. They are not hanging if others succeeded
-  // after as long a wait.
-  const servedWithinMs = inbound
-    .filter((request) => !isOpen(request) && !hasFailed(request))
-    .reduce((longestMs, request) => Math.max(longestMs, elapsedMs(request, during.endMs)), 0);
-  const unserved = sample.filter((request) =>
-    isOpen(request) ? elapsedMs(request, during.endMs) > servedWithinMs || hasFailed(request) : hasFailed(request),
-  );
+  const longestMs = (some: readonly ObservedRequest[]): number =>
+    some.reduce((ms, request) => Math.max(ms, elapsedMs(request, during.endMs)), 0);
+  const served = inbound.filter((request) => !isOpen(request) && !hasFailed(request));
+  // A caller that falls back after a timeout always has requests in flight. It hangs only if one of them has waited
+  // clearly longer than any request that succeeded.
+  const isHanging = exceeds(longestMs(inbound.filter(isOpen)), longestMs(served), TOLERANCES.noticeable);
+  const unserved = sample.filter((request) => hasFailed(request) || (isHanging && isOpen(request)));
   return sample.length >= MIN_REQUESTS && unserved.length > sample.length * MAX_FAILURE_RATIO;
 }
