@@ -14,6 +14,7 @@ services:
   web:
     <<: *service
     ports: ['127.0.0.1::8000']
+    volumes: ['./web:/web']
     entrypoint: [/usr/local/bin/node, -e, '
       const ask = () => fetch("http://store:8000/products").then((answer) => answer.text(), () => "closed");
       setInterval(ask, 100);
@@ -27,7 +28,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
   // Compose names a project after its folder, so the folder name must be unique.
   const name = path.basename(own.home).toLowerCase();
   const folder = path.join(own.home, name);
-  mkdirSync(folder);
+  mkdirSync(path.join(folder, 'web'), { recursive: true });
   writeFileSync(path.join(folder, 'compose.yaml'), COMPOSE);
   const ofProject = ['--filter', `label=com.docker.compose.project=${name}`];
   const panel = await own.serve({ args: ['--workers', '0', '--datanodes', '0'] });
@@ -43,6 +44,15 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await dialog.getByLabel('Folder or Compose file').fill(folder);
     await dialog.getByRole('button', { name: 'Open', exact: true }).click();
     for (const service of ['web', 'store']) await expect(topology.node(service)).toHaveAccessibleName(/ready/);
+  });
+
+  await test.step('Update restarts the service whose mounted file changed, and reports it', async () => {
+    const update = page.getByRole('button', { name: 'Update' });
+    writeFileSync(path.join(folder, 'web', 'app.js'), '');
+    await update.click();
+    await expect(page.getByText('Restarted web: web/app.js changed.')).toBeVisible();
+    await update.click();
+    await expect(page.getByText('Nothing changed.')).toBeVisible();
   });
 
   await test.step('kill and restart a service', async () => {

@@ -11,6 +11,7 @@ import type { CommandResult } from '#protocol/store-client.ts';
 import type { TracePart } from '#protocol/traces.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/compose/project.ts';
+import type { ProjectChanges } from '#core/compose/update.ts';
 import type { ObservedRequest } from '#core/compose/requests.ts';
 import type { ContainerPrograms } from '#core/resilience/settings.ts';
 import type { Connection } from '#core/compose/traffic.ts';
@@ -144,9 +145,9 @@ const openProjectInput = z.union([
 ]);
 /**
  * The result of opening a project. `tookMs` is the time it took to discover the containers once the project was up.
- * `updated` is set if the project was already open.
+ * `updated` and `changes` are set if the project was already open.
  */
-export type OpenedProject = { project: ProjectInfo; tookMs: number; updated?: true };
+export type OpenedProject = { project: ProjectInfo; tookMs: number; updated?: true; changes?: ProjectChanges };
 /** The result of closing a project: whether it was left as it is, stopped or removed, and what remains after `down`. */
 export type ClosedProject = { project: string; end: 'leave' | 'stop' | 'down'; stays?: ProjectLeftovers };
 

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, Option } from 'commander';
 import type { Client, OpenedProject, OpenProjectInput } from '#contract/contract.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { homeFolder } from '../cluster/home.ts';
 import { examplePath } from '../compose/examples.ts';
 import { describeClosed, describeCluster, describeStopped, reportCluster, tabulateNodes } from './cluster-report.ts';
@@ -107,8 +108,17 @@ export const withProject = (
     return use(hosted);
   });
 
-function describeOpened({ project: { name, before }, updated }: OpenedProject): string {
-  if (updated) return `${name} was already open; changed services were rebuilt and started`;
+function describeChanges(changes: ProjectChanges): string {
+  const lines = reportLines(changes).map(({ kind, names, file }) => {
+    if (kind === 'nothing') return 'nothing changed';
+    if (kind === 'unchecked') return `could not check the mounted files of ${names}`;
+    return kind === 'restarted' ? `restarted ${names} (${file} changed)` : `${kind} ${names}`;
+  });
+  return lines.join('; ');
+}
+
+function describeOpened({ project: { name, before }, changes }: OpenedProject): string {
+  if (changes !== undefined) return `${name} was already open; ${describeChanges(changes)}`;
   if (before === 'running') return `${name} was already running; nothing was changed`;
   return `${name} was started; closing it ${before === 'stopped' ? 'stops it' : 'takes it down'} again`;
 }

@@ -3,10 +3,12 @@ import { randomUUID } from 'node:crypto';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClosedProject, ProgressState } from '#contract/contract.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/compose/project.ts';
+import { changesBetween, type MountScan, type ProjectChanges } from '#core/compose/update.ts';
 import type { DetachedCluster } from '../cluster/clusters.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
 import type { SampleHub } from '../cluster/samples.ts';
 import type { Journal } from '../store/journal.ts';
+import { findChangedMounts } from './changed-mounts.ts';
 import type { ComposeRunner, ProjectEngine, RunTarget } from './compose-runner.ts';
 import { NO_LOCATION, serviceArguments, type ProjectLocation } from './compose-tool.ts';
 import { withContainerLogs } from './failure-logs.ts';
@@ -74,14 +76,46 @@ export class OpenProject {
     return this.#runUp((target, closing) => this.#compose.run(target, ['up', '-d', '--no-recreate'], closing));
   }
 
-  /** Rebuilds and recreates the services that changed, and activates `profiles` in addition to the current ones. */
-  update(profiles: readonly string[], signal: AbortSignal): Promise<void> {
+  /**
+   * Applies the user's changes: rebuilds and recreates services as Compose does, and restarts those whose mounted files
+   * changed. Activates `profiles` in addition to the current ones. Does not wait until the services are ready.
+   */
+  async update(profiles: readonly string[], signal: AbortSignal): Promise<ProjectChanges> {
     if (this.#location !== null)
       this.#location = { ...this.#location, profiles: [...new Set([...(this.#location.profiles ?? []), ...profiles])] };
-    return this.#runUp(async (target, closing) => {
+    await this.session.refresh();
+    const before = this.#services();
+    let scan: MountScan = { restarted: [], unchecked: [] };
+    await this.#runUp(async (target, closing) => {
       const combined = AbortSignal.any([signal, closing]);
-      await this.#compose.up(target, await this.#compose.config(target, combined), combined);
+      const config = await this.#compose.config(target, combined);
+      // Restart first: `up` fails on an unhealthy dependency, which the edit may be meant to fix.
+      scan = await this.#restartEdited(target.place);
+      await this.#compose.up(target, config, combined);
     });
+    return changesBetween(before, this.#services(), scan);
+  }
+
+  /** The containers that Compose manages as replicas of a service. */
+  #services(): ProjectSession['containers'] {
+    return this.session.containers.filter(({ container }) => !container.oneOff && container.facts.service !== '');
+  }
+
+  async #restartEdited(place: ProjectLocation): Promise<MountScan> {
+    const { session } = this;
+    const containers = await Promise.all(
+      this.#services().map(async ({ node, container: { id, state, startedAtMs } }) => ({
+        node,
+        // `up` starts a stopped container anyway, but its mounts still show which folders hold data.
+        startedAtMs: state === 'running' ? startedAtMs : Infinity,
+        mounts: await session.docker.bindMounts(node, id),
+      })),
+    );
+    const scan = await findChangedMounts(containers, place);
+    const nodes = scan.restarted.map(({ node }) => node);
+    const failed = (await session.act(nodes, 'restart', 'user')).find(({ ok }) => !ok);
+    if (failed === undefined) return scan;
+    throw new OrreryError('compose-failed', { reason: `${failed.node} did not restart: ${failed.error}`, output: '' });
   }
 
   /**

@@ -72,7 +72,7 @@ test('a partly started project stays open for inspection until an update fixes i
   expect(await statesOf()).toEqual({ api: 'wanted', store: 'suspect' });
   expect(await own.engine.list()).not.toEqual([]);
   writeProject('[CMD, /usr/local/bin/node, -e, ""]', 1);
-  expect(await open()).toMatchObject({ updated: true });
+  expect(await open()).toMatchObject({ updated: true, changes: { recreated: ['store'], started: ['api'] } });
   expect(await snapshotOf(panel)).toMatchObject({ phase: 'running', startFailure: null });
   expect(await statesOf()).toEqual({ api: 'ready', store: 'ready' });
   expect(await own.engine.list()).toEqual([]);

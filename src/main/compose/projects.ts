@@ -138,8 +138,13 @@ export class Projects {
       // The requested project is already open, so update it from its files.
       const { session } = this.#open;
       const startedMs = this.#options.clock.monotonicMs();
-      await this.#open.update(request.profiles ?? [], signal);
-      return { project: session.project, tookMs: this.#options.clock.monotonicMs() - startedMs, updated: true };
+      const changes = await this.#open.update(request.profiles ?? [], signal);
+      return {
+        project: session.project,
+        tookMs: this.#options.clock.monotonicMs() - startedMs,
+        updated: true,
+        changes,
+      };
     }
     if (this.#open !== null || isBusy) throw new OrreryError('project-open');
     const { promise: done, resolve } = Promise.withResolvers<void>();

@@ -11,6 +11,7 @@ import type {
   OpenProjectInput,
 } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { PRESETS, type Course } from '#core/course/courses.ts';
 import { completePlan } from '#core/load/load-plan.ts';
 import { getClient } from './bridge.ts';
@@ -91,20 +92,31 @@ export async function openProject(request: OpenProjectInput): Promise<void> {
   openPage('topology');
   // Remember the path, so that the start screen offers it again after the project is closed.
   if ('path' in request) navigationStore.setState({ offer: { path: request.path, from: 'person' } });
-  await startProject('projects.open', request);
+  await startProject(request);
+}
+
+function showChanges(changes: ProjectChanges): void {
+  // Only one notification is visible at a time, so the report of an earlier update would stand in for this one.
+  notifications.clean();
+  const [title, ...rest] = reportLines(changes).map(({ kind, ...values }) => t(`projects.updated.${kind}`, values));
+  notify({
+    color: changes.unchecked.length > 0 ? 'yellow' : 'teal',
+    title,
+    message: rest.join(' '),
+    autoClose: 10_000,
+  });
 }
 
 /**
- * Opens or starts a project. A failure is shown as a notification, unless the topology page already displays it. A
- * project that fails to start stays open.
+ * Opens or updates a project, or starts the open one if `request` is null. A failure is shown as a notification, unless
+ * the topology page already displays it. A project that fails to start stays open.
  */
-export const startProject = <M extends 'projects.open' | 'projects.up'>(
-  method: M,
-  input: InputOf<M>,
-): Promise<unknown> =>
+export const startProject = (request: OpenProjectInput | null): Promise<unknown> =>
   withErrorNotice(async () => {
     try {
-      await getClient().call(method, input);
+      const client = getClient();
+      const opened = await (request ? client.call('projects.open', request) : client.call('projects.up', undefined));
+      if (opened?.changes !== undefined) showChanges(opened.changes);
     } catch (error) {
       const { project, startFailure } = await getClient().call('cluster.picture', undefined);
       const isFailureVisible =

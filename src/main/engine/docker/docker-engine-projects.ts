@@ -8,6 +8,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { COMPOSE_LABELS, type ProjectContainer } from '#core/compose/container.ts';
 import type { ProjectLeftovers } from '#core/compose/project.ts';
+import type { BindMount } from '#core/compose/update.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { nullIfUnknown, ignoreNotModified } from './docker-errors.ts';
 import { addressesIn, readContainer, readProjects } from './docker-engine-project-container.ts';
@@ -211,6 +212,14 @@ export class DockerProjects {
     const { NetworkSettings: settings } = await call(docker.getContainer(id).inspect(), { node });
     return Object.entries(settings.Networks).flatMap(([network, { IPAddress: address, IPAMConfig: ipam }]) =>
       address === '' ? [] : { network, address, isFixed: Boolean(ipam?.IPv4Address) },
+    );
+  }
+
+  async bindMounts(node: string, id: string): Promise<BindMount[]> {
+    const { docker, call } = this.#client;
+    const { Mounts: mounts } = await call(docker.getContainer(id).inspect(), { node });
+    return mounts.flatMap(({ Type, Source, Destination, RW }) =>
+      Type === 'bind' ? { source: Source, target: Destination, isWritable: RW } : [],
     );
   }
 

@@ -48,6 +48,24 @@ export const projects = {
   'projects.examples': ['Examples:', 'Exemples :', 'Ejemplos:'],
   'projects.published': ['Published ports', 'Ports publiés', 'Puertos publicados'],
   'projects.update': ['Update', 'Mettre à jour', 'Actualizar'],
+  'projects.updated.nothing': ['Nothing changed.', 'Rien n’a changé.', 'Nada ha cambiado.'],
+  'projects.updated.recreated': [
+    'Recreated {names}: new image or configuration.',
+    'Recréé : {names} (nouvelle image ou configuration).',
+    'Recreado: {names} (nueva imagen o configuración).',
+  ],
+  'projects.updated.restarted': [
+    'Restarted {names}: {file} changed.',
+    'Redémarré : {names} ({file} a changé).',
+    'Reiniciado: {names} ({file} cambió).',
+  ],
+  'projects.updated.started': ['Started {names}.', 'Démarré : {names}.', 'Iniciado: {names}.'],
+  'projects.updated.removed': ['Removed {names}.', 'Supprimé : {names}.', 'Eliminado: {names}.'],
+  'projects.updated.unchecked': [
+    'The mounted files of {names} are too many or unreadable. If you edited them, choose Restart.',
+    'Les fichiers montés de {names} sont trop nombreux ou illisibles. Si vous les avez modifiés, choisissez « Redémarrer ».',
+    'Los archivos montados de {names} son demasiados o ilegibles. Si los editó, elija «Reiniciar».',
+  ],
   'projects.update-hint': [
     'Rebuilds and restarts the services that changed.',
     'Reconstruit et redémarre ce qui a changé dans ses fichiers.',

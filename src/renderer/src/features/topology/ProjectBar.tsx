@@ -4,7 +4,7 @@ import { Fragment, useState } from 'react';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { startProject } from '../../actions.ts';
-import { useCluster } from '../../stores/cluster-store.ts';
+import { useCluster, useProgress } from '../../stores/cluster-store.ts';
 import { SendRequest } from '../../parts/SendRequest.tsx';
 import { EmptyState } from '../../ui/layout.tsx';
 
@@ -42,14 +42,16 @@ export function ProjectBar() {
 function UpdateButton() {
   const project = useCluster((snapshot) => snapshot.project);
   const isUp = useCluster(({ phase }) => phase === 'running');
+  // The project runs before it has finished opening, and cannot be updated until then.
+  const isOpening = useProgress()?.step === 'opening';
   const [busy, setBusy] = useState(false);
   if (!isUp || project === null || project.folder === null) return null;
   const update = (): void => {
     setBusy(true);
-    fireAndForget(startProject('projects.open', { name: project.name }).finally(() => setBusy(false)));
+    fireAndForget(startProject({ name: project.name }).finally(() => setBusy(false)));
   };
   return (
-    <Button loading={busy} title={t('projects.update-hint')} onClick={update}>
+    <Button loading={busy} disabled={isOpening} title={t('projects.update-hint')} onClick={update}>
       {t('projects.update')}
     </Button>
   );
@@ -60,7 +62,7 @@ export function ProjectGone() {
   const [busy, setBusy] = useState(false);
   const startAgain = (): void => {
     setBusy(true);
-    fireAndForget(startProject('projects.up', undefined).finally(() => setBusy(false)));
+    fireAndForget(startProject(null).finally(() => setBusy(false)));
   };
   return (
     <EmptyState title={t('projects.gone', { name })} text={t('projects.gone-text')}>
