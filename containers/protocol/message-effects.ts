@@ -49,6 +49,14 @@ export const SHARE_EFFECTS = {
     summary: 'refuse new connections, and reset open ones',
     outcome: 'on connections that are refused',
   },
+  /** Simulates a connection that breaks at the worst moment: the caller cannot know that its call was served. */
+  cut: {
+    copies: 1,
+    onMessages: false,
+    onPackets: true,
+    summary: 'deliver calls, then drop their responses and reset the connection',
+    outcome: 'whose response was cut',
+  },
 } as const satisfies Record<string, ShareEffect>;
 
 export type ShareKind = keyof typeof SHARE_EFFECTS;

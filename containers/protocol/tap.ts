@@ -144,6 +144,8 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   status?: number;
   /** The SQL text, with every value replaced by `?`. */
   statement?: string;
+  /** Set at the callee if its tap cut the response. `outcome` is the callee's; the caller saw a reset. */
+  isCut?: true;
   each: TapRequestLine[];
 };
 
@@ -183,6 +185,10 @@ export type TapFault = {
   direction: TapDirection;
   /** Addresses of the peers, in the format of `TapFlow.peer`. */
   peers: readonly string[];
+  /** If true, the fault affects every peer except `peers` and loopback. It spares DNS, unless `port` is 53. */
+  isInverted?: boolean;
+  /** If set, the fault affects only connections to this port of the callee. */
+  port?: number;
   /**
    * If set, the fault affects only connections opened by the given side. `sender` is the side whose traffic the fault
    * affects (see `direction`), and `receiver` is the other side.
@@ -196,7 +202,7 @@ export type TapFault = {
   /**
    * The fault's effects on packets. TCP retransmits lost packets, so a little loss shows up as latency. `delay` affects
    * only packets with a payload. `hang` and `refusal` affect a fraction of the connections. `hang` holds back the
-   * responses on those connections.
+   * responses on those connections. `cut` affects a fraction of the calls.
    */
   effects: readonly MessageEffect[];
   /** Duration of the fault. The tap ends it after this time even if the panel is gone. */
@@ -215,6 +221,8 @@ export type TapFaultState = {
    * `of` is the number of connections that matched the fault. `affected` is how many of them the fault hung or refused.
    */
   connections?: { of: number; affected: number };
+  /** For a `cut` fault: the number of responses to calls, and how many of them were cut. */
+  calls?: { of: number; affected: number };
 };
 
 export type TapReport = {

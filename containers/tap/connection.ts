@@ -53,7 +53,7 @@ export class Connection {
    */
   #closed: { outcome: TapOutcome; atUs: number; isCounted: boolean } | null = null;
   readonly #shared: Shared;
-  readonly #pending: PendingRequests;
+  readonly pending: PendingRequests;
   readonly #callerStarts = new MessageStarts();
   readonly #calleeStarts = new MessageStarts();
   readonly #callerSequence = new TcpSequence();
@@ -85,7 +85,7 @@ export class Connection {
     this.isCallerLocal = isCallerLocal;
     this.entries = new ConnectionLog(flow, callerPort, shared.log);
     this.#shared = shared;
-    this.#pending = new PendingRequests(flow, shared.log);
+    this.pending = new PendingRequests(flow, shared.log);
     this.#detector = new ProtocolDetector(flow);
     this.#handshake = new Handshake(flow, this.entries, shared.log);
     this.#heartbeats = new ConnectionHeartbeats(flow.beats);
@@ -98,8 +98,8 @@ export class Connection {
 
   /** Handles a gap in the capture: gives up on pending requests, whose responses may have been missed. */
   interrupt(atUs: number, weight: number): void {
-    this.#pending.lastGapUs = atUs;
-    this.#pending.loseAll(weight);
+    this.pending.lastGapUs = atUs;
+    this.pending.loseAll(weight);
     this.#isAfterResponse = true;
     this.#handshake.cancel();
     this.#replication?.miss();
@@ -126,7 +126,7 @@ export class Connection {
     // Patroni manages PostgreSQL clusters, so all its traffic counts as health checks by a cluster member.
     const monitoring = this.flow.client === 'Patroni' ? 'member' : this.#decoder?.monitoring?.();
     if (monitoring) this.flow.purpose.noteMonitoring(monitoring, packet.atUs);
-    if (this.#shared.log.isOn) this.#pending.responses.setIncomplete(this.#decoder?.isIncomplete?.() === true);
+    if (this.#shared.log.isOn) this.pending.responses.setIncomplete(this.#decoder?.isIncomplete?.() === true);
   }
 
   /** Applies timeouts and adds this connection's in-flight requests to the flow's count. Call it before each report. */
@@ -135,7 +135,7 @@ export class Connection {
     if (this.#greeting !== null && nowUs - this.#greeting.atUs >= GREETING_US) this.#countGreetingAsPush();
     if (this.#handshake.checkStalled(nowUs)) this.flow.waiting += 1;
     if (this.isWaiting)
-      this.flow.waiting += this.#decoder === null ? Number(this.#expectsResponse) : this.#pending.countWithoutResponse;
+      this.flow.waiting += this.#decoder === null ? Number(this.#expectsResponse) : this.pending.countWithoutResponse;
   }
 
   /** Handles the first FIN or RST from either end, which determines the outcome of the pending requests. */
@@ -145,7 +145,7 @@ export class Connection {
     // If the FIN or RST has a sequence number beyond the captured data, the rest of the response may have been missed.
     const isInSequence = this.#calleeSequence.hasReached(sequence + payloadBytes);
     const isIncomplete = (stream?: number) => this.#decoder?.isIncomplete?.(stream) === true;
-    const isTruncated = !isOfCaller && isInSequence && this.#pending.responses.truncate(isIncomplete, atUs, weight);
+    const isTruncated = !isOfCaller && isInSequence && this.pending.responses.truncate(isIncomplete, atUs, weight);
     const outcome = isOfCaller ? 'gave-up' : 'reset';
     const wasStalled = this.#handshake.close(outcome, atUs, weight);
     this.#closed = { outcome, atUs, isCounted: isTruncated || wasStalled };
@@ -153,18 +153,18 @@ export class Connection {
     if (!isOfCaller) return;
     // Without a decoder, it is unknown whether the last message needed a response. If the caller waited a long time
     // before closing, assume that it did.
-    if (this.#expectsResponse && !this.#hasPushed && this.hasWaited(atUs)) this.#pending.expectsResponses = true;
+    if (this.#expectsResponse && !this.#hasPushed && this.hasWaited(atUs)) this.pending.expectsResponses = true;
   }
 
   /** Whether the latest request has waited long enough that a FIN means a timeout rather than a TCP half-close. */
   hasWaited(nowUs: number): boolean {
-    return nowUs - this.#pending.lastSentUs >= WAIT_US_MIN;
+    return nowUs - this.pending.lastSentUs >= WAIT_US_MIN;
   }
 
   end(weight: number): void {
     this.#handshake.cancel();
     this.#settleTentative(weight);
-    this.#pending.end(this.#closed?.outcome ?? null, this.#closed?.atUs ?? 0, weight);
+    this.pending.end(this.#closed?.outcome ?? null, this.#closed?.atUs ?? 0, weight);
   }
 
   /**
@@ -172,7 +172,7 @@ export class Connection {
    * some callers routinely reset idle connections. Unanswered requests, if there are any, are counted instead.
    */
   isFailure({ isOutgoing }: Packet): boolean {
-    if (this.#pending.countWithoutResponse > 0 || this.#closed?.isCounted || this.#decoder?.isClosing?.() === true)
+    if (this.pending.countWithoutResponse > 0 || this.#closed?.isCounted || this.#decoder?.isClosing?.() === true)
       return false;
     return isOutgoing !== this.isCallerLocal || (this.isWaiting && !this.#isAfterResponse);
   }
@@ -186,7 +186,7 @@ export class Connection {
   }
 
   get isWaiting(): boolean {
-    return !this.#pending.isEmpty;
+    return !this.pending.isEmpty;
   }
 
   logAttempt(outcome: 'refused' | 'unanswered', atUs: number): void {
@@ -198,20 +198,20 @@ export class Connection {
   #handleGap(isOfCaller: boolean, atUs: number, weight: number): void {
     if (this.#replication !== null) return this.#replication.miss();
     this.#decoder?.miss?.(isOfCaller);
-    const { hasRequestIds } = this.#pending;
+    const { hasRequestIds } = this.pending;
     // The gap may hide a whole request. It also breaks the matching of responses, unless they carry request ids.
     if (isOfCaller && this.#isAfterResponse && !hasRequestIds) this.flow.counts.unclear += weight;
-    if (!isOfCaller) this.#pending.lastGapUs = atUs;
+    if (!isOfCaller) this.pending.lastGapUs = atUs;
     if (hasRequestIds) return;
     this.#isAfterResponse = !isOfCaller;
-    this.#pending.loseAll(weight);
+    this.pending.loseAll(weight);
   }
 
   #detectReplication(isOfCaller: boolean, packet: Packet): void {
-    const stream = isOfCaller || this.#pending.isEmpty ? this.#detector.findStream(isOfCaller, packet) : undefined;
+    const stream = isOfCaller || this.pending.isEmpty ? this.#detector.findStream(isOfCaller, packet) : undefined;
     if (stream === undefined) return;
-    this.#pending.endResponses();
-    this.#pending.clear();
+    this.pending.endResponses();
+    this.pending.clear();
     this.#handshake.cancel();
     this.#greeting = null;
     this.#replication = new StreamCounter(stream, this.flow, this.#heartbeats);
@@ -254,19 +254,19 @@ export class Connection {
     }
     this.#handshake.cancel();
     flow.counts.unclear += (decoded?.unclear ?? 0) * weight;
-    this.#pending.abort(decoded?.aborted, 'gave-up', atUs, weight);
+    this.pending.abort(decoded?.aborted, 'gave-up', atUs, weight);
     if (decoded?.count === 0) return;
     if (!this.#startsMessage(decoded, isAfterPause)) {
       // The segment continues the current request. Latency is measured from the request's last byte.
-      if (!this.#isAfterResponse) this.#pending.extend(atUs);
+      if (!this.#isAfterResponse) this.pending.extend(atUs);
       return this.#heartbeats.extendMessage(payloadBytes);
     }
     const hasLostCount = this.#hasInexactCount && this.#isAfterResponse && decoded?.streams === undefined;
     if (this.#decoder === null || hasLostCount) {
-      this.#pending.clear();
+      this.pending.clear();
       this.#hasInexactCount = false;
     }
-    this.#pending.endResponses();
+    this.pending.endResponses();
     this.#isAfterResponse = false;
     const count = decoded?.count ?? 1;
     this.#callerMessages += 1;
@@ -306,10 +306,10 @@ export class Connection {
         entry.request.outcome = 'sent';
         entry.isOver = true;
       }
-    if (decoded?.streams !== undefined) this.#pending.addStreams(decoded, decoded.streams, logged, atUs, weight);
+    if (decoded?.streams !== undefined) this.pending.addStreams(decoded, decoded.streams, logged, atUs, weight);
     else if (expectedResponses > 0) {
       const outstanding = expectedResponses;
-      this.#pending.add({ decoded, sentUs: atUs, expectedResponses, outstanding, hasResponse: false, logged });
+      this.pending.add({ decoded, sentUs: atUs, expectedResponses, outstanding, hasResponse: false, logged });
     }
   }
 
@@ -317,10 +317,10 @@ export class Connection {
     const { flow } = this;
     const { bytes, payloadStart, payloadEnd, payloadBytes, atUs } = packet;
     const isAfterPause = this.#calleeStarts.next(atUs, payloadBytes);
-    if (this.#pending.isEmpty) return this.#onUnsolicitedData(packet, isAfterPause, weight);
+    if (this.pending.isEmpty) return this.#onUnsolicitedData(packet, isAfterPause, weight);
     this.#hasCalleeData = true;
     const response = this.#decoder?.response(bytes, payloadStart, payloadEnd, payloadBytes) ?? null;
-    if (this.#decoder !== null && response === null) return this.#pending.extendResponse(atUs);
+    if (this.#decoder !== null && response === null) return this.pending.extendResponse(atUs);
     // `isTentative` is defined only if the segment looks like a TLS session ticket. If it is true, the segment could
     // also be the response, so remember its time. If it is false, the segment is not the response.
     this.#tentativeResponseUs = response?.isTentative === true ? atUs : 0;
@@ -330,16 +330,16 @@ export class Connection {
     flow.hasResponded = true;
     if (response?.isExact === false) {
       this.#hasInexactCount = true;
-      this.#pending.lastGapUs = atUs;
+      this.pending.lastGapUs = atUs;
     }
     flow.counts.errors += (response?.errors ?? 0) * weight;
     flow.counts.unclear += (response?.unclear ?? 0) * weight;
     flow.addPushed(response?.messages?.length ?? 0, response?.messages, weight);
     flow.addFailures(response?.failed, weight);
-    if (response?.streams === undefined) this.#pending.settle(response, atUs, weight);
-    else this.#pending.settleStreams(response.streams, atUs, weight);
-    this.#pending.responses.endStreams(response, atUs, weight);
-    this.#pending.abort(response?.aborted, 'reset', atUs, weight);
+    if (response?.streams === undefined) this.pending.settle(response, atUs, weight);
+    else this.pending.settleStreams(response.streams, atUs, weight);
+    this.pending.responses.endStreams(response, atUs, weight);
+    this.pending.abort(response?.aborted, 'reset', atUs, weight);
     if (response?.isUpgrade !== true) return;
     this.#detector.reset();
     this.#switchDecoder();
@@ -350,7 +350,7 @@ export class Connection {
   /** Counts a tentative response as the real one. Called when the caller sends more or the connection ends. */
   #settleTentative(weight: number): void {
     if (this.#tentativeResponseUs === 0) return;
-    this.#pending.settle(null, this.#tentativeResponseUs, weight);
+    this.pending.settle(null, this.#tentativeResponseUs, weight);
     this.#tentativeResponseUs = 0;
     this.#isAfterResponse = true;
   }
@@ -364,14 +364,14 @@ export class Connection {
     flow.counts.errors += (pushed?.errors ?? 0) * weight;
     flow.addPushed(pushed?.messages?.length ?? 0, pushed?.messages, weight);
     flow.addFailures(pushed?.failed, weight);
-    this.#pending.responses.endStreams(pushed, atUs, weight);
+    this.pending.responses.endStreams(pushed, atUs, weight);
     const isMessage = isAfterPause && (this.#decoder === null || pushed?.mayBeMessage === true);
     // If the connection predates the capture, the first data seen may be the rest of an earlier response.
     const isRemainder = this.synSequence === -1 && !this.#hasCalleeData;
     this.#hasCalleeData = true;
     const isFirst = !this.#hasCallerData && !this.#hasUnsolicitedData;
     this.#hasUnsolicitedData = true;
-    if (!isMessage || isRemainder) this.#pending.extendResponse(atUs);
+    if (!isMessage || isRemainder) this.pending.extendResponse(atUs);
     else if (isFirst) this.#greeting = { weight, atUs };
     else {
       this.#countGreetingAsPush();
@@ -392,8 +392,8 @@ export class Connection {
 
   #switchDecoder(): void {
     // Discard pending undecoded messages, such as a PING, because they may never get a response.
-    if (this.#decoder === null) this.#pending.clear();
+    if (this.#decoder === null) this.pending.clear();
     this.#decoder = this.#detector.decoder;
-    this.#pending.expectsResponses = this.#decoder !== null;
+    this.pending.expectsResponses = this.#decoder !== null;
   }
 }

@@ -2,6 +2,7 @@
  * Runs a tap, a sidecar in one container's network namespace that reports the container's traffic and injects faults.
  */
 import { TAP_REPORT_INTERVAL_MS, type TapListener } from '../protocol/tap.ts';
+import { CaptureCorrections } from './capture-corrections.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
 import { serveCommands, send } from './panel-channel.ts';
@@ -15,10 +16,13 @@ const QUIET_INTERVAL_MS = 1_000;
 
 export function tapContainer(): void {
   const traffic = new Traffic();
-  const reader = new PacketReader('network', (packet, weight) => traffic.add(packet, weight));
+  const corrections = new CaptureCorrections(traffic);
+  const reader = new PacketReader('network', (packet, weight) => corrections.add(packet, weight));
   reader.onSample = () => traffic.changeSample();
   reader.wholePorts = () => traffic.wholePorts;
-  const injector = new PacketFaultInjector((held) => traffic.directionOf(held));
+  const injector = new PacketFaultInjector((held) => traffic.directionOf(held), corrections);
+  reader.beforeRead = () => injector.drain();
+  reader.afterRead = (atMs) => corrections.flush(atMs * 1_000);
   const hadNetwork = hasNetwork();
   let reportedAtMs = Date.now();
   let listeners: TapListener[] = [];

@@ -113,3 +113,17 @@ test('a fraction of the connections is refused, decided once per connection', ()
   expect(decide({ ...ALICE, peerPort: 2, text: 'request' }, 0, 0.4).action).toBe('pass');
   expect(faults.states[0]).toMatchObject({ connections: { of: 2, affected: 1 } });
 });
+
+test("a fault on one port leaves the callee's other ports alone", () => {
+  const { decide } = faulty([{ kind: 'refusal', share: 1 }], { port: 9000 });
+  expect(decide({ ...ALICE, localPort: 9000, flags: SYN }).action).toBe('refuse');
+  expect(decide({ ...ALICE, flags: SYN }).action).toBe('pass');
+  expect(decide({ ...ALICE, peerPort: 9000, flags: SYN }).action).toBe('pass');
+});
+
+test('an inverted fault affects all other peers, except loopback and DNS', () => {
+  const { decide } = faulty([{ kind: 'refusal', share: 1 }], { isInverted: true });
+  const spared = [ALICE, { ...BOB, peer: '127.0.0.5' }, { ...BOB, localPort: 53 }];
+  expect(spared.map((ends) => decide({ ...ends, flags: SYN }).action)).toEqual(['pass', 'pass', 'pass']);
+  expect(decide({ ...BOB, flags: SYN }).action).toBe('refuse');
+});

@@ -10,7 +10,8 @@
  */
 import { copiesOf, delayMsOf } from '../protocol/message-effects.ts';
 import type { TapDirection, TapFault, TapFaultState } from '../protocol/tap.ts';
-import { ACK, FIN, RST, TCP, type Packet } from './packet.ts';
+import { CallCutter } from './call-cutter.ts';
+import { ACK, FIN, LOOPBACK_NET, RST, TCP, type Packet } from './packet.ts';
 
 /** What happens to a queued packet. `refuse` sends a TCP reset to the sender. */
 export type PacketVerdict = 'pass' | 'drop' | 'refuse';
@@ -19,11 +20,19 @@ export type PacketVerdict = 'pass' | 'drop' | 'refuse';
  * - `delayMs`: the sum of `delays`, or more if needed to preserve packet order.
  * - `until`: the id of a hang fault, which holds the packet until the fault ends. Dropping the packet instead would
  *   roughly double the fault's duration, because TCP retransmits with exponential backoff.
+ * - `isCut`: the packet starts a response that is cut, so the caller needs a reset too.
  */
-export type PacketDecision = { action: PacketVerdict; delayMs: number; delays: readonly Delay[]; until?: string };
+export type PacketDecision = {
+  action: PacketVerdict;
+  delayMs: number;
+  delays: readonly Delay[];
+  until?: string;
+  isCut?: boolean;
+};
 type Delay = { fault: string; addedMs: number };
 
 const CONNECTIONS_MAX = 10_000;
+const DNS_PORT = 53;
 const PASS: PacketDecision = { action: 'pass', delayMs: 0, delays: [] };
 
 type ActiveFault = {
@@ -34,6 +43,7 @@ type ActiveFault = {
   delayMsSum: number;
   /** For hang and refusal faults: the effect chosen for each connection, or null if the connection is unaffected. */
   connections: Map<number, ConnectionFault | null>;
+  cutter: CallCutter | null;
 };
 type ConnectionFault = 'hang' | 'refusal';
 
@@ -43,6 +53,7 @@ export class Faults {
   #releaseAtMs = new Map<number, number>();
 
   apply(fault: TapFault): void {
+    const cut = fault.effects.find((effect) => effect.kind === 'cut');
     this.#active.set(fault.id, {
       fault,
       packets: 0,
@@ -50,6 +61,7 @@ export class Faults {
       dropped: 0,
       delayMsSum: 0,
       connections: new Map(),
+      cutter: cut === undefined ? null : new CallCutter(cut.share),
     });
   }
 
@@ -62,7 +74,7 @@ export class Faults {
   }
 
   get states(): TapFaultState[] {
-    return [...this.#active].map(([id, { packets, delayed, dropped, delayMsSum, connections }]) => ({
+    return [...this.#active].map(([id, { packets, delayed, dropped, delayMsSum, connections, cutter }]) => ({
       id,
       packets,
       dropped,
@@ -70,6 +82,7 @@ export class Faults {
       ...(connections.size > 0 && {
         connections: { of: connections.size, affected: [...connections.values()].filter(Boolean).length },
       }),
+      ...(cutter !== null && { calls: { ...cutter.counts } }),
     }));
   }
 
@@ -111,6 +124,8 @@ export class Faults {
           ? { action: 'drop', delayMs: 0, delays: [], until: id }
           : { action, delayMs: 0, delays: [] };
       }
+      const cutVerdict = active.cutter?.decide(packet, keyOf(packet), isOfCaller) ?? 'pass';
+      if (cutVerdict !== 'pass') return { action: 'refuse', delayMs: 0, delays: [], isCut: cutVerdict === 'cut' };
       const addedMs = packet.payloadBytes > 0 ? delayMsOf(effects, random) : 0;
       if (addedMs > 0) delays.push({ fault: id, addedMs });
     }
@@ -138,14 +153,21 @@ export class Faults {
 
 /** Whether any effect of the fault applies to this packet. */
 function covers(fault: TapFault, packet: Packet, isOfCaller: boolean): boolean {
-  const { direction, peers, openedBy, passesAcks, effects } = fault;
-  if (!peers.includes(packet.addressText(packet.peer))) return false;
+  const { direction, peers, isInverted = false, port, openedBy, passesAcks, effects } = fault;
+  if (peers.includes(packet.addressText(packet.peer)) === isInverted) return false;
+  const calleePort = packet.isOutgoing === isOfCaller ? packet.peerPort : packet.localPort;
+  if (port !== undefined && port !== calleePort) return false;
+  // Name lookups are not application traffic, and multicast stays in the project's network.
+  const isSpared = packet.peer >>> 24 === LOOPBACK_NET || packet.group !== -1 || (calleePort === DNS_PORT && !port);
+  if (isInverted && isSpared) return false;
   const isOfSender = packet.isOutgoing === (direction === 'out');
   const opener = isOfSender === isOfCaller ? 'sender' : 'receiver';
   const requiredOpener = openedBy ?? opener;
   if (opener !== requiredOpener) return false;
   const hasPayload = packet.payloadBytes > 0;
   return effects.some(({ kind }) => {
+    // A cut needs the requests to recognize their responses.
+    if (kind === 'cut') return true;
     // A hang holds back the receiver's replies.
     if (kind === 'hang') return !isOfSender;
     // Acknowledgements and handshakes are not delayed.

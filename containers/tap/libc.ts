@@ -20,6 +20,7 @@ const calls = {
   getsockopt: declare('int getsockopt(int fd, int level, int name, void* value, uint32* length)'),
   bind: declare('int bind(int fd, const void* address, uint32 length)'),
   send: declare('long send(int fd, const void* bytes, size_t length, int flags)'),
+  sendto: declare('long sendto(int fd, const void* bytes, size_t length, int flags, const void* to, uint32 size)'),
   recv: declare('long recv(int fd, void* bytes, size_t length, int flags)'),
 };
 const mmap = libc.func('void* mmap(void* at, size_t length, int access, int flags, int fd, long offset)');
@@ -69,6 +70,11 @@ export class RawSocket {
 
   send(bytes: Uint8Array): void {
     checked('send', calls.send(this.fd, bytes, bytes.length, 0));
+  }
+
+  /** Non-blocking. Returns whether the kernel took the packet. */
+  trySendTo(bytes: Uint8Array, address: Uint8Array): boolean {
+    return calls.sendto(this.fd, bytes, bytes.length, MSG_DONTWAIT, address, address.length) >= 0;
   }
 
   /** Non-blocking. Returns the number of bytes received, or 0 if none are available. */

@@ -1,27 +1,42 @@
 /** Injects network faults. The kernel queues matching packets, and this module delays, drops or releases them. */
 import type { TapDirection, TapFault, TapFaultState, TapRuleCounts } from '../protocol/tap.ts';
+import type { CaptureCorrections, QueuedPacket } from './capture-corrections.ts';
 import { Faults, type PacketDecision } from './faults-core.ts';
+import { RawSocket } from './libc.ts';
 import { PacketQueue, type HeldPacket } from './packet-queue.ts';
 import { Packet } from './packet.ts';
 import { rulesOf } from './queue-rules.ts';
+import { resetInPlaceOf } from './tcp-reset.ts';
 
 /** Maximum number of packets that one hang fault holds back; further packets are dropped. */
 const HUNG_MAX = 2_000;
+const SOCK_RAW = 3;
+/** A raw socket of this protocol sends whole IP packets, and receives nothing. */
+const IPPROTO_RAW = 255;
 
 export class PacketFaultInjector {
   readonly #directionOf: (packet: Packet) => TapDirection;
+  readonly #corrections: CaptureCorrections;
   readonly #faults = new Faults();
   readonly #packet = new Packet();
   /** Delayed packets by id, oldest first. */
   readonly #delayed = new Map<number, { timer: NodeJS.Timeout; delays: PacketDecision['delays'] }>();
-  /** Ids of the packets held back until a hang fault ends, by fault id. */
-  readonly #hung = new Map<string, number[]>();
+  /** The packets held back until a hang fault ends, by fault id. `incoming` is a copy, for the capture. */
+  readonly #hung = new Map<string, { id: number; incoming: QueuedPacket | null }[]>();
+  /** Sockets for sending resets, by address family. */
+  readonly #rawSockets = new Map<number, RawSocket>();
   readonly #expiries = new Map<string, NodeJS.Timeout>();
   /** The kernel's packet queue. Created on first use, because a tap that only observes does not need it. */
   #queue: PacketQueue | null = null;
 
-  constructor(directionOf: (packet: Packet) => TapDirection) {
+  constructor(directionOf: (packet: Packet) => TapDirection, corrections: CaptureCorrections) {
     this.#directionOf = directionOf;
+    this.#corrections = corrections;
+  }
+
+  /** Decides on the waiting packets. Call it before reading the capture, which may need corrections for them. */
+  drain(): void {
+    if (this.#expiries.size > 0) this.#queue?.read();
   }
 
   /** Checks that faults can be injected. Throws if the kernel cannot queue packets. */
@@ -51,7 +66,10 @@ export class PacketFaultInjector {
     clearTimeout(this.#expiries.get(id));
     this.#expiries.delete(id);
     this.#faults.heal(id);
-    for (const packet of this.#hung.get(id) ?? []) this.#queue?.setVerdict(packet, 'pass');
+    for (const { id: packet, incoming } of this.#hung.get(id) ?? []) {
+      if (incoming !== null) this.#corrections.insert({ ...incoming, atUs: wallClockUs() });
+      this.#queue?.setVerdict(packet, 'pass');
+    }
     this.#hung.delete(id);
     const active = new Set(this.#faults.list.map((fault) => fault.id));
     // Release delayed packets early if all the faults that delayed them have ended.
@@ -83,7 +101,12 @@ export class PacketFaultInjector {
 
   #setRules(): void {
     const faults = this.#faults.list;
-    const refuses = faults.some(({ effects }) => effects.some(({ kind }) => kind === 'refusal'));
+    const has = ({ effects }: TapFault, ...kinds: string[]) => effects.some(({ kind }) => kinds.includes(kind));
+    // A cut decodes payloads. A hang or refusal at the caller passes them to the capture.
+    const needsPayloads = (fault: TapFault) =>
+      has(fault, 'cut') || (fault.direction === 'out' && has(fault, 'hang', 'refusal'));
+    const refuses = faults.some((fault) => has(fault, 'refusal', 'cut'));
+    this.#queue?.copyPayloads(faults.some(needsPayloads));
     this.#queue?.setRules(faults.flatMap(rulesOf), refuses);
   }
 
@@ -91,10 +114,16 @@ export class PacketFaultInjector {
     const packet = this.#packet;
     if (!packet.read(bytes, start, end, isOutgoing, false)) return this.#queue?.setVerdict(id, 'pass');
     const nowMs = performance.now();
-    const decision = this.#faults.decide(packet, this.#directionOf(packet), nowMs, Math.random);
-    const { action, delayMs, delays, until } = decision;
-    // `until` is the id of the hang fault that holds this packet back.
-    if (until !== undefined) return this.#hold(id, until);
+    const direction = this.#directionOf(packet);
+    const { action, delayMs, delays, until, isCut } = this.#faults.decide(packet, direction, nowMs, Math.random);
+    if (until !== undefined || action === 'refuse') {
+      const queued = { bytes: bytes.slice(start, end), isOutgoing, atUs: wallClockUs() };
+      this.#correctCapture(queued, direction, isCut === true);
+      // `until` is the id of the hang fault that holds this packet back.
+      if (until !== undefined) return this.#hold(id, until, isOutgoing ? null : queued);
+      // The verdict resets only the packet's sender.
+      if (isCut === true) this.#resetReceiver(queued.bytes);
+    }
     if (delayMs <= 0) return this.#queue?.setVerdict(id, action);
     const timer = setTimeout(() => {
       this.#release(id);
@@ -103,15 +132,44 @@ export class PacketFaultInjector {
     this.#delayed.set(id, { timer, delays });
   }
 
+  /** Makes the capture match what the observed program experiences when the current packet is held or refused. */
+  #correctCapture(queued: QueuedPacket, direction: TapDirection, isCut: boolean): void {
+    const corrections = this.#corrections;
+    if (direction === 'out' && queued.isOutgoing) corrections.insert(queued, 'refused');
+    else if (direction === 'out') corrections.replace(this.#packet, isCut ? 'reset' : 'nothing', queued.atUs);
+    else if (isCut) {
+      corrections.insert(queued, 'cut');
+      // The reset that the tap sends has the response's sequence number.
+      corrections.replace(this.#packet, 'nothing', queued.atUs);
+    }
+  }
+
+  #resetReceiver(original: Uint8Array): void {
+    const { family, bytes, address } = resetInPlaceOf(original);
+    const socket = this.#rawSockets.get(family) ?? new RawSocket(family, SOCK_RAW, IPPROTO_RAW);
+    this.#rawSockets.set(family, socket);
+    // If the reset is lost, the receiver gets one for its next packet.
+    socket.trySendTo(bytes, address);
+  }
+
   #release(packet: number): void {
     this.#delayed.delete(packet);
     this.#queue?.setVerdict(packet, 'pass');
   }
 
-  #hold(packet: number, fault: string): void {
+  #hold(packet: number, fault: string, incoming: QueuedPacket | null): void {
     const held = this.#hung.get(fault) ?? [];
     if (held.length >= HUNG_MAX) return this.#queue?.setVerdict(packet, 'drop');
-    held.push(packet);
+    held.push({ id: packet, incoming });
     this.#hung.set(fault, held);
   }
+}
+
+let clockOriginMs = performance.timeOrigin;
+
+/** The capture's clock. `Date.now()` has only whole milliseconds, so it just keeps the monotonic clock in step. */
+function wallClockUs(): number {
+  const [beforeMs, elapsedMs, afterMs] = [Date.now(), performance.now(), Date.now()];
+  clockOriginMs = Math.min(Math.max(clockOriginMs, beforeMs - elapsedMs), afterMs + 1 - elapsedMs);
+  return (clockOriginMs + elapsedMs) * 1_000;
 }

@@ -44,8 +44,8 @@ const ACCEPT = 1;
 /** First queue number to try. 7411 is skipped because earlier releases of the tap always bind it. */
 const FIRST_QUEUE = 7_412;
 const QUEUES = 64;
-/** Bytes of each packet copied to the tap: enough for the headers. The rest stays in the kernel. */
-const COPY_BYTES = 128;
+/** Bytes of each packet copied to the tap: the headers, or a jumbo frame. The rest stays in the kernel. */
+const COPY_BYTES = { headers: 128, payload: 16_000 } as const;
 const HELD_MAX = 20_000;
 const ERRNO = { EPERM: 1, ENOENT: 2, EBUSY: 16, EINVAL: 22, EOPNOTSUPP: 95 } as const;
 
@@ -90,6 +90,12 @@ export class PacketQueue {
     }
   }
 
+  /** Sets whether the tap also gets the payload of queued packets, which makes each packet more expensive. */
+  copyPayloads(isOn: boolean): void {
+    // No acknowledgement is requested, because it would arrive among the queued packets.
+    if (this.#queue !== 0) this.#queueSocket.send(message(this.#queue, MESSAGE.configure, 0, [copying(isOn)]));
+  }
+
   /** Reads the rules of all taps in this network namespace back from the kernel. */
   countRules(): TapRuleCounts {
     this.#rulesSocket.send(listRules());
@@ -122,14 +128,14 @@ export class PacketQueue {
       const error = configure(
         queue,
         attribute(CONFIGURE.command, Uint8Array.of(BIND, 0, 0, 0)),
-        attribute(CONFIGURE.copy, Buffer.concat([u32Bytes(COPY_BYTES), Uint8Array.of(COPY_PACKET)])),
+        copying(false),
         u32(CONFIGURE.length, HELD_MAX),
       );
       // Another socket has bound this queue number, so try the next one.
       if (error === ERRNO.EPERM || error === ERRNO.EBUSY) continue;
       if (error !== 0) throw kernelError(error);
       this.#queue = queue;
-      return this.#queueSocket.onReadable(() => this.#read());
+      return this.#queueSocket.onReadable(() => this.read());
     }
     throw new Error(`all ${QUEUES} packet queues are in use, or the tap lacks the NET_ADMIN capability`);
   }
@@ -147,7 +153,8 @@ export class PacketQueue {
     return Buffer.concat(parts);
   }
 
-  #read(): void {
+  /** Handles all packets that are waiting in the queue. */
+  read(): void {
     const bytes = this.#buffer;
     for (let length = this.#queueSocket.receive(bytes); length > 0; length = this.#queueSocket.receive(bytes)) {
       const found = attributesIn(bytes, length);
@@ -162,6 +169,11 @@ export class PacketQueue {
 
 const message = (queue: number, type: number, flags: number, attributes: readonly Uint8Array[]): Uint8Array =>
   encode({ type: [QUEUE_SUBSYSTEM, type], flags, family: 0, resource: queue, attributes });
+
+function copying(hasPayload: boolean): Uint8Array {
+  const bytes = COPY_BYTES[hasPayload ? 'payload' : 'headers'];
+  return attribute(CONFIGURE.copy, Buffer.concat([u32Bytes(bytes), Uint8Array.of(COPY_PACKET)]));
+}
 
 function kernelError(error: number): Error {
   if (error !== ERRNO.ENOENT && error !== ERRNO.EOPNOTSUPP && error !== ERRNO.EINVAL)

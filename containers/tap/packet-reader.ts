@@ -14,6 +14,9 @@ export class PacketReader {
   sample: SamplingState = EVERYTHING;
   /** Called when capture resumes after a sampling gap. */
   onSample: () => void = () => undefined;
+  /** Called before and after each read of the ring buffer. */
+  beforeRead: () => void = () => undefined;
+  afterRead: (startedAtMs: number) => void = () => undefined;
   /** Server ports whose packets must be captured in full. */
   wholePorts: () => readonly number[] = () => [];
   readonly #ring: PacketRing;
@@ -44,7 +47,10 @@ export class PacketReader {
     };
     let reads = 0;
     const read = (): void => {
+      const startedAtMs = Date.now();
+      this.beforeRead();
       this.#packets += this.#ring.read(packet, visit);
+      this.afterRead(startedAtMs);
       this.#updateSnapLength(this.wholePorts());
       reads += 1;
       if (reads % readsPerWindow === 0) this.#advanceWindow();

@@ -6,10 +6,15 @@ export const FIN = 1;
 export const SYN = 2;
 export const RST = 4;
 export const ACK = 16;
+/** First octet of loopback addresses. */
+export const LOOPBACK_NET = 127;
 
 /** IPv6 addresses are interned as numbers above the IPv4 range, up to this many. */
 const ADDRESSES6_MAX = 4_096;
 const FIRST_ADDRESS6 = 2 ** 32;
+/** Shared by all packets, so that a captured and a queued packet of one peer have the same number. */
+const addresses6 = new Map<string, number>();
+const texts6: string[] = [];
 
 export class Packet {
   /** Buffer that holds the captured packet. Only the range from `payloadStart` to `payloadEnd` is its payload. */
@@ -30,8 +35,6 @@ export class Packet {
   payloadBytes = 0;
   payloadStart = 0;
   payloadEnd = 0;
-  #addresses6 = new Map<string, number>();
-  #texts6: string[] = [];
 
   /**
    * Parses the packet at `start`, captured up to `end`.
@@ -73,7 +76,7 @@ export class Packet {
   }
 
   addressText(address: number): string {
-    if (address >= FIRST_ADDRESS6) return this.#texts6[address - FIRST_ADDRESS6] ?? '::';
+    if (address >= FIRST_ADDRESS6) return texts6[address - FIRST_ADDRESS6] ?? '::';
     return `${address >>> 24}.${(address >>> 16) & 255}.${(address >>> 8) & 255}.${address & 255}`;
   }
 
@@ -103,12 +106,12 @@ export class Packet {
     for (let group = 0; group < 8; group += 1) {
       text += `${group === 0 ? '' : ':'}${u16(this.bytes, start + group * 2).toString(16)}`;
     }
-    const existing = this.#addresses6.get(text);
+    const existing = addresses6.get(text);
     if (existing !== undefined) return existing;
-    if (this.#texts6.length >= ADDRESSES6_MAX) return FIRST_ADDRESS6;
-    const address = FIRST_ADDRESS6 + this.#texts6.length;
-    this.#addresses6.set(text, address);
-    this.#texts6.push(text);
+    if (texts6.length >= ADDRESSES6_MAX) return FIRST_ADDRESS6;
+    const address = FIRST_ADDRESS6 + texts6.length;
+    addresses6.set(text, address);
+    texts6.push(text);
     return address;
   }
 }

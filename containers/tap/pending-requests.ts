@@ -52,6 +52,8 @@ export class PendingRequests {
   #pending: PendingRequest[] = [];
   /** Logged requests whose responses have started and may still receive more bytes. */
   #responded: LoggedRequest[] = [];
+  /** Logged requests of a multiplexed protocol whose responses started in the latest segment. */
+  #respondedStreams: LoggedRequest[] = [];
 
   constructor(flow: FlowCounts, log: RequestLog) {
     this.#flow = flow;
@@ -162,6 +164,12 @@ export class PendingRequests {
     this.#responded = [];
   }
 
+  /** Marks the latest segment's responses as cut by a fault. They keep their outcome, although their ends are lost. */
+  cutResponses(): void {
+    for (const { request } of [...this.#responded, ...this.#respondedStreams]) request.isCut = true;
+    this.responses.clear();
+  }
+
   /**
    * Matches a segment's in-order responses to the oldest pending requests. A null `response` means that the segment was
    * not decoded; it counts as one successful response.
@@ -254,6 +262,7 @@ export class PendingRequests {
 
   /** Matches responses to pending requests by id. */
   settleStreams(streams: Required<DecodedResponses>['streams'], atUs: number, weight: number): void {
+    this.#respondedStreams = [];
     for (const { stream, isError, isOpen = false, status = null } of streams) {
       const index = this.#pending.findIndex((entry) => entry.stream === stream);
       const [head] = index === -1 ? [] : this.#pending.splice(index, 1);
@@ -266,6 +275,7 @@ export class PendingRequests {
       if (logged !== undefined) {
         logResponse(logged, { isError, status }, atUs);
         logged.isOver = !isOpen;
+        this.#respondedStreams.push(logged);
       }
       const response = { command: head.command ?? null, isError, logged };
       if (isOpen) this.responses.addStream(stream, response);

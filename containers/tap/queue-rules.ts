@@ -37,6 +37,7 @@ const OWNED = 2;
 const HOOK = { input: 1, output: 3 } as const;
 const NETWORK_HEADER = 1;
 const EQUAL = 0;
+const NOT_EQUAL = 1;
 const REGISTER = 1;
 const TABLE_PREFIX = 'orrery-tap';
 /** Queue flag that lets packets pass when no process reads the queue, so that a killed tap blocks no traffic. */
@@ -56,8 +57,16 @@ const FAMILIES = {
 export type IpVersion = keyof typeof FAMILIES;
 type Hook = keyof typeof HOOK;
 
-/** A rule that queues the packets from (`input`) or to (`output`) one peer address. */
-export type QueueRule = { hook: Hook; peer: string };
+/**
+ * A rule that queues the packets from (`input`) or to (`output`) one peer address. With `andExcept`, it queues those of
+ * all other addresses of the same IP version instead.
+ */
+export type QueueRule = { hook: Hook; peer: string; andExcept?: readonly string[] };
+
+/** Loopback addresses, each with those that are spared along with it: here, Docker's DNS server. */
+const LOOPBACKS = { '127.0.0.1': ['127.0.0.11'], '0:0:0:0:0:0:0:1': [] } as const;
+/** A rule holds at most 128 expressions. Packets of further exceptions reach the tap, which lets them pass. */
+const EXCEPTIONS_MAX = 100;
 
 /** Describes a tap's nf_tables table: its queue number, and the kernel features that its rules use. */
 export type RuleTable = {
@@ -74,11 +83,22 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
  * Returns the rules that send a fault's packets to the tap's queue. The rules match by address only, and the tap then
  * decides on each packet. A hang holds back responses, so its rules match the reverse of the fault's `direction`.
  */
-export function rulesOf({ direction, peers, effects }: TapFault): QueueRule[] {
+export function rulesOf({ direction, peers, isInverted, effects }: TapFault): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
-  return [...hooks].flatMap((hook) => peers.map((peer) => ({ hook, peer })));
+  if (effects.some(({ kind }) => kind === 'cut')) hooks.add(returned);
+  const matches = isInverted === true ? allExcept(peers) : peers.map((peer) => ({ peer }));
+  return [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
 }
+
+/** One match for each IP version that the project uses. */
+const allExcept = (peers: readonly string[]): Omit<QueueRule, 'hook'>[] =>
+  Object.entries(LOOPBACKS).flatMap(([loopback, spared]) => {
+    const ofVersion = peers.filter((peer) => peer.includes(':') === loopback.includes(':'));
+    return ofVersion.length === 0
+      ? []
+      : { peer: loopback, andExcept: [...spared, ...ofVersion].slice(0, EXCEPTIONS_MAX) };
+  });
 
 /**
  * Tries the table variants until the kernel accepts one, and leaves an empty IPv4 table of that variant in place.
@@ -132,8 +152,7 @@ export function ruleBatch(
     ]);
   const rule = (name: string, expressions: Uint8Array[]) =>
     command(version, MESSAGE.newRule, NLM_F_CREATE | NLM_F_APPEND, [inTable, text(2, name), nested(4, expressions)]);
-  const queueing = ({ hook, peer }: QueueRule) =>
-    rule(hook, [...addressIs(FAMILIES[version][hook === 'input' ? 'source' : 'destination'], peer), enqueue(table)]);
+  const queueing = (match: QueueRule) => rule(match.hook, [...addressMatch(version, match), enqueue(table)]);
   const refusing = (hook: Hook) => {
     const name = `${hook}-refuse`;
     return [chain(name, hook, REFUSING_PRIORITY), rule(name, [...markIs(REFUSED_MARK), reset()])];
@@ -181,11 +200,19 @@ function markIs(mark: number): Uint8Array[] {
 
 const reset = (): Uint8Array => expression('reject', [u32(1, TCP_RESET), attribute(2, Uint8Array.of(0))]);
 
-function addressIs(offset: number, address: string): Uint8Array[] {
-  const bytes = addressBytes(address);
+function addressMatch(version: IpVersion, { hook, peer, andExcept }: QueueRule): Uint8Array[] {
+  const offset = FAMILIES[version][hook === 'input' ? 'source' : 'destination'];
+  const comparison = andExcept === undefined ? EQUAL : NOT_EQUAL;
   return [
-    expression('payload', [u32(1, REGISTER), u32(2, NETWORK_HEADER), u32(3, offset), u32(4, bytes.length)]),
-    expression('cmp', [u32(1, REGISTER), u32(2, EQUAL), nested(3, [attribute(1, bytes)])]),
+    expression('payload', [
+      u32(1, REGISTER),
+      u32(2, NETWORK_HEADER),
+      u32(3, offset),
+      u32(4, addressBytes(peer).length),
+    ]),
+    ...[peer, ...(andExcept ?? [])].map((address) =>
+      expression('cmp', [u32(1, REGISTER), u32(2, comparison), nested(3, [attribute(1, addressBytes(address))])]),
+    ),
   ];
 }
 

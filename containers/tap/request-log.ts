@@ -33,6 +33,7 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   endedUs: number | null;
   outcome: TapOutcome;
   status: number | null;
+  isCut?: true;
 };
 
 export type LoggedRequest = {
@@ -105,11 +106,12 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
     if (statement !== null) group.statement = statement;
+    if (request.isCut) group.isCut = true;
     groups.set(key, group);
   }
   const times = [offsetUs(request.sentUs) ?? 0, offsetUs(request.responseStartUs), offsetUs(request.endedUs)] as const;

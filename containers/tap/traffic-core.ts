@@ -7,7 +7,7 @@ import { Connection } from './connection.ts';
 import { FlowCounts, type FlowName } from './flow-counts.ts';
 import { protocolOf } from './decoders/protocols.ts';
 import { Lookups } from './lookups.ts';
-import { ACK, FIN, RST, SYN, TCP, UDP, type Packet } from './packet.ts';
+import { ACK, FIN, LOOPBACK_NET, RST, SYN, TCP, UDP, type Packet } from './packet.ts';
 import { Relaying } from './relaying.ts';
 import { RequestLog } from './request-log.ts';
 import { isServerPort, type SocketTable } from './socket-table.ts';
@@ -25,8 +25,6 @@ const HALF_CLOSED_US_MAX = 1_000_000;
 const UDP_IDLE_US = 300_000_000;
 /** Idle timeout for TCP. Longer, because connections close explicitly and their decoder state is still needed. */
 const TCP_IDLE_US = 3_600_000_000;
-/** First octet of loopback addresses. */
-const LOOPBACK_NET = 127;
 
 export class Traffic {
   readonly lookups = new Lookups();
@@ -101,6 +99,14 @@ export class Traffic {
     if (packet.payloadBytes > 0) connection.add(packet, weight);
     if (transport === TCP && (flags & (SYN | FIN | RST)) !== 0)
       this.#trackTcpState(connection, packet, port, peerKey, weight);
+  }
+
+  /** Records that a fault dropped the response in `packet`, which was just added. */
+  noteCut(packet: Packet): void {
+    this.#connections
+      .get(portKey(packet))
+      ?.get(packet.peer * 65_536 + packet.peerPort)
+      ?.pending.cutResponses();
   }
 
   /** Returns and resets the counts of the busiest `TAP_FLOWS_MAX` flows. */

@@ -11,7 +11,7 @@ import { OUTSIDE, type AddressBook } from './traffic.ts';
  */
 export type ObservedRequest = Pick<
   TapRequests,
-  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement'
+  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut'
 > & {
   from: string;
   to: string;
@@ -53,7 +53,7 @@ export function requestsIn(
   { requests = [] }: TapReport,
   { nodeAt, isFormer }: AddressResolver,
 ): ObservedRequest[] {
-  return requests.flatMap(({ direction, peer, each, port, protocol, command, outcome, status, statement }) => {
+  return requests.flatMap(({ direction, peer, each, port, protocol, command, outcome, ...optional }) => {
     const other = nodeAt(peer) ?? OUTSIDE;
     const [from, to, seenBy] = direction === 'in' ? [other, node, 'callee' as const] : [node, other, 'caller' as const];
     const astray = direction === 'out' && isFormer(peer) ? ({ isAstray: true } as const) : {};
@@ -65,8 +65,7 @@ export function requestsIn(
       protocol,
       command,
       outcome,
-      ...(status !== undefined && { status }),
-      ...(statement !== undefined && { statement }),
+      ...optional,
       callerPort,
       trace,
       ...(isW3cTrace && { isW3cTrace }),

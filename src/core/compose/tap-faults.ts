@@ -8,12 +8,14 @@ import type { TapFault, TapFaultState } from '#protocol/tap.ts';
 import { confirmsDelay } from '../faults/evaluate-edges.ts';
 import { edgeName, edgesOf, effectsOf, type MessageFault, type NodeWithRole } from '../faults/fault-rules.ts';
 import type { Measure } from '../faults/fault.ts';
+import { OUTSIDE } from './traffic.ts';
 
 /** One direction of traffic between two nodes: `from` sends and `to` receives. */
 export type Direction = { from: string; to: string };
 /** One rule of a fault, applied by the tap at `node`. */
 export type TapRule = Direction & { node: string; fault: TapFault };
 
+/** `addressesOf(OUTSIDE)` must return all addresses that are not outside. */
 export type TappedNodes = { addressesOf(node: string): readonly string[]; isTapped(node: string): boolean };
 
 /**
@@ -37,10 +39,11 @@ export function tapRulesOf(
   const untapped: Direction[] = [];
   const edges = edgesOf(spec, nodes);
   const isDelayed = delayedDirections(spec, edges);
+  const port = spec.kind === 'link' && spec.port !== undefined && { port: spec.port };
   for (const { from, to } of edges) {
     const canApply = {
-      to: isTapped(to) && addressesOf(from).length > 0,
-      from: isTapped(from) && addressesOf(to).length > 0,
+      to: to !== OUTSIDE && isTapped(to) && addressesOf(from).length > 0,
+      from: from !== OUTSIDE && isTapped(from) && addressesOf(to).length > 0,
     };
     if (!canApply.to && !canApply.from) untapped.push({ from, to });
     else
@@ -48,7 +51,8 @@ export function tapRulesOf(
         const isAtReceiver = at === 'to' ? canApply.to : !canApply.from;
         const [node, peer, direction] = isAtReceiver ? ([to, from, 'in'] as const) : ([from, to, 'out'] as const);
         const partId = `${id}/${edgeName({ from, to })}/${name}`;
-        allRules.push({ node, from, to, fault: { id: partId, direction, peers: addressesOf(peer), ...scope, forMs } });
+        const peers = { peers: addressesOf(peer), ...(peer === OUTSIDE && { isInverted: true }), ...port };
+        allRules.push({ node, from, to, fault: { id: partId, direction, ...peers, ...scope, forMs } });
       }
   }
   return { rules: allRules, untapped };
@@ -75,6 +79,7 @@ function delayedDirections(spec: MessageFault, edges: readonly Direction[]): (ed
  * | loss          | connections that `web` opened   | db  | `db` is their server, which measures requests   |
  * | response-loss | connections that `db` opened    | web | `web` is their server                           |
  * | connections   | connections that `web` opened   | db  | only a server can hang or refuse                |
+ * | calls         | connections that `web` opened   | db  | `db` logs what became of a call that is cut     |
  * | delay         | all packets, or only requests   | db  | a delay at `web` would fill its send queue      |
  */
 function componentsOf(spec: MessageFault, isDelayed: boolean): FaultComponent[] {
@@ -90,6 +95,7 @@ function componentsOf(spec: MessageFault, isDelayed: boolean): FaultComponent[] 
     { name: 'loss', at: 'to', ...loss, ...(spec.kind === 'link' && bySender) },
     { name: 'response-loss', at: 'from', ...loss, openedBy: 'receiver' },
     { name: 'connections', at: 'to', effects: ofKinds('hang', 'refusal'), ...bySender },
+    { name: 'calls', at: 'to', effects: ofKinds('cut'), ...bySender },
     { name: 'delay', at: 'to', effects: isDelayed ? ofKinds('delay') : [], ...(isRequestsOnly && bySender) },
   ];
   return parts.filter((part) => part.effects.length > 0);
@@ -116,11 +122,11 @@ export function evaluateTapRules(
       const states = rulesWithEffect.flatMap((rule) => stateOf(rule) ?? []);
       const sum = (count: (state: TapFaultState) => number) => states.reduce((total, state) => total + count(state), 0);
       if (effect.kind === 'delay') return [evaluateDelay(subject, effect, states[0])];
-      // Loss is counted in packets, and the remaining effects in connections.
+      // Loss is counted in packets, a cut in calls, and the remaining effects in connections.
       if (effect.kind !== 'loss') {
-        const affected = sum(({ connections }) => connections?.affected ?? 0);
-        const connectionCount = sum(({ connections }) => connections?.of ?? 0);
-        return [evaluateRatio(subject, effect, affected, connectionCount)];
+        const affected = sum(({ calls, connections }) => (calls ?? connections)?.affected ?? 0);
+        const total = sum(({ calls, connections }) => (calls ?? connections)?.of ?? 0);
+        return [evaluateRatio(subject, effect, affected, total)];
       }
       const packets = sum((state) => state.packets);
       const dropped = sum((state) => state.dropped);

@@ -38,6 +38,10 @@ export function validateFault(
   const byNode = new Map(targets.map((target) => [target.node, target]));
   for (const node of nodesOf(spec)) {
     const target = byNode.get(node);
+    if (target === undefined && node.includes(':')) {
+      const reason = `${node}: only a link fault takes a port, as one number for all its nodes`;
+      return { code: 'bad-fault', details: { reason } };
+    }
     if (target === undefined) return { code: 'unknown-node', details: { node } };
     if (!target.isUp) return { code: 'node-busy', details: { reason: `${node} is not running` } };
   }

@@ -6,6 +6,7 @@
  */
 import type { FaultRequest } from '#protocol/faults.ts';
 import { effectsOfLink, type MessageEffect } from '#protocol/message-effects.ts';
+import { OUTSIDE } from '../compose/traffic.ts';
 import type { NodeRole } from '../state/node-role.ts';
 import type { LinkSpec } from './kinds/link.ts';
 import type { PartitionSpec } from './kinds/partition.ts';
@@ -30,6 +31,7 @@ export function areConnected(a: NodeRole, b: NodeRole): boolean {
 /** The directed edges that a fault acts on, whether or not they carry traffic. */
 export function edgesOf(spec: MessageFault, nodes: readonly NodeWithRole[]): FaultEdge[] {
   const roles = new Map(nodes.map(({ node, role }) => [node, role]));
+  if (spec.kind === 'link' && nodes.some(({ role }) => role === 'service')) roles.set(OUTSIDE, 'service');
   const isTwoWay = spec.kind === 'partition' ? !spec.oneWay : spec.bothWays;
   const edges = new Map<string, FaultEdge>();
   for (const [a, b] of pairsOf(spec, nodes)) {

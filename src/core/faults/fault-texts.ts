@@ -17,6 +17,7 @@ const SHARE_TEXTS: Record<ShareKind, Text> = {
   duplication: ['{share} delivered twice', '{share} livrés deux fois', '{share} entregados dos veces'],
   hang: ['{share} of connections hang', '{share} des connexions sans réponse', '{share} de conexiones sin respuesta'],
   refusal: ['{share} of connections refused', '{share} des connexions refusées', '{share} de conexiones rechazadas'],
+  cut: ['{share} of responses cut', '{share} des réponses coupées', '{share} de respuestas cortadas'],
 };
 
 /** Describes an effect briefly enough to label an edge in the graph, such as `+200 ms` or `10 % lost`. */

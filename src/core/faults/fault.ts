@@ -21,6 +21,7 @@ export type { FaultSpec };
  * - `passed`: messages that crossed an edge, out of `of` or within `overMs`; `dropped`: those the fault dropped
  * - `sync-ms`: median time until a write is on disk
  * - `refused-writes`: fraction of test writes that a full disk rejected
+ * - `left-out`: requests so far on a connection with the outside, which a fault on `all` does not affect
  * - `rules`: active rules on a node; `other-rules`: those of another Orrery process
  */
 export type Quantity =
@@ -36,10 +37,11 @@ export type Quantity =
   | 'dropped'
   | 'sync-ms'
   | 'refused-writes'
+  | 'left-out'
   | 'rules'
   | 'other-rules';
 export type Measure = {
-  /** A node, or an edge as `from→to`. */
+  /** A node, or an edge as `from→to`; for `left-out`, with the callee's port: `web→(outside):443`. */
   subject: string;
   quantity: Quantity;
   /** The value that the fault should produce; null if no particular value is expected. */

@@ -28,7 +28,7 @@ function describePhase({ phase, measures, sample }: Measured): string[] {
 }
 
 type MeasureLabel = [name: string, unit: string];
-const MEASURE_LABELS: Record<Exclude<Measure['quantity'], ShareKind>, MeasureLabel> = {
+const MEASURE_LABELS: Record<Exclude<Measure['quantity'], ShareKind | 'left-out'>, MeasureLabel> = {
   'down-ms': ['was down after', ' ms'],
   'up-ms': ['was ready again after', ' ms'],
   exit: ['exit code', ''],
@@ -47,6 +47,7 @@ const MEASURE_LABELS: Record<Exclude<Measure['quantity'], ShareKind>, MeasureLab
 /** Formats one measurement of a fault, for example `web→api added delay: expected 200 ms, measured 203.1 ms`. */
 export function describeMeasure(measure: Measure): string {
   const { subject, quantity, asked: expected, found: actual, ok, of: sampleSize } = measure;
+  if (quantity === 'left-out') return `${subject} is not affected: all means the project's nodes, so name outside`;
   const [label, unit] = isShareKind(quantity)
     ? [`messages ${SHARE_EFFECTS[quantity].outcome}`, '%']
     : MEASURE_LABELS[quantity];

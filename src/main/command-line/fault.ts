@@ -3,6 +3,7 @@ import { type Command, Option } from 'commander';
 import type { FaultCommand, FaultKind } from '#core/faults/fault-kind.ts';
 import { FAULT_KINDS } from '#core/faults/fault-kinds.ts';
 import { isVerified, type FaultSpec } from '#core/faults/fault.ts';
+import { resolveOutside, withLeftOut } from '#core/faults/link-ends.ts';
 import { parseNames } from '#core/input/parse-values.ts';
 import { resolveFault } from '#core/replication/role-targets.ts';
 import type { ExitCode } from './exit.ts';
@@ -17,6 +18,7 @@ Each fault is measured before and after. It expires after --for (at most 1h); or
 Separate several nodes with commas: orrery fault partition worker-1,worker-2 master --for 30s
 In a Compose project, leader, follower and followers name the members of a replicated store by their current role, and
 rest names all other running containers: orrery fault partition leader rest
+outside names the host and third parties, which all leaves out: orrery fault hang web outside:443 --share 100%
 Exit codes: 0 injected (marked "Not verified" if no effect could be measured), 1 failed (and rolled back), 2 bad usage.`;
 const HEAL_HELP = `
 Exit codes: 0 healed (and verified, unless other faults are active), 1 not healed or not verified, 2 bad usage.`;
@@ -101,10 +103,11 @@ function addFaultOptions(command: Command, declared: NonNullable<FaultCommand['o
 }
 
 async function injectFault({ home, stdout }: CommandPorts, requested: FaultSpec, { json }: JsonOption): Promise<void> {
-  const spec = resolveFault(await callPanel(home, 'cluster.picture', undefined), requested);
+  const snapshot = await callPanel(home, 'cluster.picture', undefined);
+  const spec = resolveOutside(resolveFault(snapshot, requested), snapshot.nodes);
   const injected = await callPanel(home, 'faults.inject', spec);
   const verified = isVerified(injected.measured.find(({ phase }) => phase === 'during')?.measures ?? []);
-  const result = { ...injected, spec, verified };
+  const result = { ...injected, spec: withLeftOut(spec, injected.measured[0]?.measures ?? []), verified };
   stdout(`${json ? JSON.stringify(result) : describeInjectedFault(result).join('\n')}\n`);
 }
 

@@ -6,10 +6,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { tapRulesOf, evaluateTapRules, type Direction, type TapRule } from '#core/compose/tap-faults.ts';
+import { OUTSIDE } from '#core/compose/traffic.ts';
 import { nodesOf } from '#core/faults/fault-kinds.ts';
 import { edgeName, type MessageFault } from '#core/faults/fault-rules.ts';
 import type { FaultInjector, FaultSite } from '#core/faults/fault-kind.ts';
 import type { Measure } from '#core/faults/fault.ts';
+import { measureLeftOut } from '#core/faults/link-ends.ts';
 import type { Actor } from '#core/state/journal.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
 import { settleAll } from '../engine/concurrency.ts';
@@ -112,8 +114,9 @@ class ConnectionInjector implements FaultInjector {
   }
 
   /** Rejects a fault that no tap can apply, then measures the normal round-trip times. */
-  before(): Promise<Measure[]> {
+  async before(): Promise<Measure[]> {
     const targets = nodesOf(this.#spec);
+    this.#rejectPublishedPort(targets);
     const { rules, untapped } = this.#plan(PLACEHOLDER_DURATION_MS);
     for (const node of targets) {
       // A node that shares another container's network has no tap. The fault can reach the node only if the fault also
@@ -130,9 +133,31 @@ class ConnectionInjector implements FaultInjector {
       throw new OrreryError('bad-fault', { reason });
     }
     const { project } = this.#context;
-    const ownsNetwork = (node: string) => project.find(node)?.state === 'running' && this.#networkOwner(node) === null;
+    const ownsNetwork = (node: string) =>
+      node === OUTSIDE || (project.find(node)?.state === 'running' && this.#networkOwner(node) === null);
     this.#uncovered = untapped.filter(({ from, to }) => ownsNetwork(from) && ownsNetwork(to));
-    return this.#measureRoundTrips();
+    return [...(await this.#measureRoundTrips()), ...this.#measureLeftOut()];
+  }
+
+  /** A tap sees the container's port, so a fault on the host's port would affect nothing. */
+  #rejectPublishedPort(targets: readonly string[]): void {
+    const { project } = this.#context;
+    const port = this.#port;
+    if (port === undefined || project.taps.connections.some((connection) => connection.port === port)) return;
+    const ports = targets.flatMap((node) => (project.find(node)?.facts.ports ?? []).map((mapping) => ({ node, ...mapping })));
+    const published = ports.find(({ host }) => host === port);
+    const isServed = targets.some((node) => project.taps.listeningPorts(node)?.includes(port));
+    if (published === undefined || published.container === port || isServed) return;
+    const reason = `${port} is a port of the host; name the container's port, as in ${published.node}:${published.container}`;
+    throw new OrreryError('bad-fault', { reason });
+  }
+
+  get #port(): number | undefined {
+    return this.#spec.kind === 'link' ? this.#spec.port : undefined;
+  }
+
+  #measureLeftOut(): Measure[] {
+    return measureLeftOut(this.#spec, this.#context.project.taps.connections);
   }
 
   after(): Promise<Measure[]> {
@@ -148,7 +173,9 @@ class ConnectionInjector implements FaultInjector {
     const { rules } = this.#plan(PLACEHOLDER_DURATION_MS);
     const pairs = new Set(rules.flatMap(({ from, to }) => [edgeName({ from, to }), edgeName({ from: to, to: from })]));
     const used = Map.groupBy(
-      connections.filter((connection) => pairs.has(edgeName(connection))),
+      connections.filter(
+        (connection) => pairs.has(edgeName(connection)) && connection.port === (this.#port ?? connection.port),
+      ),
       edgeName,
     );
     return Promise.resolve(
@@ -170,19 +197,19 @@ class ConnectionInjector implements FaultInjector {
     // Extend the timeout for a delay fault, because delayed packets are counted only when they are released.
     const untilMs = this.#context.clock.monotonicMs() + TRAFFIC_LIMIT_MS + 2 * delayMs;
     const isMeasured = () => {
-      const packets = this.#installedRules.map((rule) => this.#stateOf(rule)?.packets ?? 0);
+      const states = this.#installedRules.flatMap((rule) => this.#stateOf(rule) ?? []);
       // True if a delay fault has matched packets, but the latency that it added is not known yet.
       const isDelayPending = this.#evaluate().some(
         ({ found, of, quantity }) => quantity === 'added-ms' && found === null && of !== 0,
       );
-      return packets.some((count) => count >= PACKETS_MIN) && !isDelayPending;
+      return states.some(({ packets, calls }) => (calls ? calls.of > 0 : packets >= PACKETS_MIN)) && !isDelayPending;
     };
     while (!isMeasured() && this.#context.clock.monotonicMs() < untilMs) await delay(POLL_MS);
     return this.#evaluate();
   }
 
   whole(): Promise<Measure[]> {
-    return Promise.resolve(this.#evaluate());
+    return Promise.resolve([...this.#evaluate(), ...this.#measureLeftOut()]);
   }
 
   async lift(): Promise<void> {
@@ -201,7 +228,9 @@ class ConnectionInjector implements FaultInjector {
   async renew(node: string, endsAtMs: number): Promise<void> {
     await this.#context.project.refresh();
     const { rules } = this.#plan(PLACEHOLDER_DURATION_MS);
-    if (rules.some(({ from, to }) => from === node || to === node)) await this.apply(endsAtMs);
+    // A new address of any container must not count as outside.
+    if (rules.some(({ from, to, fault }) => from === node || to === node || fault.isInverted))
+      await this.apply(endsAtMs);
   }
 
   /**
@@ -213,7 +242,8 @@ class ConnectionInjector implements FaultInjector {
     const { taps } = project;
     const nodes = journal.snapshot().nodes;
     const isTapped = (node: string) => taps.tapOf(node) !== null;
-    const addressesOf = (node: string) => project.find(node)?.addresses ?? [];
+    const inside = () => [...project.containers.flatMap(({ container }) => container.addresses), ...taps.ignoredAddresses];
+    const addressesOf = (node: string) => (node === OUTSIDE ? inside() : (project.find(node)?.addresses ?? []));
     return tapRulesOf(this.#fault, this.#spec, nodes, { isTapped, addressesOf }, forMs);
   }
 

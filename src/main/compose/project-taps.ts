@@ -96,7 +96,7 @@ export class ProjectTaps {
   /** IP addresses that have belonged to more than one node (rule 4 in the file header). */
   readonly #reassignedAddresses = new Set<string>();
   /** Addresses of the database client containers that Orrery runs in the project's network. Their traffic is hidden. */
-  readonly #ignoredAddresses = new Set<string>();
+  readonly ignoredAddresses = new Set<string>();
   readonly #listeningPorts = new Map<string, readonly number[]>();
   readonly #faults = new Map<string, TapFaultState[]>();
   /** Nodes with a working tap. */
@@ -163,7 +163,7 @@ export class ProjectTaps {
    * project container takes it.
    */
   ignoreAddresses(addresses: readonly string[]): void {
-    for (const address of addresses) this.#ignoredAddresses.add(address);
+    for (const address of addresses) this.ignoredAddresses.add(address);
     this.#traffic = withoutCallers(this.#traffic, addresses);
   }
 
@@ -203,7 +203,7 @@ export class ProjectTaps {
           this.#traffic = withoutMisattributed(this.#traffic, previousOwner, address, startedAtMs);
           this.#reassignedAddresses.add(address);
         }
-        if (this.#ignoredAddresses.delete(address)) this.#reassignedAddresses.add(address);
+        if (this.ignoredAddresses.delete(address)) this.#reassignedAddresses.add(address);
         this.#nodeByAddressOrId.set(address, node);
       }
     this.#traffic = withoutKnown(this.#traffic, (address) => this.#nodeAt(address));
@@ -311,7 +311,7 @@ export class ProjectTaps {
 
   /** Merges a report into the traffic state, publishes its requests, and buffers its latencies for the next sample. */
   #applyReport(node: string, unfiltered: TapReport): void {
-    const report = withoutInboundFrom(unfiltered, this.#ignoredAddresses);
+    const report = withoutInboundFrom(unfiltered, this.ignoredAddresses);
     this.#listeningPorts.set(node, reachablePortsIn(report));
     // A node counts as tapped only once its tap is running. Until then, requests to the node are counted by its
     // callers' taps.

@@ -20,6 +20,7 @@ import {
   type Measured,
   type MeasurePhase,
 } from '#core/faults/fault.ts';
+import { resolveOutside, withLeftOut } from '#core/faults/link-ends.ts';
 import type { Actor, JournalEvent } from '#core/state/journal.ts';
 import type { Clusters } from '../cluster/clusters.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
@@ -70,8 +71,9 @@ export class FaultService {
    * `fault-not-held` if no watchdog could take the fault's lease. If no effect was measured, rolls the fault back and
    * throws `fault-not-seen`.
    */
-  async inject(spec: FaultSpec, by: Actor): Promise<FaultInjected> {
+  async inject(requested: FaultSpec, by: Actor): Promise<FaultInjected> {
     const { journal, clock, system } = this.#options;
+    const spec = resolveOutside(requested, journal.snapshot().nodes);
     const fault = `${spec.kind}-${randomBytes(3).toString('hex')}`;
     const site = system().faultSite(fault, by);
     const targets = journal.snapshot().nodes.map(({ node, role, engineState }) => ({
@@ -92,7 +94,7 @@ export class FaultService {
     }
     const leaseMs = leaseMsOf(spec);
     const endsAtMs = leaseMs === null ? null : clock.nowMs() + leaseMs;
-    journal.record({ type: 'fault-asked', fault, spec, by, endsAtMs });
+    journal.record({ type: 'fault-asked', fault, spec: withLeftOut(spec, before), by, endsAtMs });
     // Discard any cleanup check in flight, because it does not cover this fault.
     this.#cleanupCheck = null;
     const applying = injector.apply(endsAtMs ?? clock.nowMs());

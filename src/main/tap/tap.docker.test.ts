@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import type { TapFault, TapFlow } from '#protocol/tap.ts';
+import type { TapFault, TapFlow, TapRequests } from '#protocol/tap.ts';
 import { dockerTestEngine, hasControlGroups, type DockerTestEngine } from '../engine/docker/docker-engine.testing.ts';
 import { freePort } from '#containers/kit/free-port.testing.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
@@ -146,6 +146,27 @@ test('refuses connections from the targeted caller until the fault is healed', a
   const tap = await attached();
   await tap.apply(fault({ peers: [carol.address], effects: [{ kind: 'refusal', share: 1 }] }));
   expect(await carol.next(1)).toMatchObject([{ failure: expect.stringContaining('ECONNREFUSED') }]);
+  await tap.heal('f');
+  expect(await carol.next(1)).toMatchObject([{ failure: null }]);
+});
+
+test.each([
+  ['callee', 'answered'],
+  ['caller', 'reset'],
+])('a cut at the %s resets the caller after its call was served, and is logged as %s', async (end, outcome) => {
+  const tap = await attachTap({ host: host(), container: end === 'callee' ? service : carol.container });
+  onTestFinished(() => tap.close());
+  await tap.logRequests(true);
+  const others = { direction: 'out', peers: [carol.address], isInverted: true } as const;
+  const scope = end === 'callee' ? { peers: [carol.address] } : others;
+  await tap.apply(fault({ ...scope, port: 8080, effects: [{ kind: 'cut', share: 1 }] }));
+  expect(await carol.next(3)).toMatchObject(Array.from({ length: 3 }, () => ({ failure: 'read ECONNRESET' })));
+  let logged: TapRequests | undefined;
+  for await (const { requests = [] } of tap.reports(AbortSignal.timeout(WAIT_TIMEOUT_MS))) {
+    logged = requests.find((calls) => calls.isCut ?? (calls.direction === 'out' && calls.outcome === 'reset'));
+    if (logged !== undefined) break;
+  }
+  expect(logged).toMatchObject({ command: 'GET /carol', outcome });
   await tap.heal('f');
   expect(await carol.next(1)).toMatchObject([{ failure: null }]);
 });

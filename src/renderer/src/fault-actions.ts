@@ -66,7 +66,7 @@ export const partition = (sideA: string[], sideB: string[] | null, oneWay = fals
 export function degradeLink(
   from: string[],
   to: string[] | 'all',
-  values: LinkValues,
+  values: LinkValues & { port?: number },
   bothWays?: boolean,
 ): Promise<void> {
   const isProject = clusterStore.getState().snapshot.nodes.some(({ role }) => role === 'service');

@@ -11,22 +11,29 @@ import {
   type LinkValues,
   type ShareKind,
 } from '#protocol/message-effects.ts';
+import { OUTSIDE } from '../../compose/traffic.ts';
 import { formatDuration } from '../../format.ts';
 import { duration, nodeNames, percentage as writtenShare } from '../../input/value-schemas.ts';
 import { faultStep, type FaultCommand, type FaultKind, type FaultTarget } from '../fault-kind.ts';
 import { edgesOf } from '../fault-rules.ts';
 import { describeEffect, listNodes } from '../fault-texts.ts';
+import { splitPort } from '../link-ends.ts';
 import { delayMs, forMs, lasting, nodes, oneWay, ratio, writeNames } from '../spec-fields.ts';
 
 const ratioFields = Object.fromEntries(SHARE_KINDS.map((kind) => [`${kind}Share`, ratio.exactOptional()])) as {
   [K in ShareKind as `${K}Share`]: z.ZodExactOptional<typeof ratio>;
 };
 const delayOn = z.enum(['both', 'requests']);
+const port = z.int('must be a port from 1 to 65535').min(1).max(65_535);
 const schema = z.strictObject({
   kind: z.literal('link'),
   from: nodes,
-  /** The destination nodes, or `all` for every peer of the source nodes. */
+  /** The destination nodes, or `all` for every peer of the source nodes. Either end may be `OUTSIDE`, if named. */
   to: z.union([nodes, z.literal('all')]),
+  /** Limits the fault to connections to this port of the callee, whichever end that is. Compose projects only. */
+  port: port.exactOptional(),
+  /** Set by Orrery if `to` is `all` and the source nodes have traffic with the outside, which `all` leaves out. */
+  leavesOutOutside: z.literal(true).exactOptional(),
   bothWays: z.boolean(),
   delayMs: delayMs.exactOptional(),
   jitterMs: delayMs.exactOptional(),
@@ -46,6 +53,7 @@ const AFFECTED: Record<ShareKind, string> = {
   duplication: 'messages that are duplicated',
   hang: 'connections that hang',
   refusal: 'connections that are refused',
+  cut: 'calls whose response is cut',
 };
 
 const ratioStepFields = Object.fromEntries(
@@ -53,8 +61,8 @@ const ratioStepFields = Object.fromEntries(
 ) as { [K in ShareKind]: z.ZodOptional<ReturnType<typeof writtenShare>> };
 
 const ENDS: FaultCommand['arguments'] = {
-  from: ['<from>', 'nodes, separated by commas'],
-  to: ['[to]', 'nodes, or all: every peer'],
+  from: ['<from>', 'nodes, separated by commas, or outside'],
+  to: ['[to]', 'nodes, outside, or all: every other node; api:9000 names one port'],
 };
 const ONE_WAY = { 'one-way': { flags: '--one-way', summary: 'only from the first nodes to the second' } };
 
@@ -71,6 +79,7 @@ function validateEffects(spec: LinkSpec, targets: readonly FaultTarget[]): strin
   if (effects.length === 0) return 'specify a delay or a percentage of messages';
   if ((spec.jitterMs ?? 0) > (spec.delayMs ?? 0)) return 'the jitter is larger than the delay';
   const isProject = targets.some(({ role }) => role === 'service');
+  if (!isProject && spec.port !== undefined) return 'a port can be named only in a Compose project';
   const capability = isProject ? 'onPackets' : 'onMessages';
   const unsupported = effects.find(({ kind }) => kind !== 'delay' && !SHARE_EFFECTS[kind][capability]);
   return unsupported === undefined
@@ -98,25 +107,36 @@ export const link: FaultKind<LinkSpec> = {
       effect: 'Compose projects only. New connections are refused, and open ones are reset at their next request.',
       injectedBy: 'tap',
     },
+    {
+      fault: 'cut',
+      effect: 'Compose projects only. A call is served, but its response is dropped and the connection is reset.',
+      injectedBy: 'tap',
+    },
   ],
-  nodesOf: ({ from, to }) => [...new Set([...from, ...(to === 'all' ? [] : to)])],
+  nodesOf: ({ from, to }) => [...new Set([...from, ...(to === 'all' ? [] : to)])].filter((node) => node !== OUTSIDE),
   validate(spec, targets) {
     const unconnected = edgesOf(spec, targets).length === 0 ? 'these nodes do not talk to each other' : null;
     return validateEnds(spec) ?? unconnected ?? validateEffects(spec, targets);
   },
   silences: () => [],
   describe(spec, t) {
-    const to = spec.to === 'all' ? t(['everyone', 'tous', 'todos']) : listNodes(spec.to, t);
+    const all = spec.leavesOutOutside
+      ? t(['everyone but {outside}', 'tous sauf {outside}', 'todos salvo {outside}'], { outside: OUTSIDE })
+      : t(['everyone', 'tous', 'todos']);
+    const onPort =
+      spec.port === undefined ? '' : t([', port {port}', ', port {port}', ', puerto {port}'], { port: `${spec.port}` });
+    const to = `${spec.to === 'all' ? all : listNodes(spec.to, t)}${onPort}`;
     const effects = effectsOfLink(spec).map((effect) => describeEffect(effect, t));
     return `${listNodes(spec.from, t)} ${spec.bothWays ? '–' : '→'} ${to}${t([': ', ' : ', ': '])}${effects.join(', ')}`;
   },
   step: faultStep(
     {
-      from: nodeNames('Source nodes.'),
+      from: nodeNames('Source nodes, or `outside` for callers outside a Compose project.'),
       to: z
-        .union([z.literal('all'), nodeNames('Destination nodes.')])
+        .union([z.literal('all'), nodeNames('Destination nodes, or `outside`. `api:9000` names one port.')])
         .default('all')
-        .describe('`all`: all their peers.'),
+        .describe('`all`: all their peers, except the outside.'),
+      port: port.optional().describe('In a Compose project: only connections to this port of the server.'),
       delay: duration('Added to each message.').optional(),
       jitter: duration('Random variation of the delay, up and down.').optional(),
       'delay-on': delayOn
@@ -130,13 +150,15 @@ export const link: FaultKind<LinkSpec> = {
     },
     // Scenario step to spec.
     ({ from, to, delay = 0, jitter = 0, ...step }) => {
-      const ratios = SHARE_KINDS.map((kind) => [`${kind}Share`, step[kind] ?? 0]);
+      // `cutShare` appears only if it is used, so that earlier releases can read all other stored faults.
+      const kinds = SHARE_KINDS.filter((kind) => kind !== 'cut' || step.cut !== undefined);
+      const ratios = kinds.map((kind) => [`${kind}Share`, step[kind] ?? 0]);
       const values = { delayMs: delay, jitterMs: jitter, ...(Object.fromEntries(ratios) as LinkValues) };
       const bothWays = !step['one-way'];
       const direction = step['delay-on'];
       // Ignore `delay-on: both` for a one-way link.
       const scope = direction === undefined || (direction === 'both' && !bothWays) ? {} : { delayOn: direction };
-      return { kind: 'link', from, to, bothWays, ...values, ...scope, forMs: step.for };
+      return { kind: 'link', ...splitPort(from, to, step.port), bothWays, ...values, ...scope, forMs: step.for };
     },
     // Spec to scenario step.
     (spec: LinkSpec) => {
@@ -148,6 +170,7 @@ export const link: FaultKind<LinkSpec> = {
       return {
         from: writeNames(from),
         to: to === 'all' ? to : writeNames(to),
+        ...(spec.port !== undefined && { port: spec.port }),
         ...(delay > 0 && { delay: formatDuration(delay) }),
         ...(jitter > 0 && { jitter: formatDuration(jitter) }),
         ...(spec.delayOn !== undefined && { 'delay-on': spec.delayOn }),

@@ -79,6 +79,7 @@ export const faults = {
     '{subject} : {share} des écritures refusées',
     '{subject}: {share} de escrituras rechazadas',
   ],
+  'measure.left-out': ['{subject}: not affected', '{subject} : non concerné', '{subject}: no afectado'],
   'measure.rules': [
     '{subject}: {count, plural, =0 {no rule} one {# rule} other {# rules}} active',
     '{subject} : {count, plural, =0 {aucune règle} one {# règle} other {# règles}} en vigueur',
@@ -150,6 +151,9 @@ export const faults = {
   'break.jitter': ['Jitter', 'Gigue', 'Jitter'],
   'break.hang': ['Hang', 'Sans réponse', 'Sin respuesta'],
   'break.refusal': ['Refuse', 'Refus', 'Rechazo'],
+  'break.cut': ['Cut responses', 'Couper les réponses', 'Cortar respuestas'],
+  'break.port': ['Port', 'Port', 'Puerto'],
+  'break.all-ports': ['all', 'tous', 'todos'],
   'break.loss': ['Loss', 'Perte', 'Pérdida'],
   'break.duplication': ['Duplicates', 'Doublons', 'Duplicados'],
   'break.disk': ['Sync', 'Sync.', 'Sinc.'],
@@ -165,6 +169,7 @@ export const faults = {
   'action.mute': ['Block outgoing', 'Bloquer l’envoi', 'Bloquear salida'],
   'action.delay': ['Delay by 200 ms', 'Retarder de 200 ms', 'Retrasar 200 ms'],
   'action.lose': ['Drop 10 %', 'Perdre 10 %', 'Descartar el 10 %'],
+  'action.cut-responses': ['Cut responses', 'Couper les réponses', 'Cortar respuestas'],
   'action.cut': ['Cut both ways', 'Couper dans les deux sens', 'Cortar en ambos sentidos'],
   'action.cut-there': ['Cut {from} → {to}', 'Couper {from} → {to}', 'Cortar {from} → {to}'],
   'action.cut-back': ['Cut {to} → {from}', 'Couper {to} → {from}', 'Cortar {to} → {from}'],
@@ -188,6 +193,11 @@ export const faults = {
     'Drops one message in ten.',
     'Un message sur dix n’arrive jamais.',
     'Uno de cada diez mensajes no llega nunca.',
+  ],
+  'hint.cut-responses': [
+    '{to} serves every call, but {from} gets a reset in place of every second response.',
+    '{to} traite chaque appel, mais {from} reçoit une réinitialisation à la place d’une réponse sur deux.',
+    '{to} atiende cada llamada, pero {from} recibe un reinicio de conexión en lugar de una de cada dos respuestas.',
   ],
   'hint.cut': [
     'Drops messages in both directions. Both nodes keep running.',

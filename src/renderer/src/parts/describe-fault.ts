@@ -17,7 +17,9 @@ export const describeFault = (spec: FaultSpec): string => kindOf(spec).describe(
 
 /** Describes each effect of a link fault, briefly enough for an edge label. */
 export const describeLink = (spec: LinkSpec): string[] =>
-  effectsOfLink(spec).map((effect) => describeEffect(effect, t));
+  effectsOfLink(spec).map(
+    (effect) => `${describeEffect(effect, t)}${spec.port === undefined ? '' : ` (:${spec.port})`}`,
+  );
 
 /** Describes all faults on one direction of an edge. */
 export function describeEdgeFaults({ isCut, links }: EdgeFaults): string {
@@ -53,6 +55,8 @@ function describeMeasure(measure: Measure): string {
       return t(`measure.${quantity}`, { subject, count: found, ...over });
     case 'passed':
       return t(of === undefined ? 'measure.passed' : 'measure.passed-of', { subject, count: found, ...over });
+    case 'left-out':
+      return t('measure.left-out', { subject });
     case 'exit':
       return t('measure.exit', { subject, found });
     case 'frozen':

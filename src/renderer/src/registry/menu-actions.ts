@@ -6,6 +6,7 @@ import {
   IconMessageOff,
   IconPlugConnectedX,
 } from 'virtual:icons';
+import { OUTSIDE } from '#core/compose/traffic.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { degradeLink, partition } from '../fault-actions.ts';
 import { t } from '../messages/i18n.ts';
@@ -43,7 +44,13 @@ export function menuActionsFor(target: ActionTarget, nodes: readonly NodeSnapsho
       count: ids.length,
       perform: () => action.perform(ids),
     }));
-  return EDGE_ACTIONS.map(({ id, icon, perform }) => ({
+  const isProject = nodes.some(({ role }) => role === 'service');
+  const actions = [
+    ...(target.from === OUTSIDE || target.to === OUTSIDE ? [] : PARTITION_ACTIONS),
+    ...LINK_ACTIONS,
+    ...(isProject ? [CUT_RESPONSES] : []),
+  ];
+  return actions.map(({ id, icon, perform }) => ({
     id,
     icon,
     label: t(`action.${id}`, target),
@@ -59,10 +66,17 @@ type Edge = { from: string; to: string };
 /** An action on an edge. Its label and hint messages may use the `{from}` and `{to}` placeholders. */
 type EdgeAction = { id: HintedActionId; icon: Icon; perform(edge: Edge): Promise<unknown> };
 
-const EDGE_ACTIONS: readonly EdgeAction[] = [
+const PARTITION_ACTIONS: readonly EdgeAction[] = [
   { id: 'cut', icon: IconPlugConnectedX, perform: ({ from, to }) => partition([from], [to]) },
   { id: 'cut-there', icon: IconArrowNarrowRight, perform: ({ from, to }) => partition([from], [to], true) },
   { id: 'cut-back', icon: IconArrowNarrowLeft, perform: ({ from, to }) => partition([to], [from], true) },
+];
+const LINK_ACTIONS: readonly EdgeAction[] = [
   { id: 'delay', icon: IconClockPlus, perform: ({ from, to }) => degradeLink([from], [to], { delayMs: 200 }) },
   { id: 'lose', icon: IconMessageOff, perform: ({ from, to }) => degradeLink([from], [to], { lossShare: 0.1 }) },
 ];
+const CUT_RESPONSES: EdgeAction = {
+  id: 'cut-responses',
+  icon: IconPlugConnectedX,
+  perform: ({ from, to }) => degradeLink([from], [to], { cutShare: 0.5 }, false),
+};

@@ -5,7 +5,6 @@
 import { Fragment } from 'react';
 import type { Heartbeats } from '#core/compose/heartbeats.ts';
 import type { Connection } from '#core/compose/traffic.ts';
-import { OUTSIDE } from '#core/compose/traffic.ts';
 import { fixed, formatBytes, formatCount, formatMs, rateDecimals } from '#core/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { allConnections, edgeOf, useSamplesTick } from '../../stores/samples-store.ts';
@@ -52,7 +51,9 @@ export function EdgeDetails({ from, to }: { from: string; to: string }) {
           <PropertyList properties={counts(reverse)} />
         </>
       )}
-      {from !== 'client' && from !== OUTSIDE && to !== OUTSIDE && <FaultsTab target={{ from, to }} />}
+      {from !== 'client' && (
+        <FaultsTab target={{ from, to }} ports={[...new Set(connections.map(({ connection }) => connection.port))]} />
+      )}
     </div>
   );
 }

@@ -3,7 +3,7 @@
  * either a set of nodes (`nodes`) or an edge (`from`, `to`).
  */
 import { Button, Select, Slider } from '@mantine/core';
-import { Fragment, type ReactNode } from 'react';
+import { Fragment, useState, type ReactNode } from 'react';
 import { effectsOfLink, SHARE_EFFECTS, SHARE_KINDS, type LinkValues } from '#protocol/message-effects.ts';
 import { capabilitiesOf } from '#core/state/node-role.ts';
 import { briefMs, briefPercent } from '#core/format.ts';
@@ -21,9 +21,12 @@ import { CheckboxField } from '../../ui/fields.tsx';
 
 const SECONDS = [10, 30, 60, 120, 300, 600, 3_600];
 const DELAYS_MS = [0, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000];
+const NO_PORTS: readonly number[] = [];
+const ALL_PORTS = 0;
 const RATIOS = [0, 0.01, 0.05, 0.1, 0.2, 0.3, 0.5, 0.7, 0.9, 1];
 
-export function FaultsTab({ target }: { target: ActionTarget }) {
+/** `ports` are the server ports in use on an edge of a Compose project. */
+export function FaultsTab({ target, ports = NO_PORTS }: { target: ActionTarget; ports?: readonly number[] }) {
   const allNodes = useCluster((snapshot) => snapshot.nodes);
   const faults = useCluster((snapshot) => snapshot.faults);
   const selected = 'nodes' in target ? allNodes.filter(({ node }) => target.nodes.includes(node)) : [];
@@ -34,8 +37,8 @@ export function FaultsTab({ target }: { target: ActionTarget }) {
     <>
       <ActionList target={target} />
       <ActiveFaults faults={faultsAffecting(faults, allNodes, target)} />
-      {'nodes' in target && running.length > 0 && <LinkFault from={names} to="all" />}
-      {'from' in target && <LinkFault from={[target.from]} to={[target.to]} />}
+      {'nodes' in target && running.length > 0 && <LinkFault from={names} to="all" ports={NO_PORTS} />}
+      {'from' in target && <LinkFault from={[target.from]} to={[target.to]} ports={ports} />}
       {disks.length > 0 && <DiskFault nodes={disks} />}
     </>
   );
@@ -101,7 +104,10 @@ function Duration() {
   );
 }
 
-function LinkFault({ from, to }: { from: string[]; to: string[] | 'all' }) {
+function LinkFault({ from, to, ports }: { from: string[]; to: string[] | 'all'; ports: readonly number[] }) {
+  const [chosenPort, setPort] = useState(ALL_PORTS);
+  const port = ports.includes(chosenPort) ? chosenPort : ALL_PORTS;
+  const scope = port === ALL_PORTS ? {} : { port };
   const isProject = useCluster((snapshot) => snapshot.nodes.some(({ role }) => role === 'service'));
   const { link, bothWays } = useFaultDraft();
   const { delayMs = 0, jitterMs = 0 } = link;
@@ -132,6 +138,7 @@ function LinkFault({ from, to }: { from: string[]; to: string[] | 'all' }) {
           set={(share) => set({ [`${kind}Share`]: share })}
         />
       ))}
+      {ports.length > 1 && <PortSelect ports={ports} value={port} set={setPort} />}
       <div className="row between">
         <CheckboxField
           size="xs"
@@ -141,12 +148,28 @@ function LinkFault({ from, to }: { from: string[]; to: string[] | 'all' }) {
         />
         <Button
           disabled={effectsOfLink(link).length === 0}
-          onClick={() => fireAndForget(degradeLink(from, to, link, bothWays))}
+          onClick={() => fireAndForget(degradeLink(from, to, { ...link, ...scope }, bothWays))}
         >
           {t('break.apply-link')}
         </Button>
       </div>
     </FaultFieldset>
+  );
+}
+
+function PortSelect({ ports, value, set }: { ports: readonly number[]; value: number; set(port: number): void }) {
+  const labelOf = (port: number) => (port === ALL_PORTS ? t('break.all-ports') : `${port}`);
+  return (
+    <div className="row between">
+      <span>{t('break.port')}</span>
+      <Select
+        aria-label={t('break.port')}
+        w={92}
+        value={value}
+        onChange={(port) => set(Number(port))}
+        data={[ALL_PORTS, ...ports].map((port) => ({ value: port, label: labelOf(port) }))}
+      />
+    </div>
   );
 }
 
