@@ -129,6 +129,9 @@ export type TapFlow = {
  */
 export type TapOutcome = 'answered' | 'error' | 'sent' | 'gave-up' | 'reset' | 'refused' | 'unanswered' | 'waiting';
 
+/** A request that changes data. `once`: repeating it changes the result, as with INSERT or INCR. */
+export type TapWrite = 'once' | 'idempotent';
+
 /**
  * A group of requests that differ only in their source port and timing. Requests are grouped to keep reports small,
  * because a busy container has thousands per second. A failed connection attempt counts as a request without a command.
@@ -144,6 +147,8 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   status?: number;
   /** The SQL text, with every value replaced by `?`. */
   statement?: string;
+  /** Absent for reads, and if the effect is unknown. */
+  write?: TapWrite;
   /** Set at the callee if its tap cut the response. `outcome` is the callee's; the caller saw a reset. */
   isCut?: true;
   each: TapRequestLine[];
@@ -171,9 +176,14 @@ export type TapRequestLine = [
    */
   endedAfterUs: number | null,
   /** Trace id from `traceparent`, `b3`, `x-request-id` or a similar header. */
-  trace?: string,
+  trace?: string | null,
   /** Set if `trace` is a W3C trace id, from `traceparent`. */
-  isW3cTrace?: true,
+  isW3cTrace?: true | null,
+  /**
+   * For a `once` write: a salted hash of its content, without HTTP headers or ids of the connection. Absent unless one
+   * segment held the whole request.
+   */
+  hash?: string,
 ];
 
 export type TapListener = { transport: TapTransport; port: number };
@@ -282,7 +292,7 @@ export type TapCommand =
   /** Checks whether the kernel supports fault injection; the command fails if it does not. */
   | { command: number; type: 'probe' }
   | { command: number; type: 'count-rules' }
-  /** Turns logging of individual requests on or off. */
-  | { command: number; type: 'requests'; isOn: boolean }
+  /** Turns logging of individual requests on or off. Taps with the same `salt` give equal writes the same hash. */
+  | { command: number; type: 'requests'; isOn: boolean; salt: string }
   /** Sets the ids of the host-network containers whose loopback connections this tap reports. */
   | { command: number; type: 'watch'; containers: readonly string[] };

@@ -4,6 +4,7 @@ import type { FlowCounts } from './flow-counts.ts';
 import type { Packet } from './packet.ts';
 import type { LoggedRequest, RequestLog } from './request-log.ts';
 import { traceIn } from './trace-ids.ts';
+import { hashOf, writeOf } from './writes.ts';
 
 /**
  * If a request starts within this time after connecting or after a PREPARE, that setup counts toward its duration. The
@@ -50,7 +51,9 @@ export class ConnectionLog {
       const trace = decoded?.traces === undefined ? traceIn(head) : (decoded.traces[index] ?? null);
       const statement = decoded?.queries?.[index]?.statement ?? null;
       // A request is identified by its connection and start time, so requests in one segment start 1 µs apart.
-      return this.#add({ command, statement, trace }, atUs + index, isBlocking);
+      const entry = this.#add({ command, statement, trace }, atUs + index, isBlocking);
+      if (decoded !== null) this.#markWrite(entry, decoded, index);
+      return entry;
     });
     if (decoded?.isPreparation === true) [this.#preparation] = entries;
     return entries;
@@ -59,6 +62,13 @@ export class ConnectionLog {
   /** Creates an entry without a command, for a connection attempt or a handshake that began at `startUs`. */
   addConnecting(startUs: number): LoggedRequest {
     return this.#add({ command: null, statement: null, trace: null }, startUs, false);
+  }
+
+  #markWrite({ request }: LoggedRequest, decoded: DecodedRequests, index: number): void {
+    const write = writeOf(this.#flow.protocol, decoded, index);
+    if (write !== null) request.write = write;
+    const content = write === 'once' ? decoded.contentOf?.(index) : null;
+    if (content) request.hash = hashOf(this.#log.salt, content);
   }
 
   #add(

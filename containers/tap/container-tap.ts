@@ -70,7 +70,7 @@ export function tapContainer(): void {
       else if (command.type === 'apply') injector.apply(command.fault);
       else if (command.type === 'heal') injector.heal(command.id);
       else if (command.type === 'requests') {
-        traffic.log.switch(command.isOn);
+        traffic.log.switch(command.isOn, command.salt);
         reader.follow(command.isOn);
       }
       return undefined;

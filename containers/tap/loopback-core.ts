@@ -36,13 +36,14 @@ export class LoopbackTraffic {
   #listeners = new Map<string, TapListener[]>();
   #ends = new Map<number, Ends>();
   #isLogging = false;
+  #salt = '';
 
   watch(containers: readonly string[]): void {
     for (const existing of this.#traffic.keys()) if (!containers.includes(existing)) this.#traffic.delete(existing);
     for (const container of containers) {
       if (this.#traffic.has(container)) continue;
       const traffic = new Traffic();
-      traffic.log.switch(this.#isLogging);
+      traffic.log.switch(this.#isLogging, this.#salt);
       this.#traffic.set(container, traffic);
     }
   }
@@ -56,9 +57,10 @@ export class LoopbackTraffic {
   }
 
   /** Turns logging of individual requests on or off. */
-  logRequests(isOn: boolean): void {
+  logRequests(isOn: boolean, salt: string): void {
+    this.#salt = salt;
     this.#isLogging = isOn;
-    for (const traffic of this.#traffic.values()) traffic.log.switch(isOn);
+    for (const traffic of this.#traffic.values()) traffic.log.switch(isOn, salt);
   }
 
   changeSample(): void {

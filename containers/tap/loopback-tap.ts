@@ -61,7 +61,7 @@ export function tapLoopback(): void {
     (command) => {
       if (command.type === 'requests') {
         reader.follow(command.isOn);
-        return traffic.logRequests(command.isOn);
+        return traffic.logRequests(command.isOn, command.salt);
       }
       if (command.type !== 'watch') throw new Error('connections over loopback can be watched, not disturbed');
       traffic.watch(command.containers);

@@ -1,5 +1,5 @@
 /** Records individual requests with their times and outcomes, while request logging is on. Pure. */
-import type { TapFlow, TapOutcome, TapReport, TapRequestLine, TapRequests } from '../protocol/tap.ts';
+import type { TapFlow, TapOutcome, TapReport, TapRequestLine, TapRequests, TapWrite } from '../protocol/tap.ts';
 import { w3cTraceIdOf } from './trace-ids.ts';
 
 /** Requests in flight for longer than this are reported as `waiting`. */
@@ -34,6 +34,8 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   outcome: TapOutcome;
   status: number | null;
   isCut?: true;
+  write?: TapWrite;
+  hash?: string;
 };
 
 export type LoggedRequest = {
@@ -47,6 +49,8 @@ export type LoggedRequest = {
 };
 
 export class RequestLog {
+  /** The key for hashing writes. */
+  salt = '';
   #isOn = false;
   #requests = new Set<LoggedRequest>();
   #dropped = 0;
@@ -55,7 +59,8 @@ export class RequestLog {
     return this.#isOn;
   }
 
-  switch(isOn: boolean): void {
+  switch(isOn: boolean, salt = ''): void {
+    this.salt = salt;
     this.#isOn = isOn;
     this.#requests.clear();
     this.#dropped = 0;
@@ -106,11 +111,12 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.write} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
     if (statement !== null) group.statement = statement;
+    if (request.write) group.write = request.write;
     if (request.isCut) group.isCut = true;
     groups.set(key, group);
   }
@@ -118,9 +124,10 @@ function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const line: TapRequestLine = [callerPort, Math.round(startUs), ...times];
   if (trace !== null) {
     const w3cId = w3cTraceIdOf(trace);
-    // The last two fields are optional: the trace id, and whether that id is in the W3C format.
+    // Two optional fields: the trace id, and whether that id is in the W3C format.
     line[5] = w3cId ?? trace;
     if (w3cId !== null) line[6] = true;
   }
+  if (request.hash !== undefined) line[7] = request.hash;
   group.each.push(line);
 }

@@ -2,6 +2,7 @@
  * The interface of protocol decoders. A decoder may see only a prefix of each segment, may start mid-connection, and
  * must tolerate arbitrary input.
  */
+import type { TapWrite } from '../../protocol/tap.ts';
 import type { Query } from './sql.ts';
 
 /** The requests that a decoder found in one segment from the caller. */
@@ -27,6 +28,13 @@ export type DecodedRequests = {
   traces?: readonly (string | null)[];
   /** The SQL of each request, in the same order as `commands`. */
   queries?: readonly (Query | null)[];
+  /**
+   * The parts of a request that stay the same when it is sent again on another connection; null if it is incomplete.
+   * Like `refineWrite`, it is called only for the request log, and before the next segment is read.
+   */
+  contentOf?(index: number): readonly (Uint8Array | string)[] | null;
+  /** Corrects the kind of write that the command's name suggests. Returns null if it is unknown. */
+  refineWrite?(index: number, byName: TapWrite): TapWrite | null;
   /** The segment only prepares a statement. A preparation counts as a request only if it fails or gets no response. */
   isPreparation?: boolean;
   /** Ids of requests that the caller cancels. */

@@ -29,7 +29,7 @@ test('HTTP: requests and statuses', () => {
     ['GET http://api:80/jobs/2f1c9a47-aa HTTP/1.1\r\n', 'GET /jobs/*'],
     ['GET /cut-of', 'GET /cut-of'],
   ] as const)
-    expect(whole(http.decoder().request, text)).toEqual({ count: 1, isTimed: true, commands: [command] });
+    expect(whole(http.decoder().request, text)).toMatchObject({ count: 1, isTimed: true, commands: [command] });
   for (const text of ['GETTING /', 'get / HTTP/1.1', '{"a":1}', 'LOGIN bob', 'GET', '']) {
     expect(whole(http.decoder().request, text)).toBeNull();
   }
@@ -41,7 +41,7 @@ test('HTTP: requests and statuses', () => {
 
 test('Redis: single and pipelined commands, and errors', () => {
   const get = '*2\r\n$3\r\nget\r\n$1\r\na\r\n';
-  expect(whole(redis.decoder().request, get)).toEqual({ count: 1, isTimed: true, commands: ['GET'] });
+  expect(whole(redis.decoder().request, get)).toMatchObject({ count: 1, isTimed: true, commands: ['GET'] });
   const set = '*3\r\n$3\r\nSET\r\n$1\r\na\r\n$1\r\n1\r\n';
   expect(whole(redis.decoder().request, get + set + get)).toMatchObject({ count: 3, commands: ['GET', 'SET', 'GET'] });
   expect(whole(redis.decoder().request, 'PING\r\n')).toBeNull();
@@ -161,7 +161,7 @@ test('DNS: the queried name, and whether it resolved', () => {
 });
 
 test('PostgreSQL: simple and prepared queries, logins and errors', () => {
-  expect(whole(postgres.decoder().request, message('Q', ' select 1\0'))).toEqual({
+  expect(whole(postgres.decoder().request, message('Q', ' select 1\0'))).toMatchObject({
     isPreparation: false,
     queries: [{ name: 'SELECT' }],
     count: 1,
@@ -195,7 +195,7 @@ const execute = packet(0, '\x17\x01\0\0\0\0\x01\0\0\0\0\x01');
 
 test('MySQL: plain and prepared queries, logins and errors', () => {
   const [query, close] = [packet(0, '\x03select 1'), packet(0, '\x19\x01\0\0\0')];
-  expect(whole(mysql.decoder().request, query)).toEqual({
+  expect(whole(mysql.decoder().request, query)).toMatchObject({
     isPreparation: false,
     queries: [{ name: 'SELECT' }],
     expectedResponses: 1,

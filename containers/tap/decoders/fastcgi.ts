@@ -90,7 +90,9 @@ function requestOf(params: ReadonlyMap<string, string>): DecodedRequests {
   const method = /^[A-Z]{1,12}$/.exec(params.get('REQUEST_METHOD') ?? '')?.[0] ?? '';
   const trace = ['HTTP_TRACEPARENT', 'HTTP_B3', 'HTTP_X_REQUEST_ID'].map((name) => params.get(name)).find(Boolean);
   const traces = [trace === undefined ? null : traceOf(trace.slice(0, 64))];
-  return { count: 1, isTimed: true, commands: [requestName(method, path)], traces };
+  const hasKey = params.has('HTTP_IDEMPOTENCY_KEY') || params.has('HTTP_X_IDEMPOTENCY_KEY');
+  const commands = [requestName(method, path)];
+  return { count: 1, isTimed: true, commands, traces, refineWrite: (_, byName) => (hasKey ? 'idempotent' : byName) };
 }
 
 /**

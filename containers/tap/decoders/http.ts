@@ -1,4 +1,5 @@
 /** Decodes HTTP/1 request lines and status codes. Pure. */
+import type { TapWrite } from '../../protocol/tap.ts';
 import { startsWith, textAt, type DecodedResponses, type Decoder, type Protocol } from './decoder.ts';
 import { ResponseFraming } from './http-framing.ts';
 import { requestName } from './names.ts';
@@ -42,7 +43,14 @@ function decoder(): Decoder {
       for (const at of starts) framing.expect(startsWith(bytes, at, end, HEAD));
       isRaftProbe = startsWith(bytes, start, end, RAFT_PROBE);
       isTunnel = startsWith(bytes, start, end, CONNECT);
-      return { count: starts.length, isTimed: true, commands: starts.map((at) => commandAt(bytes, at, end)) };
+      const textOf = (index: number) => textAt(bytes, starts[index] ?? end, starts[index + 1] ?? end);
+      return {
+        count: starts.length,
+        isTimed: true,
+        commands: starts.map((at) => commandAt(bytes, at, end)),
+        contentOf: (index) => contentOf(textOf(index)),
+        refineWrite: (index, byName) => refineWrite(textOf(index), byName),
+      };
     },
     response(bytes, start, end, length = end - start) {
       const isStart = isResponse(bytes, start, end);
@@ -83,6 +91,21 @@ function decoder(): Decoder {
       framing.miss();
     },
   };
+}
+
+function refineWrite(request: string, byName: TapWrite): TapWrite | null {
+  const [head = '', body] = request.split('\r\n\r\n', 2);
+  if (byName === 'idempotent' || /\r\n(?:x-)?idempotency-key:/i.test(head)) return 'idempotent';
+  // The key may be among the headers that were not captured.
+  return body === undefined ? null : byName;
+}
+
+/** A request's first line and body. Headers differ between attempts, in trace ids for example. */
+function contentOf(request: string): string[] | null {
+  const headEnd = request.indexOf('\r\n\r\n') + 4;
+  const hasBody = /\r\n(?:content-length|transfer-encoding):/i.test(request.slice(0, headEnd));
+  const isComplete = !hasBody || contentEnd(request, 0, headEnd) <= request.length;
+  return isComplete ? [request.slice(0, request.indexOf('\r\n')), request.slice(headEnd)] : null;
 }
 
 /** Builds the result for these status codes. The count is never exact: the uncaptured part may hold more responses. */

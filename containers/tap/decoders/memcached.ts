@@ -77,6 +77,8 @@ type Header = {
   length: number;
   /** Empty for authentication and quit. */
   command: string;
+  /** The words of a line of the text protocol. */
+  words?: readonly string[];
   /** For a request: true if it expects a response. For a response: true if this frame ends it. */
   isLast: boolean;
   isError: boolean;
@@ -108,6 +110,12 @@ function decoder(): Decoder {
         count: requests.length,
         isTimed: true,
         commands: requests.map(({ command }) => command),
+        // The header of a binary request has an id, and its body has the key and the value.
+        contentOf(index) {
+          const frame = requests[index];
+          if (frame === undefined || frame.end - frame.start < frame.length) return null;
+          return [frame.words?.join(' ') ?? frame.command, frame.bytes.subarray(frame.start, frame.end)];
+        },
         expectedResponses: requests.filter(({ isLast }) => isLast).length,
         unclear: clientReader.extrapolation > 1 ? 1 : 0,
       };

@@ -17,7 +17,7 @@ export const MORE_TO_COME = 0x2;
 /** All valid OP_MSG flags: checksumPresent, moreToCome and exhaustAllowed. */
 export const FLAGS = 0x1_0003;
 /** Offset of the BSON document in an OP_MSG body, after the flags and the section kind byte. */
-const DOCUMENT_AT = 5;
+export const DOCUMENT_AT = 5;
 /** An OP_COMPRESSED body starts with the original opcode, the uncompressed length and the compressor's id. */
 const COMPRESSION_HEADER_BYTES = 9;
 const [SNAPPY, ZLIB, ZSTD] = [1, 2, 3];

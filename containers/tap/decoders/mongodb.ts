@@ -2,6 +2,7 @@
  * Decodes MongoDB's commands and responses, matched by a response's `responseTo`. Handshakes, logins and driver
  * housekeeping do not count as requests. Pure.
  */
+import type { TapWrite } from '../../protocol/tap.ts';
 import {
   decodedRequests,
   textAt,
@@ -14,6 +15,7 @@ import { FrameReader } from './frames.ts';
 import {
   COMPRESSED,
   decompressed,
+  DOCUMENT_AT,
   fieldsOf,
   FLAGS,
   HEADER_BYTES,
@@ -100,10 +102,17 @@ function decoder(): Decoder {
         const isUncounted = frame.opcode === QUERY || HOUSEKEEPING.test(command) || LOGINS.test(command);
         if (isUncounted) return [];
         const expectsResponse = frame.opcode !== MESSAGE || (i32(frame.bytes, frame.start) & MORE_TO_COME) === 0;
-        return { command, stream: expectsResponse ? frame.id : null };
+        return { command, stream: expectsResponse ? frame.id : null, frame };
       });
       const isTimed = !hasChangeStream || requests.every(({ command }) => command !== GET_MORE);
-      return decodedRequests(requests, clientReader.extrapolation, isTimed);
+      const decoded = decodedRequests(requests, clientReader.extrapolation, isTimed);
+      if (decoded === 'ignore') return decoded;
+      // `decodedRequests` lists the requests that expect a response first.
+      const frameAt = (index: number) =>
+        requests.toSorted((a, b) => Number(a.stream === null) - Number(b.stream === null))[index]?.frame;
+      decoded.contentOf = (index) => contentOf(frameAt(index));
+      decoded.refineWrite = (index, byName) => refineWrite(frameAt(index), byName);
+      return decoded;
     },
     response,
     unsolicited: response,
@@ -111,6 +120,27 @@ function decoder(): Decoder {
     isIncomplete: () => serverReader.isMidFrame,
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
   };
+}
+
+/** Update operators whose effect adds up, as BSON fields that hold a document. */
+const ACCUMULATING = ['$inc', '$mul', '$push', '$pop'].map((operator) => `\x03${operator}\0`);
+
+function refineWrite(frame: Message | undefined, byName: TapWrite): TapWrite | null {
+  if (frame === undefined) return null;
+  // The server executes a write with a transaction number only once.
+  if ([...fieldsOf(frame)].some(({ name }) => name === 'txnNumber')) return 'idempotent';
+  if (frame.end - frame.start < frame.length) return null;
+  const text = textAt(frame.bytes, frame.start, frame.end);
+  return ACCUMULATING.some((operator) => text.includes(operator)) ? 'once' : byName;
+}
+
+/** A command's fields except those of its session, and the documents that follow it. */
+function contentOf(frame: Message | undefined): Uint8Array[] | null {
+  if (frame === undefined) return null;
+  const { bytes, start, end } = frame;
+  const fields = [...fieldsOf(frame)].filter(({ name }) => name !== 'lsid' && name !== '$clusterTime');
+  const sequencesAt = start + DOCUMENT_AT + i32(bytes, start + DOCUMENT_AT);
+  return [...fields.map(({ at, size }) => bytes.subarray(at, at + size)), bytes.subarray(sequencesAt, end)];
 }
 
 const opensChangeStream = (command: string, { bytes, start, end }: Message): boolean =>

@@ -107,7 +107,7 @@ function decoder(): Decoder {
       if (awaited.length === 0) return 'ignore';
       lastSequenceId = -1;
       return requestsOf(
-        awaited.map((packet) => commands.read(packet)),
+        awaited.map((packet) => ({ ...commands.read(packet), packet })),
         clientReader.extrapolation,
       );
     },
@@ -134,7 +134,7 @@ const commandOf = (query: Query | null, name = query?.name ?? 'EXECUTE'): Comman
  * Builds the requests of one segment. `extrapolation` is above 1 if only the first of many pipelined commands were
  * captured, and scales the counts.
  */
-function requestsOf(all: readonly Command[], extrapolation: number): DecodedRequests {
+function requestsOf(all: readonly (Command & { packet: Packet })[], extrapolation: number): DecodedRequests {
   const isPreparation = all.every((command) => command.isPreparation);
   const counted = isPreparation ? all : all.filter((command) => !command.isPreparation);
   return {
@@ -144,6 +144,13 @@ function requestsOf(all: readonly Command[], extrapolation: number): DecodedRequ
     commands: counted.map(({ name }) => name),
     queries: counted.map(({ query }) => query),
     isPreparation,
+    contentOf(index) {
+      const { query, packet } = counted[index] ?? {};
+      if (isPreparation || !query || !packet || packet.end - packet.start < packet.length) return null;
+      const { bytes, start, end } = packet;
+      // The command code and the statement's id, which depends on the connection, take five bytes.
+      return [query.sql, bytes[start] === EXECUTE ? bytes.subarray(start + 5, end) : ''];
+    },
   };
 }
 

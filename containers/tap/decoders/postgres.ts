@@ -101,6 +101,7 @@ function decoder(): Decoder {
         commands,
         queries: sent,
         isPreparation,
+        contentOf: (index) => contentOf(messages, executed, index),
       };
     },
     response,
@@ -113,6 +114,17 @@ function decoder(): Decoder {
       else isResponding = false;
     },
   };
+}
+
+/** An executed query's text and parameters. The names of its statement and portal depend on the connection. */
+function contentOf(messages: readonly Message[], executed: readonly (Query | null)[], index: number) {
+  const carriers = messages.filter(({ kind }) => kind === 'Q' || kind === 'B');
+  const [message, query] = [carriers[index], executed[index]];
+  if (carriers.length !== executed.length || !message || !query || message.end - message.start < message.length)
+    return null;
+  const { kind, bytes, start, end } = message;
+  if (kind === 'Q') return [bytes.subarray(start, end)];
+  return [query.sql, bytes.subarray(zeroFrom(bytes, zeroFrom(bytes, start, end) + 1, end), end)];
 }
 
 /** Tracks one client's queries and how many responses they expect. */

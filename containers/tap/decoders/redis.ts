@@ -56,7 +56,7 @@ function decoder(): Decoder {
   let isSentinel = false;
 
   function request(...segment: Segment): DecodedRequests | 'ignore' | null {
-    const { bytes, end, starts, count } = clientReader.read(...segment);
+    const { bytes, end, starts, count, extrapolation } = clientReader.read(...segment);
     const commands = starts.map((at) => commandAt(bytes, at, end) ?? '?');
     if (commands.every((command) => command === '?')) return null;
     if (commands.includes('PUBLISH') || commands.includes('SUBSCRIBE'))
@@ -65,7 +65,10 @@ function decoder(): Decoder {
     const subscriptions = commands.filter((name) => SUBSCRIBING.test(name)).length;
     isSubscribed ||= subscriptions > 0;
     const isTimed = !commands.some((command) => BLOCKING.test(command));
-    const decoded = { count, isTimed, commands: commands.map((name) => name.toUpperCase()) };
+    const isLastComplete = !clientReader.isMidValue && extrapolation === 1 && !clientReader.hasPartialValue;
+    const contentOf = (index: number) =>
+      index + 1 < starts.length || isLastComplete ? [bytes.subarray(starts[index], starts[index + 1] ?? end)] : null;
+    const decoded = { count, isTimed, commands: commands.map((name) => name.toUpperCase()), contentOf };
     return subscriptions === 0 ? decoded : { ...decoded, expectedResponses: count - subscriptions };
   }
 

@@ -51,6 +51,11 @@ export class ValueReader {
     return this.#remaining > 0 || this.#bytesToSkip > 0;
   }
 
+  /** Whether the latest segment ended with the start of a value that has not been returned yet. */
+  get hasPartialValue(): boolean {
+    return this.#partial.length > 0;
+  }
+
   miss(): void {
     this.#remaining = 0;
     this.#bytesToSkip = 0;

@@ -29,17 +29,22 @@ const STATEMENT_LENGTH_MAX = 300;
 
 export class Query {
   readonly name: string;
-  readonly #redacted: string;
+  /** The text with its values, which must not leave the tap. */
+  readonly sql: string;
+  readonly redacted: string;
+  readonly isTruncated: boolean;
   #statement: string | null | undefined;
 
   constructor(sql: Uint8Array, dialect: SqlDialect) {
-    this.#redacted = redactSql(UTF8.decode(sql.subarray(0, QUERY_BYTES_MAX)), dialect);
-    this.name = nameOf(this.#redacted);
+    this.sql = UTF8.decode(sql.subarray(0, QUERY_BYTES_MAX));
+    this.isTruncated = sql.length >= QUERY_BYTES_MAX;
+    this.redacted = redactSql(this.sql, dialect);
+    this.name = nameOf(this.redacted);
   }
 
   /** The text on one line, with `?` for each value; null unless the statement reads or writes data. */
   get statement(): string | null {
-    if (this.#statement === undefined) this.#statement = statementOf(this.#redacted);
+    if (this.#statement === undefined) this.#statement = statementOf(this.redacted);
     return this.#statement;
   }
 }

@@ -11,7 +11,7 @@ import { OUTSIDE, type AddressBook } from './traffic.ts';
  */
 export type ObservedRequest = Pick<
   TapRequests,
-  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut'
+  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut' | 'write'
 > & {
   from: string;
   to: string;
@@ -29,6 +29,8 @@ export type ObservedRequest = Pick<
   trace: string | null;
   /** Set if `trace` is a W3C trace id. */
   isW3cTrace?: true;
+  /** Equal for `once` writes with the same content; absent if the tap did not see all of it. */
+  hash?: string;
   /** Set if the request was sent to an old address of `to`, from before that node restarted. */
   isAstray?: true;
 };
@@ -57,23 +59,26 @@ export function requestsIn(
     const other = nodeAt(peer) ?? OUTSIDE;
     const [from, to, seenBy] = direction === 'in' ? [other, node, 'callee' as const] : [node, other, 'caller' as const];
     const astray = direction === 'out' && isFormer(peer) ? ({ isAstray: true } as const) : {};
-    return each.map(([callerPort, askedUs, sentAfterUs, answeredAfterUs, endedAfterUs, trace = null, isW3cTrace]) => ({
-      from,
-      to,
-      seenBy,
-      port,
-      protocol,
-      command,
-      outcome,
-      ...optional,
-      callerPort,
-      trace,
-      ...(isW3cTrace && { isW3cTrace }),
-      askedUs,
-      sentUs: askedUs + sentAfterUs,
-      answeredUs: answeredAfterUs === null ? null : askedUs + answeredAfterUs,
-      endedUs: endedAfterUs === null ? null : askedUs + endedAfterUs,
-      ...astray,
-    }));
+    return each.map(
+      ([callerPort, askedUs, sentAfterUs, answeredAfterUs, endedAfterUs, trace = null, isW3cTrace, hash]) => ({
+        from,
+        to,
+        seenBy,
+        port,
+        protocol,
+        command,
+        outcome,
+        ...optional,
+        callerPort,
+        trace,
+        ...(isW3cTrace && { isW3cTrace }),
+        ...(hash !== undefined && { hash }),
+        askedUs,
+        sentUs: askedUs + sentAfterUs,
+        answeredUs: answeredAfterUs === null ? null : askedUs + answeredAfterUs,
+        endedUs: endedAfterUs === null ? null : askedUs + endedAfterUs,
+        ...astray,
+      }),
+    );
   });
 }

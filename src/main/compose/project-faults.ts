@@ -144,7 +144,9 @@ class ConnectionInjector implements FaultInjector {
     const { project } = this.#context;
     const port = this.#port;
     if (port === undefined || project.taps.connections.some((connection) => connection.port === port)) return;
-    const ports = targets.flatMap((node) => (project.find(node)?.facts.ports ?? []).map((mapping) => ({ node, ...mapping })));
+    const ports = targets.flatMap((node) =>
+      (project.find(node)?.facts.ports ?? []).map((mapping) => ({ node, ...mapping })),
+    );
     const published = ports.find(({ host }) => host === port);
     const isServed = targets.some((node) => project.taps.listeningPorts(node)?.includes(port));
     if (published === undefined || published.container === port || isServed) return;
@@ -242,7 +244,10 @@ class ConnectionInjector implements FaultInjector {
     const { taps } = project;
     const nodes = journal.snapshot().nodes;
     const isTapped = (node: string) => taps.tapOf(node) !== null;
-    const inside = () => [...project.containers.flatMap(({ container }) => container.addresses), ...taps.ignoredAddresses];
+    const inside = () => [
+      ...project.containers.flatMap(({ container }) => container.addresses),
+      ...taps.ignoredAddresses,
+    ];
     const addressesOf = (node: string) => (node === OUTSIDE ? inside() : (project.find(node)?.addresses ?? []));
     return tapRulesOf(this.#fault, this.#spec, nodes, { isTapped, addressesOf }, forMs);
   }

@@ -3,6 +3,7 @@
  * faults. Both sides write JSON lines. The tap acknowledges each numbered command with a `done` message, whose
  * `refusal` is null on success and otherwise the reason for the failure.
  */
+import { randomBytes } from 'node:crypto';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import {
   MACHINE,
@@ -87,6 +88,9 @@ export async function attachTap({ host, container }: TapTarget): Promise<Tap> {
   }
 }
 
+/** Shared by all taps of this process, and never stored. */
+const SALT = randomBytes(16).toString('hex');
+
 /** A command before `#send` has assigned its sequence number. */
 type UnnumberedCommand<Command = TapCommand> = Command extends { command: number } ? Omit<Command, 'command'> : never;
 
@@ -146,7 +150,7 @@ class AttachedTap implements Tap {
   }
 
   async logRequests(isOn: boolean): Promise<void> {
-    if (this.#end === null) await this.#send({ type: 'requests', isOn });
+    if (this.#end === null) await this.#send({ type: 'requests', isOn, salt: SALT });
   }
 
   async watch(containers: readonly string[]): Promise<void> {
