@@ -84,9 +84,7 @@ async function measureWarmStarts(rounds: number): Promise<number[]> {
 
 async function upOnce(home: string): Promise<number> {
   const startedMs = performance.now();
-  // Unlike dash, bash replaces itself with the script, so npm waits for the cluster to stop.
-  const npm = ['run', '--silent', '--script-shell=bash', 'orrery', '--'];
-  const child = spawn('npm', [...npm, 'up', '--engine', 'docker', '--json'], {
+  const child = spawn('npm', ['run', '--silent', 'orrery', '--', 'up', '--engine', 'docker', '--json'], {
     cwd: root,
     env: { ...process.env, ORRERY_HOME: home },
     stdio: ['ignore', 'pipe', 'inherit'],

@@ -1,6 +1,6 @@
 // The first step of every command, in a clone and in an installed package: installs what is missing, then continues on
 // Node 24. Plain JavaScript without dependencies, because npm may run on an older Node.
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, copyFileSync, existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -46,7 +46,17 @@ export async function underNode24() {
     process.stderr.write(`fetching Node ${version}, 190 MB unpacked (once)\n`);
     if ((await addPackages(extrasFolder, { [name]: version })) !== 0) fail('Install it, then try again.');
   }
+  if (isClone && process.platform === 'win32') putExecOnPath();
   if (isOld) process.exit(await become(node, process.argv.slice(1), { env: toolEnvironment }));
+}
+
+/**
+ * cmd.exe parses the arguments of a batch file twice. npm escapes them twice only if it finds the file, and when it runs
+ * in another folder it searches only the PATH.
+ */
+function putExecOnPath() {
+  const copy = path.join(bin, 'exec.cmd');
+  if (!existsSync(copy) && isWritable(bin)) copyFileSync(path.join(root, 'exec.cmd'), copy);
 }
 
 function fail(todo) {

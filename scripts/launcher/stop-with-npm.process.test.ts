@@ -7,6 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const UP = ['up', '--engine', 'process', '--workers', '1', '--datanodes', '1', '--json'];
+/** dash, the `sh` of Debian and Ubuntu, neither replaces itself with its last command nor forwards signals. */
 const NPM = ['run', '--silent', '--script-shell=dash', 'orrery', '--', ...UP];
 
 let home = '';
@@ -34,20 +35,15 @@ async function expectRemoved({ health, closed }: Cluster): Promise<void> {
 }
 
 test.each([
-  ['SIGTERM', 'npm'],
-  ['SIGKILL', 'npm'],
-  ['SIGINT', 'the process group'],
-])('under dash, %s to %s removes the cluster', async (signal, target) => {
+  ['SIGINT', 'npm', 0],
+  ['SIGTERM', 'npm', 0],
+  ['SIGKILL', 'npm', null],
+  ['SIGINT', 'the process group', 0],
+])('%s to %s removes the cluster, and the exit code is %s', async (signal, target, code) => {
   const cluster = await start('npm', NPM);
   process.kill(target === 'npm' ? cluster.pid : -cluster.pid, signal);
   await expectRemoved(cluster);
-});
-
-test('the launcher itself removes the cluster at SIGINT and exits with 0', async () => {
-  const cluster = await start(process.execPath, ['scripts/orrery.mjs', ...UP]);
-  cluster.child.kill('SIGINT');
-  await expectRemoved(cluster);
-  expect(cluster.child.exitCode).toBe(0);
+  expect(cluster.child.exitCode).toBe(code);
 });
 
 test('started in the background without npm, Orrery outlives its shell', async () => {

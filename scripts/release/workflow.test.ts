@@ -48,8 +48,8 @@ test('packages are uploaded before any test, and each is then started', () => {
   expect(order(jobs.tarball)).toEqual(['upload-artifact', 'test:smoke -- --app']);
 });
 
-test('npm scripts work in cmd.exe as they are, and the workflows call only scripts that exist', () => {
-  for (const script of Object.values(manifest.scripts)) expect(script).toMatch(/^(node [\w ./-]+)?$/);
+test('npm scripts replace their shell and need no quoting in cmd.exe, and the workflows call only scripts that exist', () => {
+  for (const script of Object.values(manifest.scripts)) expect(script).toMatch(/^(exec node [\w ./-]+)?$/);
   for (const text of FILES.map(read)) {
     expect(text).not.toContain('script-shell');
     for (const [, name] of text.matchAll(/npm(?:\.cmd)? run (\S+)/g))

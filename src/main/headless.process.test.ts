@@ -20,12 +20,8 @@ afterEach(() => rmSync(home, { recursive: true, force: true }));
 
 type Started = ChildProcessByStdio<null, Readable, Readable>;
 
-/**
- * Runs `orrery` through npm and bash, which replaces itself with the script. For dash, see
- * stop-with-npm.process.test.ts.
- */
 function orrery(...args: string[]): Started {
-  return spawn('npm', ['run', '--silent', '--script-shell=bash', 'orrery', '--', ...args], {
+  return spawn('npm', ['run', '--silent', 'orrery', '--', ...args], {
     cwd: root,
     env: { ...process.env, ORRERY_HOME: home },
     stdio: ['ignore', 'pipe', 'pipe'],
