@@ -6,7 +6,7 @@ import path from 'node:path';
 
 const root = path.resolve(import.meta.dirname, '..');
 
-/** Paths in the project, oldest first. */
+/** Paths in the project. Each is named after the commit that wrote it. */
 export const olderArchives = globSync('e2e/old-data/*.tgz', { cwd: root }).sort();
 
 /** The old release's responses about its data. */

@@ -172,9 +172,20 @@ const callsB7882f45: readonly Call[] = [
 /** This release renamed error codes and added fields, so its responses to all earlier calls are pinned as well. */
 const callsA295cf7c: readonly Call[] = [...calls9079512, ...callsB7882f45];
 
+const calls9c288f00: readonly Call[] = [
+  ...callsA295cf7c,
+  ['master POST /control/origins', { origins: [' HTTP://Localhost:5173/ '] }],
+  ['master POST /control/origins', { origins: ['http://localhost:5173/app'] }],
+];
+
 /**
  * For each release, by commit: the calls that programs written for it make. They run in this order, on a new cluster
  * with one worker.
  */
-export const CALLS = { '9079512': calls9079512, b7882f45: callsB7882f45, a295cf7c: callsA295cf7c };
+export const CALLS = {
+  '9079512': calls9079512,
+  b7882f45: callsB7882f45,
+  a295cf7c: callsA295cf7c,
+  '9c288f00': calls9c288f00,
+};
 export type Release = keyof typeof CALLS;

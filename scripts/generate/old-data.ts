@@ -1,6 +1,6 @@
 /**
  * Generates data with this release, for the upgrade tests of later ones. Usage: `node scripts/generate/old-data.ts
- * e2e/old-data/version-3.tgz`. Fills a named cluster on the process engine until the datanodes, master and headnode
+ * e2e/old-data/<commit>.tgz`. Fills a named cluster on the process engine until the datanodes, master and headnode
  * have compacted their logs into snapshots. The archive holds the data folder (`home`), a recording, and this release's
  * responses for that data (`expected.json`). Takes several minutes.
  */
