@@ -3,7 +3,8 @@ import type { TapProtocol } from '../protocol/tap.ts';
 import { clientLibraryIn } from './client-library.ts';
 import type { Decoder } from './decoders/decoder.ts';
 import { datagramProtocol, protocolOf, recognize, recognizeUnsolicited } from './decoders/protocols.ts';
-import { isTlsHello } from './decoders/tls.ts';
+import { u16 } from './decoders/frames.ts';
+import { tlsHelloAt } from './decoders/tls.ts';
 import type { FlowCounts } from './flow-counts.ts';
 import { isPingOrPong } from './keep-alives.ts';
 import { UDP, type Packet } from './packet.ts';
@@ -21,6 +22,8 @@ const CLIENT_SEGMENTS = 3;
  * CPU.
  */
 const CLIENT_SEARCH_INTERVAL_US = 2_000_000;
+/** The start of a PRELOGIN packet in TDS: its type, and the status "end of message". Its length follows. */
+const PRELOGIN = 0x12_01;
 
 export class ProtocolDetector {
   decoder: Decoder | null = null;
@@ -29,6 +32,8 @@ export class ProtocolDetector {
   #protocol: TapProtocol | null = null;
   #unrecognizedOfCaller = 0;
   #unrecognizedOfCallee = 0;
+  /** Whether the caller's previous segment was a PRELOGIN of SQL Server, so that the login may follow. */
+  #isAfterPrelogin = false;
   #streamChecksOfCaller = 0;
   #streamChecksOfCallee = 0;
   /** Number of caller segments still to be searched for the client library's name; null before the first segment. */
@@ -43,12 +48,13 @@ export class ProtocolDetector {
     const { bytes, payloadStart, payloadEnd, transport } = packet;
     const before = this.decoder;
     // A connection can switch to TLS after a plaintext start, so a TLS hello restarts detection.
-    if (this.#protocol === null || isTlsHello(bytes, payloadStart)) {
+    const hello = tlsHelloAt(bytes, payloadStart, payloadEnd);
+    if (this.#protocol === null || hello !== null) {
       if (!isPingOrPong(bytes, payloadStart, payloadEnd)) this.#unrecognizedOfCaller += 1;
       const detected =
         transport === UDP
           ? (datagramProtocol(this.#flow.name.port) ?? 'udp')
-          : recognize(bytes, payloadStart, payloadEnd);
+          : this.#recognize(packet, hello ?? payloadStart);
       this.#set(detected ?? (this.#unrecognizedOfCaller >= PROTOCOL_SEGMENTS ? 'tcp' : null));
     }
     if (this.#clientSearches !== 0) this.#searchClient(packet);
@@ -84,6 +90,17 @@ export class ProtocolDetector {
     this.decoder = null;
     this.#protocol = null;
     this.#unrecognizedOfCaller = 0;
+  }
+
+  /**
+   * SQL Server encrypts the login even if it encrypts nothing else, so that record does not make the connection TLS.
+   * Its handshake is wrapped in PRELOGIN packets.
+   */
+  #recognize({ bytes, payloadEnd, payloadBytes }: Packet, start: number): TapProtocol | null {
+    const protocol = recognize(bytes, start, payloadEnd);
+    const isLogin = protocol === 'tls' && this.#isAfterPrelogin;
+    this.#isAfterPrelogin = u16(bytes, start) === PRELOGIN && u16(bytes, start + 2) === payloadBytes;
+    return isLogin ? null : protocol;
   }
 
   #set(protocol: TapProtocol | null): void {

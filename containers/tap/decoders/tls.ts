@@ -1,6 +1,6 @@
 /** Infers requests and responses from the timing of TLS records, skipping the handshake. Pure. */
 import type { DecodedResponses, Decoder, Protocol, DecodedRequests } from './decoder.ts';
-import { FrameReader, u16 } from './frames.ts';
+import { FrameReader, u16, u32 } from './frames.ts';
 
 const HEADER_BYTES = 5;
 /** Record content types. */
@@ -24,6 +24,8 @@ const RECORD_BYTES_MAX = 2 ** 14 + 256;
 const TICKET_EXTRA_BYTES = { min: 34, max: 80 } as const;
 /** ClientHello extension that carries a session ticket. */
 const PRE_SHARED_KEY = 41;
+/** MySQL's SSLRequest: its header (32 bytes of content, sequence id 1) and its whole length. */
+const SSL_REQUEST = { header: 0x20_00_00_01, bytes: 36 } as const;
 /** The result for a segment that completes no response. */
 const NOT_YET: DecodedResponses = { errors: 0, count: 0, isExact: false };
 
@@ -69,11 +71,13 @@ function decoder(): Decoder {
     (length >= presentedBytes + TICKET_EXTRA_BYTES.min && length <= presentedBytes + TICKET_EXTRA_BYTES.max);
   return {
     request(bytes, start, end, length = end - start): DecodedRequests | 'ignore' | null {
-      const records = clientReader.read(bytes, start, end, length);
+      const hello = tlsHelloAt(bytes, start, end);
+      const first = hello ?? start;
+      const records = clientReader.read(bytes, first, end, length - (first - start));
       if (records.length === 0) return null;
-      if (isTlsHello(bytes, start)) {
+      if (hello !== null) {
         stage = 'handshake';
-        presentedBytes = ticketIn(bytes, start, end);
+        presentedBytes = ticketIn(bytes, hello, end);
       }
       const data = records.filter(({ kind }) => kind === DATA);
       if (stage === 'handshake' && data.length > 0) {
@@ -115,9 +119,15 @@ function isTls(bytes: Uint8Array, start: number): boolean {
   return [CIPHER_CHANGE, HANDSHAKE, DATA].includes(bytes[start] ?? 0) && bytes[start + 1] === 3;
 }
 
-/** Whether the bytes start a ClientHello. It may come mid-connection, as when PostgreSQL upgrades to TLS. */
-export const isTlsHello = (bytes: Uint8Array, start: number): boolean =>
-  bytes[start] === HANDSHAKE && bytes[start + 1] === 3 && bytes[start + 5] === CLIENT_HELLO;
+/**
+ * The offset of the segment's ClientHello, or null. It may come mid-connection, as when PostgreSQL upgrades to TLS.
+ * MySQL's clients send it right after their SSLRequest, so the two can share a segment.
+ */
+export function tlsHelloAt(bytes: Uint8Array, start: number, end: number): number | null {
+  const at = u32(bytes, start) === SSL_REQUEST.header ? start + SSL_REQUEST.bytes : start;
+  const isHello = bytes[at] === HANDSHAKE && bytes[at + 1] === 3 && bytes[at + HEADER_BYTES] === CLIENT_HELLO;
+  return isHello && at + HEADER_BYTES < end ? at : null;
+}
 
 /** Length of the session ticket in a ClientHello; 0 if there is none. */
 function ticketIn(bytes: Uint8Array, start: number, end: number): number {
