@@ -71,9 +71,9 @@ function decoder(): Decoder {
    */
   const clientLinks = new Map<number, string>();
   const serverLinks = new Map<number, string>();
-  /** The latest delivery ids, so that a message that spans several transfer frames is counted once. */
-  let lastSentId = -1;
-  let lastReceivedId = -1;
+  /** The latest delivery id of each channel, so that a message that spans several transfer frames is counted once. */
+  const lastSentIds = new Map<number, number>();
+  const lastReceivedIds = new Map<number, number>();
   /** The client's channel for each of the server's channels. The two ends may number the same session differently. */
   const clientChannels = new Map<number, number>();
 
@@ -102,9 +102,7 @@ function decoder(): Decoder {
       // such a list, so a string here means that an error is present.
       const hasError = typeof fields[ERROR_FIELD[code] ?? -1]?.scalar === 'string';
       if (hasError) errors += 1;
-      const deliveryId = deliveryIdOf(performative);
-      if (deliveryId === null || deliveryId === lastReceivedId) continue;
-      lastReceivedId = deliveryId;
+      if (newDeliveryId(performative, lastReceivedIds) === null) continue;
       messages.push(`receive ${linkName(serverLinks, performative)}`);
     }
     return { errors, count: streams.length, isExact: serverReader.extrapolation === 1, streams, messages };
@@ -117,9 +115,8 @@ function decoder(): Decoder {
       for (const performative of frames.flatMap((frame) => performativeIn(frame) ?? [])) {
         const { code, fields } = performative;
         if (code === ATTACH) attach(clientLinks, performative);
-        const deliveryId = deliveryIdOf(performative);
-        if (deliveryId === null || deliveryId === lastSentId) continue;
-        lastSentId = deliveryId;
+        const deliveryId = newDeliveryId(performative, lastSentIds);
+        if (deliveryId === null) continue;
         requests.push({
           command: `send ${linkName(clientLinks, performative)}`,
           stream: fields[SETTLED_FIELD]?.scalar === true ? null : deliveryId,
@@ -133,18 +130,26 @@ function decoder(): Decoder {
   };
 }
 
-/** The delivery id of a transfer, combined with its channel; null for any other frame. */
-function deliveryIdOf({ code, channel, fields }: Performative): number | null {
+/**
+ * The delivery id of a transfer that begins a message, combined with its channel; null for any other frame. Updates
+ * `lastIds`.
+ */
+function newDeliveryId({ code, channel, fields }: Performative, lastIds: Map<number, number>): number | null {
   const id = fields[DELIVERY_ID_FIELD]?.scalar;
-  return code === TRANSFER && typeof id === 'number' ? keyOf(channel, id) : null;
+  // A new session may reuse a channel, and numbers its deliveries anew.
+  if (code === BEGIN) lastIds.delete(channel);
+  if (code !== TRANSFER || typeof id !== 'number' || id === lastIds.get(channel)) return null;
+  lastIds.set(channel, id);
+  return keyOf(channel, id);
 }
 
 /** Returns the outcome of each delivery that a disposition covers. Any state but `accepted` is a failure. */
 function outcomesOf(
   channel: number,
-  [, first, last, , state]: readonly Value[],
+  [role, first, last, , state]: readonly Value[],
 ): { stream: number; isError: boolean }[] {
-  if (typeof first?.scalar !== 'number' || state === undefined || state.code === 0) return [];
+  // The role is true for a receiver. As a sender, the server refers to its own deliveries, which it numbers itself.
+  if (role?.scalar !== true || typeof first?.scalar !== 'number' || state === undefined || state.code === 0) return [];
   const count = typeof last?.scalar === 'number' ? Math.min(TRACKED_MAX, last.scalar - first.scalar + 1) : 1;
   const from = keyOf(channel, first.scalar);
   const isError = state.code !== ACCEPTED;
