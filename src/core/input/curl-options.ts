@@ -17,6 +17,8 @@ type Draft = {
   /** Headers that an option implies. An explicit header of the same name overrides them. */
   implied: Map<string, string>;
   data: string[];
+  /** Whether some of the data comes from a file. */
+  hasFileData: boolean;
   /** `--get`: the data goes into the query string. */
   isDataInQuery: boolean;
   read(file: string): string;
@@ -30,6 +32,11 @@ const impliesHeader = (name: string, format = (value: string): string => value):
 
 const fileOrText = (draft: Draft, value: string): string =>
   value.startsWith('@') ? draft.read(value.slice(1)) : value;
+
+function dataOf(draft: Draft, value: string): string {
+  draft.hasFileData ||= value.startsWith('@');
+  return fileOrText(draft, value);
+}
 
 /** The supported curl options. Each key lists all spellings of one option, separated by spaces. */
 const OPTIONS_BY_NAMES: Record<string, Option> = {
@@ -50,14 +57,14 @@ const OPTIONS_BY_NAMES: Record<string, Option> = {
   ),
   '--oauth2-bearer': impliesHeader('Authorization', (token) => `Bearer ${token}`),
   '--data-raw': withValue((draft, value) => draft.data.push(value)),
-  '--data-binary': withValue((draft, value) => draft.data.push(fileOrText(draft, value))),
+  '--data-binary': withValue((draft, value) => draft.data.push(dataOf(draft, value))),
   // With `--data @file`, curl removes the file's line breaks.
   '-d --data --data-ascii': withValue((draft, value) =>
-    draft.data.push(value.startsWith('@') ? fileOrText(draft, value).replaceAll(/[\r\n]/g, '') : value),
+    draft.data.push(value.startsWith('@') ? dataOf(draft, value).replaceAll(/[\r\n]/g, '') : value),
   ),
   '--data-urlencode': withValue((draft, value) => draft.data.push(urlEncoded(draft, value))),
   '--json': withValue((draft, value) => {
-    draft.data.push(fileOrText(draft, value).replace(/^\xef\xbb\xbf/, ''));
+    draft.data.push(dataOf(draft, value).replace(/^\xef\xbb\xbf/, ''));
     draft.implied.set('Content-Type', 'application/json').set('Accept', 'application/json');
   }),
   // Accept and ignore these options: they affect only curl's output or transport.
@@ -125,6 +132,19 @@ const refuseOption = (name: string): never =>
       : `the curl option ${fromByteString(name.slice(0, 30))} is not supported`,
   );
 
+/** A UTF-8 sequence, or else one byte above ASCII. */
+const UTF8_OR_BYTE = /[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}|([\x80-\xff])/g;
+
+/** Restores what “Copy as cURL” loses of a body, where the body would otherwise be invalid for its content type. */
+function asBrowserSent(body: string, headers: readonly Header[]): string {
+  const [, type = ''] = headers.find(([name]) => /^content-type$/i.test(name)) ?? [];
+  // The form for cmd.exe has no way to write CR.
+  if (/^multipart\//i.test(type)) return body.includes('\r') ? body : body.replaceAll('\n', '\r\n');
+  const isUtf8 = /charset=/i.test(type) ? /charset="?utf-8/i.test(type) : /[/+]json\s*(?:;|$)/i.test(type);
+  // Safari writes `ë` as `\xeb`, which a shell reads as one byte.
+  return isUtf8 ? body.replaceAll(UTF8_OR_BYTE, (whole, byte?: string) => (byte ? toByteString(byte) : whole)) : body;
+}
+
 /**
  * Builds a request from the arguments of a curl command. Throws `bad-usage` for an invalid option. The method and the
  * address are not validated here.
@@ -137,6 +157,7 @@ export function requestFromOptions(words: readonly string[], readFile: ReadFile)
     headers: [],
     implied: new Map(),
     data: [],
+    hasFileData: false,
     isDataInQuery: false,
     read,
   };
@@ -156,6 +177,6 @@ export function requestFromOptions(words: readonly string[], readFile: ReadFile)
     // patterns.
     address: fromByteString(url.replaceAll(/\\([[\]{}])/g, '$1') + query),
     headers: repeatableHeaders(allHeaders.map(([name, value]) => [name, fromByteString(value)])),
-    ...bodyOf(body),
+    ...bodyOf(body === null || draft.hasFileData ? body : asBrowserSent(body, allHeaders)),
   };
 }

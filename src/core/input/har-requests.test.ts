@@ -43,6 +43,30 @@ test('converts HTTP/2 headers, and keeps a host name that resolved to this machi
   expect(requests[0]?.headers).toEqual({ Cookie: ['a=1; b=2'], Host: ['shop.test'] });
 });
 
+test('behind a local proxy, requests to other sites do not become requests to localhost', () => {
+  const via = (serverIPAddress: string) => (url: string) => entry(url, {}, 'text/html', { serverIPAddress });
+  const [local, remote] = [via('127.0.0.1'), via('203.0.113.7')];
+  const kept = (...entries: object[]) => read(...entries).requests.map(({ address }) => new URL(address).pathname);
+  const [page, mail] = [local(`${SITE}/page`), local('https://mail.example.org/inbox')];
+  expect(kept(page, mail, local('http://api.shop.test/api'))).toEqual(['/page', '/api']);
+  // Names from the hosts file: another request reached a remote address, or the file has only this site.
+  expect(kept(page, mail, remote('https://example.net/fonts'))).toEqual(['/page', '/inbox']);
+  expect(kept(local('https://example.org/home'), mail)).toEqual(['/home', '/inbox']);
+});
+
+test.each([
+  [true, { query: 'fragment F on User { id } query { me { ...F } }' }],
+  [true, { query: '# The viewer\nquery { me { id } }' }],
+  [true, [{ query: '{ a }' }, { query: 'query B { b }' }]],
+  [false, [{ query: '{ a }' }, { query: 'mutation { b }' }]],
+  [false, { query: 'fragment F on User { id } mutation { rename { ...F } }' }],
+  [false, { query: 'fragment F on User { id } subscription { joined { ...F } }' }],
+  [false, { query: 'fragment of a search' }],
+  [false, []],
+])('a GraphQL body is a read: %s for %j', (isRead, body) => {
+  expect(read(entry(`${SITE}/graphql`, post(body))).skipped).toEqual(isRead ? {} : { write: 1 });
+});
+
 test('takes cookies from the HAR cookie list if no header has them', () => {
   const { requests } = read(entry(SITE, { cookies: [{ name: 'id', value: '42' }] }));
   expect(requests[0]?.headers).toEqual({ Cookie: ['id=42'] });

@@ -34,6 +34,15 @@ export type HarRequests = { requests: RequestSpec[]; skipped: SkipCounts };
 
 const STATIC_TYPE = /^(?:image|font|audio|video)\/|css|javascript|ecmascript|wasm|font-/i;
 const STATIC_PATH = /\.(?:m?js|css|map|png|jpe?g|gif|svg|webp|avif|ico|woff2?|ttf|otf|wasm|mp[34]|webm|webmanifest)$/i;
+/** Host names that no public site has. */
+const PRIVATE_NAME = /^[^.]+$|\.(?:test|local|internal|example|lan|home\.arpa)$/;
+/** The start of a GraphQL document, after any comments. */
+const GRAPHQL_START = /^(?:\s|#[^\n]*\n)*(?:query\b|\{|fragment\s+\w+\s+on\b)/;
+const graphQlOperation = z.object({ query: z.string() });
+const graphQlBatch = z.union([
+  graphQlOperation.transform((operation) => [operation]),
+  z.array(graphQlOperation).min(1),
+]);
 const LOGOUT = /(?:log|sign)[-_]?(?:out|off)/i;
 
 /** Throws `bad-usage` if the file is too large. Call it before reading the file. */
@@ -49,10 +58,12 @@ export function checkRequestFileSize(bytes: number, file: string): void {
 export function parseHar(text: string, file: string): HarRequests {
   const requests = new Map<string, RequestSpec>();
   const skipped: SkipCounts = {};
-  for (const entry of readEntries(text, file)) {
+  const entries = readEntries(text, file);
+  const mayBeProxied = mayHaveUsedProxy(entries);
+  for (const entry of entries) {
     const key = keyOf(entry);
     const isFull = requests.size === REQUEST_LIMITS.harCandidates;
-    const reason = reasonToSkip(entry) ?? (requests.has(key) ? 'duplicate' : isFull ? 'excess' : null);
+    const reason = reasonToSkip(entry, mayBeProxied) ?? (requests.has(key) ? 'duplicate' : isFull ? 'excess' : null);
     if (reason !== null) skipped[reason] = (skipped[reason] ?? 0) + 1;
     // A duplicate replaces the earlier request, because the later one has the newer session cookie.
     if (reason === null || reason === 'duplicate') requests.set(key, requestOf(entry));
@@ -84,12 +95,26 @@ function keyOf({ request: { method, url, postData } }: HarEntry): string {
   return `${method} ${url.replaceAll(/=[^&]*/g, '')} ${graphQlQuery(postData?.text) ?? ''}`;
 }
 
-function reasonToSkip({ request, response, serverIPAddress }: HarEntry): SkipReason | null {
+const isOwnAddress = (address: string): boolean => isOwnHost(address) || isOwnHost(`[${address}]`);
+
+/**
+ * Whether a proxy on this machine may have carried the requests: they went to several sites, and none to a remote
+ * address. `serverIPAddress` is then the proxy's, and does not show where a site runs.
+ */
+function mayHaveUsedProxy(entries: readonly HarEntry[]): boolean {
+  const addressed = entries.filter(({ serverIPAddress }) => serverIPAddress);
+  const siteOf = ({ request }: HarEntry) => URL.parse(request.url)?.hostname.split('.').slice(-2).join('.');
+  const sites = new Set(entries.map(siteOf).filter(Boolean));
+  return sites.size > 1 && addressed.every(({ serverIPAddress }) => isOwnAddress(serverIPAddress ?? ''));
+}
+
+function reasonToSkip({ request, response, serverIPAddress }: HarEntry, mayBeProxied: boolean): SkipReason | null {
   const url = URL.parse(request.url);
   const type = response?.content?.mimeType ?? '';
   if (url?.protocol.startsWith('ws') || type.startsWith('text/event-stream')) return 'stream';
   if (!url?.protocol.startsWith('http')) return 'static';
-  if (![url.hostname, serverIPAddress ?? '', `[${serverIPAddress}]`].some(isOwnHost)) return 'other-host';
+  const resolvesHere = isOwnAddress(serverIPAddress ?? '') && (!mayBeProxied || PRIVATE_NAME.test(url.hostname));
+  if (!isOwnHost(url.hostname) && !resolvesHere) return 'other-host';
   if (STATIC_TYPE.test(type) || STATIC_PATH.test(url.pathname)) return 'static';
   // Skip CORS preflight requests, because they do not exercise the application. They are counted as static files.
   if (request.method === 'OPTIONS') return 'static';
@@ -104,13 +129,17 @@ function reasonToSkip({ request, response, serverIPAddress }: HarEntry): SkipRea
 }
 
 /**
- * Returns the GraphQL query in a request body; null for a mutation or any other body. GraphQL clients send reads with
+ * Returns the GraphQL query in a request body, or those of a batch; null for a mutation or any other body. GraphQL clients send reads with
  * POST, so the method alone does not identify a read.
  */
 function graphQlQuery(body: string | undefined): string | null {
-  const { data } = z.object({ query: z.string() }).safeParse(parseJson(body ?? ''));
-  const isRead = data !== undefined && /^\s*(?:query\b|\{)/.test(data.query) && !/\bmutation\b/.test(data.query);
-  return isRead ? data.query : null;
+  const queries = graphQlBatch.safeParse(parseJson(body ?? '')).data?.map(({ query }) => query);
+  return queries?.every(isGraphQlRead) ? queries.join('\n') : null;
+}
+
+function isGraphQlRead(document: string): boolean {
+  const hasQuery = /^\s*\{|\}\s*\{|\bquery\b/.test(document.replaceAll(/#.*/g, ''));
+  return GRAPHQL_START.test(document) && hasQuery && !/\bmutation\b/.test(document);
 }
 
 function requestOf({ request }: HarEntry): RequestSpec {

@@ -79,6 +79,23 @@ test('a body is sent byte for byte', () => {
   expect(bytesOf('curl web:80/ --data-raw @jar')).toBe('@jar');
 });
 
+test('Safari’s \\xNN is a character in a body that must be UTF-8, and a byte in any other', () => {
+  const command = (type: string) => String.raw`curl web:80/ -H 'Content-Type: ${type}' -d $'"Zo\xeb \u20ac \xc3\xa9"'`;
+  for (const type of ['application/json', 'application/ld+json', 'text/plain;charset=UTF-8'])
+    expect(fromByteString(bytesOf(command(type)))).toBe('"Zoë € é"');
+  for (const type of ['application/x-protobuf', 'application/json; charset=ISO-8859-1'])
+    expect(bytesOf(command(type))).toContain('Zo\xeb ');
+  expect(bytesOf('PUT web:80/ --json "@my order.bin"')).toBe('\x08\x96\x01\xff\n');
+});
+
+test('a multipart form that was copied for cmd gets its CRLF line ends back', () => {
+  const lines = ['--b', 'Content-Disposition: form-data; name=a', '', 'one', '--b--', ''];
+  const command = 'curl ^"web:80/^" -H ^"content-type: multipart/form-data; boundary=b^" --data-raw ';
+  expect(bytesOf(`${command}^"${lines.join('^\n\n')}^"`)).toBe(lines.join('\r\n'));
+  const withFile = String.raw`curl web:80/ -H 'Content-Type: multipart/form-data; boundary=b' -d $'--b\r\n\r\na\nb'`;
+  expect(bytesOf(withFile)).toBe('--b\r\n\r\na\nb');
+});
+
 test('options imply the same method, headers and address as in curl', () => {
   expect(parse('curl web:80/ -u ada:pw -b jar -b a=1 --json {}')[0]).toMatchObject({
     method: 'POST',
