@@ -150,5 +150,6 @@ async function exampleImage(
   });
   if (!usesImage) return {};
   const image = await engine.prepare(() => undefined);
-  return image === null ? {} : { ORRERY_IMAGE: image };
+  // The image exists only for the engine's own processor, and Docker refuses it if Compose requests another platform.
+  return image === null ? {} : { ORRERY_IMAGE: image, DOCKER_DEFAULT_PLATFORM: '' };
 }
