@@ -25,6 +25,8 @@ const RESPONSE_TIMEOUT_MS = 30_000;
  * Maximum wait for the taps to report the request. After that, the tree is built from the reports that have arrived.
  */
 const REPORT_TIMEOUT_MS = 5_000;
+/** Time for the close of a connection to pass through proxies to the server. */
+const CLOSE_MS = 1_000;
 const HANDSHAKE_TIMEOUT_MS = 2_000;
 const BAD_REQUEST = 400;
 
@@ -54,9 +56,18 @@ export async function traceOneRequest(
       const address = input.address.replace(/^http:\/\//, '');
       throw new OrreryError('bad-usage', { reason: `${address} speaks TLS; write https://${address}` });
     }
-    const nodes = getSnapshot().nodes.map(({ node }) => node);
-    await collector.waitForReports(nodes.filter(tappedIn(getSnapshot())), signal);
-    const found = findRequest(collector.buffer, getSnapshot(), { traceId, url });
+    const find = async (): Promise<RequestTree | undefined> => {
+      const nodes = getSnapshot().nodes.map(({ node }) => node);
+      await collector.waitForReports(nodes.filter(tappedIn(getSnapshot())), signal);
+      return findRequest(collector.buffer, getSnapshot(), { traceId, url });
+    };
+    let found = await find();
+    if (found === undefined && response.outcome === 'unfinished') {
+      // A tap does not report a response while its data keeps flowing, as in an event stream, so end it.
+      disconnect.abort();
+      await delay(CLOSE_MS, undefined, { signal });
+      found = await find();
+    }
     if (found === undefined) throw new OrreryError('request-not-seen', { url });
     const request = withInjectedDelays(found, getSnapshot());
     // Mark the call as failed if the client got no complete response. Packet capture may have missed the failure,
