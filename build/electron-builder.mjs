@@ -99,6 +99,7 @@ export default {
   },
   deb: {
     packageCategory: 'education',
+    afterInstall: 'dist/after-install.tpl',
     afterRemove: 'dist/after-remove.tpl',
     // electron-builder's defaults, the other libraries that Chromium loads, and the glibc that better-sqlite3 needs.
     depends: [
@@ -119,6 +120,7 @@ export default {
     recommends: ['docker.io | docker-ce | podman-docker', 'libappindicator3-1'],
     fpm: [
       `--before-remove=${path.join(root, 'build/linux/before-remove.sh')}`,
+      `${path.join(root, 'build/linux/orrery')}=/opt/Orrery/bin/orrery`,
       `${path.join(root, 'build/linux/copyright')}=/usr/share/doc/orrery/copyright`,
       `${path.join(root, 'dist/changelog.gz')}=/usr/share/doc/orrery/changelog.gz`,
       `${path.join(root, 'build/linux/lintian-overrides')}=/usr/share/lintian/overrides/orrery`,

@@ -6,12 +6,14 @@
 import { execFile } from 'node:child_process';
 import {
   chmodSync,
+  cpSync,
   existsSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import os from 'node:os';
@@ -83,9 +85,21 @@ describe('the package', () => {
 
   test('puts `orrery` on the PATH until it is removed', () => {
     expect(readFileSync(at('DEBIAN/postinst'), 'utf8')).toContain(
-      "--install '/usr/bin/orrery' 'orrery' '/opt/Orrery/orrery'",
+      "--install '/usr/bin/orrery' 'orrery' '/opt/Orrery/bin/orrery'",
     );
-    expect(readFileSync(at('DEBIAN/postrm'), 'utf8')).toContain("--remove 'orrery' '/opt/Orrery/orrery'");
+    expect(readFileSync(at('DEBIAN/postrm'), 'utf8')).toContain("--remove 'orrery' '/opt/Orrery/bin/orrery'");
+  });
+
+  test('its `orrery` hides the options of a command from Chromium, but not Chromium’s own', async () => {
+    const folder = mkdtempSync(path.join(work, 'command-'));
+    cpSync(at(APP, 'bin'), path.join(folder, 'bin'), { recursive: true });
+    writeFileSync(path.join(folder, 'orrery'), '#!/bin/sh\nprintf "[%s]" "$@"\n', { mode: 0o755 });
+    symlinkSync(path.join(folder, 'bin/orrery'), path.join(work, 'orrery'));
+    const passed = async (...args: string[]) => (await run(path.join(work, 'orrery'), args)).stdout;
+    expect(await passed('records', 'put', 'a *', '', '--type=a/b')).toBe('[--][records][put][a *][][--type=a/b]');
+    expect(await passed('--no-sandbox', 'ps')).toBe('[--no-sandbox][--][ps]');
+    expect(await passed('--workers', '2', '--disable-gpu')).toBe('[--workers][2][--disable-gpu]');
+    expect(await passed('desktop', '--disable-gpu')).toBe('[desktop][--disable-gpu]');
   });
 
   test('includes the licences of what it ships, and of no development tool', () => {

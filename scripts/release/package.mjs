@@ -19,13 +19,15 @@ const changelog = gzipSync(readFileSync(path.join(root, 'docs/changelog.md')), {
 // Reproducible output: byte 9 of the gzip header names the operating system.
 changelog[9] = 3;
 writeFileSync(path.join(root, 'dist/changelog.gz'), changelog);
-// Our removal script extends electron-builder's instead of replacing it.
-const templates = path.join(root, 'node_modules/app-builder-lib/templates/linux');
-const afterRemove = [path.join(templates, 'after-remove.tpl'), path.join(root, 'build/linux/after-remove.sh')];
-writeFileSync(
-  path.join(root, 'dist/after-remove.tpl'),
-  afterRemove.map((file) => readFileSync(file, 'utf8')).join('\n'),
-);
+// The package's scripts are electron-builder's, except that /usr/bin/orrery links to build/linux/orrery.
+const template = (name) =>
+  readFileSync(path.join(root, 'node_modules/app-builder-lib/templates/linux', name), 'utf8').replaceAll(
+    '${sanitizedProductName}/${executable}',
+    '${sanitizedProductName}/bin/${executable}',
+  );
+writeFileSync(path.join(root, 'dist/after-install.tpl'), template('after-install.tpl'));
+const purge = readFileSync(path.join(root, 'build/linux/after-remove.sh'), 'utf8');
+writeFileSync(path.join(root, 'dist/after-remove.tpl'), `${template('after-remove.tpl')}\n${purge}`);
 // Only Linux can make the base image; the release workflow copies it to the other systems.
 if (process.platform === 'linux') run('scripts/release/offline-base.ts', [process.env.ORRERY_BASE_LEVEL ?? '19']);
 else if (!existsSync(path.join(root, 'build/base')))
