@@ -47,6 +47,10 @@ export function containerRouteOf(
 
 type Destination = { node: string; port: number };
 
+/** Finds a node by its own name, or else by its service's. The first replica and its service share a name. */
+export const nodeNamed = (nodes: readonly NodeSnapshot[], name: string): NodeSnapshot | undefined =>
+  nodes.find(({ node }) => node === name) ?? nodes.find(({ service }) => service?.service === name);
+
 const usageError = (reason: string): OrreryError => new OrreryError('bad-usage', { reason });
 
 /** Picks the member of a replicated store that has the role, preferring `connectedTo`. */
@@ -67,7 +71,7 @@ function memberOf(
 function serviceOf({ nodes }: StoresSnapshot, address: TargetAddress, protocol: GuaranteeProtocol): Destination | null {
   const port = address.port ?? DEFAULT_PORTS[protocol];
   const mappingOfHostPort = (node: NodeSnapshot) => node.service?.ports.find(({ host }) => host === port);
-  const namedNode = nodes.find(({ node, service }) => node === address.host || service?.service === address.host);
+  const namedNode = nodeNamed(nodes, address.host);
   const node = namedNode ?? (isOwnHost(address.host) ? nodes.find(mappingOfHostPort) : undefined);
   // SQL and MongoDB requests are always sent from inside the project's network, even if the port is published.
   const mustCallFromInside = isDatabase(protocol);

@@ -9,6 +9,8 @@ export type GuaranteeResult = {
   reason: string;
   /** The first violation. */
   violation: Violation | null;
+  /** Wall-clock time at which the latest violation was found. Absent if there was none. */
+  lastViolationAtMs?: number;
   counts: GuaranteeCounts;
   operations: number;
   /** Number of operations that may or may not have taken effect. */
@@ -65,6 +67,7 @@ type GuaranteeEvidence = GuaranteeCoverage & {
   unknownOutcomes: number;
   lost: number | null;
   violations: number;
+  lastViolationAtMs: number;
   /** Whether any read returned a value that this test wrote. */
   hasReadOwnWrite: boolean;
   /** The responses to the last successful read and to the last failed request. The report quotes them as hints. */
@@ -94,7 +97,7 @@ export function guaranteeResult(
   const result = { name, violation, counts, operations, unknownOutcomes, coverage };
   if (violation !== null) {
     const reason = isFullyRead ? `${describeCounts(counts)} First: ${violation.sentence}` : violation.sentence;
-    return { ...result, verdict: 'broken', reason };
+    return { ...result, verdict: 'broken', reason, lastViolationAtMs: evidence.lastViolationAtMs };
   }
   const missing = missingEvidence(evidence);
   if (missing !== null) return { ...result, verdict: 'unknown', reason: missing };

@@ -112,6 +112,7 @@ export class GuaranteeWatch {
    * apparent violation could be a mistake in the user's request or in its `value` path.
    */
   #firstViolation: Violation | null = null;
+  #lastViolationAtMs = 0;
   #hasReadOwnWrite = false;
   readonly #unseenValues = new Set<string>();
   #lastRead: string | null = null;
@@ -185,6 +186,7 @@ export class GuaranteeWatch {
       keys: this.#writtenSlots().length,
       firstWriteAtMs: this.#firstWriteAtMs,
       hasReadOwnWrite: this.#hasReadOwnWrite,
+      lastViolationAtMs: this.#lastViolationAtMs,
       lastRead: this.#lastRead,
       lastFailure: this.#lastFailure,
       gap: gap ?? this.#gap,
@@ -203,6 +205,7 @@ export class GuaranteeWatch {
 
   #recordViolation(slot: Slot, { sentence, operations }: Contradiction, atMs: number): void {
     this.#firstViolation ??= { atMs, key: slot.key, sentence, operations: operations.map(reportedOperation) };
+    this.#lastViolationAtMs = atMs;
     this.#counts.violations += 1;
     slot.check = null;
   }

@@ -36,7 +36,7 @@ export function protocolOf(target: string | readonly string[], request: string):
  */
 export type TargetAddress = { scheme: string | null; host: string; port: number | null; path: string; login: Login };
 
-const ADDRESS = /^(?:\w+:\/\/)?(?:([^:/@]*)(?::([^/]*))?@)?([a-z0-9][\w.-]*)(?::(\d{1,5}))?(\/.*)?$/i;
+const ADDRESS = /^(?:\w+:\/\/)?(?:([^:/@]*)(?::([^/]*))?@)?([a-z0-9][\w.-]*)(?::(\d{1,5}))?(\/.*)?$/di;
 
 /** Parses `[scheme://][user:password@]host[:port][/path]`, keeping the case of the host. Null for anything else. */
 export function parseTargetAddress(target: string): TargetAddress | null {
@@ -44,6 +44,13 @@ export function parseTargetAddress(target: string): TargetAddress | null {
   if (host === undefined) return null;
   const login = { ...(user && { user: decoded(user) }), ...(password && { password: decoded(password) }) };
   return { scheme: schemeOf(target) ?? null, host, port: port === undefined ? null : Number(port), path, login };
+}
+
+/** Replaces the host of a target that `parseTargetAddress` accepts. */
+export function withHost(target: string, host: string): string {
+  const text = target.trim();
+  const [from, to] = ADDRESS.exec(text)?.indices?.[3] ?? [0, 0];
+  return text.slice(0, from) + host + text.slice(to);
 }
 
 /** Percent-decodes text. A percent sign that starts no escape is literal. */

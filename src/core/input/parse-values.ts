@@ -111,5 +111,9 @@ export function parseLimit(text: string, parseValue: (text: string) => number, e
   return throwUsageError(`${text} is not a limit; write it like under ${example}`);
 }
 
+/** Whether a limit allows nothing at all: `0`, `= 0 %`, `at most 0%` or `none`. */
+export const isZeroLimit = (text: string): boolean =>
+  /^(?:[:=]=?|<=|≤|at most)?\s*(?:0+(?:[.,]0+)?\s*%?|none)$/i.test(text.trim());
+
 /** Splits a list of node names, such as `worker-1, worker-2`. */
 export const parseNames = (text: string): string[] => text.split(/[\s,;]+/).filter(Boolean);

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import {
+  isZeroLimit,
   parseDuration,
   parseLimit,
   parseNames,
@@ -77,12 +78,19 @@ export const durationLimit = (description: string) =>
     `^(under|over) ${DURATION}$`,
   );
 
+/** The limit `0`, which only an exact zero meets, is represented as `under` 0. */
+const ZERO_LIMIT: Limit = { side: 'under', value: 0 };
+
+function parsePercentageLimit(text: string): Limit {
+  if (isZeroLimit(text)) return ZERO_LIMIT;
+  const limit = parseLimit(text, parsePercentage, '1%');
+  return satisfiable(limit, 1, limit.side === 'under' ? `${text}; to allow none, write 0` : text);
+}
+
 export const percentageLimit = (description: string) =>
-  parsedText(
-    (text) => satisfiable(parseLimit(text, parsePercentage, '1%'), 1, text),
-    `${description} Like \`under 1%\`.`,
-    `^(under|over) ${SHARE}$`,
-  );
+  z
+    .union([parsedText(parsePercentageLimit, description, `^((under|over) ${SHARE}|0%)$`), z.literal(0).transform(() => ZERO_LIMIT)])
+    .describe(`${description} Like \`under 1%\`, or \`0\` for none.`);
 
 /** Returns the limit, or throws if no value from 0 to `max` can meet it. */
 function satisfiable(limit: Limit, max: number, text: string): Limit {

@@ -63,7 +63,8 @@ export function compareRuns(
  * redirects, because they make the target look too fast. A closed loop also skips load during an outage.
  */
 function isComparable({ state, summary, plan, seconds }: ComparedRun): boolean {
-  if (state !== 'finished' || summary === null || summary.verdict === 'invalid') return false;
+  if (state !== 'finished' || summary === null || summary.verdict === 'invalid' || summary.invalid.length > 0)
+    return false;
   const { offered, measuredMs, coverage } = summary;
   const gaps = workloadGaps(plan, seconds, { endedEarly: null, paused: coverage?.paused === true, measuredMs });
   return offered > 0 && gaps.length === 0 && outageMsIn(measured(seconds, plan)) === 0 && !isMostlyRedirects(summary);

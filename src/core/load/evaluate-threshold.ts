@@ -25,25 +25,36 @@ export type Unobserved = {
   redirects: number;
   /** Fraction of the time in which a closed loop got no successful response, and so sent almost nothing. */
   outageRatio: number;
+  /** Requests that succeeded only on a second connection. The target may have dropped them, or closed an idle one. */
+  resent: number;
 };
+
+export const FULLY_OBSERVED: Unobserved = { unanswered: 0, redirects: 0, outageRatio: 0, resent: 0 };
 
 /**
  * Why a threshold neither passed nor failed. `too-few-requests`: even the best results could not pass.
- * `near-threshold`: the confidence interval contains the limit. The other three name the `Unobserved` outcome that
+ * `near-threshold`: the confidence interval contains the limit. The others name the `Unobserved` outcome that
  * prevents a pass.
  */
-export type ThresholdInconclusiveReason = 'too-few-requests' | 'near-threshold' | 'unanswered' | 'redirects' | 'outage';
+export type ThresholdInconclusiveReason =
+  | 'too-few-requests'
+  | 'near-threshold'
+  | 'unanswered'
+  | 'redirects'
+  | 'resent'
+  | 'outage';
 
 export const finite = (value: number | null): number | null =>
   value === null || !Number.isFinite(value) ? null : value;
 
 /**
  * A threshold passes if the whole confidence interval is below its limit, and fails if the whole interval is above it.
+ * An error limit of 0 is about this run's requests, not about a rate, so it needs no interval.
  */
 export function evaluateThreshold(
   threshold: Threshold,
   population: Population,
-  { unanswered, redirects, outageRatio }: Unobserved,
+  { unanswered, redirects, outageRatio, resent }: Unobserved,
 ): { result: ThresholdResult; inconclusiveReason: ThresholdInconclusiveReason | null } {
   const completed = population.succeeded + population.failed;
   const due = completed + unanswered;
@@ -55,7 +66,9 @@ export function evaluateThreshold(
     isLatency ? quantileInterval(requests, threshold.quantile) : wilsonInterval(requests.failed, due);
   // Use NaN if there is no confidence interval, so that both comparisons with the limit are false.
   const highOf = (requests: Population): number => intervalOf(requests)?.high ?? NaN;
-  const passes = (requests: Population): boolean => highOf(requests) < limit;
+  const allowsNoFailure = limit === 0;
+  const passes = (requests: Population): boolean =>
+    allowsNoFailure ? due > 0 && requests.failed === 0 : highOf(requests) < limit;
   // The worst case counts every unanswered request as failed.
   const worstCase = { ...population, failed: population.failed + unanswered };
   const low = intervalOf(population)?.low ?? NaN;
@@ -63,10 +76,11 @@ export function evaluateThreshold(
 
   /** Returns what prevents a pass; null if the threshold passes. */
   const findInconclusiveReason = (): ThresholdInconclusiveReason | null => {
-    const passesInWorstCase = high < limit;
-    if (passesInWorstCase) {
+    if (passes(worstCase)) {
       const withRedirectsFailed = failFastest(worstCase, redirects);
       if (!passes(withRedirectsFailed)) return 'redirects';
+      // The latency of a resent request already includes its first attempt.
+      if (!isLatency && !passes(failFastest(withRedirectsFailed, resent))) return 'resent';
       return outageRatio > toleratedRatio ? 'outage' : null;
     }
     if (passes(population)) return 'unanswered';
@@ -74,7 +88,7 @@ export function evaluateThreshold(
     const bestCase: Population = { counts: [[0, due]], succeeded: due, failed: 0 };
     return passes(bestCase) ? 'near-threshold' : 'too-few-requests';
   };
-  const hasFailed = low > limit;
+  const hasFailed = allowsNoFailure ? population.failed > 0 : low > limit;
   const inconclusiveReason = hasFailed ? null : findInconclusiveReason();
   const errorRatio = completed === 0 ? null : population.failed / completed;
   const value = isLatency ? quantileMs(population, threshold.quantile) : errorRatio;

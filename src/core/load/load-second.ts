@@ -30,6 +30,11 @@ export type LoadSecond = {
    * to the second in which it was due. Absent if zero.
    */
   outageMs?: number;
+  /**
+   * Successful requests due in this second that were sent again, because their reused connection closed before the
+   * response began. Absent if there were none.
+   */
+  resent?: number;
   /** In-flight count at the last observation. */
   inFlight: number;
   /** Integral of the in-flight count (requests · ms) over the observed time `watchedMs`. */
@@ -87,12 +92,15 @@ export const redirectCount = (rows: readonly Pick<LoadSecond, 'redirects'>[]): n
 export const outageMsIn = (rows: readonly LoadSecond[]): number =>
   rows.reduce((sum, { outageMs = 0 }) => sum + outageMs, 0);
 
+export const resentIn = (rows: readonly LoadSecond[]): number => rows.reduce((sum, { resent = 0 }) => sum + resent, 0);
+
 /** Merges the measurements of several seconds into one row that gives the same sums, percentiles and maxima. */
 export function mergeSeconds(first: LoadSecond, later: readonly LoadSecond[]): LoadSecond {
   const rows = [first, ...later];
   const workers = new Set(rows.flatMap((row) => Object.keys(row.workers)));
   const redirects = redirectsIn(rows);
   const outageMs = outageMsIn(rows);
+  const resent = resentIn(rows);
   return {
     ...first,
     ...fieldsOf(COUNTED, (field) => total(rows, field)),
@@ -100,6 +108,7 @@ export function mergeSeconds(first: LoadSecond, later: readonly LoadSecond[]): L
     errors: errorsIn(rows),
     ...(Object.keys(redirects).length > 0 && { redirects }),
     ...(outageMs > 0 && { outageMs }),
+    ...(resent > 0 && { resent }),
     inFlight: Math.max(...rows.map((row) => row.inFlight)),
     workers: Object.fromEntries(
       [...workers].map((name) => [name, mergeAll(rows.map((row) => row.workers[name] ?? []))]),

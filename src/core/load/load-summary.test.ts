@@ -238,3 +238,46 @@ test('without requests, percentiles show a dash instead of falling among the fai
   expect(percentileText(summary, summary.intended.p95Ms, reportInEnglish)).toBe('–');
   expect(judgement && thresholdTexts(judgement, summary, reportInEnglish)).toMatchObject({ value: '–', interval: '–' });
 });
+
+describe('with a generator that lags by 30 ms', () => {
+  const NO_ERRORS = { metric: 'errors', limitShare: 0 } as const;
+  const ERRORS = { metric: 'errors', limitShare: 0.01 } as const;
+  const P95 = { metric: 'latency', quantile: 0.95, limitMs: 100 } as const;
+  const P50 = { metric: 'latency', quantile: 0.5, limitMs: 5 } as const;
+  const failing =
+    (error?: string): VirtualServer =>
+    (at) => ({ doneMs: at + 1, ...(error !== undefined && at >= 2_000 && at < 4_000 && { error }) });
+  const lagging = (thresholds: LoadPlan['thresholds'], server: VirtualServer, timeoutMs = 1_000) =>
+    measure({ loop: OPEN(100), durationMs: 10_000, timeoutMs, thresholds }, server, () => 30);
+
+  test('counted failures fail the run, and only the latencies are void', () => {
+    const summary = lagging([ERRORS, P95, P50], failing('status-500'));
+    expect(summary).toMatchObject({ verdict: 'fail', invalid: [{ rule: 'lag' }], coverage: { decided: 2 } });
+    expect(summary.judgements.map(({ verdict }) => verdict)).toEqual(['fail', 'fail', 'inconclusive']);
+  });
+
+  test('an error limit passes, unless a latency limit is checked too', () => {
+    expect(lagging([ERRORS, NO_ERRORS], failing()).verdict).toBe('pass');
+    expect(lagging([ERRORS, P50], failing()).verdict).toBe('invalid');
+  });
+
+  test('failures that the generator may have caused do not fail the target', () => {
+    expect(lagging([ERRORS], failing('no-port')).verdict).toBe('invalid');
+    expect(lagging([ERRORS], failing('timeout')).verdict).toBe('fail');
+    expect(lagging([ERRORS], failing('timeout'), 20).verdict).toBe('invalid');
+  });
+});
+
+test('an error limit of 0 passes on few requests, and fails on one error among many', () => {
+  const thresholds = [{ metric: 'errors', limitShare: 0 } as const];
+  const few = measure({ loop: OPEN(1, 'constant'), durationMs: 6_000, thresholds }, (at) => ({ doneMs: at + 1 }));
+  expect(few).toMatchObject({ offered: 6, verdict: 'pass' });
+  let count = 0;
+  const once: VirtualServer = (at) => ({ doneMs: at + 1, ...(++count === 7 && { error: 'reset' }) });
+  expect(measure({ loop: OPEN(100), durationMs: 20_000, thresholds }, once)).toMatchObject({
+    failed: 1,
+    verdict: 'fail',
+  });
+  const { plan } = runVirtually({ durationMs: 100, thresholds }, once);
+  expect(summarise(plan, []).judgements).toMatchObject([{ verdict: 'inconclusive' }]);
+});

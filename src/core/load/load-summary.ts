@@ -4,6 +4,7 @@
  * fired.
  */
 import { quantile } from '#algorithms/histogram.ts';
+import { followsFromCounts, GENERATOR_ERRORS } from './counted-verdicts.ts';
 import { finite, evaluateThreshold, type ThresholdResult, type Unobserved } from './evaluate-threshold.ts';
 import { corrected, mergeAll, populationOf, quantileMs, type Population } from './latency-counts.ts';
 import {
@@ -14,13 +15,10 @@ import {
   type LoadCoverage,
 } from './load-coverage.ts';
 import type { LoadPlan } from './load-plan.ts';
-import { errorsIn, outageMsIn, redirectCount, redirectsIn, total, type LoadSecond } from './load-second.ts';
+import { errorsIn, outageMsIn, redirectCount, redirectsIn, resentIn, total, type LoadSecond } from './load-second.ts';
 
 /** Latency percentiles in ms. A value is null if there were no requests, or if it falls among the failed requests. */
 export type Percentiles = Record<'p50Ms' | 'p90Ms' | 'p95Ms' | 'p99Ms' | 'p999Ms' | 'maxMs', number | null>;
-
-/** Errors of the generator's own machine, which say nothing about the target. */
-const GENERATOR_ERRORS = ['no-descriptor', 'no-port', 'no-memory'] as const;
 
 /**
  * Why a run is invalid: the generator was the bottleneck, or it measured redirects instead of the page. `value` is the
@@ -51,6 +49,8 @@ export type LoadSummary = {
   errors: Record<string, number>;
   /** Redirect counts (see `LoadSecond`). Absent in runs saved by earlier versions. */
   redirects?: Record<string, number>;
+  /** Successful requests that needed a second connection (see `LoadSecond`). Absent if there were none. */
+  resent?: number;
   offeredPerSecond: number;
   okPerSecond: number;
   /** Latencies from the scheduled time to the response. This is the main result of an open-loop run. */
@@ -68,6 +68,7 @@ export type LoadSummary = {
   inFlightMax: number;
   littlesLaw: LittlesLaw;
   workers: { worker: string; ok: number; p50Ms: number | null; p95Ms: number | null; p99Ms: number | null }[];
+  /** Why the latencies are unreliable. The verdict is then `invalid`, unless it follows from the error count alone. */
   invalid: Invalidity[];
   judgements: ThresholdResult[];
   verdict: LoadVerdict;
@@ -134,17 +135,22 @@ export function summarise(
   const redirects = redirectsIn(seconds);
   const outageRatio = measuredMs === 0 ? 0 : outageMsIn(seconds) / measuredMs;
   const gaps = workloadGaps(plan, all, { ...interruptions, measuredMs });
-  const unobserved = { unanswered, redirects: redirectCount(seconds), outageRatio };
-  const { judgements, verdict, reasons } = evaluate(plan, population, unobserved, gaps);
+  const resent = resentIn(seconds);
+  const unobserved = { unanswered, redirects: redirectCount(seconds), outageRatio, resent };
+  const evaluation = evaluate(plan, population, unobserved, gaps);
   // A generator that fell behind makes the run invalid, unless the verdict can be trusted anyway.
-  const isHarmless = VERDICT_HOLDS_DESPITE[verdict] ?? (() => false);
+  const isHarmless = VERDICT_HOLDS_DESPITE[evaluation.verdict] ?? (() => false);
   const shortfalls = generatorShortfalls(plan, seconds, offered, sum('notSent'));
   const invalid = [
     ...generatorErrors(errors),
     ...redirectInvalidities(plan, { redirects, ok: population.succeeded }),
-    ...shortfalls.filter((shortfall) => !isHarmless(shortfall, plan, reasons)),
+    ...shortfalls.filter((shortfall) => !isHarmless(shortfall, plan, evaluation.reasons)),
   ];
-  const isValid = invalid.length === 0;
+  const counted = { offered, failed: sum('failed'), notSent: sum('notSent'), errors, invalid };
+  const trusted =
+    invalid.length === 0 ? evaluation : byCounts(evaluation, (item) => followsFromCounts(plan, item, counted));
+  const { judgements, verdict, reasons } = trusted ?? evaluation;
+  const isValid = trusted !== null;
   const decided = isValid ? judgements.filter((item) => item.verdict !== 'inconclusive').length : 0;
   return {
     measuredMs,
@@ -156,6 +162,7 @@ export function summarise(
     failed: sum('failed'),
     errors,
     redirects,
+    ...(resent > 0 && { resent }),
     offeredPerSecond: perSecond(offered, measuredMs),
     okPerSecond: perSecond(population.succeeded, measuredMs),
     intended: percentilesOf(latenciesOf(seconds, 'intended')),
@@ -174,6 +181,17 @@ export function summarise(
     inconclusive: isValid ? reasons : [],
     coverage: { plannedMs: plan.durationMs, ...interruptions, unanswered, thresholds: judgements.length, decided },
   };
+}
+
+/** The evaluation of a run with unreliable latencies; null if its verdict depends on them. */
+function byCounts(evaluation: Evaluation, isCounted: (result: ThresholdResult) => boolean): Evaluation | null {
+  const counted = evaluation.judgements.filter(isCounted);
+  const isAllCounted = counted.length > 0 && counted.length === evaluation.judgements.length;
+  if (!isAllCounted && !counted.some(({ verdict }) => verdict === 'fail')) return null;
+  const judgements = evaluation.judgements.map((result): ThresholdResult =>
+    counted.includes(result) ? result : { ...result, verdict: 'inconclusive' },
+  );
+  return { ...evaluation, judgements };
 }
 
 const perSecond = (requests: number, ms: number): number => (ms > 0 ? (requests * 1_000) / ms : 0);

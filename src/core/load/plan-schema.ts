@@ -93,7 +93,8 @@ const threshold = z.discriminatedUnion('metric', [
     quantile: z.number().gt(0).lt(1),
     limitMs: z.number().gt(0).max(PLAN_LIMITS.timeoutMsMax),
   }),
-  z.strictObject({ metric: z.literal('errors'), limitShare: z.number().gt(0).max(1) }),
+  /** A `limitShare` of 0 means that no request may fail. */
+  z.strictObject({ metric: z.literal('errors'), limitShare: z.number().min(0).max(1) }),
 ]);
 
 export const loadPlan = z.strictObject({

@@ -17,7 +17,7 @@ describe('plans as text', () => {
     });
   });
 
-  test.each(['p95<250ms', 'p99.9<1s', 'errors<0.5%'])('the threshold %s round-trips', (text) =>
+  test.each(['p95<250ms', 'p99.9<1s', 'errors<0.5%', 'errors=0'])('the threshold %s round-trips', (text) =>
     expect(formatThreshold(parseThreshold(text))).toBe(text),
   );
 
@@ -27,6 +27,8 @@ describe('plans as text', () => {
     ['p(95)<250ms', 'p95<250ms'],
     ['p99,9 under 1 s', 'p99.9<1s'],
     ['Errors <= 0,5 %', 'errors<0.5%'],
+    ['errors: 0', 'errors=0'],
+    ['errors <= 0,0 %', 'errors=0'],
     ['error rate<1%', 'errors<1%'],
     ['p95<1,5s, errors<0,5%', 'p95<1.5s errors<0.5%'],
   ])('%s is parsed as %s', (text, meaning) =>

@@ -1,5 +1,6 @@
 /** Parses and formats the parts of a load plan: `step:200@10s,400@20s`, `p95<250ms`, targets and headers. */
 import {
+  isZeroLimit,
   parseDuration,
   parseLimit,
   parseNames,
@@ -90,21 +91,24 @@ export function formatShape(shape: LoadShape): string {
   }
 }
 
-const METRIC = /^(?:p\s*\(?(\d+(?:[.,]\d+)?)\)?|error rate|errors?)\s*(?=[<≤a-z])/i;
+const METRIC = /^(?:p\s*\(?(\d+(?:[.,]\d+)?)\)?|error rate|errors?)\s*(?=[<≤:=a-z])/i;
 
-/** Parses a threshold such as `p95<250ms`, `p99.9 < 1 s`, `errors<1%` or `errors under 1 %`. */
+/** Parses a threshold such as `p95<250ms`, `p99.9 < 1 s`, `errors under 1 %` or `errors=0`. */
 export function parseThreshold(text: string): Threshold {
   const input = text.trim();
   const [metric, percentile] = METRIC.exec(input) ?? [];
   const quantile = Number(percentile?.replace(',', '.')) / 100;
   if (metric === undefined || (percentile !== undefined && !(quantile > 0 && quantile < 1)))
     return throwUsageError(`${text} is not a threshold; write it like p95<250ms or errors<1%`);
+  if (percentile === undefined && isZeroLimit(input.slice(metric.length))) return { metric: 'errors', limitShare: 0 };
   const parseValue = percentile === undefined ? parsePercentage : parseDuration;
   const { side, value } = parseLimit(input.slice(metric.length), parseValue, percentile === undefined ? '1%' : '250ms');
   if (side === 'over')
     return throwUsageError(`${text} is not a threshold: a threshold is an upper limit, like p95<250ms`);
+  if (percentile === undefined && value === 0)
+    return throwUsageError(`nothing is under 0%; to allow no error, write errors=0`);
   return percentile === undefined
-    ? { metric: 'errors', limitShare: positive(value, 'limit') }
+    ? { metric: 'errors', limitShare: value }
     : { metric: 'latency', quantile, limitMs: positive(value, 'limit') };
 }
 
@@ -119,6 +123,7 @@ export const parseThresholds = (text: string): Threshold[] =>
 export const quantileName = (quantile: number): string => `p${Number((quantile * 100).toFixed(6))}`;
 
 export function formatThreshold(threshold: Threshold): string {
+  if (threshold.metric === 'errors' && threshold.limitShare === 0) return 'errors=0';
   return threshold.metric === 'latency'
     ? `${quantileName(threshold.quantile)}<${formatDuration(threshold.limitMs)}`
     : `errors<${Number((threshold.limitShare * 100).toFixed(6))}%`;

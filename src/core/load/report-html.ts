@@ -49,7 +49,10 @@ function verdictHtml({ summary, failure }: LoadRun, t: ReportTranslate): string 
   if (summary === null) return `<p class="verdict fail">${escapeText(failure ?? '')}</p>`;
   const { verdict, invalid } = summary;
   const reasons = invalid.map((entry) => `<li>${escapeText(invalidText(entry, t))}</li>`).join('');
-  const why = invalid.length === 0 ? '' : `<p>${escapeText(t('why-invalid'))}</p><ul>${reasons}</ul>`;
+  const why =
+    invalid.length === 0
+      ? ''
+      : `<p>${escapeText(t(verdict === 'invalid' ? 'why-invalid' : 'why-latency-invalid'))}</p><ul>${reasons}</ul>`;
   const notes = [...inconclusiveTexts(summary, t), coverageText(summary, t)]
     .map((text) => (text === null ? '' : `<p>${escapeText(text)}</p>`))
     .join('');

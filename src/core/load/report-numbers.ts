@@ -31,7 +31,10 @@ export function thresholdTexts(result: ThresholdResult, { offered }: LoadSummary
     limit: inUnit(threshold, limit),
     value: offered === 0 ? NOTHING : value === null ? t('among-failed') : inUnit(threshold, value),
     interval: offered === 0 ? NOTHING : `${bound(low)} … ${bound(high)}`,
-    margin: value === null ? NOTHING : `${value > limit ? '−' : ''}${digits(Math.abs(1 - value / limit) * 100)} %`,
+    margin:
+      value === null || limit === 0
+        ? NOTHING
+        : `${value > limit ? '−' : ''}${digits(Math.abs(1 - value / limit) * 100)} %`,
     verdict: t(`verdict-${result.verdict}`),
   };
 }
@@ -45,12 +48,18 @@ export function invalidText({ rule, value, limit }: Invalidity, t: ReportTransla
   return t(`invalid-${rule}`, { value: formatValue(value), limit: formatValue(limit) });
 }
 
+/** Explains a run's `invalid` list, with an introduction if the verdict holds anyway. */
+export const invalidTexts = ({ invalid, verdict }: LoadSummary, t: ReportTranslate): string[] => [
+  ...(invalid.length === 0 || verdict === 'invalid' ? [] : [t('why-latency-invalid')]),
+  ...invalid.map((reason) => invalidText(reason, t)),
+];
+
 export const inconclusiveTexts = ({ inconclusive = [] }: LoadSummary, t: ReportTranslate): string[] =>
   inconclusive.map((reason) => t(`inconclusive-${reason}`));
 
 /** Describes how much time and how many requests the verdict covers; null for runs saved by earlier versions. */
 export function coverageText(
-  { coverage, measuredMs, offered, notSent }: LoadSummary,
+  { coverage, measuredMs, offered, notSent, resent }: LoadSummary,
   t: ReportTranslate,
 ): string | null {
   if (coverage === undefined) return null;
@@ -58,6 +67,7 @@ export function coverageText(
   return [
     t('coverage-time', { measured: trimmed(measuredMs / 1_000, 1), planned: trimmed(plannedMs / 1_000, 1) }),
     t('coverage-requests', { completed: offered - notSent - unanswered, offered }),
+    ...(resent === undefined ? [] : [t('coverage-resent', { resent })]),
     ...(thresholds === 0 ? [] : [t('coverage-thresholds', { decided, thresholds })]),
   ].join(', ');
 }

@@ -15,6 +15,11 @@ export const REPORT_TEXTS = {
     'Ces résultats ne reflètent pas la cible.',
     'Estos resultados no reflejan el objetivo.',
   ],
+  'why-latency-invalid': [
+    'The verdict rests on the error count. The latencies are not reliable:',
+    'Le verdict repose sur le nombre d’erreurs. Les latences ne sont pas fiables :',
+    'El veredicto se basa en el número de errores. Las latencias no son fiables:',
+  ],
   'invalid-lag': [
     'The load generator lagged: this machine is too busy (p99 {value} ms, at most {limit} ms)',
     'Le générateur de charge a pris du retard : cette machine est trop chargée (p99 {value} ms, au plus {limit} ms)',
@@ -105,6 +110,11 @@ export const REPORT_TEXTS = {
     'Un seuil ne tient que si les redirections comptent comme des succès : testez leur destination, ou comptez leur statut comme un succès.',
     'Un umbral solo se cumple si las redirecciones cuentan como éxitos: pruebe su destino, o cuente su estado como éxito.',
   ],
+  'inconclusive-resent': [
+    'A threshold holds only because requests were resent after the target closed their connection.',
+    'Un seuil ne tient que parce que des requêtes ont été renvoyées après la fermeture de leur connexion par la cible.',
+    'Un umbral solo se cumple porque se reenviaron peticiones cuya conexión cerró el objetivo.',
+  ],
   'inconclusive-outage': [
     'The target was down for longer than a threshold allows. A closed loop sends few requests meanwhile: test at a fixed rate.',
     'La cible a été indisponible plus longtemps qu’un seuil ne le permet. Une boucle fermée envoie alors peu de requêtes : testez à débit fixe.',
@@ -119,6 +129,11 @@ export const REPORT_TEXTS = {
     '{completed} of {offered} requests completed',
     '{completed} requêtes terminées sur {offered}',
     '{completed} de {offered} peticiones completadas',
+  ],
+  'coverage-resent': [
+    '{resent} resent after their connection closed',
+    'renvoyées après la fermeture de leur connexion : {resent}',
+    'reenviadas tras cerrarse su conexión: {resent}',
   ],
   'coverage-thresholds': [
     '{decided} of {thresholds} thresholds decided',

@@ -54,6 +54,7 @@ export class OpenSecond {
   watchedMs = 0;
   serviceMs = 0;
   outageMs = 0;
+  resent = 0;
   changed = true;
   /** Number of requests due in this second that are still in flight. */
   openRequests = 0;
@@ -93,13 +94,14 @@ export class OpenSecond {
 }
 
 function recorded(open: OpenSecond): RecordedSecond {
-  const { changed: _, openRequests: __, redirects, outageMs, ...counts } = open;
+  const { changed: _, openRequests: __, redirects, outageMs, resent, ...counts } = open;
   return {
     ...counts,
     ...histogramsOf((field) => open[field].counts()),
     errors: Object.fromEntries(open.errors),
     ...(redirects.size > 0 && { redirects: Object.fromEntries(redirects) }),
     ...(outageMs > 0 && { outageMs }),
+    ...(resent > 0 && { resent }),
     workers: Object.fromEntries(
       [...open.workers].map(([name, counted]) => [name, [...counted].sort((a, b) => a[0] - b[0])]),
     ),

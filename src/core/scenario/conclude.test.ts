@@ -165,3 +165,31 @@ test('a scenario without expectations is inconclusive', () => {
   const { judged } = conclude(empty, { ...RUN, load: null, guarantees: [] });
   expect(judged).toMatchObject([{ verdict: 'inconclusive', reason: 'nothing-expected' }]);
 });
+
+test.each([
+  [{ reason: 'expired' }, 'fail'],
+  [{ reason: 'healed' }, 'inconclusive'],
+])('an undetected pause of 5 s that took 1.5 s to prepare, ended as %j: %s', (end, verdict) => {
+  const text = `name: x
+steps: [{ at: 2s, fault: { kind: pause, nodes: a, for: 5s } }]
+expect: { detection: under 5s }`;
+  const endMs = end.reason === 'expired' ? 8_500 : 6_000;
+  const events = [event(3_500, { type: 'fault-asked' }), event(endMs, { type: 'fault-ended', ...end })];
+  const { judged } = conclude(readScenario(text, 'test.yaml'), { ...RUN, guarantees: [], events });
+  expect(judged.at(-1)).toMatchObject({ expected: { figure: 'detection' }, verdict });
+});
+
+test.each([
+  [1_000, 1_500, 'inconclusive: it was violated only before the first fault'],
+  [1_000, 4_000, 'pass: Also violated before the first fault. stale'],
+  [3_000, 4_000, 'pass: stale'],
+])(
+  'a guarantee under broken that is violated from %i to %i ms, with a fault at 2 s',
+  (atMs, lastViolationAtMs, line) => {
+    const expectation = { ...scenario.expect, guarantees: [], broken: scenario.expect.guarantees };
+    const violation = { atMs, key: 'k', sentence: 'stale', operations: [] };
+    const result: GuaranteeResult = { ...kept(0), verdict: 'broken', reason: 'stale', violation, lastViolationAtMs };
+    const { judged } = conclude({ ...scenario, expect: expectation }, { ...RUN, guarantees: [result] });
+    expect(judged.map((check) => `${check.verdict}: ${describeActual(check)}`).at(-1)).toBe(line);
+  },
+);

@@ -54,11 +54,13 @@ export function conclude(scenario: Scenario, run: RunRecord): Conclusion {
     if (unconfirmed.size > 0) return inconclusive(check, 'depends-on-fault');
     return isMissedByFault(check, scenario, run) ? inconclusive(check, 'fault-late') : check;
   });
+  const hasFaults = scenario.steps.some(({ action }) => isFault(action));
+  const firstFaultAtMs = hasFaults ? Math.min(...observations.faults.map(({ atMs }) => atMs)) : -Infinity;
   const judged = [
     ...evaluateSteps(scenario, run, unconfirmed),
     ...evaluateRecovery(run.unrecovered),
     ...metricChecks,
-    ...evaluateGuarantees(scenario.expect, guarantees),
+    ...evaluateGuarantees(scenario.expect, guarantees, firstFaultAtMs),
   ];
   // A scenario that checks nothing gets a placeholder check, `something`, which is inconclusive.
   if (judged.length === 0) judged.push(inconclusive({ expected: { kind: 'something' } }, 'nothing-expected'));
@@ -82,11 +84,12 @@ export function coverageOf({ steps }: Scenario, { judged, guarantees, load, conf
     faults: steps.filter(({ action }) => isFault(action)).length,
     faultsConfirmed: confirmed,
     requests: load === null ? null : (load.summary?.offered ?? 0),
+    ...(load?.summary?.resent !== undefined && { resent: load.summary.resent }),
     writes: guarantees.length === 0 ? null : guarantees.reduce((sum, { coverage }) => sum + coverage.writes, 0),
   };
 }
 
-/** `events` is needed only for the exact start of lasting faults. */
+/** `events` is needed only for the exact period of lasting faults. */
 export function injectedFaultsOf(
   { steps: planned }: Scenario,
   started: RunRecord['steps'],
@@ -100,11 +103,15 @@ export function injectedFaultsOf(
     const step = steps[index];
     const nodes = step === undefined ? null : silencedBy(step.action);
     if (step === undefined || nodes === null) return [];
-    const isLasting = step.action.kind === 'fault' && leaseMsOf(step.action.spec) !== null;
+    const leaseMs = step.action.kind === 'fault' ? leaseMsOf(step.action.spec) : null;
     // The time that Orrery needs to prepare a fault must not count as the system's recovery or detection time.
-    const preparationMs = (lastingPeriod(fault, events)?.fromMs ?? atMs) - atMs;
+    const fromMs = lastingPeriod(fault, events)?.fromMs ?? atMs;
+    const cutShort = events.find(
+      ({ body }) => body.type === 'fault-ended' && body.fault === fault && body.reason !== 'expired',
+    );
+    const lastedMs = leaseMs === null ? Infinity : Math.min(leaseMs, (cutShort?.atMs ?? Infinity) - fromMs);
     const endRunMs = faultEndMs(steps, index, step.atMs ?? runMs);
-    return { atMs: atMs + preparationMs, runMs: runMs + preparationMs, nodes, isLasting, endRunMs };
+    return { atMs: fromMs, runMs: runMs + fromMs - atMs, nodes, lastedMs, endRunMs };
   });
 }
 

@@ -12,8 +12,8 @@ export type InjectedFault = {
   runMs: number;
   /** Planned end of the fault, relative to the start of the measured load. */
   endRunMs: number;
-  /** Whether the fault has a duration, unlike a kill. */
-  isLasting: boolean;
+  /** How long the fault was in force, without its preparation. Infinity for a kill, stop or restart. */
+  lastedMs: number;
   /** The nodes whose heartbeats the fault stopped. */
   nodes: readonly string[];
 };

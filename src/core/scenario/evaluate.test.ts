@@ -25,7 +25,7 @@ const killAt = (runMs: number, rest: Partial<InjectedFault> = {}): InjectedFault
   atMs: 0,
   runMs,
   endRunMs: runMs + 2_000,
-  isLasting: false,
+  lastedMs: Infinity,
   nodes: [],
   ...rest,
 });
@@ -197,7 +197,7 @@ test('a load that was stopped, or that ends before the fault or the time range, 
   const stopped = { ...whole, load: { ...whole.load, state: 'stopped' } as LoadRun };
   expect(reasons({ errors: 'under 5%' }, whole)).toEqual([['pass', null]]);
   expect(reasons({ errors: 'under 5%' }, stopped)).toEqual([['inconclusive', 'load-stopped']]);
-  const faults = [killAt(15_000, { endRunMs: 45_000, isLasting: true })];
+  const faults = [killAt(15_000, { endRunMs: 45_000, lastedMs: 30_000 })];
   expect(reasons({ errors: 'under 5%' }, { ...whole, faults })).toEqual([['inconclusive', 'load-too-short']]);
   const afterLoad = { ...whole, faults: [killAt(25_000)] };
   expect(reasons({ errors: 'under 5%' }, afterLoad)).toEqual([['inconclusive', 'load-too-short']]);
@@ -240,4 +240,33 @@ test('an undetected fault counts as slow detection only with a detector and a lo
   expect(reasons({ detection: 'over 5s' }, { ...found, hasDetector: false })).toEqual([
     ['inconclusive', 'no-detector'],
   ]);
+});
+
+test('generator lag voids a latency and says why, but not an error count', () => {
+  const withLag = (server: VirtualServer) => {
+    const load = runVirtually({ durationMs: 20_000 }, server, () => 30) as unknown as LoadRun;
+    return findings(healthy, { load, faults: [killAt(5_000)] });
+  };
+  const failing = withLag((at) => ({ doneMs: at + 1, ...(at >= 5_000 && at < 9_000 && { error: 'status-500' }) }));
+  expect(verdicts({ p95: 'under 1s', errors: 'under 0.5%', recovery: 'under 2s' }, failing)).toEqual([
+    'fail',
+    'fail',
+    'fail',
+  ]);
+  const slow = lines({ p95: 'under 10ms', 'closed-loop-p90': 'over 0.1ms', recovery: 'under 2s' }, withLag(standing));
+  expect(slow).toEqual(Array(3).fill(expect.stringMatching(/^invalid: .*, but the load generator lagged.*p99 \d/)));
+});
+
+test.each([0, '0', '0%', '0 %', 'at most 0%', 'none'])('errors: %j allows no failed request', (errors) => {
+  expect(lines({ errors }, findings(healthy))).toEqual([expect.stringMatching(/^pass: no errors: 0 %/)]);
+  const once = findings((at) => ({ doneMs: at + 1, ...(at >= 5_000 && at < 5_010 && { error: 'reset' }) }));
+  expect(verdicts({ errors }, once)).toEqual(['fail']);
+});
+
+test('an error limit does not pass on requests that were resent', () => {
+  const load = findings(healthy).load ?? expect.fail('no load');
+  const seconds = load.seconds.map((row) => (row.second === 5 ? { ...row, resent: 3 } : row));
+  const found = findings(healthy, { load: { ...load, seconds } });
+  expect(reasons({ errors: 0 }, found)).toEqual([['inconclusive', 'resent']]);
+  expect(reasons({ errors: 'under 1%' }, found)).toEqual([['pass', null]]);
 });

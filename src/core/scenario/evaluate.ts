@@ -4,13 +4,16 @@
  */
 import type { GuaranteeResult } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
+import { areCountsExact, isGeneratorLag, isStall } from '../load/counted-verdicts.ts';
 import type { LoadPlan, Threshold } from '../load/load-plan.ts';
 import type { LoadRun } from '../load/load-run.ts';
 import { errorsIn, redirectCount, total, type LoadSecond } from '../load/load-second.ts';
 import { basisOf, type Invalidity, type LoadSummary, measured, summarise } from '../load/load-summary.ts';
+import { invalidText } from '../load/report-numbers.ts';
+import { reportInEnglish } from '../load/report-texts.ts';
 import type { Limit } from '../input/parse-values.ts';
 import { type InjectedFault, detectionMs } from './detection.ts';
-import { recoveryOf } from './recovery.ts';
+import { type DisturbanceSigns, type Recovery, recoveryOf } from './recovery.ts';
 import { type ScenarioMetric, inconclusive, type CheckResult, type CheckReason } from './scenario-result.ts';
 import { type Expectation, FIGURES } from './scenario-schema.ts';
 
@@ -39,21 +42,30 @@ export function evaluateExpectations(expect: Expectation, observations: Observat
 
 /**
  * Turns guarantee results into verdicts. `results` must list the guarantees that must hold first, then those that must
- * be violated.
+ * be violated. An expected violation counts only from `firstFaultAtMs`: an earlier one says nothing about the fault.
  */
-export function evaluateGuarantees(expect: Expectation, results: readonly GuaranteeResult[]): CheckResult[] {
-  return results.map(({ name, verdict, reason, counts }, index) => {
-    const expectsViolation = index >= expect.guarantees.length;
-    const wasViolated = verdict === 'broken';
-    const verdictIfKnown = wasViolated === expectsViolation ? 'pass' : 'fail';
-    return {
-      expected: { kind: 'guarantee', name, isBroken: expectsViolation },
-      verdict: verdict === 'unknown' ? 'inconclusive' : verdictIfKnown,
-      found: null,
-      reason: { text: reason },
-      counts,
-    };
-  });
+export function evaluateGuarantees(
+  expect: Expectation,
+  results: readonly GuaranteeResult[],
+  firstFaultAtMs: number,
+): CheckResult[] {
+  return results.map(
+    ({ name, verdict, reason, counts, violation, lastViolationAtMs = -Infinity }, index): CheckResult => {
+      const isBroken = index >= expect.guarantees.length;
+      const check = {
+        expected: { kind: 'guarantee', name, isBroken },
+        found: null,
+        reason: { text: reason },
+        counts,
+      } as const;
+      if (verdict === 'unknown') return { ...check, verdict: 'inconclusive' };
+      if ((verdict === 'broken') !== isBroken) return { ...check, verdict: 'fail' };
+      if (violation === null || violation.atMs >= firstFaultAtMs) return { ...check, verdict: 'pass' };
+      return lastViolationAtMs >= firstFaultAtMs
+        ? { ...check, verdict: 'pass', reason: { text: `Also violated before the first fault. ${reason}` } }
+        : { ...check, verdict: 'inconclusive', reason: 'violated-before-fault' };
+    },
+  );
 }
 
 type TimeRange = { fromMs: number; toMs: number } | null;
@@ -61,6 +73,13 @@ type TimeRange = { fromMs: number; toMs: number } | null;
 type Evaluation = Omit<CheckResult, 'expected'>;
 
 const inconclusiveBecause = (reason: CheckReason): Evaluation => ({ verdict: 'inconclusive', found: null, reason });
+
+/** Marks a result as invalid, and gives the first of the load test's problems as the reason. */
+function invalidBecause(result: Evaluation, [invalidity]: readonly Invalidity[]): Evaluation {
+  if (invalidity === undefined) return result;
+  const text = invalidText(invalidity, reportInEnglish).replace(/^./, (letter) => letter.toLowerCase());
+  return { ...result, verdict: 'invalid', reason: { text, invalidity } };
+}
 
 function evaluateMetric(
   figure: ScenarioMetric,
@@ -123,7 +142,7 @@ const P90_FAILED_MAX = 0.1;
 function evaluateClosedLoop(limit: Limit, plan: LoadPlan, rows: readonly LoadSecond[]): Evaluation {
   const { naive, invalid, failed, offered } = summarise(plan, rows);
   const result = compareWithLimit(limit, naive.p90Ms);
-  if (exceedsLimit(result, limit) && invalid.length > 0) return { ...result, verdict: 'invalid' };
+  if (exceedsLimit(result, limit) && invalid.length > 0) return invalidBecause(result, invalid);
   // Redirects count as failures here, because the page behind them was not measured.
   const isAmongFailures = failed + redirectCount(rows) > offered * P90_FAILED_MAX;
   return result.verdict === 'pass' && isAmongFailures
@@ -156,37 +175,21 @@ function evaluateLoad(figure: ScenarioMetric, limit: Limit, plan: LoadPlan, rows
   const isAmongFastFailures = value === null && Object.keys(errorsIn(rows)).some((kind) => kind !== 'timeout');
   if (verdict === 'pass' && quantile !== undefined && isAmongFastFailures)
     return inconclusiveBecause('failed-requests');
-  const isInvalid =
-    quantile === undefined ? invalidatesErrorLimit(summary, verdict) : invalidatesLatencyLimit(summary, limit, low);
-  return { verdict: isInvalid ? 'invalid' : verdict, found: { value, low, high }, reason: null };
+  const reason = summary.inconclusive?.includes('resent') === true ? 'resent' : null;
+  const result: Evaluation = { verdict, found: { value, low, high }, reason };
+  const holdsDespiteLag = quantile !== undefined && exceedsDespiteLag(summary, limit, low);
+  return summary.verdict === 'invalid' && !holdsDespiteLag ? invalidBecause(result, summary.invalid) : result;
 }
 
 const INVERTED = { pass: 'fail', fail: 'pass', inconclusive: 'inconclusive' } as const;
 
-const isGeneratorLag = ({ rule }: Invalidity): boolean => rule === 'lag' || rule === 'wake';
-
-/** With more lag than this, the requests that were due during a short fault may have been sent only after it. */
-const HARMLESS_LAG_MAX_MS = 1_000;
-const isStall = (reason: Invalidity): boolean => isGeneratorLag(reason) && reason.value > HARMLESS_LAG_MAX_MS;
-
 /**
- * Whether problems in the load test make the verdict on an error limit invalid. A short generator lag invalidates only
- * a `fail`. Any other problem invalidates every verdict.
+ * Whether a latency meets an `over` limit even without the generator's lag: a lag of 5 ms adds at most 5 ms. `low` is
+ * the lower end of the latency's confidence interval.
  */
-function invalidatesErrorLimit({ invalid }: LoadSummary, verdict: Evaluation['verdict']): boolean {
-  return invalid.some((reason) => verdict === 'fail' || !isGeneratorLag(reason) || isStall(reason));
-}
-
-/**
- * Whether problems in the load test invalidate the verdict on a latency limit. Any problem invalidates an `under`
- * limit. An `over` limit tolerates generator lag if the latency minus the lag still exceeds the limit, because a lag of
- * 5 ms adds at most 5 ms to a latency. `low` is the lower end of the latency's confidence interval.
- */
-function invalidatesLatencyLimit({ invalid }: LoadSummary, limit: Limit, low: number | null): boolean {
-  if (limit.side === 'under') return invalid.length > 0;
-  if (!invalid.every(isGeneratorLag)) return true;
-  const lateMs = invalid.reduce((sum, { value }) => sum + value, 0);
-  return lateMs > 0 && low !== null && low - lateMs <= limit.value;
+function exceedsDespiteLag({ invalid }: LoadSummary, limit: Limit, low: number | null): boolean {
+  if (limit.side === 'under' || !invalid.every(isGeneratorLag)) return false;
+  return low === null || low - invalid.reduce((sum, { value }) => sum + value, 0) > limit.value;
 }
 
 /** Evaluates a limit against a single value that has no confidence interval. */
@@ -204,21 +207,31 @@ function evaluateRecovery(
 ): Evaluation {
   if (faults.length === 0) return inconclusiveBecause('nothing-broken');
   const faultsS = faults.map(({ runMs }) => runMs / 1_000);
-  const recoveries = faultsS.map((faultS) => recoveryOf(rows, basisOf(plan), faultS, faultsS));
+  const evaluateBy = (signs: DisturbanceSigns): Evaluation =>
+    compareRecoveries(
+      limit,
+      faultsS.map((faultS) => recoveryOf(rows, basisOf(plan), faultS, faultsS, signs)),
+    );
+  const result = evaluateBy('errors-and-latency');
+  const { invalid } = summarise(plan, rows);
+  if (!exceedsLimit(result, limit)) return invalidBecause(result, invalid.filter(isStall));
+  if (invalid.length === 0) return result;
+  // Generator lag can look like slow recovery, but not like errors.
+  const byErrors = evaluateBy('errors');
+  return areCountsExact(plan, invalid) && exceedsLimit(byErrors, limit) ? byErrors : invalidBecause(result, invalid);
+}
+
+function compareRecoveries(limit: Limit, recoveries: readonly Recovery[]): Evaluation {
   const kinds = new Set(recoveries.map(({ kind }) => kind));
   if (kinds.has('redirected')) return inconclusiveBecause('redirected');
   const slowestMs = Math.max(0, ...recoveries.map((item) => ('ms' in item ? item.ms : 0)));
   // `ongoing` means that the system had not recovered when the load ended. The true recovery time is then at least the
   // measured one.
   const isOngoingPastLimit = kinds.has('ongoing') && slowestMs > limit.value;
-  let result = compareWithLimit(limit, slowestMs);
-  if (isOngoingPastLimit) result = { ...result, found: null, reason: 'never-recovered' };
-  else if (kinds.has('no-baseline')) result = inconclusiveBecause('measured-too-late');
-  else if (kinds.has('ongoing') || kinds.has('too-few-seconds')) result = inconclusiveBecause('ended-too-early');
-  // Generator lag can look like slow recovery, so a slow result counts only if the load test was valid.
-  const { invalid } = summarise(plan, rows);
-  const isInvalid = exceedsLimit(result, limit) ? invalid.length > 0 : invalid.some(isStall);
-  return isInvalid ? { ...result, verdict: 'invalid' } : result;
+  const result = compareWithLimit(limit, slowestMs);
+  if (isOngoingPastLimit) return { ...result, found: null, reason: 'never-recovered' };
+  if (kinds.has('no-baseline')) return inconclusiveBecause('measured-too-late');
+  return kinds.has('ongoing') || kinds.has('too-few-seconds') ? inconclusiveBecause('ended-too-early') : result;
 }
 
 /** A period without heartbeats. It was observed for `silentMs`, and detected after `detectedMs` (null: never). */
@@ -231,9 +244,8 @@ function silenceOf(fault: InjectedFault, { faults, events, endedAtMs }: Observat
   );
   const untilMs = Math.min(...laterFaults.map(({ atMs }) => atMs));
   const eventsInPeriod = events.filter(({ atMs }) => atMs < untilMs);
-  const plannedMs = fault.isLasting ? fault.endRunMs - fault.runMs : Infinity;
   const observedMs = Math.min(untilMs, endedAtMs) - fault.atMs;
-  return { detectedMs: detectionMs(fault, eventsInPeriod), silentMs: Math.min(plannedMs, observedMs) };
+  return { detectedMs: detectionMs(fault, eventsInPeriod), silentMs: Math.min(fault.lastedMs, observedMs) };
 }
 
 /** Evaluates how long the failure detector took to notice the nodes whose heartbeats a fault stopped. */

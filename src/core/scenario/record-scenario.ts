@@ -238,6 +238,7 @@ const unsupportedThresholds = (plan: LoadPlan | undefined): string[] =>
 
 function expectationsOf({ thresholds }: LoadPlan): object {
   const entries = thresholds.flatMap((threshold): [string, string][] => {
+    if (threshold.metric === 'errors' && threshold.limitShare === 0) return [['errors', '0%']];
     if (threshold.metric === 'errors') return [['errors', `under ${Number((threshold.limitShare * 100).toFixed(3))}%`]];
     const name = quantileName(threshold.quantile);
     return EXPECTED_QUANTILES.has(name) ? [[name, `under ${formatDuration(threshold.limitMs)}`]] : [];

@@ -28,6 +28,9 @@ export type Recovery =
   | { kind: 'recovered' | 'ongoing'; ms: number }
   | { kind: 'no-baseline' | 'too-few-seconds' | 'redirected' };
 
+/** What makes a second count as disturbed. */
+export type DisturbanceSigns = 'errors' | 'errors-and-latency';
+
 /**
  * Measures the recovery from a fault. A fault's effect may be delayed, so the search for recovery starts after the last
  * outage: two or more consecutive seconds with errors or high latency.
@@ -40,6 +43,7 @@ export function recoveryOf(
   basis: Basis,
   faultS: number,
   faultsS: readonly number[],
+  signs: DisturbanceSigns = 'errors-and-latency',
 ): Recovery {
   const nextS = Math.min(...faultsS.filter((otherS) => otherS > faultS));
   // The baseline precedes the first fault, because the effect of an earlier fault would inflate it.
@@ -49,7 +53,7 @@ export function recoveryOf(
   if (before.length < BASELINE_MIN_S || baselineMs === null) return { kind: 'no-baseline' };
   if (isMostlyRedirects({ redirects: redirectsIn(before), ok: total(before, 'ok') })) return { kind: 'redirected' };
   const after = rows.filter(({ second }) => second >= Math.floor(faultS));
-  const limitMs = toleratedMs(baselineMs, TOLERANCES.notRecovered);
+  const limitMs = signs === 'errors' ? Infinity : toleratedMs(baselineMs, TOLERANCES.notRecovered);
   // A target that starts to redirect after the fault, to a login or error page for example, has not recovered.
   const disturbed = disturbedSeconds(after, basis, { limitMs, redirectsFail: redirectCount(before) === 0 });
   const lastOutage = after.findLastIndex(

@@ -2,6 +2,7 @@
 import { kindOf } from '../faults/fault-kinds.ts';
 import type { Violation } from '../guarantees/guarantee-result.ts';
 import { digits, formatDuration, percent } from '../format.ts';
+import { REPORT_TEXTS } from '../load/report-texts.ts';
 import { inEnglish, type Text, type Translate } from '../texts.ts';
 import { REASONS, type Expected, type CheckResult, type ScenarioCoverage } from './scenario-result.ts';
 import type { StepAction } from './step-schema.ts';
@@ -32,6 +33,9 @@ export function describeAction(action: StepAction): string {
   }
 }
 
+export const allowsNoError = ({ figure, limit }: Extract<Expected, { kind: 'figure' }>): boolean =>
+  figure === 'errors' && limit.side === 'under' && limit.value === 0;
+
 export function describeExpected(expected: Expected): string {
   if (expected.kind === 'step') return `step ${expected.number}: ${describeAction(expected.action)}`;
   if (expected.kind === 'open') return 'the scenario can be run';
@@ -43,7 +47,7 @@ export function describeExpected(expected: Expected): string {
   const { figure, limit, during } = expected;
   const value = figure === 'errors' ? percent(limit.value) : formatDuration(limit.value);
   const span = during === null ? '' : `, from ${formatDuration(during.fromMs)} to ${formatDuration(during.toMs)}`;
-  return `${figure} ${limit.side} ${value}${span}`;
+  return allowsNoError(expected) ? `no errors${span}` : `${figure} ${limit.side} ${value}${span}`;
 }
 
 /** The measured value with its interval, or the reason why there is none. */
@@ -83,11 +87,15 @@ const COVERAGE_TEXTS = {
 } satisfies Record<string, Text>;
 
 /** Formats the coverage, for example `3 of 3 checks decided; 1 of 1 faults confirmed; 550 requests`. */
-export function describeCoverage({ requests, writes, ...counts }: ScenarioCoverage, t: Translate = inEnglish): string {
+export function describeCoverage(
+  { requests, resent, writes, ...counts }: ScenarioCoverage,
+  t: Translate = inEnglish,
+): string {
   return [
     t(COVERAGE_TEXTS.checks, counts),
     t(COVERAGE_TEXTS.faults, counts),
     ...(requests === null ? [] : [t(COVERAGE_TEXTS.requests, { count: requests })]),
+    ...(resent === undefined ? [] : [t(REPORT_TEXTS['coverage-resent'], { resent })]),
     ...(writes === null ? [] : [t(COVERAGE_TEXTS.writes, { count: writes })]),
   ].join(t(['; ', ' ; ', '; ']));
 }

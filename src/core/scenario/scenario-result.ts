@@ -2,13 +2,14 @@
 import type { GuaranteeResult, Violation } from '../guarantees/guarantee-result.ts';
 import type { JournalEvent } from '../state/journal.ts';
 import type { LoadRun } from '../load/load-run.ts';
+import type { Invalidity } from '../load/load-summary.ts';
 import type { Figures } from './scenario-schema.ts';
 import type { StepAction } from './step-schema.ts';
 import type { Limit } from '../input/parse-values.ts';
 
 /**
- * The verdict on a check or a scenario. `invalid` means that this machine was too busy for the measurement to be
- * trusted.
+ * The verdict on a check or a scenario. `invalid` means that the load test cannot be trusted, for example because this
+ * machine was too busy.
  */
 export type ScenarioVerdict = 'pass' | 'fail' | 'inconclusive' | 'invalid';
 
@@ -48,14 +49,17 @@ export const REASONS = {
   'partial-second': 'the result depends on the second in which the range begins; start the range at a whole second',
   'never-reached': 'no request succeeded, so the load may not have reached its target',
   redirected: 'most responses were redirects, so the load did not reach the page behind them',
+  resent: 'the limit holds only because requests were resent after the target closed their connection',
   'failed-requests': 'too many requests failed to measure this latency',
   'no-detector': 'a Compose project has no failure detector to measure',
   'silence-too-short': 'the node was silent for less than the limit',
   'fault-unconfirmed': 'its effect was not measured; it may not have affected any traffic',
   'fault-interrupted': 'the fault was ended from outside the scenario',
+  'violated-before-fault': 'it was violated only before the first fault',
   'depends-on-fault': 'a fault is not confirmed',
 } as const;
-export type CheckReason = keyof typeof REASONS | { text: string };
+/** `invalidity` lets the window translate the text of an `invalid` check. */
+export type CheckReason = keyof typeof REASONS | { text: string; invalidity?: Invalidity };
 
 /**
  * The result of one check. `found` is the measured value with its 95% confidence interval, in ms or as a ratio.
@@ -98,6 +102,8 @@ export type ScenarioCoverage = {
   faults: number;
   faultsConfirmed: number;
   requests: number | null;
+  /** Requests that succeeded only on a second connection. Absent if there were none. */
+  resent?: number;
   /** Acknowledged writes of all guarantees. */
   writes: number | null;
 };

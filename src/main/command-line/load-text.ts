@@ -9,7 +9,7 @@ import { describeTarget, formatShape, formatThreshold } from '#core/load/plan-te
 import {
   coverageText,
   inconclusiveTexts,
-  invalidText,
+  invalidTexts,
   thresholdTexts,
   latencyViews,
   latencyText,
@@ -63,7 +63,7 @@ export function describeRun(run: LoadRun, summary: LoadSummary): string {
   const coverage = coverageText(summary, t);
   return [
     `${t(`verdict-${summary.verdict}`)}  ${run.name}`,
-    ...summary.invalid.map((reason) => `  ${invalidText(reason, t)}`),
+    ...invalidTexts(summary, t).map((text) => `  ${text}`),
     ...inconclusiveTexts(summary, t).map((text) => `  ${text}`),
     ...summary.judgements.map((result) => {
       const { value, interval, verdict } = thresholdTexts(result, summary, t);

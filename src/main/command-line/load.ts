@@ -60,7 +60,7 @@ type LoadOutput = Pick<Options, 'name' | 'json' | 'report' | 'csv' | 'allowRemot
 const HELP = `
 Targets: sync (submit a task and wait for its result), durable (wait until it is persisted), record, record-get, or a URL.
 Shapes (rates in requests/s): constant, poisson, step:400@20s,800@40s, ramp:400, spike:2000@20s+5s, sine:100@20s.
-Thresholds: 'p95<250ms', 'p99.9<1s', 'errors<1%'; quote them, because shells interpret <.
+Thresholds: 'p95<250ms', 'p99.9<1s', 'errors<1%', errors=0; quote them, because shells interpret <.
 With --users the loop is closed: each user waits for its response, so a slow server also lowers the request rate.
 Exit codes: 0 pass, 1 fail, 2 bad usage, 3 inconclusive, 4 invalid (the load generator was the bottleneck).
 A test that was stopped or paused cannot pass.`;

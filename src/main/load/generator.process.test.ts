@@ -6,6 +6,8 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { completePlan, PLAN_LIMITS, type LoadPlan } from '#core/load/load-plan.ts';
 import type { LoadSecond } from '#core/load/load-second.ts';
 import { summarise } from '#core/load/load-summary.ts';
+import { coverageText } from '#core/load/report-numbers.ts';
+import { reportInEnglish } from '#core/load/report-texts.ts';
 import { startGenerator } from './generator.ts';
 import { SELF_SIGNED } from './self-signed.testing.ts';
 import { wireTarget } from './target-requests.ts';
@@ -111,7 +113,7 @@ describe('generator', () => {
   });
 
   test('retries an idempotent request if the server has just closed its connection', async () => {
-    // Responds once on each connection, and closes it when the next request arrives.
+    // Closes a connection when a request takes it over 150 bytes: the third GET, or the second POST.
     const url = await serve((request, response) => {
       if (request.socket.bytesRead > Number(request.headers['x-size'])) request.socket.destroy();
       else response.end('ok');
@@ -120,9 +122,12 @@ describe('generator', () => {
       run(url, {
         loop: { kind: 'closed', users: 1, thinkMs: 0 },
         requestsMax: 20,
+        thresholds: [{ metric: 'errors', limitShare: 0.5 }],
         target: { kind: 'http', method, url, headers: { 'x-size': String(size) }, body: null },
       });
-    expect((await send('GET', 150)).summary).toMatchObject({ ok: 20, failed: 0 });
+    const { summary } = await send('GET', 150);
+    expect(summary).toMatchObject({ ok: 20, failed: 0, resent: 9, judgements: [{ verdict: 'inconclusive' }] });
+    expect(coverageText(summary, reportInEnglish)).toContain('9 resent after their connection closed');
     expect((await send('POST', 150)).summary).toMatchObject({ ok: 10, errors: { reset: 10 } });
   });
 

@@ -88,8 +88,8 @@ export class Generator {
     const requests = target.requests.map((bytes) => Buffer.from(bytes));
     const [first = Buffer.alloc(0)] = requests;
     this.#sockets = connect({
-      responded: (slot, response) => {
-        this.#onResponse(slot, response);
+      responded: (slot, response, wasResent = false) => {
+        this.#onResponse(slot, response, wasResent);
         // Send due requests after each response too, because timers fire at most once per millisecond.
         this.#sender.tick();
         this.#sendWhenDue();
@@ -128,12 +128,17 @@ export class Generator {
     this.#wake();
   }
 
-  #onResponse(slot: number, { status, body, location }: Parameters<SocketsEvents['responded']>[1]): void {
+  #onResponse(
+    slot: number,
+    { status, body, location }: Parameters<SocketsEvents['responded']>[1],
+    wasResent: boolean,
+  ): void {
     const { good, task } = this.#options.target;
     // `good` lists the statuses that count as success, and is empty by default.
     const usesDefaultStatuses = good.length === 0;
     const isGood = usesDefaultStatuses ? status >= 200 && status < 400 : good.includes(status);
     if (!isGood) return this.#sender.ended(slot, `status-${status}`, null);
+    if (wasResent) this.#sender.flights.dueSecond(slot).resent += 1;
     // By default a redirect counts as a success, so list it in the report.
     if (location !== null && usesDefaultStatuses)
       this.#sender.flights.dueSecond(slot).redirect(`${status} → ${location.split('?', 1)[0]}`);

@@ -11,7 +11,7 @@ import type { WireTarget } from './target-requests.ts';
 
 /** Callbacks for the end of a request: a response of any status, or a transport error. `slot` is the request's id. */
 export type SocketsEvents = {
-  responded(slot: number, response: Pick<ResponseReader, 'status' | 'body' | 'location'>): void;
+  responded(slot: number, response: Pick<ResponseReader, 'status' | 'body' | 'location'>, wasResent?: boolean): void;
   failed(slot: number, kind: string): void;
 };
 
@@ -159,6 +159,7 @@ export class HttpSockets {
     if (now - connection.sentMs >= this.#options.timeoutMs) return this.#fail(connection, 'timeout');
     connection.unlink();
     connection.slot = -1;
+    const wasResent = connection.isReplacement && connection.responses === 0;
     connection.responses += 1;
     if (connection.responses === 1 && reader.idleTimeoutS !== null)
       this.#idleMs = Math.min(this.#idleMs, Math.max(0, reader.idleTimeoutS * 1_000 - IDLE_MARGIN_MS));
@@ -166,7 +167,7 @@ export class HttpSockets {
       connection.idleSinceMs = now;
       this.#idle.push(connection);
     } else this.#drop(connection);
-    this.#options.events.responded(slot, reader);
+    this.#options.events.responded(slot, reader, wasResent);
   }
 
   #onEof(connection: Connection): void {
@@ -185,7 +186,7 @@ export class HttpSockets {
   /**
    * Handles a connection that closed with a request in flight. A server may close an idle connection just as a request
    * is sent on it. In that case an idempotent request is retried on a new connection (RFC 9112, section 9.3.1), and its
-   * latency counts from the first attempt.
+   * latency counts from the first attempt. A server that drops a request looks the same, so these retries are counted.
    */
   #closedWhileBusy(connection: Connection, kind: string): void {
     const { slot, sentMs, request, reader, responses } = connection;
@@ -194,7 +195,9 @@ export class HttpSockets {
     connection.unlink();
     connection.slot = -1;
     this.#drop(connection);
-    this.#write(this.#connect(), slot, request, sentMs);
+    const replacement = this.#connect();
+    replacement.isReplacement = true;
+    this.#write(replacement, slot, request, sentMs);
   }
 
   #fail(connection: Connection, kind: string): void {
@@ -224,6 +227,8 @@ class Connection {
   request: Uint8Array = NO_BYTES;
   /** Number of responses received on this connection. */
   responses = 0;
+  /** Whether this connection was opened to resend a request. */
+  isReplacement = false;
   idleSinceMs = 0;
   dropped = false;
   next: Connection = this;

@@ -4,9 +4,9 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
-import { type ClusterSnapshot, isDown, type NodeSnapshot } from '#core/state/cluster-snapshot.ts';
+import { type ClusterSnapshot, isDown } from '#core/state/cluster-snapshot.ts';
 import { serviceAddressProblem } from '#core/input/request-targets.ts';
-import { containerRouteOf } from '#core/guarantees/container-route.ts';
+import { containerRouteOf, nodeNamed } from '#core/guarantees/container-route.ts';
 import type { GuaranteeProtocol } from '#core/guarantees/target-address.ts';
 import { asLocalhost, parseAddress, remoteHostOf } from '#core/load/remote-host.ts';
 import { isProject, SERVICE_ADDRESS, type Scenario } from '#core/scenario/scenario-schema.ts';
@@ -152,8 +152,7 @@ function findUrl({ endpoints, nodes, project }: ClusterSnapshot, address: string
   // `cache:6379/0`, which holds a service name, a port and a path.
   const [, scheme, credentials = '', rest = ''] = /^(?:(\w+):\/\/([^/]*@)?)?(.*)$/.exec(address) ?? [];
   const [, name, port, urlPath = ''] = SERVICE_ADDRESS.exec(rest) ?? [];
-  const isNamed = ({ node: id, service }: NodeSnapshot) => id === name || service?.service === name;
-  const node = name === undefined ? undefined : nodes.find(isNamed);
+  const node = name === undefined ? undefined : nodeNamed(nodes, name);
   const ports = node?.service?.ports ?? [];
   // Also accept the published host port, which users know from their browser.
   const published =

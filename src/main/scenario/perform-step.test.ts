@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import { EMPTY_SNAPSHOT, type NodeSnapshot } from '#core/state/cluster-snapshot.ts';
@@ -76,4 +77,22 @@ test.each([
   ],
 ])('all nodes are ready: does not wait for %s', async (_, node) => {
   expect(await newsUntilReady(node)).toBe(0);
+});
+
+test.each([
+  [{ kind: 'all-ready' }, 'api exited with code 1, worker-2 is starting'],
+  [{ kind: 'state', node: 'master', state: 'dead' }, 'master is ready'],
+  [{ kind: 'state', node: 'wroker-1', state: 'dead' }, 'there is no node wroker-1'],
+  [{ kind: 'workers', count: 2 }, '0 workers are ready, worker-1 exited with code 137, worker-2 is starting'],
+] as const)('a wait for %j that times out names the nodes', async (until, reason) => {
+  const crashed = { ...DEAD, node: 'api', role: 'service', tombstone: { cause: 'crashed', exitCode: 1, by: null } };
+  const nodes = [READY, crashed, WORKER, { ...ready('worker-2', 'worker'), state: 'starting' }];
+  const client = {
+    call: async () => ({ ...EMPTY_SNAPSHOT, nodes }),
+    async *stream(_: string, __: unknown, signal: AbortSignal) {
+      yield await once(signal, 'abort').then(() => []);
+    },
+  } as unknown as Client;
+  const done = performStep(client, { kind: 'wait', until, text: '', withinMs: 1 }, new AbortController().signal);
+  await expect(done).rejects.toThrow(`not within 1ms: ${reason}`);
 });

@@ -1,10 +1,10 @@
 /** Executes a single scenario step through the panel's contract. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError, ReportedError } from '#protocol/errors.ts';
+import { OrreryError, ReportedError, toOrreryError } from '#protocol/errors.ts';
 import type { Client, NodeOutcome } from '#contract/contract.ts';
-import { isTombstoned, isDown, type ClusterSnapshot, type NodeSnapshot } from '#core/state/cluster-snapshot.ts';
-import { capabilitiesOf } from '#core/state/node-role.ts';
+import { formatDuration } from '#core/format.ts';
+import { describeUnmet, isConditionMet } from '#core/scenario/conditions.ts';
 import { RoleTracker } from '#core/scenario/role-tracker.ts';
 import type { StepAction, Condition } from '#core/scenario/step-schema.ts';
 import { waitFor } from '../cluster/wait-for.ts';
@@ -22,7 +22,14 @@ export async function performStep(
   roles: RoleTracker = new RoleTracker(),
 ): Promise<string | undefined> {
   if (action.kind === 'wait') {
-    await waitForCondition(client, action.until, action.withinMs, signal, roles);
+    await waitForCondition(client, action.until, action.withinMs, signal, roles).catch(async (error: unknown) => {
+      if (toOrreryError(error).code !== 'deadline-exceeded') throw error;
+      const unmet = describeUnmet(action.until, await client.call('cluster.picture', undefined, { signal }));
+      throw new ReportedError(
+        'deadline-exceeded',
+        `not within ${formatDuration(action.withinMs)}${unmet && `: ${unmet}`}`,
+      );
+    });
     return undefined;
   }
   if (action.kind !== 'kill' && action.kind !== 'fault') {
@@ -100,56 +107,4 @@ async function waitForFailedTasks(client: Client, count: number, limitMs: number
     if (failed.length >= count) return;
   }
   throw new OrreryError('deadline-exceeded', { ms: limitMs });
-}
-
-function isConditionMet(
-  condition: Exclude<Condition, { kind: 'failed-tasks' | 'stores-healthy' }>,
-  snapshot: ClusterSnapshot,
-  roles: RoleTracker,
-): boolean {
-  const { nodes } = snapshot;
-  switch (condition.kind) {
-    case 'all-ready':
-      return nodes.every(isAsDesired);
-    case 'state':
-      return nodes.some(({ node, state }) => node === condition.node && state === condition.state);
-    case 'workers': {
-      const ready = nodes.filter(({ role, state }) => role === 'worker' && state === 'ready').length;
-      return condition.count === 0 ? ready === 0 : ready >= condition.count;
-    }
-    case 'copies':
-      return isFullyReplicated(snapshot);
-    case 'leader-elected':
-    case 'old-leader-rejoined':
-      return roles.isMet(condition, snapshot);
-  }
-}
-
-/**
- * Whether every shard has all its replicas on live nodes. `store.short` lists the under-replicated shards. The store's
- * status alone is not enough, because the headnode keeps counting a dead datanode's replicas until it detects the
- * failure.
- */
-function isFullyReplicated({ nodes, store, views }: ClusterSnapshot): boolean {
-  const downNodes = new Set(nodes.filter(isDown).map(({ node }) => node));
-  const isServing = store.status?.state === 'serving' && Object.keys(store.short).length === 0;
-  return isServing && !views.some(({ members }) => members.some((node) => downNodes.has(node)));
-}
-
-/** Whether a node is ready, on standby, or not supposed to be running. */
-export const isAsDesired = (node: NodeSnapshot): boolean =>
-  node.state === 'ready' || node.state === 'standby' || !shouldBeRunning(node);
-
-/**
- * Whether a node is expected to be running. False for nodes that were stopped on purpose and stay down, and for
- * services that have finished.
- */
-function shouldBeRunning(node: NodeSnapshot): boolean {
-  const { role, heldDown, asked, tombstone } = node;
-  if (!isTombstoned(node) || asked?.what === 'respawn') return true;
-  if (capabilitiesOf(role).restartsAutomatically) return !heldDown;
-  if (tombstone === null) return true;
-  // `tombstone.by` is who ended the node, or null if it exited by itself.
-  const hasCrashed = tombstone.by === null && tombstone.exitCode !== 0;
-  return hasCrashed;
 }

@@ -42,7 +42,8 @@ async function run(
     `{ name: ${name}, kind: set, keys: 1, rate: 200, target: '${target}', add: { request: 'PUT /${name}/{key}?{value}' }, read: { request: 'GET /${name}/{key}' } }`;
   const onTimelineEntry = (moment: LiveScenarioEntry): void => {
     const isRecovering = moment.kind === 'waiting' && moment.until === 'recovery';
-    if (losesAt === 'fault-ended' ? !isRecovering : moment.kind !== losesAt) return;
+    const isNote = losesAt === 'step' && moment.kind === 'step' && moment.action.kind === 'note';
+    if (losesAt === 'fault-ended' ? !isRecovering : !isNote) return;
     for (const key of store.keys()) if (key.startsWith('/a/')) store.delete(key);
   };
   const scenario = readScenario(`name: x\nopen: { workers: 1, datanodes: 1 }\n${yaml(set)}`, 'test.yaml');
@@ -54,7 +55,8 @@ async function run(
   });
 }
 
-const PAUSE = (time: string): string => `steps: [{ fault: { kind: pause, nodes: worker-1, for: ${time} } }]`;
+const PAUSE = (time: string): string =>
+  `steps: [{ fault: { kind: pause, nodes: worker-1, for: ${time} } }, { note: in force }]`;
 
 test('a fault in the last step runs to its end, and a correct store passes', { tags: ['slow'] }, async () => {
   const result = await run((set) => `${PAUSE('1s')}\nexpect: { settle: 200ms, guarantees: [${set('a')}] }`, 'never');

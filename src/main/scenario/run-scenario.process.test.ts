@@ -124,7 +124,7 @@ test('a wait that times out is a failed expectation', async () => {
 name: Patience
 open: { workers: 1, datanodes: 1 }
 steps: [{ wait: 4 workers are ready, within: 100ms }]`);
-  expect(result.judged).toMatchObject([{ verdict: 'fail', reason: { text: 'not within 100ms' } }]);
+  expect(result.judged).toMatchObject([{ verdict: 'fail', reason: { text: 'not within 100ms: 1 worker is ready' } }]);
 });
 
 test('a guarantee violation is reported immediately and ends the scenario', async () => {

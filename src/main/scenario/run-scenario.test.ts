@@ -162,3 +162,45 @@ test.each([
   } else
     expect(guarantees).toMatchObject([{ verdict: 'unknown', reason: expect.stringContaining(`${host} is not this`) }]);
 });
+
+/** Serves one register for each key. `isFaulty`: it acknowledges every write, but keeps only the first. */
+async function serveRegisters(isFaulty: boolean): Promise<number> {
+  const values = new Map<string, string>();
+  const server = http.createServer(({ method, url = '' }, response) => {
+    const [key = '', value = ''] = url.split('?');
+    if (method === 'PUT' && !(isFaulty && values.has(key))) values.set(key, value);
+    response.end(values.get(key));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  return (server.address() as AddressInfo).port;
+}
+const registerAt = (target: string): string =>
+  `{ name: y, kind: register, rate: 500, target: '${target}', write: { request: 'PUT /{key}?{value}' }, read: { request: 'GET /{key}' } }`;
+
+test('an expected violation before the first fault does not end the run', async () => {
+  const guarantee = registerAt(`http://127.0.0.1:${await serveRegisters(true)}`);
+  const text = `name: x\nopen: { project: nowhere }\nsteps: [{ kill: a }, { note: reached }]\nexpect: { settle: 0s, broken: [${guarantee}] }`;
+  const violated = Promise.withResolvers<void>();
+  const client = panelWith([], { 'faults.inject': () => violated.promise.then(() => ({ fault: 'f' })) });
+  const { timeline } = await runScenario(readScenario(text, 'test.yaml'), {
+    ...unheard,
+    client,
+    onTimelineEntry: ({ kind }) => kind === 'violation' && violated.resolve(),
+  });
+  expect(timeline).toContainEqual(expect.objectContaining({ note: 'reached' }));
+});
+
+test('a guarantee on a scaled service finds replicas that share no state', async () => {
+  const replica = async (node: string) => ({
+    node,
+    engineState: 'running',
+    service: { service: 'api', ports: [{ container: 8080, host: await serveRegisters(false) }] },
+  });
+  const nodes = [await replica('api-2'), await replica('api')];
+  const project = { name: 'x', folder: null, before: 'absent' };
+  const client = panelWith([], { 'cluster.picture': () => ({ ...EMPTY_SNAPSHOT, project, nodes }) });
+  const text = `name: x\nopen: { project: nowhere }\nexpect: { settle: 30s, guarantees: [${registerAt('api:8080')}] }`;
+  const { guarantees } = await runScenario(readScenario(text, 'test.yaml'), { ...unheard, client });
+  expect(guarantees).toMatchObject([{ verdict: 'broken' }]);
+});

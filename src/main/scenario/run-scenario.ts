@@ -15,6 +15,7 @@ import type { Guarantee } from '#core/guarantees/guarantee.ts';
 import type { JournalEvent } from '#core/state/journal.ts';
 import { isTimelineMarker, type LoadRun } from '#core/load/load-run.ts';
 import { type StartedStep, injectedFaultsOf, conclude, coverageOf, type RunRecord } from '#core/scenario/conclude.ts';
+import { isAsDesired } from '#core/scenario/conditions.ts';
 import { haltAfterViolations } from '#core/scenario/early-halt.ts';
 import { scenarioTargetsOf } from '#core/scenario/reach.ts';
 import { RoleTracker, usesRoles } from '#core/scenario/role-tracker.ts';
@@ -30,11 +31,12 @@ import type { Scenario } from '#core/scenario/scenario-schema.ts';
 import { inPlannedOrder, isFault, settleMs } from '#core/scenario/schedule.ts';
 import type { StepAction, ScenarioStep } from '#core/scenario/step-schema.ts';
 import { isLiteralName } from '#core/replication/role-targets.ts';
-import { formatDuration } from '#core/format.ts';
+import { withReplicas } from '#core/guarantees/replica-targets.ts';
+import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { type RunningWatch, watchGuarantee } from '../guarantees/watch-guarantee.ts';
 import { type AllowedHosts, closeSystem, connectToTarget, openSystem, requireAllowedHosts } from './open-system.ts';
 import { pastEvents } from './past-events.ts';
-import { isAsDesired, performStep } from './perform-step.ts';
+import { performStep } from './perform-step.ts';
 import { startLoad } from './scenario-load.ts';
 import { waitForHealthyStores } from './store-waits.ts';
 import {
@@ -175,7 +177,8 @@ class ScenarioRun {
     const storeProblem = await this.#waitForStores();
     if (storeProblem !== null) return resultWithoutRun(this.#scenario, this.#startedAtMs, storeProblem);
     // A watch is the test of one guarantee: clients that write, read and check each response.
-    const watches = [...guarantees, ...broken].map((guarantee) => this.#startWatch(guarantee));
+    const snapshot = await client.call('cluster.picture', undefined);
+    const watches = [...guarantees, ...broken].map((guarantee) => this.#startWatch(guarantee, snapshot));
     const abortWatches = () => Promise.all(watches.map((watch) => watch.abort(ENDED_EARLY_REASON)));
     const onAbort = (): unknown => abortWatches();
     this.#haltOrCancelSignal.addEventListener('abort', onAbort);
@@ -304,25 +307,33 @@ class ScenarioRun {
     return events.filter(({ atMs }) => atMs >= this.#startedAtMs);
   }
 
-  #startWatch(guarantee: Guarantee): RunningWatch {
+  #startWatch(guarantee: Guarantee, snapshot: ClusterSnapshot): RunningWatch {
     const { client, allowRemote } = this.#options;
-    return watchGuarantee(guarantee, {
-      connect: (target, protocol, connectedTo) =>
-        connectToTarget(client, { target, protocol, connectedTo }, allowRemote),
-      seed: createRandom(this.#scenario.seed).integer(2 ** 31),
-      onViolation: (violation) => {
-        const { atMs } = violation;
-        this.#addTimelineEntry({
-          kind: 'violation',
-          atMs,
-          runMs: atMs - this.#runOriginMs,
-          guarantee: guarantee.name,
-          violation,
-        });
-        const halt = haltAfterViolations(this.#scenario, this.#violated.add(guarantee));
-        if (halt !== null) this.#haltFor(halt);
+    return watchGuarantee(
+      { ...guarantee, target: withReplicas(snapshot, guarantee.target) },
+      {
+        connect: (target, protocol, connectedTo) =>
+          connectToTarget(client, { target, protocol, connectedTo }, allowRemote),
+        seed: createRandom(this.#scenario.seed).integer(2 ** 31),
+        onViolation: (violation) => {
+          const { atMs } = violation;
+          this.#addTimelineEntry({
+            kind: 'violation',
+            atMs,
+            runMs: atMs - this.#runOriginMs,
+            guarantee: guarantee.name,
+            violation,
+          });
+          // An expected violation counts only once a fault is in force, so an earlier one must not end the run.
+          const { steps, expect } = this.#scenario;
+          const isBeforeFault =
+            steps.some(({ action }) => isFault(action)) && ![...this.#steps.values()].some(({ fault }) => fault);
+          if (isBeforeFault && expect.broken.includes(guarantee)) return;
+          const halt = haltAfterViolations(this.#scenario, this.#violated.add(guarantee));
+          if (halt !== null) this.#haltFor(halt);
+        },
       },
-    });
+    );
   }
 
   #addTimelineEntry(entry: ScenarioEntry & LiveScenarioEntry): void {
@@ -367,12 +378,10 @@ class ScenarioRun {
     } catch (cause) {
       if (this.#haltOrCancelSignal.aborted) return;
       const error = toOrreryError(cause, 'Orrery');
-      const isLate = action.kind === 'wait' && error.code === 'deadline-exceeded';
-      const reason = { text: isLate ? `not within ${formatDuration(action.withinMs)}` : error.message };
       // `role-unresolved` means that no node has the targeted store role (such as `leader`). The step did not run, so
       // the result is inconclusive.
       const verdict = error.code === 'role-unresolved' ? 'inconclusive' : 'fail';
-      step.judged = { expected, verdict, found: null, reason };
+      step.judged = { expected, verdict, found: null, reason: { text: error.message } };
       this.#haltFor('failure');
     }
   }

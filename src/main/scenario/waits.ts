@@ -8,10 +8,10 @@ import type { Client } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { JournalEvent } from '#core/state/journal.ts';
 import { type InjectedFault, detectionMs } from '#core/scenario/detection.ts';
+import { isAsDesired } from '#core/scenario/conditions.ts';
 import { isProject, type Scenario } from '#core/scenario/scenario-schema.ts';
 import { waitFor } from '../cluster/wait-for.ts';
 import type { RunningWatch } from '../guarantees/watch-guarantee.ts';
-import { isAsDesired } from './perform-step.ts';
 
 const FIRST_WRITE_LIMIT_MS = 30_000;
 /** Timeout of each recovery wait: first for expired faults to be removed, then for the nodes to become ready. */
@@ -90,7 +90,7 @@ export async function waitForFailureDetection(
 ): Promise<void> {
   const limits = [expect, ...expect.during].flatMap(({ detection }) => detection?.value ?? []);
   // A kill is the only fault without a duration.
-  const kills = injectedFaults.filter(({ isLasting }) => !isLasting);
+  const kills = injectedFaults.filter(({ lastedMs }) => lastedMs === Infinity);
   if (isProject(open) || limits.length === 0 || kills.length === 0) return;
   const endMs = Math.max(...kills.map(({ atMs }) => atMs)) + Math.max(...limits);
   while (!signal.aborted && Date.now() <= endMs) {

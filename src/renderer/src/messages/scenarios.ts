@@ -171,11 +171,7 @@ export const scenarios = {
   'scenario.verdict.pass': ['As expected', 'Comme attendu', 'Como se esperaba'],
   'scenario.verdict.fail': ['Not as expected', 'Différent de l’attendu', 'Distinto de lo esperado'],
   'scenario.verdict.inconclusive': ['Inconclusive', 'Non concluant', 'No concluyente'],
-  'scenario.verdict.invalid': [
-    'Not measured: this host was too busy',
-    'Non mesuré : cet hôte était trop occupé',
-    'No medido: este host estaba demasiado ocupado',
-  ],
+  'scenario.verdict.invalid': ['Invalid measurement', 'Mesure non valide', 'Medición no válida'],
   'scenario.expected': ['Expected', 'Attendu', 'Esperado'],
   'scenario.found': ['Actual', 'Constaté', 'Observado'],
   'scenario.happened': ['Steps', 'Étapes', 'Pasos'],
@@ -198,6 +194,7 @@ export const scenarios = {
   'scenario.figure.detection': ['detection', 'détection', 'detección'],
   'scenario.limit.under': ['{figure} under {value}', '{figure} sous {value}', '{figure} por debajo de {value}'],
   'scenario.limit.over': ['{figure} over {value}', '{figure} au-dessus de {value}', '{figure} por encima de {value}'],
+  'scenario.limit.no-errors': ['no errors', 'aucune erreur', 'ningún error'],
   'scenario.during': ['{what}, from {from} to {to}', '{what}, de {from} à {to}', '{what}, de {from} a {to}'],
   'scenario.opens': ['The scenario can be run', 'Le scénario peut être exécuté', 'El escenario se puede ejecutar'],
   'scenario.closes': ['Its system can be closed', 'Son système peut être fermé', 'Su sistema se puede cerrar'],
@@ -310,6 +307,16 @@ export const scenarios = {
     'No request succeeded, so the load may not have reached its target',
     'Aucune requête n’a réussi : la charge n’a peut-être pas atteint sa cible',
     'Ninguna petición tuvo éxito: puede que la carga no llegara a su destino',
+  ],
+  'scenario.reason.resent': [
+    'The limit holds only because requests were resent after the target closed their connection',
+    'La limite ne tient que parce que des requêtes ont été renvoyées après la fermeture de leur connexion par la cible',
+    'El límite solo se cumple porque se reenviaron peticiones cuya conexión cerró el objetivo',
+  ],
+  'scenario.reason.violated-before-fault': [
+    'It was violated only before the first fault',
+    'Elle n’a été violée qu’avant la première panne',
+    'Solo se incumplió antes del primer fallo',
   ],
   'scenario.reason.failed-requests': [
     'Too many requests failed to measure this latency',

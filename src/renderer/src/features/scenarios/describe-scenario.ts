@@ -1,9 +1,12 @@
 /** Formats a scenario's steps, expectations and results as localised text. */
-import type { Expected, ScenarioMetric, CheckResult } from '#core/scenario/scenario-result.ts';
+import type { Expected, ScenarioMetric, CheckReason, CheckResult } from '#core/scenario/scenario-result.ts';
+import { allowsNoError } from '#core/scenario/result-text.ts';
+import { invalidText } from '#core/load/report-numbers.ts';
 import type { StepAction } from '#core/scenario/step-schema.ts';
 import { formatDuration, formatMs, percent } from '#core/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { describeFault } from '../../parts/describe-fault.ts';
+import { translateReport } from '../load/export-run.ts';
 
 export function describeAction(action: StepAction): string {
   switch (action.kind) {
@@ -57,6 +60,7 @@ export function describeExpected(expected: Expected): string {
     case 'step':
       return describeAction(expected.action);
     case 'figure': {
+      if (allowsNoError(expected)) return withTimeRange(t('scenario.limit.no-errors'), expected);
       const { figure, limit } = expected;
       const value = figure === 'errors' ? percent(limit.value) : formatDuration(limit.value);
       const name = isPercentile(figure) ? figure : t(`scenario.figure.${figure}`);
@@ -71,10 +75,15 @@ export function describeValue({ expected, found }: CheckResult): string {
   return expected.kind === 'figure' && expected.figure === 'errors' ? percent(value) : formatMs(value);
 }
 
+function describeReason(reason: CheckReason): string {
+  if (typeof reason === 'string') return t(`scenario.reason.${reason}`);
+  return reason.invalidity === undefined ? reason.text : invalidText(reason.invalidity, translateReport);
+}
+
 /** Describes the outcome of an expectation: the measured value, the reason for the verdict, or both. */
 export function describeActual(check: CheckResult): string {
   const { found, reason } = check;
-  const why = typeof reason === 'string' ? t(`scenario.reason.${reason}`) : reason?.text;
+  const why = reason === null ? '' : describeReason(reason);
   return [found === null ? '' : describeValue(check), why].filter(Boolean).join(' · ') || '–';
 }
 
