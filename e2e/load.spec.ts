@@ -19,6 +19,9 @@ test('a load test keeps running on other pages, is saved, and deletes its record
   await expect(page.getByRole('progressbar', { name: 'Test progress' })).toBeVisible();
   await window.open('Topology');
   await window.open('Load');
+  await expect(page.getByRole('img', { name: /^Latency\. Last/ })).toHaveCount(1);
+  await expect(page.getByRole('table', { name: 'Requests' })).toBeHidden();
+  await page.getByText('More charts and tables').click();
   await expect(
     page.getByRole('table', { name: 'Requests' }).getByRole('row', { name: /^Succeeded [1-9]/ }),
   ).toBeVisible();

@@ -72,6 +72,7 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   await kill(window, 'worker-1');
   await window.open('Load');
   await expect(page.getByRole('button', { name: 'Run again', exact: true })).toBeVisible();
+  await page.getByText('More charts and tables').click();
   await expect(
     page.getByRole('table', { name: 'Requests' }).getByRole('row', { name: /^Succeeded [1-9]/ }),
   ).toBeVisible();

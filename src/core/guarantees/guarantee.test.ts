@@ -56,7 +56,7 @@ const counts = {
   lost: 0,
   violations: 0,
   lastViolationAtMs: 0,
-    hasReadOwnWrite: true,
+  hasReadOwnWrite: true,
   lastRead: null,
   lastFailure: null,
   gap: null,

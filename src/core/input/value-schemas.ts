@@ -89,7 +89,10 @@ function parsePercentageLimit(text: string): Limit {
 
 export const percentageLimit = (description: string) =>
   z
-    .union([parsedText(parsePercentageLimit, description, `^((under|over) ${SHARE}|0%)$`), z.literal(0).transform(() => ZERO_LIMIT)])
+    .union([
+      parsedText(parsePercentageLimit, description, `^((under|over) ${SHARE}|0%)$`),
+      z.literal(0).transform(() => ZERO_LIMIT),
+    ])
     .describe(`${description} Like \`under 1%\`, or \`0\` for none.`);
 
 /** Returns the limit, or throws if no value from 0 to `max` can meet it. */

@@ -125,7 +125,11 @@ describe('reports the position and cause of an error', () => {
     ['about: why\nname: *star', '2:7', 'star'],
     [`${TEXT}  during: [{ from: 9s, to: 2s, errors: under 1% }]`, '9:24', 'during #1 to: must be later than from'],
     [TEXT.replace('5s', '25s'), '4:5', 'steps #1 at: the load ends at 20s, so nothing measures this step'],
-    [`${TEXT}  during: [{ from: 0s, to: 1s, errors: under 0% }]`, '9:32', 'nothing is under 0%; to allow none, write 0'],
+    [
+      `${TEXT}  during: [{ from: 0s, to: 1s, errors: under 0% }]`,
+      '9:32',
+      'nothing is under 0%; to allow none, write 0',
+    ],
     [`${TEXT}  during: [{ from: 0s, to: 1s, errors: 5 }]`, '9:32', '5 is not a limit; write it like under 1%'],
     [`${TEXT}  recovery: under 0s`, '9:3', 'expect recovery: nothing is under 0s'],
     ['name: x\nopen: { datanodes: 200 }', '2:9', 'open datanodes: Too big'],

@@ -28,9 +28,9 @@ export const loadOutcome = {
     'No concluyente: {ok} de {offered} peticiones correctas, p95 {p95}.',
   ],
   'load.summary.invalid': [
-    'Invalid: this host was too busy to measure.',
-    'Non valide : cet hôte était trop chargé pour mesurer.',
-    'No válida: este host estaba demasiado cargado para medir.',
+    'Invalid: the results do not reflect the target.',
+    'Non valide : les résultats ne reflètent pas la cible.',
+    'No válida: los resultados no reflejan el objetivo.',
   ],
   'load.summary.none': [
     '{ok} of {offered} requests succeeded, 95 % within {p95}.',
@@ -66,11 +66,6 @@ export const loadOutcome = {
     'Ended early, because its target was stopped.',
     'Terminé avant la fin prévue, car sa cible a été arrêtée.',
     'Terminó antes porque se detuvo su objetivo.',
-  ],
-  'load.late-but': [
-    '{lag}: the load generator lagged, which can only make the target look slower',
-    '{lag} : le générateur de charge était en retard, ce qui ne peut que faire paraître la cible plus lente',
-    '{lag}: el generador de carga iba con retraso, lo que solo puede hacer parecer más lento el objetivo',
   ],
   'load.felt-all': [
     'When {node} died, all requests failed; p95 was {before} before that.',
@@ -120,5 +115,5 @@ export const loadOutcome = {
     '{count, plural, one {# incidente más figura} other {# incidentes más figuran}} en la exportación HTML.',
   ],
   'load.rerun-at': ['Run again at {rate}/s', 'Relancer à {rate}/s', 'Repetir a {rate}/s'],
-  'load.why': ['Why', 'Pourquoi', 'Por qué'],
+  'load.details': ['More charts and tables', 'Autres graphiques et tableaux', 'Más gráficos y tablas'],
 } satisfies Messages;

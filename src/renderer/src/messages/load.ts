@@ -148,13 +148,6 @@ export const load = {
     '{count} en cours sur {connections, plural, one {# connexion} other {# connexions}}',
     '{count} en curso en {connections, plural, one {# conexión} other {# conexiones}}',
   ],
-  'load.figure.lag': ['Lag p99', 'Retard p99', 'Retraso p99'],
-  'load.little': [
-    '{measured} on average; rate × latency is {computed}',
-    '{measured} en moyenne ; débit × latence donne {computed}',
-    '{measured} de media; tasa × latencia da {computed}',
-  ],
-  'load.figure.little': ['In flight', 'En cours', 'En curso'],
   'load.hint.lag': [
     'Delay between the scheduled and actual send time: the load generator’s part of the latency.',
     'De combien les requêtes sont parties après l’heure prévue : la part de la latence due au générateur.',
@@ -186,6 +179,8 @@ export const load = {
     'Mapa de calor de latencia: un color más intenso indica más peticiones',
   ],
   'load.chart.errors': ['Errors per second by type', 'Erreurs par seconde et par type', 'Errores por segundo y tipo'],
+  'load.chart.overview': ['Latency and events', 'Latence et événements', 'Latencia y eventos'],
+  'load.chart.failing': ['requests failed', 'requêtes en échec', 'peticiones fallidas'],
   'load.chart.workers': ['Workers ready', 'Workers prêts', 'Workers listos'],
   'load.chart.latest': [
     '{chart}. Last: {values}',

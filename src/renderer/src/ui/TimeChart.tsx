@@ -16,6 +16,7 @@ import {
   decades,
   GUTTER,
   logBoundsOf,
+  markLabels,
   RIGHT,
   sparseMarks,
   TOP,
@@ -44,6 +45,8 @@ type PlotProps = {
   lines: readonly ChartLine[];
   limits?: readonly ChartLimit[];
   marks: readonly PlotMark[];
+  /** Periods that are shaded as failing. */
+  failures?: readonly PlotRange[];
   axis: 'linear' | 'log';
   format: (value: number) => string;
   /** Formats the time axis labels; if omitted, the axis is hidden. */
@@ -64,13 +67,14 @@ export const AXIS_NUMBERS = { fill: 'var(--dim)', fontSize: 12, fontFamily: 'var
 const HALF_DIGIT = 3.7;
 /** Minimum tick spacing in px, enough for a time label. */
 const TICK_GAP = 110;
+const LABEL_HEIGHT = 14;
 
 export function TimeChart({ caption, label, height, cursor = null, onPoint, onPick, ...plot }: Props) {
   const { ref, width, height: drawnHeight } = useElementSize();
   const { span } = plot;
   return (
     <>
-      <p className={plots['caption']}>{caption}</p>
+      {caption !== null && <p className={plots['caption']}>{caption}</p>}
       <div
         ref={ref}
         className={plots['plot']}
@@ -89,7 +93,9 @@ export function TimeChart({ caption, label, height, cursor = null, onPoint, onPi
 type Sized = PlotProps & { width: number; height: number };
 
 const Lines = memo(function Lines({ width, height, ...plot }: Sized) {
-  const { span, seconds, lines, limits = [], marks, axis, formatTime } = plot;
+  const { span, seconds, lines, limits = [], marks, failures = [], axis, formatTime } = plot;
+  const labels = markLabels(marks, width, span);
+  const top = labels.length === 0 ? TOP : TOP + LABEL_HEIGHT;
   const values = [...lines.flatMap((line) => line.values), ...limits.map(({ value }) => value)];
   const present = values.filter((value) => value !== null);
   const bounds = axis === 'log' ? logBoundsOf(present) : { low: 0, high: niceMax(Math.max(0, ...present)) };
@@ -104,13 +110,21 @@ const Lines = memo(function Lines({ width, height, ...plot }: Sized) {
       width={width}
       height={height}
       data={rows}
-      margin={{ top: TOP, right: RIGHT, bottom: formatTime === undefined ? 8 : 0, left: 0 }}
+      margin={{ top, right: RIGHT, bottom: formatTime === undefined ? 8 : 0, left: 0 }}
       accessibilityLayer={false}
     >
       <CartesianGrid stroke="var(--line)" vertical={false} />
       {/* Shade the warm-up, which is excluded from the statistics. */}
       {span.from < 0 && <ReferenceArea x1={span.from} x2={0} fill="var(--line)" fillOpacity={0.35} />}
+      {failures.map(({ from, to }) => (
+        <ReferenceArea key={from} x1={from} x2={to} fill="var(--error)" fillOpacity={0.15} ifOverflow="hidden" />
+      ))}
       {axes(width, bounds, plot)}
+      {labels.map(({ x, text, anchor, colour }) => (
+        <text key={x} x={x} y={top - 6} textAnchor={anchor} {...AXIS_NUMBERS} fill={`var(--${colour})`}>
+          {text}
+        </text>
+      ))}
       {sparseMarks(marks, width, span).map(({ second, colour }, at) => (
         <ReferenceLine key={at} x={second} stroke={`var(--${colour})`} strokeDasharray="2 2" />
       ))}

@@ -9,7 +9,8 @@ export const TOP = 8;
 /** The range of a time axis, in seconds since the start of a run or since the Unix epoch. */
 export type PlotRange = { from: number; to: number };
 
-export type PlotMark = { second: number; colour: Colour };
+/** A vertical marker. A chart writes `label` above it, as far as there is room. */
+export type PlotMark = { second: number; colour: Colour; label?: string };
 
 export const xOfSecond = (width: number, { from, to }: PlotRange, second: number): number =>
   GUTTER + ((second - from) / Math.max(1e-9, to - from)) * (width - GUTTER - RIGHT);
@@ -49,5 +50,31 @@ export function sparseMarks(marks: readonly PlotMark[], width: number, span: Plo
       return false;
     lastX.set(colour, x);
     return true;
+  });
+}
+
+/** Advance width of a character of a marker's label, in px. The labels use the monospaced font. */
+const LABEL_CHARACTER_PX = 7.2;
+
+export type MarkLabel = { x: number; text: string; anchor: 'start' | 'end'; colour: Colour };
+
+/**
+ * Places the labels of markers, given in time order, on one line without overlap. A label starts at its marker, or ends
+ * there if that side has more room for it, and is shortened to fit.
+ */
+export function markLabels(marks: readonly PlotMark[], width: number, span: PlotRange): MarkLabel[] {
+  const labelled = marks.filter(({ second, label }) => label !== undefined && second >= span.from && second <= span.to);
+  const xs = labelled.map(({ second }) => xOfSecond(width, span, second));
+  const charactersIn = (px: number): number => Math.floor(px / LABEL_CHARACTER_PX) - 1;
+  let takenToX = 0;
+  return labelled.flatMap(({ label = '', colour }, at) => {
+    const x = xs[at] ?? 0;
+    const [left, right] = [charactersIn(x - takenToX), charactersIn((xs[at + 1] ?? width) - x)];
+    const anchor = right >= Math.min(label.length, left) ? 'start' : 'end';
+    const room = anchor === 'start' ? right : left;
+    const text = label.length <= room ? label : `${label.slice(0, room - 1).trimEnd()}…`;
+    if (room < 3) return [];
+    takenToX = anchor === 'start' ? x + text.length * LABEL_CHARACTER_PX : x;
+    return { x, text, anchor, colour };
   });
 }

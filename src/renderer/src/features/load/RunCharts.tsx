@@ -1,13 +1,14 @@
-/** A load run's five time charts, with a shared axis, cursor and markers for cluster events. */
+/** A load run's time charts: the overview, and the detailed ones with their shared axis and cursor. */
 import { SegmentedControl, Select } from '@mantine/core';
-import { useMemo, useState } from 'react';
+import { type ComponentProps, type ReactNode, useMemo, useState } from 'react';
 import type { LoadMark, LoadRun } from '#core/load/load-run.ts';
 import { secondAt, type LoadPoint } from '#core/load/load-series.ts';
+import { basisOf } from '#core/load/load-summary.ts';
 import { formatThreshold, quantileName } from '#core/load/plan-text.ts';
 import { axisCount, axisMs, axisSeconds, axisWhole, formatCount, formatMs, formatRate } from '#core/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { FaultStrip } from '../../parts/FaultStrip.tsx';
-import { QuantileButtons, quantileLabel, QUANTILES } from '../../parts/QuantileButtons.tsx';
+import { colourOf as quantileColour, QuantileButtons, quantileLabel, QUANTILES } from '../../parts/QuantileButtons.tsx';
 import { describeEvent } from '../../parts/describe-event.ts';
 import { describeFault } from '../../parts/describe-fault.ts';
 import { faultsAt, faultSpans, type FaultSpan } from '../../parts/fault-spans.ts';
@@ -18,12 +19,63 @@ import { TimeChart, type ChartLine } from '../../ui/TimeChart.tsx';
 import { legendStyle, type Colour } from '../../ui/canvas.ts';
 import { GUTTER, RIGHT, type PlotMark, type PlotRange } from '../../ui/plot.ts';
 import plots from '../../ui/plots.module.css';
+import type { EventImpact } from './event-costs.ts';
 import { translateReport } from './export-run.ts';
-import { cachedHeat, cachedPoints, stepOf } from './load-points.ts';
+import styles from './load.module.css';
+import { cachedHeat, cachedPoints, failingPeriods, stepOf } from './load-points.ts';
 
 /** Where latency is measured from: the request's scheduled time (`intended`) or its actual send time (`service`). */
 const BASES = ['intended', 'service', 'both'] as const;
 type Basis = (typeof BASES)[number];
+
+const OVERVIEW_QUANTILES = [0.5, 0.95];
+
+/** The latencies that the thresholds apply to, with failing seconds shaded and each incident labelled. */
+export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: readonly EventImpact[] }) {
+  const { plan, seconds } = run;
+  const [cursor, setCursor] = useState<number | null>(null);
+  const points = useMemo(() => cachedPoints(seconds), [seconds]);
+  const failures = useMemo(() => failingPeriods(points, stepOf(seconds)), [points, seconds]);
+  const marks = useMemo(
+    () =>
+      incidents.map(({ mark, second }, at) => ({
+        second,
+        colour: markColour(mark),
+        label: `${at + 1} ${describeEvent(mark)?.text ?? ''}`,
+      })),
+    [incidents],
+  );
+  const chosen = useMemo(() => {
+    const limited = plan.thresholds.flatMap((limit) => (limit.metric === 'latency' ? limit.quantile : []));
+    const shown = [...OVERVIEW_QUANTILES, ...limited];
+    return new Set(QUANTILES.map(({ q }) => q).filter((q) => shown.includes(q)));
+  }, [plan.thresholds]);
+  const { from, to } = spanOf(run);
+  const span = useMemo(() => ({ from, to }), [from, to]);
+  const view = { run, points, cursor, chosen, basis: basisOf(plan) };
+  const legend = (
+    <span className="row end small dim">
+      {[...chosen].map((q) => (
+        <span key={q} className="drawn" style={legendStyle(quantileColour(q))}>
+          {quantileLabel(q)}
+        </span>
+      ))}
+      {failures.length > 0 && <span className={styles['failing']}>{t('load.chart.failing')}</span>}
+    </span>
+  );
+  return (
+    <Section title={t('load.chart.overview')} aside={legend}>
+      <LatencyChart
+        {...view}
+        {...{ span, marks, failures }}
+        onPoint={setCursor}
+        caption={null}
+        formatTime={axisSeconds}
+      />
+      <Readout {...view} faults={faultSpans(run.marks)} />
+    </Section>
+  );
+}
 
 export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly string[] }) {
   const { plan, seconds } = run;
@@ -48,6 +100,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
   // Per-worker latencies exist only for the `intended` basis, which measures from the request's scheduled time.
   const latencyBasis = worker === '' ? runBasis : 'intended';
   const shared = { span, marks, cursor, onPoint: setCursor };
+  const caption = <LatencyCaption basis={latencyBasis} chosen={chosen} choose={setChosen} />;
   return (
     <Section
       title={translateReport('over-time')}
@@ -79,7 +132,7 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
       }
     >
       <Readout run={run} points={points} faults={faults} cursor={cursor} chosen={chosen} basis={runBasis} />
-      <LatencyChart {...shared} points={filtered} chosen={chosen} choose={setChosen} basis={latencyBasis} run={run} />
+      <LatencyChart {...shared} points={filtered} chosen={chosen} caption={caption} basis={latencyBasis} run={run} />
       <RateChart {...shared} points={points} />
       <FaultStrip
         spans={faults}
@@ -94,6 +147,15 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
       <ErrorsChart {...shared} points={points} />
       <WorkersChart {...shared} points={points} />
     </Section>
+  );
+}
+
+function LatencyCaption({ basis, ...buttons }: { basis: Basis } & ComponentProps<typeof QuantileButtons>) {
+  return (
+    <span className="row between">
+      {`${translateReport('latency')} · ${t(`load.basis.${basis}`)}`}
+      <QuantileButtons {...buttons} />
+    </span>
   );
 }
 
@@ -136,12 +198,14 @@ function RateChart({ points, ...shared }: ChartProps) {
 
 type LatencyProps = ChartProps & {
   chosen: ReadonlySet<number>;
-  choose: (chosen: ReadonlySet<number>) => void;
+  caption: ReactNode;
+  failures?: readonly PlotRange[];
+  formatTime?: (second: number) => string;
   basis: Basis;
   run: LoadRun;
 };
 
-function LatencyChart({ choose, points, chosen, basis, run, ...shared }: LatencyProps) {
+function LatencyChart({ points, chosen, basis, run, ...shared }: LatencyProps) {
   const last = lastComplete(points);
   const latest = QUANTILES.flatMap(({ q }, index) => {
     const value = last?.[basis === 'service' ? 'service' : 'intended'][index];
@@ -161,14 +225,8 @@ function LatencyChart({ choose, points, chosen, basis, run, ...shared }: Latency
     <TimeChart
       {...shared}
       seconds={useSeconds(points)}
-      caption={
-        <span className="row between">
-          {`${title} · ${t(`load.basis.${basis}`)}`}
-          <QuantileButtons chosen={chosen} choose={choose} />
-        </span>
-      }
       label={t('load.chart.latest', { chart: title, values: latest.join(', ') || '–' })}
-      height={180}
+      height={230}
       lines={lines}
       limits={limits}
       axis="log"

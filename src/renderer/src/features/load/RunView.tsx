@@ -4,21 +4,21 @@ import { memo, useMemo, useState } from 'react';
 import { IconArrowRight, IconPlayerPause, IconPlayerPlay, IconPlayerStop, IconRepeat, IconSkull } from 'virtual:icons';
 import type { LoadPlan } from '#core/load/load-plan.ts';
 import { isOver, type LoadProgress, type LoadRun, type LoadRunHead } from '#core/load/load-run.ts';
-import { basisOf, lagLimitMs, type LoadSummary } from '#core/load/load-summary.ts';
-import { coverageText, inconclusiveTexts, invalidText } from '#core/load/report-numbers.ts';
-import { fixed, formatElapsed, formatCount, formatMs, formatRate } from '#core/format.ts';
+import { basisOf, type LoadSummary } from '#core/load/load-summary.ts';
+import { formatThreshold } from '#core/load/plan-text.ts';
+import { coverageText, inconclusiveTexts, invalidTexts, thresholdTexts } from '#core/load/report-numbers.ts';
+import { formatElapsed, formatCount, formatMs, formatRate } from '#core/format.ts';
 import { killNodes } from '../../actions.ts';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 import { readyNodes, useCluster } from '../../stores/cluster-store.ts';
-import { PropertyList } from '../../ui/PropertyList.tsx';
 import { Outcome, toneOf } from '../../ui/StateText.tsx';
 import { TextArea, TextBox } from '../../ui/fields.tsx';
 import { Section } from '../../ui/layout.tsx';
-import { RunCharts } from './RunCharts.tsx';
+import { OverviewChart, RunCharts } from './RunCharts.tsx';
 import { saturationRate } from './saturation-rate.ts';
 import { draftOf } from './draft.ts';
-import { costliestExit } from './event-costs.ts';
+import { costliestExit, incidentImpacts } from './event-costs.ts';
 import { exportRun, translateReport, type ExportKind } from './export-run.ts';
 import { annotateRun, loadStore, pauseLoad, startLoad, stopLoad, summaryOf } from './load-store.ts';
 import styles from './load.module.css';
@@ -41,33 +41,47 @@ export function RunView({ run, progress }: Props) {
   );
 }
 
+const INCIDENTS_MAX = 100;
+
 const Results = memo(function Results({ run }: { run: LoadRun }) {
-  const { plan, state } = run;
+  const { plan, state, seconds, marks } = run;
   const summary = useMemo(() => summaryOf(run), [run]);
-  const over = isOver(state);
+  const incidents = useMemo(() => incidentImpacts({ plan, seconds, marks }, INCIDENTS_MAX), [plan, seconds, marks]);
+  const [showsDetails, setShowsDetails] = useState(false);
   return (
     <>
-      {over && <RunResult run={run} summary={summary} rerun={rerun} />}
-      <Figures summary={summary} plan={plan} />
+      {isOver(state) ? (
+        <RunResult run={run} summary={summary} rerun={rerun} />
+      ) : (
+        <Figures summary={summary} plan={plan} />
+      )}
+      <OverviewChart run={run} incidents={incidents.rows} />
+      {incidents.rows.length > 0 && <IncidentImpactTable {...incidents} />}
+      {run.cleanedUp && <p className="hint">{t('load.cleaned-up', run.cleanedUp)}</p>}
+      <details onToggle={({ currentTarget }) => setShowsDetails(currentTarget.open)}>
+        <summary>{t('load.details')}</summary>
+        {showsDetails && <Details run={run} summary={summary} />}
+      </details>
+    </>
+  );
+});
+
+function Details({ run, summary }: { run: LoadRun; summary: LoadSummary }) {
+  return (
+    <div className={`stack ${styles['details']}`}>
       <RunCharts run={run} workers={summary.workers.map(({ worker }) => worker)} />
       <div className="columns">
         <div className="full">
-          <LatencyTable summary={summary} plan={plan} />
+          <LatencyTable summary={summary} plan={run.plan} />
         </div>
         {summary.judgements.length > 0 && <ThresholdTable summary={summary} />}
         <CountsTable summary={summary} cpuS={run.cpuS} />
         {summary.workers.length > 0 && <WorkerTable summary={summary} />}
-        {run.marks.length > 0 && (
-          <div className="full">
-            <IncidentImpactTable run={run} />
-          </div>
-        )}
-        {run.cleanedUp && <p className="hint">{t('load.cleaned-up', run.cleanedUp)}</p>}
-        {over && <RunNote head={run} />}
+        {isOver(run.state) && <RunNote head={run} />}
       </div>
-    </>
+    </div>
   );
-});
+}
 
 const EXPORTS: readonly ExportKind[] = ['html', 'csv', 'json'];
 
@@ -198,9 +212,8 @@ type ResultProps = { run: LoadRun; summary: LoadSummary; rerun(head: LoadRunHead
 const RATE_MIN = 5;
 
 /**
- * Shows a run's verdict in one sentence, the suggested next step, and the supporting measurements in a collapsed "Why"
- * section. The verdict `invalid` means that the measurement cannot be trusted, for example because the load generator
- * fell behind its schedule.
+ * Shows a run's verdict in one sentence, with its reasons, its thresholds and the suggested next step. The verdict
+ * `invalid` means that the measurement cannot be trusted, for example because the load generator fell behind.
  */
 function RunResult({ run, summary, rerun }: ResultProps) {
   const { loop } = run.plan;
@@ -210,6 +223,8 @@ function RunResult({ run, summary, rerun }: ResultProps) {
   // that window.
   const worstExit = useMemo(() => costliestExit(run), [run]);
   const inconclusiveReasons = inconclusiveTexts(summary, translateReport);
+  // One reason is enough: a generator that lags usually also wakes late.
+  const invalidReason = invalidTexts({ ...summary, invalid: summary.invalid.slice(0, 1) }, translateReport).join(' ');
   const isConclusive = inconclusiveReasons.length === 0;
   const hasPassedDespiteExit = verdict === 'pass' && worstExit !== null;
   const showsNextStep = !hasRunError && isConclusive && !hasPassedDespiteExit;
@@ -222,6 +237,7 @@ function RunResult({ run, summary, rerun }: ResultProps) {
       <div>
         {run.endedWithSystem === true && isConclusive && <p>{t('load.ended-with-system')}</p>}
         <strong>{hasRunError ? t('load.failed', { reason: run.failure ?? '' }) : verdictSentence(run, summary)}</strong>
+        {!hasRunError && invalidReason !== '' && <p>{invalidReason}</p>}
         {inconclusiveReasons.map((reason) => (
           <p key={reason}>{reason}</p>
         ))}
@@ -236,14 +252,20 @@ function RunResult({ run, summary, rerun }: ResultProps) {
           </p>
         )}
         {showsNextStep && <p>{nextStep(summary)}</p>}
-        {coverage !== null && <p className="small dim">{coverage}</p>}
+        <p className="row small">
+          {summary.judgements.map((result) => (
+            <Outcome key={formatThreshold(result.threshold)} status={verdict === 'invalid' ? 'none' : result.verdict}>
+              {`${formatThreshold(result.threshold)}: ${thresholdTexts(result, summary, translateReport).value}`}
+            </Outcome>
+          ))}
+          <span className="dim">{coverage}</span>
+        </p>
       </div>
       {verdict === 'invalid' && halvedRate !== null && redirectOf(summary) === null && (
         <Button leftSection={<IconArrowRight size={14} />} onClick={() => rerun(run, halvedRate)}>
           {t('load.rerun-at', { rate: halvedRate })}
         </Button>
       )}
-      {!hasRunError && <Why run={run} summary={summary} />}
     </div>
   );
 }
@@ -272,40 +294,4 @@ function nextStep(summary: LoadSummary): string {
   if (verdict === 'all-failed' && clientError !== undefined)
     return t('load.next.refused', { status: clientError.replace('status-', '') });
   return t(`load.next.${verdict}`);
-}
-
-/**
- * Collapsed evidence for the verdict: the generator's lag (how late it sent requests), Little's law (requests in flight
- * = rate × latency), and any rules that invalidated the run.
- */
-function Why({ run, summary }: Pick<ResultProps, 'run' | 'summary'>) {
-  const { invalid, lagP99Ms, littlesLaw, verdict } = summary;
-  const limitMs = lagLimitMs(run.plan);
-  const isLate = (lagP99Ms ?? 0) > limitMs;
-  return (
-    <details>
-      <summary>{t('load.why')}</summary>
-      <PropertyList
-        properties={[
-          [
-            t('load.figure.lag'),
-            isLate && verdict !== 'invalid'
-              ? t('load.late-but', { lag: formatMs(lagP99Ms) })
-              : `${formatMs(lagP99Ms)} (≤ ${formatMs(limitMs)})`,
-            t('load.hint.lag'),
-          ],
-          [t('load.figure.little'), littlesText(littlesLaw), t('load.hint.little')],
-        ]}
-      />
-      {invalid.map((violation) => (
-        <p key={violation.rule}>{invalidText(violation, translateReport)}</p>
-      ))}
-      {run.failure !== null && <p>{run.failure}</p>}
-    </details>
-  );
-}
-
-function littlesText({ inFlight, ratio }: LoadSummary['littlesLaw']): string {
-  const measured = fixed(inFlight, 1);
-  return ratio === null ? measured : t('load.little', { measured, computed: fixed(inFlight / ratio, 1) });
 }

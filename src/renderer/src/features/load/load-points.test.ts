@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { runVirtually } from '#core/load/virtual-run.testing.ts';
-import { cachedPoints, POINTS_MAX } from './load-points.ts';
+import { cachedPoints, failingPeriods, POINTS_MAX } from './load-points.ts';
 
 test('in a downsampled run, only the points whose rows changed are recomputed', () => {
   const loop = { kind: 'open', rate: 2, shape: { kind: 'constant' } } as const;
@@ -9,4 +9,16 @@ test('in a downsampled run, only the points whose rows changed are recomputed', 
   const changed = seconds.map((row) => (row.second === 7 ? { ...row, ok: row.ok + 10 } : row));
   const after = cachedPoints(changed);
   expect(after.flatMap((point, at) => (point === before[at] ? [] : [point.second]))).toEqual([6]);
+});
+
+test('consecutive seconds with failures form one period', () => {
+  const isFailing = (atMs: number) => [2, 3, 6].includes(Math.floor((atMs + 1) / 1_000));
+  const { seconds } = runVirtually({ durationMs: 9_000 }, (atMs) => ({
+    doneMs: atMs + 1,
+    ...(isFailing(atMs) && { error: 'reset' }),
+  }));
+  expect(failingPeriods(cachedPoints(seconds), 1)).toEqual([
+    { from: 2, to: 4 },
+    { from: 6, to: 7 },
+  ]);
 });

@@ -10,6 +10,7 @@ import {
   type LoadPoint,
 } from '#core/load/load-series.ts';
 import { QUANTILES } from '../../parts/QuantileButtons.tsx';
+import type { PlotRange } from '../../ui/plot.ts';
 
 export const POINTS_MAX = 600;
 
@@ -59,3 +60,15 @@ const ofWorker = (row: LoadSecond, worker: string): LoadSecond => ({
   intended: row.workers[worker] ?? [],
   service: [],
 });
+
+/** The periods in which requests failed. Each point covers `stepS` seconds. */
+export function failingPeriods(points: readonly LoadPoint[], stepS: number): PlotRange[] {
+  const periods: PlotRange[] = [];
+  for (const { second, errors, notSent } of points) {
+    if (errors + notSent === 0) continue;
+    const last = periods.at(-1);
+    if (last?.to === second) last.to += stepS;
+    else periods.push({ from: second, to: second + stepS });
+  }
+  return periods;
+}

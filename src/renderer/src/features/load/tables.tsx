@@ -1,8 +1,6 @@
 /** Tables under a run's charts: thresholds, latency, counts, workers and incidents. */
 import { Tooltip } from '@mantine/core';
-import { useMemo } from 'react';
 import type { LoadPlan } from '#core/load/load-plan.ts';
-import type { LoadRun } from '#core/load/load-run.ts';
 import { basisOf, type LoadSummary } from '#core/load/load-summary.ts';
 import { formatThreshold } from '#core/load/plan-text.ts';
 import {
@@ -20,7 +18,7 @@ import { Section } from '../../ui/layout.tsx';
 import { Outcome } from '../../ui/StateText.tsx';
 import { Table } from '../../ui/Table.tsx';
 import table from '../../ui/table.module.css';
-import { incidentImpacts } from './event-costs.ts';
+import type { incidentImpacts } from './event-costs.ts';
 import { translateReport } from './export-run.ts';
 import styles from './load.module.css';
 
@@ -95,21 +93,22 @@ function Hinted({ text, hint }: { text: string; hint: string | null }) {
 export function CountsTable({ summary, cpuS }: { summary: LoadSummary; cpuS: number | null }) {
   const { littlesLaw } = summary;
   const law = `${digits(littlesLaw.inFlight)} = ${digits(littlesLaw.perSecond)}/s × ${digits(littlesLaw.latencyMs)} ms`;
-  const rows = [
+  const rows: [name: string, value: string, hint?: string][] = [
     [translateReport('offered'), formatCount(summary.offered)],
     [translateReport('sent'), formatCount(summary.sent)],
     [translateReport('not-sent'), formatCount(summary.notSent)],
     [translateReport('ok'), formatCount(summary.ok)],
     [translateReport('failed'), formatCount(summary.failed)],
-    ...Object.entries(summary.errors).map(([kind, times]) => [
+    ...Object.entries(summary.errors).map(([kind, times]): [string, string] => [
       `${translateReport('errors')}: ${kind}`,
       formatCount(times),
     ]),
-    ...Object.entries(summary.redirects ?? {}).map(([location, times]) => [
+    ...Object.entries(summary.redirects ?? {}).map(([location, times]): [string, string] => [
       `${translateReport('redirects')}: ${location}`,
       formatCount(times),
     ]),
-    [translateReport('littles'), law],
+    [translateReport('littles'), law, t('load.hint.little')],
+    [translateReport('lag'), formatMs(summary.lagP99Ms), t('load.hint.lag')],
     [translateReport('wake'), summary.wakeP99Ms === null ? '–' : `${digits(summary.wakeP99Ms)} ms`],
   ];
   if (cpuS !== null && summary.ok > 0) {
@@ -120,9 +119,11 @@ export function CountsTable({ summary, cpuS }: { summary: LoadSummary; cpuS: num
     <Section title={translateReport('counts')}>
       <table className={table['table']} aria-label={translateReport('counts')}>
         <tbody>
-          {rows.map(([name, value]) => (
+          {rows.map(([name, value, hint = null]) => (
             <tr key={name}>
-              <td data-wide>{name}</td>
+              <td data-wide>
+                <Hinted text={name} hint={hint} />
+              </td>
               <td data-num>{value}</td>
             </tr>
           ))}
@@ -152,12 +153,8 @@ export function WorkerTable({ summary }: { summary: LoadSummary }) {
   );
 }
 
-const SHOWN_MAX = 100;
-
-/** Table of the incidents during a run, with each one's effect on latency and errors. */
-export function IncidentImpactTable({ run }: { run: LoadRun }) {
-  const { plan, seconds, marks } = run;
-  const { rows, omitted } = useMemo(() => incidentImpacts({ plan, seconds, marks }, SHOWN_MAX), [plan, seconds, marks]);
+/** Table of the incidents during a run, with each one's effect on latency and errors. Numbered as in the chart. */
+export function IncidentImpactTable({ rows, omitted }: ReturnType<typeof incidentImpacts>) {
   return (
     <Section title={t('load.costs')} aside={<span className="dim">{t('load.costs-text')}</span>}>
       <Table
@@ -166,6 +163,7 @@ export function IncidentImpactTable({ run }: { run: LoadRun }) {
         rows={rows}
         keyOf={({ mark }) => mark.seq}
         columns={[
+          { title: '#', num: true, cell: (row) => rows.indexOf(row) + 1 },
           { title: t('field.at'), num: true, cell: ({ second }) => `${fixed(second, 1)} s` },
           {
             title: translateReport('happened'),
@@ -187,7 +185,7 @@ export function IncidentImpactTable({ run }: { run: LoadRun }) {
   );
 }
 
-/** The run's headline figures. */
+/** The headline figures of a run that has no verdict yet. */
 export function Figures({ summary, plan }: { summary: LoadSummary; plan: LoadPlan }) {
   const { offered, failed } = summary;
   const headline = summary[basisOf(plan)];
