@@ -193,3 +193,25 @@ test.each([
     expect(judged.map((check) => `${check.verdict}: ${describeActual(check)}`).at(-1)).toBe(line);
   },
 );
+
+test.each([
+  ['web→(outside):443', 'web:8000/', 'inconclusive'],
+  ['(outside)→web:8000', 'http://localhost:3000/', 'inconclusive'],
+  ['(outside)→web:9000', 'web:8000/', 'inconclusive'],
+  ['(outside)→web:8000', 'web:8000?page=1', 'pass'],
+  ['(outside)→web:8000', 'http://localhost:32000/', 'pass'],
+])('a fault on everyone that left out %s, with a load on %s: %s', (subject, target, verdict) => {
+  const text = `name: x
+open: { project: . }
+load: { target: '${target}', duration: 10s }
+steps: [{ at: 2s, fault: { kind: link, from: web, hang: 100%, for: 5s } }]
+expect: { errors: under 1% }`;
+  const service = { service: 'web', ports: [{ container: 8000, host: 32_000 }] };
+  const events = [
+    event(0, { type: 'service-described', fault: undefined, node: 'web', service }),
+    ...faultEvents([passed(0, 20), { subject, quantity: 'left-out', asked: null, found: 9, ok: null }]),
+  ];
+  const { judged } = conclude(readScenario(text, 'test.yaml'), { ...RUN, guarantees: [], events });
+  expect(overallVerdict(judged)).toBe(verdict);
+  expect(judged.map(describeActual).join().includes(`left out ${subject}`)).toBe(verdict === 'inconclusive');
+});

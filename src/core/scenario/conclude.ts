@@ -10,6 +10,7 @@ import { type InjectedFault, silencedBy, unmeasuredSteps } from './detection.ts'
 import { whyUnconfirmed } from './fault-evidence.ts';
 import { evaluateExpectations, evaluateGuarantees } from './evaluate.ts';
 import { lastingPeriod, missesRange } from './late-faults.ts';
+import { whyIncomplete } from './left-out.ts';
 import { inconclusive, type CheckResult, type CheckReason, type ScenarioCoverage } from './scenario-result.ts';
 import { isProject, type Scenario } from './scenario-schema.ts';
 import { faultEndMs, isFault } from './schedule.ts';
@@ -135,7 +136,7 @@ function unconfirmedFaults(
 
 function evaluateSteps(
   scenario: Scenario,
-  { steps, halt }: RunRecord,
+  { steps, halt, events }: RunRecord,
   unconfirmed: ReadonlyMap<number, CheckReason>,
 ): CheckResult[] {
   const unmeasured = unmeasuredSteps(scenario, (index) => steps.get(index)?.runMs ?? null);
@@ -144,7 +145,10 @@ function evaluateSteps(
     const judged = steps.get(index)?.judged;
     if (judged !== undefined) return judged;
     if (halt !== null) return action.kind === 'wait' ? inconclusive(step, 'cut-short') : [];
-    const reason = unconfirmed.get(index) ?? (unmeasured.includes(index) ? 'after-load' : null);
+    const reason =
+      whyIncomplete(scenario, steps.get(index)?.fault, events) ??
+      unconfirmed.get(index) ??
+      (unmeasured.includes(index) ? 'after-load' : null);
     return reason === null ? [] : inconclusive(step, reason);
   });
 }
