@@ -1,8 +1,7 @@
 /**
  * The RPC interface between the main process and its clients (the window and the command line). Main binds handlers to
  * it, the server validates every input against it, and clients derive their types from it. A call has one response. A
- * stream sends items until the reader stops, with credit-based backpressure, so that a slow reader never makes the
- * sender buffer.
+ * stream sends items until the reader stops, with credit-based backpressure, so a slow reader needs no buffer.
  */
 import { z } from 'zod';
 import { webOrigin } from '#protocol/control.ts';
@@ -12,8 +11,8 @@ import type { TracePart } from '#protocol/traces.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/compose/project.ts';
 import type { ProjectChanges } from '#core/compose/update.ts';
-import type { ObservedRequest } from '#core/compose/requests.ts';
-import type { ContainerPrograms } from '#core/resilience/settings.ts';
+import type { RequestReport } from '#core/requests/request-buffer.ts';
+import type { ContainerPrograms } from '#core/resilience/advice/settings.ts';
 import type { Connection } from '#core/compose/traffic.ts';
 import type { ExportedFile } from '#core/export/exported-cluster.ts';
 import { faultSpec } from '#core/faults/fault-kinds.ts';
@@ -222,8 +221,9 @@ export const contract = {
   'projects.check-health': call<{ node: string; isHealthy: boolean }[]>()(nothing),
   /** The names of the programs and libraries that run in one container of the open project. Throws `unknown-node`. */
   'projects.programs': call<ContainerPrograms>()(z.strictObject({ node: z.string().min(1).max(200) })),
-  /** Streams individual requests between the open project's containers, as captured at the caller and the callee. */
-  'projects.requests': stream<ObservedRequest[]>()(nothing),
+  /** Streams each tap's reports of individual requests, as captured at the caller and the callee. */
+  'projects.captures': stream<RequestReport>()(nothing),
+  'projects.requests': stream<RequestReport['requests']>()(nothing),
   /**
    * Traces the project's requests while this stream is open, and stores the slowest and the failed ones (see
    * `traces.list`). In each item, `requests` is the number traced and `share` is the fraction of time that tracing is

@@ -2,9 +2,10 @@
 import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { requestInputs } from '#core/input/request-schema.ts';
-import { FAULT_NAMES } from '#core/resilience/cell.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
-import type { ResilienceReport } from '#core/resilience/report.ts';
+import type { ProjectChanges } from '#core/compose/update.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import { FAULT_NAMES } from '#core/resilience/recording/events.ts';
+import type { ResilienceReport } from '#core/resilience/report/report.ts';
 
 export const resilienceStart = z.strictObject({
   faults: z.array(z.enum(FAULT_NAMES)).min(1),
@@ -12,15 +13,32 @@ export const resilienceStart = z.strictObject({
   only: z.array(z.string().min(1).max(500)).max(500).default([]),
   /** Synthetic traffic, such as `GET web:8000/orders`. If empty, the project's own traffic is observed. */
   requests: requestInputs,
+  /** First rebuilds or restarts the services that have changed, as a retest needs. */
+  update: z.boolean().optional(),
+  /** Set if the project is taken down after the run, so that it need not be restored. */
+  isTemporary: z.boolean().optional(),
 });
 export type ResilienceStart = z.output<typeof resilienceStart>;
+
+export type ResilienceRun = {
+  /** After a `failure`, this holds what was known by then. */
+  report: ResilienceReport | null;
+  /** The path of its recording; null until the run has ended, or if it could not be written. */
+  recording: string | null;
+  /** The last output of each service that exited. */
+  outputs: Record<string, string>;
+  /** What `update` did. */
+  changes?: ProjectChanges;
+};
 
 export type ResilienceState = {
   project: string;
   /** Null while no run is in progress. */
   progress: ResilienceProgress | null;
-  /** Report of the last run that ended. */
+  /** The project's latest result for each check, from the last run and those before it. */
   report: ResilienceReport | null;
+  /** The last run by itself. It is not kept across restarts. */
+  run?: ResilienceRun;
   /** Why the last run ended early; null if it completed or the user stopped it. */
   failure: ErrorBody | null;
 };

@@ -12,7 +12,7 @@ import type { TourRecords } from './cluster/tour-records.ts';
 import { describePrograms } from './compose/container-programs.ts';
 import { exampleFolder, exampleNames } from './compose/examples.ts';
 import type { Projects } from './compose/projects.ts';
-import type { ObservedRequest } from '#core/compose/requests.ts';
+import type { RequestReport } from '#core/requests/request-buffer.ts';
 import { EventQueue } from './engine/event-queue.ts';
 import type { ContainerEngine } from './engine/engine.ts';
 import { localClient } from './command-line/panel-client.ts';
@@ -86,7 +86,7 @@ export function panelHandlers(services: PanelServices): Handlers {
   const { clusters, journal, store, samples, host, weather, scenarios } = services;
   const recordRequest = requestRecorder(services);
   const { windowRequests = new WindowRequests(), chooseProject, isSaved, updates } = services.desktop;
-  const resilience = new ResilienceService(() => localClient(handlers, 'user'));
+  const resilience = new ResilienceService(() => localClient(handlers, 'user'), host.dataFolder);
   const failover = new FailoverService(services, () => localClient(handlers, 'user'));
   services.projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]));
   const handlers: Handlers = {
@@ -155,6 +155,15 @@ export function panelHandlers(services: PanelServices): Handlers {
 
 function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {
   const neverAborted = new AbortController().signal;
+  async function* captures(signal: AbortSignal): AsyncGenerator<RequestReport> {
+    const queue = new EventQueue<RequestReport>();
+    const { stop } = projects.required().session.taps.watchRequests((report) => queue.push(report));
+    try {
+      yield* queue.read(signal);
+    } finally {
+      stop();
+    }
+  }
   return {
     'projects.list': () => projects.list(),
     'projects.examples': async () => exampleNames(),
@@ -171,14 +180,9 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
       return describePrograms(session.docker, node, session.container(node).id);
     },
     async *'projects.requests'(_, signal) {
-      const queue = new EventQueue<ObservedRequest[]>();
-      const { stop } = projects.required().session.taps.watchRequests(({ requests }) => queue.push([...requests]));
-      try {
-        yield* queue.read(signal);
-      } finally {
-        stop();
-      }
+      for await (const { requests } of captures(signal)) yield requests;
     },
+    'projects.captures': (_, signal) => captures(signal),
     async 'projects.up'() {
       await projects.required().up();
       return null;

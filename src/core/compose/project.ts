@@ -25,6 +25,17 @@ export type ServiceInfo = {
   interactive: boolean;
   /** Services for which Compose waits before it starts this one. Absent in older journals. */
   dependsOn?: Dependency[];
+  /** Absent in older journals. */
+  lifecycle?: Lifecycle;
+};
+
+/** How the engine runs, stops and restarts a container. `cpuLimit` is in cores. */
+export type Lifecycle = {
+  restart: 'no' | 'on-failure' | 'always';
+  stopSignal: string;
+  graceMs: number;
+  hasHealthCheck: boolean;
+  cpuLimit: number | null;
 };
 
 /** A `depends_on` entry with its condition. */

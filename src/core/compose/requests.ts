@@ -36,7 +36,7 @@ export type ObservedRequest = Pick<
 };
 
 const FAILED: ReadonlySet<ObservedRequest['outcome']> = new Set(['error', 'gave-up', 'reset', 'refused', 'unanswered']);
-export const hasFailed = ({ outcome }: ObservedRequest): boolean => FAILED.has(outcome);
+export const hasFailed = ({ outcome }: Pick<ObservedRequest, 'outcome'>): boolean => FAILED.has(outcome);
 
 /** When a request began and ended. `endMs` is null while it is in flight. */
 export type Lifetime = { startMs: number; endMs: number | null };

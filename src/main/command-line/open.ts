@@ -108,7 +108,7 @@ export const withProject = (
     return use(hosted);
   });
 
-function describeChanges(changes: ProjectChanges): string {
+export function describeChanges(changes: ProjectChanges): string {
   const lines = reportLines(changes).map(({ kind, names, file }) => {
     if (kind === 'nothing') return 'nothing changed';
     if (kind === 'unchecked') return `could not check the mounted files of ${names}`;

@@ -2,12 +2,14 @@
  * Prints the progress of the `resilience` command. Each update contains all results so far, so lines that were already
  * printed are skipped. The current step is printed whenever it changes.
  */
-import { describeCell } from '#core/resilience/cell.ts';
-import { englishText, formatRoundedMs, joinMessages } from '#core/resilience/messages.ts';
-import { requestLines } from '#core/resilience/preflight.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
-import { SIGNS } from '#core/resilience/report-text.ts';
-import { edgeText } from '#core/resilience/report.ts';
+import { edgeText } from '#core/resilience/edge.ts';
+import { requestLines } from '#core/resilience/facts/preflight.ts';
+import { formatRoundedMs } from '#core/resilience/message.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import { describeCell } from '#core/resilience/report/cell.ts';
+import { SIGNS } from '#core/resilience/report/report-text.ts';
+import { checksOf } from '#core/resilience/report/report.ts';
+import { englishText, joinMessages } from '#core/resilience/report/texts.ts';
 
 const STEPS = {
   waiting: 'waiting until all services are ready',
@@ -27,12 +29,12 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
     for (const warning of warnings) printOnce(`warning: ${englishText(warning)}`);
-    for (const row of report?.rows ?? [])
-      for (const cell of row.cells) {
-        const line = `  ${SIGNS[cell.state]} ${edgeText(row)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
-        // The key includes the port, because two connections between the same services may have the same text.
-        printOnce(line, `${row.port} ${line}`);
-      }
+    for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
+      const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
+      // The key includes the port, because two connections between the same services may have the same text.
+      printOnce(line, `${edge.port} ${line}`);
+    }
+    if (step === 'trying' && trial === null) return;
     const stepText = step === 'trying' ? `${trial?.fault}: ${trial?.edge}` : STEPS[step];
     if (stepText === lastStepText) return;
     if (step === 'trying') {

@@ -6,7 +6,7 @@ import { REQUEST_LIMITS, splitAddress, withHeaders, type Header, type RequestSpe
 import { isLocalAddress } from '#core/input/request-targets.ts';
 
 import { decodeText, detectEncoding } from '#core/records/file-encoding.ts';
-import { describeSkipped } from '#core/resilience/preflight.ts';
+import { describeSkipped } from '#core/resilience/facts/preflight.ts';
 import { readBody } from './request-body.ts';
 import { readAtMost, withFile } from './user-files.ts';
 

@@ -1,6 +1,6 @@
 /** Finds out which programs and libraries run in a container. Returns names only, because arguments can hold secrets. */
 import path from 'node:path';
-import type { ContainerPrograms } from '#core/resilience/settings.ts';
+import type { ContainerPrograms } from '#core/resilience/advice/settings.ts';
 
 type ContainerReader = {
   commandLines(node: string, id: string): Promise<string[]>;

@@ -2,12 +2,7 @@
  * Checks that are easy to misjudge: a caller that loses its connection again right after recovering, and a dead tap.
  */
 import { expect, onTestFinished, test } from 'vitest';
-import { RESILIENCE_FAULTS } from '#core/resilience/faults.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
-import { observeNormalTraffic, waitUntilReady } from './observe.ts';
-import { planRun } from './plan.ts';
-import { ProjectUnderTest } from './project-under-test.ts';
-import { runCheck } from './run-check.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-project.testing.ts';
 
 test('a caller that reconnects only once has not recovered', { tags: ['slow'], timeout: RUN_LIMIT_MS }, async () => {
@@ -24,12 +19,8 @@ test(
   async () => {
     const ferry = await openWeakProject('ferry');
     onTestFinished(() => ferry.close(), RUN_LIMIT_MS);
-    const project = new ProjectUnderTest(ferry.client, new AbortController().signal);
-    onTestFinished(() => project.close());
-    await waitUntilReady(project);
-    const { rows, observed } = await planRun(project, await observeNormalTraffic(project), []);
-    const connection = rows.find(({ from }) => from === 'pilot');
-    if (connection === undefined) throw new Error('the pilot made no call');
+    const reporting = ferry.report(['pilot → dock'], ['hung']);
+    await expect.poll(() => ferry.client.call('faults.list', undefined)).toHaveLength(1);
 
     // The pilot's tap is the container that shares its network.
     const pilot = (await docker('inspect', '--format', '{{.Id}}', `${ferry.name}-pilot-1`)).trim();
@@ -38,16 +29,9 @@ test(
       const network = await docker('inspect', '--format', '{{.HostConfig.NetworkMode}}', container).catch(() => '');
       if (network.trim() === `container:${pilot}`) await docker('kill', container);
     }
-    const cell = await runCheck({
-      client: ferry.client,
-      project,
-      connection,
-      fault: RESILIENCE_FAULTS.restarted,
-      reference: observed,
-      longPolls: new Set(),
-      inject: (spec) => project.inject(spec),
-      defersRecovery: false,
-    });
-    expect(cell).toMatchObject({ state: 'unclear', weaknesses: [], said: [{ text: 'resilience.note.unobserved' }] });
+    const { rows } = await reporting;
+    expect(rows[0]?.cells).toMatchObject([
+      { state: 'unclear', weaknesses: [], said: [{ text: 'resilience.said.gap' }] },
+    ]);
   },
 );

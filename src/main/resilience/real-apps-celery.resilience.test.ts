@@ -3,7 +3,7 @@
  * `redis_socket_timeout = 5` it shows a timeout after 5 s. Either way, tasks succeed again once Redis is back.
  */
 import { expect, test } from 'vitest';
-import { edgeText } from '#core/resilience/report.ts';
+import { edgeText } from '#core/resilience/edge.ts';
 import { openRealApp, REAL_APP_TEST, settingsByWeakSpot, statesByCheck } from './real-apps.testing.ts';
 
 const HUNG_RESULT_BACKEND = { faults: ['hung' as const], only: ['worker -> redis'], requests: [] };

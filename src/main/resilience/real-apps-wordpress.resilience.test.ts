@@ -12,12 +12,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { baselineText } from '#core/resilience/baseline.ts';
-import { cellScenario } from '#core/resilience/cell-scenario.ts';
-import { outcomeOf } from '#core/resilience/outcome.ts';
-import { invalidatesRun } from '#core/resilience/preflight.ts';
-import { reportJson } from '#core/resilience/report-json.ts';
-import { reportText } from '#core/resilience/report-text.ts';
+import { baselineText } from '#core/resilience/report/baseline.ts';
+import { cellScenario } from '#core/resilience/report/cell-scenario.ts';
+import { outcomeOf } from '#core/resilience/report/outcome.ts';
+import { invalidatesRun } from '#core/resilience/facts/preflight.ts';
+import { reportJson } from '#core/resilience/report/report-json.ts';
+import { reportText } from '#core/resilience/report/report-text.ts';
 import { resolveUrl } from '../scenario/open-system.ts';
 import { openRealApp, REAL_APP_TEST, settingsByWeakSpot, statesByCheck, type RealApp } from './real-apps.testing.ts';
 
@@ -99,7 +99,7 @@ test('checks real requests before the first fault, and stores none of their secr
     { request: 'POST nginx:80/index.php?s=…', status: 200, location: null, services: all, problem: null },
     { request: 'GET nginx:80/readme.html', status: 200, location: null, services: ['nginx'], problem: 'shallow' },
   ]);
-  expect(report.notes.filter(invalidatesRun)).toHaveLength(1);
+  expect(report.requests?.filter(invalidatesRun)).toHaveLength(1);
   expect(outcomeOf(report, null)).toBe('inconclusive');
 
   const snapshot = await wordpress.client.call('cluster.picture', undefined);
@@ -108,7 +108,7 @@ test('checks real requests before the first fault, and stores none of their secr
   expect(stored.includes('GET nginx:80/wp-admin/profile.php'), 'the search sees the stored report').toBe(true);
   const everything = [
     stored,
-    reportText(report, 200),
+    reportText(report, { width: 200, isVerbose: true }),
     JSON.stringify(reportJson(report)),
     baselineText(report),
     ...scenarios,

@@ -1,13 +1,27 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { EMPTY_SNAPSHOT } from '#core/state/cluster-snapshot.ts';
-import type { ResilienceReport } from '#core/resilience/report.ts';
+import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { ResilienceService } from './resilience-service.ts';
 import type { ResilienceOptions } from './run-resilience.ts';
 
 const SHOP = { ...EMPTY_SNAPSHOT, project: { name: 'shop', folder: null, before: 'running' as const } };
-const REPORT = { version: 1, project: 'shop' } as ResilienceReport;
+const REPORT: ResilienceReport = {
+  version: 1,
+  project: 'shop',
+  startedAtMs: 0,
+  tookMs: 0,
+  faults: [],
+  rows: [],
+  services: [],
+  notes: [],
+};
+const folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-resilience-'));
+afterAll(() => rmSync(folder, { recursive: true }));
 const START = { faults: ['hung' as const], only: ['web → store'], requests: ['GET web:8000/'] };
 
 /** A service whose run ends when the test resolves it, or rejects when its signal aborts. */
@@ -21,6 +35,7 @@ function keeperOf(snapshot: object = SHOP, settings: Record<string, unknown> = {
   const client = { call, close: () => undefined } as unknown as Client;
   const keeper = new ResilienceService(
     () => client,
+    folder,
     (options) => {
       runs.push(options);
       options.signal.addEventListener('abort', () => reject(options.signal.reason));

@@ -1,10 +1,15 @@
 /** Runs resilience tests of the open project, one at a time, and publishes their state to all windows. */
+import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf } from '#contract/contract.ts';
-import type { ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
-import { coverageOf } from '#core/resilience/coverage.ts';
-import { REPORT_VERSION, type ResilienceReport } from '#core/resilience/report.ts';
+import type { ResilienceRun, ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
+import type { RecordedEvent } from '#core/resilience/recording/events.ts';
+import { mergeReports, withFixes } from '#core/resilience/report/comparison.ts';
+import { coverageOf } from '#core/resilience/report/coverage.ts';
+import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { Latest } from '../latest.ts';
+import { lastOutput } from './exit-outputs.ts';
+import { RecordingFile } from './recording-file.ts';
 import { runResilience } from './run-resilience.ts';
 
 /** The setting that stores the last report. */
@@ -12,13 +17,15 @@ const REPORT_SETTING = 'resilience.report';
 
 export class ResilienceService {
   readonly #connect: () => Client;
+  readonly #folder: string;
   readonly #runReport: typeof runResilience;
   readonly #state = new Latest<ResilienceState | null>(null);
   #restored: Promise<void> | null = null;
   #running: { stop: AbortController; done: Promise<void> } | null = null;
 
   /** `connect` returns a client for Orrery's API in this same process. */
-  constructor(connect: () => Client, runReport = runResilience) {
+  constructor(connect: () => Client, dataFolder: string, runReport = runResilience) {
+    this.#folder = path.join(dataFolder, 'resilience');
     this.#connect = connect;
     this.#runReport = runReport;
   }
@@ -48,7 +55,7 @@ export class ResilienceService {
       .finally(() => client.close());
     const report = settings[REPORT_SETTING] as ResilienceReport | undefined;
     if (report?.version !== REPORT_VERSION || this.#state.value !== null) return;
-    this.#state.set({ project: report.project, progress: null, report, failure: null });
+    this.#state.set({ project: report.project, progress: null, report: upgradeReport(report), failure: null });
   }
 
   /** Ends the run; resolves when the project is restored. */
@@ -58,6 +65,7 @@ export class ResilienceService {
   }
 
   async #start(start: ResilienceStart): Promise<null> {
+    await (this.#restored ??= this.#restore());
     const client = this.#connect();
     const { project, faults } = await client.call('cluster.picture', undefined).finally(() => client.close());
     if (project === null) throw new OrreryError('no-project');
@@ -71,10 +79,11 @@ export class ResilienceService {
       project: name,
       progress: { step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 },
       report: previous?.project === name ? previous.report : null,
+      run: { report: null, recording: null, outputs: {} },
       failure: null,
     });
     const stop = new AbortController();
-    const done = this.#run(start, stop.signal).finally(() => {
+    const done = this.#run(name, start, stop.signal).finally(() => {
       this.#running = null;
     });
     this.#running = { stop, done };
@@ -82,27 +91,48 @@ export class ResilienceService {
   }
 
   /** Runs the test, and publishes and stores its report. Never rejects: errors are published as `failure`. */
-  async #run({ faults, only, requests }: ResilienceStart, signal: AbortSignal): Promise<void> {
+  async #run(name: string, { update, ...start }: ResilienceStart, signal: AbortSignal): Promise<void> {
     const client = this.#connect();
+    const previous = this.#state.value?.report ?? null;
+    const run: ResilienceRun = { report: null, recording: null, outputs: {} };
+    let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
+    const readings: Promise<unknown>[] = [];
+    const onEvents = (events: readonly RecordedEvent[]): void => {
+      file?.append(events);
+      for (const event of events)
+        if (event.type === 'exited' && !event.isRequested)
+          readings.push(
+            lastOutput(client, event.service, event.atMs).then(
+              (line) => line !== null && (run.outputs[event.service] ??= line),
+            ),
+          );
+    };
     try {
-      const report = await this.#runReport({
+      const changes = update ? (await client.call('projects.open', { name }, { signal })).changes : undefined;
+      if (changes !== undefined) this.#update({ run: Object.assign(run, { changes }) });
+      file = new RecordingFile(this.#folder, Date.now());
+      const result = await this.#runReport({
+        ...start,
         client,
         signal,
-        faults,
-        requests,
-        only,
-        onProgress: (progress) => this.#update({ progress }),
+        onEvents,
+        onProgress: (progress) => {
+          run.report = progress.report ?? null;
+          this.#update({ progress });
+        },
       });
-      // A run that was stopped before its first verdict does not replace the last report.
-      if (report.end === 'stopped' && report.leftWorking !== false && coverageOf(report).judged === 0)
-        return this.#update({ progress: null });
-      this.#update({ progress: null, report });
-      await client.call('settings.write', { name: REPORT_SETTING, value: report });
+      run.report = withFixes(previous, result);
+      // A run that was stopped before its first verdict does not change the last report.
+      if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
+        ending = { report: mergeReports(previous, run.report) };
+        await client.call('settings.write', { name: REPORT_SETTING, value: ending.report });
+      }
     } catch (error) {
-      this.#update({ progress: null, failure: signal.aborted ? null : toOrreryError(error, 'the panel').toBody() });
-    } finally {
-      client.close();
+      ending = { ...ending, failure: signal.aborted ? null : toOrreryError(error, 'the panel').toBody() };
     }
+    await Promise.all(readings);
+    client.close();
+    this.#update({ ...ending, progress: null, run: { ...run, recording: (await file?.close()) ?? null } });
   }
 
   #update(change: Partial<ResilienceState>): void {

@@ -1,41 +1,27 @@
-/**
- * A resilience run on the open Compose project, from start to report:
- * 1. Observe the project's traffic without faults, adding the requests that the user named (`observe.ts`).
- * 2. Choose the connections to test (`plan.ts`).
- * 3. Inject each fault into each of them, then restore the project (`trial-runner.ts`).
- */
+/** The shell of a resilience run: feeds the runner with what the project reports, and executes its effects. */
+import { availableParallelism, loadavg } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
-import { OUTSIDE } from '#core/compose/traffic.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
-import type { FaultName } from '#core/resilience/cell.ts';
-import { findUntested } from '#core/resilience/coverage.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
-import { REPORT_VERSION, type ResilienceReport, type Untested } from '#core/resilience/report.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import { Runner, type Input, type RunnerOptions } from '#core/resilience/planning/runner.ts';
+import type { FaultName, RecordedEvent } from '#core/resilience/recording/events.ts';
+import { Recorder } from '#core/resilience/recording/recorder.ts';
+import { buildReport } from '#core/resilience/report/build-report.ts';
+import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { lockForRun } from '../store/project-lock.ts';
-import { isUnused } from './lane-runner.ts';
-import { observeNormalTraffic, waitUntilReady } from './observe.ts';
-import { planRun, type RunPlan } from './plan.ts';
-import { runPreflight } from './preflight.ts';
-import { identifyCallers } from './preflight-callers.ts';
-import { Interference, ProjectUnderTest } from './project-under-test.ts';
-import type { UpdateProgress } from './run-progress.ts';
+import { awaitReady } from './await-ready.ts';
+import { Effects } from './effects.ts';
+import { identifyCallers } from './identify-callers.ts';
 import { startTraffic } from './synthetic-traffic.ts';
-import { TrialRunner } from './trial-runner.ts';
 
-/**
- * Deadline for checks on rarely used connections, measured from the start of the run. It keeps a caller that polls
- * rarely from delaying the report. There is no deadline if the user selects the connections.
- */
-const RARE_TRAFFIC_LIMIT_MS = 460_000;
+const STEP_MS = 250;
+/** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
+const MAX_LOAD_PER_CORE = 4;
+const LOAD_SAMPLE_MS = 2_000;
 
-/**
- * Start of the ephemeral port range, which clients use. If packet capture misses the start of an inbound connection, it
- * can look like an outbound connection to such a port.
- */
-const FIRST_EPHEMERAL_PORT = 32_768;
-
-export type ResilienceOptions = {
+export type ResilienceOptions = RunnerOptions & {
   client: Client;
   signal: AbortSignal;
   faults: readonly FaultName[];
@@ -43,118 +29,107 @@ export type ResilienceOptions = {
   requests: readonly (string | RequestSpec)[];
   /** The connections to test, such as `api -> store`. An empty list selects all. */
   only: readonly string[];
-  /** True if the project will be shut down after the run. It then does not need to be restored. */
-  isTemporary?: boolean;
   onProgress(progress: ResilienceProgress): void;
+  /** Receives the recording as it grows. */
+  onEvents?(events: readonly RecordedEvent[]): void;
 };
 
-/** The parts of a report that are known from the start. */
-type ReportHeader = Pick<ResilienceReport, 'project' | 'startedAtMs' | 'faults' | 'only'>;
-/** The plan, and the result of each of the user's requests before the first fault. */
-type Preparation = { plan: RunPlan } & Pick<ResilienceReport, 'requests'>;
-
 /**
- * Runs a resilience test and returns its report. If `signal` aborts after planning, restores the project and returns a
- * partial report. If it aborts earlier, rejects. Throws `no-project`, `project-unwell`, `no-traffic`, `bad-usage`,
- * `run-in-progress`.
+ * Runs a resilience test and returns its report. If `signal` aborts after the observation, restores the project and
+ * returns a partial report. If it aborts earlier, rejects. Throws `no-project`, `project-unwell`, `no-traffic`,
+ * `bad-usage`, `run-in-progress`.
  */
 export async function runResilience(options: ResilienceOptions): Promise<ResilienceReport> {
   const { client, signal, only, faults } = options;
   const snapshot = await client.call('cluster.picture', undefined);
   if (snapshot.project === null) throw new OrreryError('no-project');
   const releaseLock = lockForRun(snapshot);
-  const startedAtMs = Date.now();
-  const header = { project: snapshot.project.name, startedAtMs, faults: [...new Set(faults)], only: [...only] };
-  const project = new ProjectUnderTest(client, signal);
-  const updateProgress = progressReporter(options);
+  const closing = new AbortController();
+  const began: Input = {
+    type: 'began',
+    atMs: Date.now(),
+    project: snapshot.project.name,
+    faults: [...new Set(faults)],
+    only: [...only],
+  };
   try {
-    const preparation = await prepare(project, options, updateProgress);
-    // Attach a partial report to each progress update. The runner writes each result into the plan, so the report has
-    // all results so far.
-    const updateWithReport: UpdateProgress = (change) =>
-      updateProgress({ ...change, report: buildReport(header, preparation) });
-    const deadlineMs = only.length > 0 ? Infinity : startedAtMs + RARE_TRAFFIC_LIMIT_MS;
-    const runner = new TrialRunner(project, preparation.plan, { ...options, deadlineMs }, updateWithReport);
-    const { end, leftWorking, notes } = await runner.run();
-
-    const report = buildReport(header, preparation);
-    const lateConnections = await findLateConnections(project, preparation.plan, only);
-    const untested = [...report.untested, ...lateConnections];
-    // Identify the callers. If a caller is a well-known program, the report names the setting that fixes its weak spot.
-    const callers = await identifyCallers(client, report.rows);
-    return { ...report, untested, callers, end, leftWorking, notes: [...report.notes, ...notes] };
+    options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
+    await awaitReady(client, signal);
+    return await drive(options, [began], closing.signal);
   } catch (error) {
-    // When the user stops the run, calls in flight fail. Report the stop instead of the errors from those calls.
+    await client.call('faults.heal', { fault: 'all' }).catch(() => undefined);
+    // When the user stops the run, calls in flight fail. Report the stop instead of their errors.
     signal.throwIfAborted();
-    throw error instanceof Interference ? new OrreryError('project-unwell', { reason: 'faults are active' }) : error;
+    throw error;
   } finally {
-    project.close();
+    closing.abort();
     releaseLock();
   }
 }
 
-/** Returns a function that merges a change into the progress, and passes the result to `onProgress`. */
-function progressReporter(options: ResilienceOptions): UpdateProgress {
-  let progress: ResilienceProgress = { step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0, warnings: [] };
-  return (change) => {
-    progress = { ...progress, ...change };
-    options.onProgress(progress);
-  };
-}
-
-/** Observes the project's traffic and plans the run (steps 1 and 2 at the top of this file). */
-async function prepare(
-  project: ProjectUnderTest,
-  options: ResilienceOptions,
-  updateProgress: UpdateProgress,
-): Promise<Preparation> {
-  updateProgress({ step: 'waiting' });
-  await waitUntilReady(project);
-  const traffic = await startTraffic(project, options.requests);
-  updateProgress({ step: 'watching' });
-  const observedPeriod = await observeNormalTraffic(project);
-  // Emit the warnings about the user's requests now. If planning then fails with `no-traffic`, they explain why.
-  const preflight = runPreflight(project, traffic, observedPeriod);
-  updateProgress({ requests: preflight.requests, warnings: preflight.warnings });
-  const plan = await planRun(project, observedPeriod, options.only);
-  const warnings = [...preflight.warnings, ...plan.warnings];
-  updateProgress({ warnings });
-  return { plan: { ...plan, warnings }, requests: preflight.requests };
-}
-
-function buildReport(
-  header: ReportHeader,
-  { plan, ...workload }: Preparation,
-): ResilienceReport & { untested: Untested[] } {
-  // A planned connection counts as untested if it had no repeating traffic before the faults, and no traffic during its
-  // checks.
-  const unused = plan.rows.filter(isUnused).map(({ from, to, port }): Untested => ({ from, to, port, reason: 'rare' }));
-  return {
-    version: REPORT_VERSION,
-    ...header,
-    ...workload,
-    tookMs: Date.now() - header.startedAtMs,
-    rows: plan.rows.filter((row) => !isUnused(row)).map((row) => ({ ...row })),
-    untested: [...plan.untested, ...unused],
-    // Omit the warning about connections that cannot be tested, because it would only repeat the `untested` list.
-    notes: plan.warnings.filter(({ text }) => text !== 'resilience.note.untestable'),
-  };
-}
-
-/**
- * Returns the connections that first appeared after planning, and so were not tested. Omits connections that probably
- * went to the old address of a restarted service, which shows in their failed calls.
- */
-async function findLateConnections(
-  project: ProjectUnderTest,
-  plan: RunPlan,
-  only: readonly string[],
-): Promise<Untested[]> {
-  const connections = await project.connections();
-  const real = connections.filter(({ to, port, requests, failed }) =>
-    // Calls to a restarted service's old address appear to leave the project, because no container has that address. To
-    // exclude them, skip every outside connection that had a failure.
-    to === OUTSIDE ? failed === 0 && port < FIRST_EPHEMERAL_PORT : requests > failed,
+async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
+  const { client, signal, onProgress, onEvents } = options;
+  const [runner, recorder] = [new Runner(options), new Recorder()];
+  const record = (...events: Input[]): void => void inbox.push(...events);
+  const first = await client.call('cluster.picture', undefined);
+  record(...recorder.snapshot(first, Date.now()));
+  const project = { snapshot: () => client.call('cluster.picture', undefined), closed };
+  const traffic = await startTraffic(project, options.requests, (request) =>
+    record(...recorder.ownRequest(request, Date.now())),
   );
-  return findUntested(real, [...plan.rows, ...plan.untested], only);
+  recorder.targets = traffic.requests.map(({ target }) => target);
+  const effects = new Effects({ client, signal: closed, recorder, traffic, record });
+  let streamError: unknown = null;
+  const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
+    for await (const item of stream) record(...toEvents(item));
+  };
+  Promise.all([
+    follow(client.stream('projects.captures', undefined, closed), (report) => recorder.capture(report, Date.now())),
+    follow(client.stream('journal.follow', { afterSeq: first.seq }, closed), (events) =>
+      events.flatMap(({ body }) => recorder.journal(body)),
+    ),
+  ]).catch((error: unknown) => (streamError = error));
+
+  const step = (): void => {
+    const { effects: due, events } = runner.step(inbox.splice(0), Date.now());
+    onEvents?.(events);
+    for (const effect of due)
+      effects.execute(effect).then(
+        (failure) => record({ type: 'effect-ended', id: effect.id, failure }),
+        () => undefined,
+      );
+  };
+  let [shown, loadSampledMs] = ['', 0];
+  for (; !runner.isDone; await delay(STEP_MS)) {
+    if (streamError !== null) throw streamError;
+    const [snapshot, connections] = await Promise.all([
+      project.snapshot(),
+      client.call('projects.connections', undefined),
+    ]);
+    const nowMs = Date.now();
+    record(...recorder.snapshot(snapshot, nowMs), ...recorder.connections(connections, snapshot, nowMs));
+    const [load = 0, cores] = [loadavg()[0], availableParallelism()];
+    if (load > MAX_LOAD_PER_CORE * cores && nowMs - loadSampledMs >= LOAD_SAMPLE_MS)
+      record({ type: 'pressure', atMs: (loadSampledMs = nowMs), load: Math.round(load), cores });
+    const by = signal.aborted ? 'stop' : effects.hasInterference(snapshot) ? 'other-fault' : null;
+    if (by !== null && runner.assessment.plan === null)
+      throw new OrreryError('project-unwell', { reason: 'faults are active' });
+    if (by !== null) record({ type: 'interrupt', by });
+    try {
+      step();
+    } finally {
+      // Also when planning fails: the warnings about the user's requests explain why.
+      if (runner.version !== shown) onProgress(runner.progress());
+      shown = runner.version;
+    }
+  }
+  // Clients send their library's name when they reconnect, so they are identified last.
+  record({
+    type: 'callers',
+    atMs: Date.now(),
+    callers: await identifyCallers(client, buildReport(runner.assessment, Date.now())),
+  });
+  inbox.splice(0, inbox.length - 1);
+  step();
+  return buildReport(runner.assessment, Date.now());
 }

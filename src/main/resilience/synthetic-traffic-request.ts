@@ -6,7 +6,12 @@ import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import { hasCredentials, splitAddress, type RequestSpec } from '#core/input/request-spec.ts';
 import { hostPortOf, isLocalAddress, type RequestTarget } from '#core/input/request-targets.ts';
-import { isLoginLocation, type RequestEvidence } from '#core/resilience/preflight.ts';
+import type { ObservedRequest } from '#core/compose/requests.ts';
+import { OUTSIDE } from '#core/compose/traffic.ts';
+import { HOST } from '#core/resilience/edge.ts';
+import { isLoginLocation } from '#core/resilience/facts/preflight.ts';
+import type { OwnRequest } from '#core/resilience/recording/events.ts';
+import { serviceOf, type OwnTarget } from '#core/resilience/recording/recorder.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { median } from '#core/statistics.ts';
 import { sendRequest } from '../requests/http-client.ts';
@@ -33,16 +38,30 @@ const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 export class RepeatedRequest {
   readonly #spec: RequestSpec;
   readonly #target: RequestTarget;
-  /** All repetitions of this request share this trace id prefix, so that they can be found in the captured traffic. */
-  readonly #tracePrefix = randomHex(4);
-  #responses: (RequestEvidence['responses'][number] & { atMs: number; latencyMs: number })[] = [];
+  readonly #report: (request: ObservedRequest) => void;
+  /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
+  readonly target: OwnTarget;
+  /** While set, it is sent in quick succession. */
+  isHurried = false;
+  #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
   #error: string | null = null;
   #inFlight = 0;
   #fixedPauseMs: number | null = null;
 
-  constructor(spec: RequestSpec, target: RequestTarget) {
-    this.#spec = spec;
-    this.#target = target;
+  /** `report` receives each repetition that no tap can read, when it begins and when it ends. */
+  constructor(
+    spec: RequestSpec,
+    target: RequestTarget,
+    nodes: readonly NodeSnapshot[],
+    report: (request: ObservedRequest) => void,
+  ) {
+    [this.#spec, this.#target, this.#report] = [spec, target, report];
+    const node = nodes.find((one) =>
+      target.service === null ? one.service?.hostNetwork : one.node === target.service,
+    );
+    const service = node === undefined ? HOST : serviceOf(node);
+    const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
+    this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
   }
 
   /** Names the request without secrets: the path is masked like any observed path, and query values are left out. */
@@ -68,11 +87,7 @@ export class RepeatedRequest {
     this.#fixedPauseMs = this.pauseMs;
   }
 
-  hasTrace(traceId: string | null): boolean {
-    return traceId?.startsWith(this.#tracePrefix) === true;
-  }
-
-  evidenceSince(startMs: number): Omit<RequestEvidence, 'trees'> {
+  evidenceSince(startMs: number): OwnRequest {
     const recent = this.#responses.filter(({ atMs }) => atMs >= startMs);
     const { address, headers } = this.#spec;
     const hasHost = Object.keys(headers).some((name) => name.toLowerCase() === 'host');
@@ -81,7 +96,9 @@ export class RepeatedRequest {
       hasCredentials: hasCredentials(this.#spec),
       isRedacted: hasCredentials(this.#spec) || hasHost || splitAddress(address).query !== '',
       // Fall back to the last response, because a very slow request may have had no response since `startMs`.
-      responses: recent.length > 0 ? recent : this.#responses.slice(-1),
+      responses: (recent.length > 0 ? recent : this.#responses.slice(-1)).map(
+        ({ status, location, isLoginRedirect }) => ({ status, location, isLoginRedirect }),
+      ),
       error: this.#error,
     };
   }
@@ -94,11 +111,13 @@ export class RepeatedRequest {
     const sentMs = performance.now();
     const disconnect = new AbortController();
     let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
+    const traceId = this.target.tracePrefix + randomHex(12);
+    const end = this.#begin(traceId);
+    let [isRefused, isStream] = [false, false];
     this.#inFlight += 1;
     try {
       const { url, hostHeader } = destinationOf(this.#spec, this.#target, hostPort);
-      const traceId = this.#tracePrefix + randomHex(12);
-      await sendRequest(url, this.#spec, {
+      const { outcome, status } = await sendRequest(url, this.#spec, {
         // Put the trace id header first, because only the start of a long request is captured.
         defaultHeaders: {
           [TRACEPARENT_HEADER]: formatTraceparent({ traceId, parentId: randomHex(8), sampled: false }),
@@ -107,20 +126,53 @@ export class RepeatedRequest {
           'user-agent': 'node',
         },
         signal: AbortSignal.any([signal, disconnect.signal]),
-        onError: (error) => (this.#error = describeError(error)),
+        onError: (error: NodeJS.ErrnoException) => {
+          this.#error = describeError(error);
+          isRefused = error.code === 'ECONNREFUSED';
+        },
         onStatus: (status, headers = {}) => {
           if (status !== null) this.#record(status, headers.location, performance.now() - sentMs);
           if (!headers['content-type']?.startsWith('text/event-stream')) return;
+          isStream = true;
           clearTimeout(timer);
           timer = setTimeout(() => disconnect.abort(), STREAM_MS);
         },
       });
+      if (outcome === 'complete' && status !== null) end(status >= 500 ? 'error' : 'answered', status);
+      else end(isRefused ? 'refused' : 'reset');
     } catch (error) {
+      end(isStream ? 'answered' : 'gave-up');
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
     } finally {
       clearTimeout(timer);
       this.#inFlight -= 1;
     }
+  }
+
+  /** Reports a repetition as a tap would, and returns the function that reports its end. */
+  #begin(trace: string): (outcome: ObservedRequest['outcome'], status?: number) => void {
+    if (this.target.isCaptured) return () => undefined;
+    const askedUs = Date.now() * 1_000;
+    const request: ObservedRequest = {
+      from: OUTSIDE,
+      to: this.target.service,
+      port: this.target.port,
+      seenBy: 'callee',
+      protocol: 'http',
+      command: `${this.#spec.method} ${maskedPath(splitAddress(this.#spec.address).path)}`,
+      outcome: 'waiting',
+      callerPort: Number.parseInt(trace.slice(-4), 16),
+      askedUs,
+      sentUs: askedUs,
+      answeredUs: null,
+      endedUs: null,
+      trace,
+      isW3cTrace: true,
+    };
+    this.#report(request);
+    // The end is rounded up, so that the request encloses the calls that it caused.
+    return (outcome, status) =>
+      this.#report({ ...request, outcome, endedUs: (Date.now() + 1) * 1_000, ...(status && { status }) });
   }
 
   #record(status: number, locationHeader: string | undefined, latencyMs: number): void {

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseHar } from '#core/input/har-requests.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
-import { checkRequest } from '#core/resilience/preflight.ts';
+import { checkRequest } from '#core/resilience/facts/preflight.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
@@ -48,7 +48,7 @@ test('secrets are redacted from the label of a request and from its redirect loc
   const { requests } = await start('http://ada:s3cret@web:80/reset/s3cret?token=s3cret#s3cret');
   const request = requests[0] ?? expect.unreachable();
   await request.send(nodes, signal);
-  expect(checkRequest({ ...request.evidenceSince(0), trees: [] }).check).toEqual({
+  expect(checkRequest(request.evidenceSince(0), null).check).toEqual({
     request: 'GET web:80/reset/*?token=…',
     status: 303,
     location: '/login',

@@ -1,35 +1,36 @@
 /** Synthetic traffic: repeats the user's requests for the whole of a resilience run. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ObservedRequest } from '#core/compose/requests.ts';
 import { parseRequests, refuseCount } from '#core/input/parse-requests.ts';
 import { throwUsageError } from '#core/input/parse-values.ts';
 import { REQUEST_LIMITS, splitAddress, type RequestSpec } from '#core/input/request-spec.ts';
 import { findTarget } from '#core/input/request-targets.ts';
-import type { PreflightMessage } from '#core/resilience/preflight.ts';
-import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
-import type { ProjectUnderTest } from './project-under-test.ts';
+import type { PreflightMessage } from '#core/resilience/facts/preflight.ts';
+import type { ClusterSnapshot, NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { RepeatedRequest } from './synthetic-traffic-request.ts';
 
 /** Duration of one round, in which each request is sent once. A round takes longer if the project responds slowly. */
 const ROUND_MS = 200;
-/**
- * Maximum duration of a round, in which each request is sent once. Three rounds must fit into the three seconds of
- * normal traffic that are measured before a fault.
- */
+/** Maximum duration of a round, so that even a slow request is sent several times under each fault. */
 const MAX_ROUND_MS = 800;
 /** The minimum time between two requests, which limits the total rate to 25 a second. */
 const MIN_GAP_MS = 40;
+/** Pauses vary by this fraction, so that the requests cannot fall into step with a job of the project. */
+const JITTER = 0.2;
 
 export type SyntheticTraffic = { requests: RepeatedRequest[]; warnings: PreflightMessage[] };
-type Project = Pick<ProjectUnderTest, 'snapshot' | 'closed'>;
+type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
+type Report = (request: ObservedRequest) => void;
 
 /** Repeats the requests until the project is closed. Text is parsed with `parseRequests`. Throws `bad-usage`. */
 export async function startTraffic(
   project: Project,
   inputs: readonly (string | RequestSpec)[],
+  report: Report = () => undefined,
 ): Promise<SyntheticTraffic> {
   const specs = inputs.flatMap((input) => (typeof input === 'string' ? parseRequests(input) : input));
   const { nodes } = await project.snapshot();
-  const traffic = selectRequests(specs, nodes);
+  const traffic = selectRequests(specs, nodes, report);
   if (traffic.requests.length > 0) repeat(project, traffic.requests, nodes).catch(() => undefined);
   return traffic;
 }
@@ -38,13 +39,18 @@ export async function startTraffic(
  * Selects the requests that target the project. Other requests are skipped if they come from a HAR file, and cause an
  * error otherwise.
  */
-function selectRequests(specs: readonly RequestSpec[], nodes: readonly NodeSnapshot[]): SyntheticTraffic {
+function selectRequests(
+  specs: readonly RequestSpec[],
+  nodes: readonly NodeSnapshot[],
+  report: Report,
+): SyntheticTraffic {
   const [explicit, fromHar]: [RepeatedRequest[], RepeatedRequest[]] = [[], []];
   const skipped: { port: string; problem: string }[] = [];
   for (const spec of specs) {
     const target = findTarget(spec, nodes);
     // The target has a `problem` if the request cannot be sent to the project.
-    if (!('problem' in target)) (spec.source === 'har' ? fromHar : explicit).push(new RepeatedRequest(spec, target));
+    if (!('problem' in target))
+      (spec.source === 'har' ? fromHar : explicit).push(new RepeatedRequest(spec, target, nodes, report));
     else if (spec.source !== 'har') throwUsageError(`a request cannot be sent: ${target.problem}`);
     else {
       const { port, scheme } = splitAddress(spec.address);
@@ -79,9 +85,12 @@ async function repeat(project: Project, requests: readonly RepeatedRequest[], in
     // by time.
     for (const request of requests) {
       request.send(nodes, signal).catch(() => undefined);
-      await delay(Math.max(gapMs, Math.min(request.pauseMs, MAX_ROUND_MS / requests.length)), undefined, {
-        signal,
-      }).catch(() => undefined);
+      const pauseMs = Math.max(gapMs, Math.min(request.pauseMs, MAX_ROUND_MS / requests.length));
+      const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
+      for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
+        await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
+        for (const other of requests) if (other.isHurried) other.send(nodes, signal).catch(() => undefined);
+      }
     }
     // Read the nodes again, because a restarted service may be published on a different port.
     nodes = (await project.snapshot().catch(() => null))?.nodes ?? nodes;

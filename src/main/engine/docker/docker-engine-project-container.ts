@@ -2,7 +2,7 @@
 import type Docker from 'dockerode';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { COMPOSE_LABELS, type ProjectContainer } from '#core/compose/container.ts';
-import type { Dependency, ServicePort } from '#core/compose/project.ts';
+import type { Dependency, Lifecycle, ServicePort } from '#core/compose/project.ts';
 import { errorLine, plainLines } from '#core/compose/tool-output.ts';
 import type { EngineTime } from '../engine-time.ts';
 
@@ -63,7 +63,22 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
       addresses,
       interactive: config.OpenStdin === true,
       dependsOn: dependenciesIn(labels[COMPOSE_LABELS.dependsOn] ?? ''),
+      lifecycle: lifecycleOf(inspected),
     },
+  };
+}
+
+function lifecycleOf({ Config, HostConfig: host, State }: Docker.ContainerInspectInfo): Lifecycle {
+  // Podman reports the signal as a number.
+  const { StopSignal, StopTimeout } = Config as { StopSignal?: string | number; StopTimeout?: number };
+  const policy = host.RestartPolicy?.Name ?? '';
+  const cores = (host.NanoCpus ?? 0) / 1e9 || Math.max(0, host.CpuQuota ?? 0) / (host.CpuPeriod || 100_000);
+  return {
+    restart: /^(always|unless-stopped)$/.test(policy) ? 'always' : policy === 'on-failure' ? policy : 'no',
+    stopSignal: String(StopSignal || 'SIGTERM'),
+    graceMs: (StopTimeout ?? 10) * 1_000,
+    hasHealthCheck: !hasNoCheck(State.Health?.Status),
+    cpuLimit: cores || null,
   };
 }
 

@@ -1,7 +1,7 @@
 import { IntlMessageFormat } from 'intl-messageformat';
 import { describe, expect, test } from 'vitest';
 import { findingTexts } from '#core/doctor/findings.ts';
-import { resilienceTexts } from '#core/resilience/messages.ts';
+import { resilienceTexts } from '#core/resilience/report/texts.ts';
 import { translator } from '#core/texts.ts';
 import { messages, preferredLanguage } from './i18n.ts';
 

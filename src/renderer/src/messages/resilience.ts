@@ -1,4 +1,4 @@
-import { resilienceTexts } from '#core/resilience/messages.ts';
+import { resilienceTexts } from '#core/resilience/report/texts.ts';
 import type { Messages } from './i18n.ts';
 
 export const resilience = {
@@ -101,6 +101,9 @@ export const resilience = {
   'resilience.fault.slow': ['Slow', 'Lent', 'Lento'],
   'resilience.fault.hung': ['Hung', 'Bloqué', 'Colgado'],
   'resilience.fault.refused': ['Refused', 'Refusé', 'Rechazado'],
+  'resilience.fault.cut': ['Cut', 'Coupé', 'Cortado'],
+  'resilience.fault.stop': ['Stop', 'Arrêt', 'Parada'],
+  'resilience.fault.start': ['Start', 'Démarrage', 'Arranque'],
   'resilience.fault.restarted': ['Restarted', 'Redémarré', 'Reiniciado'],
   'resilience.hint.slow': [
     'Requests arrive 200 ms late.',
@@ -116,6 +119,21 @@ export const resilience = {
     'New connections are refused, open ones are reset.',
     'Les nouvelles connexions sont refusées, celles ouvertes sont coupées.',
     'Las conexiones nuevas se rechazan y las abiertas se cortan.',
+  ],
+  'resilience.hint.cut': [
+    'A call is served, then its connection is reset.',
+    'Un appel est traité, puis sa connexion est coupée.',
+    'Se atiende una llamada y luego se corta su conexión.',
+  ],
+  'resilience.hint.stop': [
+    'The service is stopped while requests are in flight.',
+    'Le service est arrêté pendant que des requêtes sont en cours.',
+    'El servicio se detiene con peticiones en curso.',
+  ],
+  'resilience.hint.start': [
+    'The service starts before its dependencies.',
+    'Le service démarre avant ses dépendances.',
+    'El servicio arranca antes que sus dependencias.',
   ],
   'resilience.hint.restarted': [
     'The downstream service is restarted.',

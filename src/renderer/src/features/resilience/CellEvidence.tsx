@@ -3,10 +3,11 @@
  * retry behaviour and the effect on each operation.
  */
 import { Button } from '@mantine/core';
-import { cellScenario } from '#core/resilience/cell-scenario.ts';
-import type { Cell } from '#core/resilience/cell.ts';
-import { isFromRedactedRequest } from '#core/resilience/preflight.ts';
-import { edgeText, type ConnectionRow } from '#core/resilience/report.ts';
+import { cellScenario } from '#core/resilience/report/cell-scenario.ts';
+import type { Cell } from '#core/resilience/report/cell.ts';
+import { isFromRedactedRequest } from '#core/resilience/facts/preflight.ts';
+import { edgeText } from '#core/resilience/edge.ts';
+import { type ConnectionRow } from '#core/resilience/report/report.ts';
 import { formatChange } from '#core/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';

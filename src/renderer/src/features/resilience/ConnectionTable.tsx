@@ -5,11 +5,13 @@
 import { Checkbox } from '@mantine/core';
 import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconCircleX, IconClockPlus } from 'virtual:icons';
 import { useState } from 'react';
-import { describeCell, FAULT_NAMES, type Cell, type CellState, type FaultName } from '#core/resilience/cell.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
-import { describeOrigins, edgeText, type ConnectionRow } from '#core/resilience/report.ts';
-import { joinMessages } from '#core/resilience/messages.ts';
-import { t } from '../../messages/i18n.ts';
+import { describeCell, type Cell, type CellState } from '#core/resilience/report/cell.ts';
+import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import { describeOrigins, type ConnectionRow } from '#core/resilience/report/report.ts';
+import { edgeText } from '#core/resilience/edge.ts';
+import { joinMessages } from '#core/resilience/report/texts.ts';
+import { t, type MessageKey } from '../../messages/i18n.ts';
 import type { Icon } from '../../ui/drawn-icon.tsx';
 import table from '../../ui/table.module.css';
 import { CellEvidence } from './CellEvidence.tsx';
@@ -89,7 +91,7 @@ function Connection({
         </th>
         {row === null && (
           <td colSpan={FAULT_NAMES.length}>
-            <Untested reason={untested && t(`resilience.untested.${untested.reason}`)} />
+            <Untested reason={untested && t(`resilience.untested.${untested.reason}` as MessageKey)} />
           </td>
         )}
         {row &&
@@ -137,7 +139,7 @@ function NoResult({ row, fault, progress }: RunProps & { row: ConnectionRow; fau
 function Untested({ reason }: { reason: string | null }) {
   return (
     <span className={`dim ${styles['untested']}`}>
-      {reason === null ? t('resilience.not-tested') : t('resilience.summary.untested', { list: reason })}
+      {reason === null ? t('resilience.not-tested') : t('resilience.summary.untested' as MessageKey, { list: reason })}
     </span>
   );
 }

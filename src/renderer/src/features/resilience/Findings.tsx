@@ -2,11 +2,12 @@
  * Summary of a resilience report: the weak spots found, what was not tested, and the changes since a saved baseline
  * report.
  */
-import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/baseline.ts';
-import { describeUntested, headlineOf } from '#core/resilience/coverage.ts';
-import { edgeText, findingsOf, type ResilienceReport } from '#core/resilience/report.ts';
-import { joinMessages } from '#core/resilience/messages.ts';
-import { adviceFor, type SettingAdvice } from '#core/resilience/settings.ts';
+import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
+import { describeUntested, headlineOf } from '#core/resilience/report/coverage.ts';
+import { edgeText } from '#core/resilience/edge.ts';
+import { findingsOf, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { joinMessages } from '#core/resilience/report/texts.ts';
+import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../ui/layout.tsx';
 import { useResilience } from './resilience-store.ts';

@@ -4,8 +4,8 @@
  */
 import { Button, FileButton, Textarea } from '@mantine/core';
 import { useRef } from 'react';
-import type { ResilienceMessage } from '#core/resilience/messages.ts';
-import { describeReach, describeSkipped, statusText, type RequestCheck } from '#core/resilience/preflight.ts';
+import type { ResilienceMessage } from '#core/resilience/message.ts';
+import { describeReach, describeSkipped, statusText, type RequestCheck } from '#core/resilience/facts/preflight.ts';
 import { withErrorNotice } from '../../actions.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';

@@ -4,10 +4,10 @@
  */
 import { Button, FileButton, Progress, SegmentedControl } from '@mantine/core';
 import { useEffect } from 'react';
-import { baselineText } from '#core/resilience/baseline.ts';
-import { outcomeOf } from '#core/resilience/outcome.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
-import type { ResilienceReport } from '#core/resilience/report.ts';
+import { baselineText } from '#core/resilience/report/baseline.ts';
+import { outcomeOf } from '#core/resilience/report/outcome.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { formatElapsed } from '#core/format.ts';
 import { withErrorNotice } from '../../actions.ts';
 import { t } from '../../messages/i18n.ts';

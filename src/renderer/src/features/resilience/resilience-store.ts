@@ -7,9 +7,9 @@ import { checkRequestFileSize, parseHar, type HarRequests } from '#core/input/ha
 import { parseRequests } from '#core/input/parse-requests.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
 import { decodeText, detectEncoding } from '#core/records/file-encoding.ts';
-import { checkBaselineSize, readBaseline, type Baseline } from '#core/resilience/baseline.ts';
-import { FAULT_NAMES, type FaultName } from '#core/resilience/cell.ts';
-import type { ResilienceProgress } from '#core/resilience/progress.ts';
+import { checkBaselineSize, readBaseline, type Baseline } from '#core/resilience/report/baseline.ts';
+import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
+import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { callPanel } from '../../actions.ts';
 import { describeFailure } from '../../messages/describe-error.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';

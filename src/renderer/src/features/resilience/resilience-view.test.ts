@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Cell } from '#core/resilience/cell.ts';
-import type { ConnectionRow } from '#core/resilience/report.ts';
-import { message } from '#core/resilience/messages.ts';
+import type { Cell } from '#core/resilience/report/cell.ts';
+import type { ConnectionRow } from '#core/resilience/report/report.ts';
+import { message } from '#core/resilience/message.ts';
 import { connectionsOf, callerBehaviourOf, shownRows } from './resilience-view.ts';
 
 const patience = { requests: 4, givesUpAfterMs: 5_000, longestWaitMs: 5_100, attempts: 3, pauseMs: 20, perS: 1 };

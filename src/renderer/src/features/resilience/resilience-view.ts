@@ -2,10 +2,13 @@
 import type { EdgeCount } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
-import type { Cell, FaultName } from '#core/resilience/cell.ts';
-import type { ResilienceMessage } from '#core/resilience/messages.ts';
-import { expectedMs, OBSERVED_MS } from '#core/resilience/progress.ts';
-import { edgeText, type ResilienceReport, type ConnectionRow, type Untested } from '#core/resilience/report.ts';
+import type { Cell } from '#core/resilience/report/cell.ts';
+import type { FaultName } from '#core/resilience/recording/events.ts';
+import type { ResilienceMessage } from '#core/resilience/message.ts';
+import { FAULTS } from '#core/resilience/planning/faults.ts';
+import { OBSERVED_MS } from '#core/resilience/planning/progress.ts';
+import { edgeText } from '#core/resilience/edge.ts';
+import { type ResilienceReport, type ConnectionRow, type Untested } from '#core/resilience/report/report.ts';
 import { fixed, formatMs } from '#core/format.ts';
 import { t, type MessageKey } from '../../messages/i18n.ts';
 
@@ -50,9 +53,13 @@ export function shownRows(
 
 /** Estimated duration of a resilience run, in minutes. */
 export const reportMinutes = (connections: number, faults: readonly FaultName[]): number =>
-  Math.max(1, Math.round((OBSERVED_MS + connections * expectedMs(faults)) / 60_000));
+  Math.max(
+    1,
+    Math.round((OBSERVED_MS + connections * faults.reduce((sum, fault) => sum + FAULTS[fault].typicalMs, 0)) / 60_000),
+  );
 
-export const translate = ({ text, values }: ResilienceMessage): string => t(text, values);
+/** The catalogue has every key of a report, but claims add theirs at run time, so the type checker cannot know that. */
+export const translate = ({ text, values }: ResilienceMessage): string => t(text as MessageKey, values);
 
 /**
  * Whether a report note concerns one of the requests that the user entered. The page shows these notes in the Requests

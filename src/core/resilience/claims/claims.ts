@@ -1,0 +1,37 @@
+import { cacheNeeded } from './cache-needed.ts';
+import { callerEnds } from './caller-ends.ts';
+import type { Claim } from './claim.ts';
+import { crashes } from './crashes.ts';
+import { dropsRequests } from './drops-requests.ts';
+import { failsAtStart } from './fails-at-start.ts';
+import { failsWhenSlow } from './fails-when-slow.ts';
+import { falseSuccess } from './false-success.ts';
+import { healthCheckLies } from './health-check-lies.ts';
+import { ignoresStop } from './ignores-stop.ts';
+import { misleadingStatus } from './misleading-status.ts';
+import { noRecovery } from './no-recovery.ts';
+import { noTimeout } from './no-timeout.ts';
+import { poolLeak } from './pool-leak.ts';
+import { repeatedWrite } from './repeated-write.ts';
+import { retryStorm } from './retry-storm.ts';
+
+/** All claims, in the order of harm: wrong data, outages that last, outages that end, waste. */
+export const CLAIMS: readonly Claim[] = [
+  falseSuccess,
+  repeatedWrite,
+  callerEnds,
+  poolLeak,
+  noRecovery,
+  failsAtStart,
+  crashes,
+  misleadingStatus,
+  noTimeout,
+  dropsRequests,
+  retryStorm,
+  healthCheckLies,
+  cacheNeeded,
+  failsWhenSlow,
+  ignoresStop,
+];
+
+export const WEAKNESS_KINDS: readonly string[] = CLAIMS.map(({ kind }) => kind);

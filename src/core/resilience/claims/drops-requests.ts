@@ -1,0 +1,92 @@
+/** Claim: a service that is told to stop finishes every request that it has accepted. */
+import { elapsedMs, hasResponse, isInFlightAt, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isRare } from '../facts/traffic-pattern.ts';
+import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
+import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { stopOf } from './ignores-stop.ts';
+
+/** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
+const SIGNAL_MS = 150;
+/** A server that drains rejects new requests faster than this. */
+const REJECTION_MS = 150;
+
+export const dropsRequests: Claim = {
+  kind: 'drops-requests',
+  faults: ['stop'],
+  evaluate(facts) {
+    const { timeline, normal, edge, usages, nowMs } = facts;
+    const stop = stopOf(facts);
+    const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
+    if (stop === null || served.length === 0) return null;
+    const noneMet = message('resilience.said.none-in-flight');
+    if (nowMs - stop.exitMs < REPORTED_WITHIN_MS) return inconclusive(noneMet, { awaits: 'recovery' });
+    const { signalMs, exitMs } = stop;
+    const [before, met] = [true, false].map((isEarly) =>
+      facts.requests.filter((request) => request.startMs < exitMs && isInFlightAt(request, signalMs) !== isEarly),
+    ) as [Call[], Call[]];
+    if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
+
+    // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
+    // connection. That the service had accepted one shows in a call that it left unfinished.
+    const unfinished = (['caller', 'callee'] as const)
+      .flatMap((end) =>
+        served.flatMap((usage) =>
+          timeline
+            .seen(usage, { ...facts.during, endMs: exitMs }, end)
+            .filter((call) => usage.roles.get(call.command ?? call.protocol) !== 'background'),
+        ),
+      )
+      .find((call) => call.outcome === 'gave-up' && (call.endMs ?? 0) >= signalMs);
+    const isDropped = (request: Call): boolean =>
+      hasResponse(request)
+        ? normal.fails(request) && (request.startMs <= signalMs || elapsedMs(request) > REJECTION_MS)
+        : unfinished !== undefined &&
+          request.startMs <= unfinished.startMs &&
+          isInFlightAt(request, unfinished.startMs);
+    const dropped = met.filter(isDropped);
+    if (dropped.length > 0) {
+      const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
+      return violated(description, 'connection', [...dropped.slice(0, 1), ...(unfinished ? [unfinished] : [])], {
+        topic: 'drops-requests',
+      });
+    }
+    const count = met.filter(
+      (request) => request.outcome === 'answered' && (request.endMs ?? 0) > signalMs + SIGNAL_MS,
+    ).length;
+    return count === 0 ? inconclusive(noneMet) : holds(message('resilience.said.finishes', { count }));
+  },
+  texts: {
+    'resilience.title.drops-requests': [
+      'Requests dropped at a stop',
+      'Requêtes perdues à l’arrêt',
+      'Peticiones perdidas al parar',
+    ],
+    'resilience.kind.drops-requests': ['drops requests', 'perd des requêtes', 'pierde peticiones'],
+    'resilience.weak.drops-requests': [
+      'When it is stopped, {from} fails {count, plural, one {# request} other {# requests}} that it had accepted',
+      'À son arrêt, {from} fait échouer {count, plural, one {# requête acceptée} other {# requêtes acceptées}}',
+      'Al detenerse, {from} hace fallar {count, plural, one {# petición aceptada} other {# peticiones aceptadas}}',
+    ],
+    'resilience.remedy.drops-requests': [
+      'On the stop signal, stop accepting connections, finish the requests in flight, and only then close pools and exit.',
+      'Au signal d’arrêt, cessez d’accepter des connexions, terminez les requêtes en cours, puis seulement fermez les pools et quittez.',
+      'Con la señal de parada, deje de aceptar conexiones, termine las peticiones en curso, y solo entonces cierre los pools y salga.',
+    ],
+    'resilience.said.finishes': [
+      'finishes {count, plural, one {# request} other {# requests}}',
+      'termine {count, plural, one {# requête} other {# requêtes}}',
+      'termina {count, plural, one {# petición} other {# peticiones}}',
+    ],
+    'resilience.said.none-in-flight': [
+      'no request was in flight at the stop',
+      'aucune requête n’était en cours à l’arrêt',
+      'no había peticiones en curso al parar',
+    ],
+    'resilience.said.failed-before': [
+      'requests already failed before the stop',
+      'des requêtes échouaient déjà avant l’arrêt',
+      'ya fallaban peticiones antes de la parada',
+    ],
+  },
+};

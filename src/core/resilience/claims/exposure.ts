@@ -1,0 +1,141 @@
+/** The condition of every pass: the fault was in force, and enough of the connection's traffic met it. Pure. */
+import { isService } from '../edge.ts';
+import { isBlockingRead, isInFlightAt, isOpaque, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { isEvaluated, isFailing } from '../facts/operations.ts';
+import { TRANSITION_MS } from '../facts/recovery.ts';
+import { hasCalls, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { operationKey } from '../facts/usage.ts';
+import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
+import { holds, inconclusive, type Result } from './claim.ts';
+
+/** A call that has waited this long has no timeout. The value is just above 30 s, the longest common one. */
+export const OVERDUE_MS = 33_000;
+
+/**
+ * A fault lasts until this many uses have met it, or for this long after the first. 60 uses show a defect of one code
+ * path in twenty with a probability of 95 %. 24 cuts empty the default pool of common drivers.
+ */
+export const SAMPLES = {
+  slow: { uses: 60, ms: 10_000 },
+  hung: { uses: 60, ms: 5_000 },
+  refused: { uses: 60, ms: 4_000 },
+  cut: { uses: 24, ms: 8_000 },
+} as const;
+const MIN_FAULT_MS = 3_000;
+/** Maximum wait for the first use of a connection with frequent traffic, and for each of its operations and jobs. */
+const FIRST_USE_MS = 17_000;
+/** A connection without calls is hung for this long. Longer silences, which heartbeats detect, are not tested. */
+const MESSAGE_FAULT_MS = 8_000;
+/** Requests that begin within this time after the first use must end before the fault does. */
+const FIRST_REQUESTS_MS = 700;
+
+/** How long to wait for requests that hang. A caller that is known to lack a timeout is not waited for again. */
+export const patienceMs = ({ known, fault }: CheckFacts): number =>
+  known.has('no-timeout') && fault !== 'hung' ? 8_000 : fault === 'slow' ? 29_000 : OVERDUE_MS;
+
+/** The calls that the fault affected. */
+export const affectedCalls = (facts: CheckFacts): Call[] =>
+  facts.fault === 'cut'
+    ? facts.timeline.seen(facts.edge, facts.during, 'callee').filter(({ isCut }) => isCut)
+    : facts.calls.filter((call) => !facts.bypassesFault(call));
+
+export function firstUseMs(facts: CheckFacts): number | null {
+  const [first] = affectedCalls(facts);
+  return first === undefined ? null : Math.max(first.startMs, facts.during.startMs);
+}
+
+/** Whether messages still arrived near the end of the fault. Earlier ones may only have filled a buffer. */
+export function messagesFlow({ timeline, edge, usage: { traffic }, during }: CheckFacts): boolean {
+  const lastPartMs = isRare(traffic) ? Infinity : TRANSITION_MS + 2 * (traffic.intervalMs ?? 0);
+  const startMs = Math.max(during.startMs + (isRare(traffic) ? 0 : TRANSITION_MS), during.endMs - lastPartMs);
+  // A consumer is judged by its deliveries, not by its acknowledgements.
+  return (
+    timeline.messages(edge, traffic.flows.includes('pushed') ? 'pushed' : 'sent', { ...during, startMs }).length > 0
+  );
+}
+
+export function exposure(facts: CheckFacts): Result {
+  const { fault, edge, timeline, trial, usage } = facts;
+  if (fault === 'restarted' || fault === 'stop' || fault === 'start') {
+    const hasRestarted = timeline.startedMs(edge.to) >= trial.atMs;
+    return hasRestarted
+      ? holds()
+      : inconclusive(message('resilience.said.not-restarted'), isService(edge) ? { awaits: 'fault' } : {});
+  }
+  if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds();
+  return hasCalls(usage.traffic) ? callExposure(facts, SAMPLES[fault]) : messageExposure(facts);
+}
+
+const tooFew = (): Result => inconclusive(message('resilience.said.few'), { awaits: 'fault' });
+
+function unused({ faultMs, usage }: CheckFacts, waitMs = FIRST_USE_MS): Result {
+  const isDue = faultMs < Math.max(waitMs, nextRequestWithinMs(usage.traffic) + MIN_FAULT_MS);
+  return inconclusive(message('resilience.said.silent'), { isUnused: true, ...(isDue && { awaits: 'fault' }) });
+}
+
+function callExposure(facts: CheckFacts, sample: { uses: number; ms: number }): Result {
+  const { usage, during, faultMs, normal, operations, upstream, requests, fault } = facts;
+  if (faultMs < MIN_FAULT_MS) return tooFew();
+  const affected = affectedCalls(facts);
+  const bypassing = facts.calls.filter((call) => call.startMs >= during.startMs && facts.bypassesFault(call));
+  if (bypassing.length > affected.length) return inconclusive(message('resilience.said.not-in-force'));
+  // A client that knows its connection to be down, or a pool that waits, fails requests without any call.
+  const failsWithoutCalls = upstream.some(({ result }) => isFailing(result)) && fault !== 'cut';
+  const firstMs = firstUseMs(facts) ?? (failsWithoutCalls ? during.startMs : null);
+  if (firstMs === null) return usage.calls.some(isBlockingRead) ? blockingReadExposure(facts) : unused(facts);
+
+  const sampledMs = during.endMs - firstMs - REPORTED_WITHIN_MS;
+  const uses = requests.length > 0 && fault !== 'cut' ? requests.length : affected.length;
+  if (sampledMs < 0 || !(isRare(usage.traffic) || uses >= sample.uses || sampledMs >= sample.ms)) return tooFew();
+  const isPatient = during.endMs - firstMs < patienceMs(facts) && facts.exits.length === 0;
+  const hasFirstInFlight = upstream.some(({ begun }) =>
+    begun.some((request) => request.startMs <= firstMs + FIRST_REQUESTS_MS && isInFlightAt(request, during.endMs)),
+  );
+  const isAwaited = ({ result, begun }: (typeof operations)[number]): boolean =>
+    (begun.length === 0 || !isEvaluated(result)) &&
+    sampledMs < Math.min(FIRST_USE_MS, sample.ms + 2 * (normal.kind(operationKey(result))?.intervalMs ?? 0));
+  if ((isPatient && hasFirstInFlight) || (!isRare(usage.traffic) && operations.some(isAwaited))) return tooFew();
+
+  const judged = fault === 'hung' ? upstream : operations;
+  if (judged.length > 0 && !judged.some(({ result }) => isEvaluated(result)))
+    return inconclusive(message('resilience.said.few'));
+  return blindSpot(facts, uses) ?? holds();
+}
+
+/** Why a failure could have gone unnoticed, although the traffic showed none. */
+function blindSpot({ fault, upstream, company, usage, calls }: CheckFacts, uses: number): Result | null {
+  const seemToWork = upstream.filter(({ result }) => !isFailing(result));
+  if ((fault === 'hung' || fault === 'refused') && seemToWork.some(({ result }) => isOpaque(result.name)))
+    return inconclusive(message('resilience.said.opaque'));
+  // Under a concurrent fault, a service that both share may have run out of workers.
+  const expected = upstream.reduce((sum, { begun, share }) => sum + begun.length * share, 0);
+  const sharesService = [...usage.services].some((service) => service !== usage.to && company.has(service));
+  const reached = Math.min(fault === 'cut' ? Infinity : uses, company.has(usage.from) ? calls.length : Infinity);
+  return sharesService && reached < expected / 2 ? inconclusive(message('resilience.said.concurrent')) : null;
+}
+
+/** A blocking read is reported only once it has ended. One that timed out shows in the new connection of the next. */
+function blockingReadExposure(facts: CheckFacts): Result {
+  const { timeline, edge, after, during } = facts;
+  const portsIn = (range: typeof during): number[] =>
+    timeline.calls(edge, range).flatMap((call) => (isBlockingRead(call) ? call.callerPort : []));
+  const earlier = new Set(portsIn({ startMs: during.startMs - FIRST_USE_MS, endMs: during.startMs }));
+  const later = after === null ? [] : portsIn(after);
+  const hasReconnected = earlier.size > 0 && later.length > 0 && later.every((port) => !earlier.has(port));
+  return hasReconnected ? holds(message('resilience.said.lets-go')) : unused(facts, OVERDUE_MS + MIN_FAULT_MS);
+}
+
+function messageExposure(facts: CheckFacts): Result {
+  const { fault, faultMs, usage, timeline, edge, during } = facts;
+  const flows = messagesFlow(facts);
+  if (isRare(usage.traffic)) {
+    // With rare messages, silence may only mean that there was nothing to send.
+    const hasTried = flows || timeline.seen(edge, during, 'caller').length > 0;
+    if (!hasTried) return unused(facts, 0);
+  }
+  if (faultMs < (fault === 'hung' || !flows ? MESSAGE_FAULT_MS : MIN_FAULT_MS + TRANSITION_MS)) return tooFew();
+  if (fault === 'refused' && flows) return inconclusive(message('resilience.said.not-in-force'));
+  return fault === 'slow' && !flows ? inconclusive(message('resilience.said.silent')) : holds();
+}

@@ -1,0 +1,57 @@
+/** Claim: a service's health check fails when most of its requests do. */
+import { exceeds, TOLERANCES } from '../../statistics.ts';
+import { edgeOf } from '../edge.ts';
+import { elapsedMs, isInFlightAt, maxOf } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
+import { holds, inconclusive, violated, type Claim } from './claim.ts';
+
+const MIN_REQUESTS = 3;
+/** Only the end of the fault counts. Earlier requests may still have been served from a cache. */
+const FINAL_MS = 4_000;
+
+/** The caller's last requests under the fault, if most of them fail or hang. */
+export function unservedRequests({ inbound, during, normal }: CheckFacts): Call[] {
+  const begun = inbound.filter(({ startMs }) => startMs >= during.startMs);
+  const last = begun.filter(({ startMs }) => startMs >= during.endMs - FINAL_MS);
+  const sample = last.length < MIN_REQUESTS ? begun.slice(-MIN_REQUESTS) : last;
+  const isOpen = (request: Call): boolean => isInFlightAt(request, during.endMs);
+  const longestMs = (some: Call[]): number => maxOf(some.map((request) => elapsedMs(request, during.endMs)));
+  // A caller that falls back after a timeout always has requests in flight. It hangs only if one of them has waited
+  // clearly longer than any request that succeeded.
+  const served = begun.filter((request) => !isOpen(request) && !normal.fails(request));
+  const isHanging = exceeds(longestMs(begun.filter(isOpen)), longestMs(served), TOLERANCES.noticeable);
+  const unserved = sample.filter((request) => (isOpen(request) ? isHanging : normal.fails(request)));
+  return sample.length >= MIN_REQUESTS && unserved.length * 2 > sample.length ? unserved : [];
+}
+
+export const healthCheckLies: Claim = {
+  kind: 'health-check-lies',
+  faults: ['hung', 'refused'],
+  evaluate(facts) {
+    const { edge, timeline, trial, company } = facts;
+    const unserved = timeline.services.get(edge.from)?.hasHealthCheck ? unservedRequests(facts) : [];
+    if (unserved.length === 0) return null;
+    // Another fault could make the requests fail, or the health check.
+    if (company.has(edge.from)) return inconclusive(message('resilience.said.concurrent'));
+    const unchecked = message('resilience.said.health-unchecked');
+    if (!trial.health) return inconclusive(unchecked, trial.health === undefined ? { awaits: 'health' } : {});
+    if (trial.health[edge.from] !== true) return holds();
+    return violated(message('resilience.weak.health-check-lies', edgeOf(edge)), 'caller', unserved.slice(0, 2));
+  },
+  texts: {
+    'resilience.title.health-check-lies': ['Misleading health check', 'Health check trompeur', 'Health check engañoso'],
+    'resilience.kind.health-check-lies': ['health check passes', 'le health check réussit', 'el health check pasa'],
+    'resilience.weak.health-check-lies': [
+      '{from} reports healthy while its requests fail without {to}',
+      '{from} se dit en bonne santé alors que ses requêtes échouent sans {to}',
+      '{from} se declara sano mientras sus peticiones fallan sin {to}',
+    ],
+    'resilience.remedy.health-check-lies': [
+      'Make the health check cover the dependencies that the service needs.',
+      'Incluez dans le health check les dépendances nécessaires au service.',
+      'Incluya en el health check las dependencias que el servicio necesita.',
+    ],
+  },
+};

@@ -1,0 +1,61 @@
+/** Claim: a service exits by itself once it is told to stop and has finished its work. */
+import { isInFlightAt } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { message, timed } from '../message.ts';
+import { holds, inconclusive, violated, type Claim } from './claim.ts';
+
+const KILLED = 137;
+/** The stop signal is sent, and the exit is timed, within this time. */
+const TIMING_MS = 1_000;
+
+/** When Orrery asked for the stop, and the exit that followed; null until then. */
+export function stopOf({
+  timeline,
+  trial,
+  edge,
+}: CheckFacts): { signalMs: number; exitMs: number; exitCode: number | null } | null {
+  const signalMs = trial.phases.signalled ?? Infinity;
+  const exit = timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
+  return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exitCode: exit.exitCode };
+}
+
+export const ignoresStop: Claim = {
+  kind: 'ignores-stop',
+  faults: ['stop'],
+  needsNoCapture: true,
+  evaluate(facts) {
+    const [stop, service] = [stopOf(facts), facts.timeline.services.get(facts.edge.from)];
+    if (stop === null || service === undefined) return inconclusive(message('resilience.said.not-restarted'));
+    const tookMs = stop.exitMs - stop.signalMs;
+    const isKilled = tookMs >= service.graceMs && (stop.exitCode ?? KILLED) === KILLED;
+    if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
+      return holds(timed('resilience.said.stops', tookMs));
+    // A service that was still busy needs a longer grace period, which `drops-requests` reports.
+    const atSignal = facts.requests.filter(({ startMs }) => startMs <= stop.signalMs);
+    if (atSignal.some((request) => isInFlightAt(request, stop.exitMs - TIMING_MS))) return null;
+    const description = timed('resilience.weak.ignores-stop', service.graceMs, {
+      from: service.service,
+      signal: service.stopSignal,
+    });
+    return violated(description, 'connection', [], { topic: 'ignores-stop' });
+  },
+  texts: {
+    'resilience.title.ignores-stop': ['Stop signal ignored', 'Signal d’arrêt ignoré', 'Señal de parada ignorada'],
+    'resilience.kind.ignores-stop': [
+      'ignores the stop signal',
+      'ignore le signal d’arrêt',
+      'ignora la señal de parada',
+    ],
+    'resilience.weak.ignores-stop': [
+      '{from} keeps running after {signal}, and is killed after {time}',
+      '{from} continue après {signal}, puis est tué après {time}',
+      '{from} sigue en marcha tras {signal}, y se le mata tras {time}',
+    ],
+    'resilience.remedy.ignores-stop': [
+      'Handle the signal, or name the right one in `stop_signal`. Process 1 ignores a signal that it does not handle: set `init: true`, and start the program with `exec` if a shell is process 1.',
+      'Traitez le signal, ou indiquez le bon dans `stop_signal`. Le processus 1 ignore un signal qu’il ne traite pas : définissez `init: true`, et lancez le programme avec `exec` si un shell est le processus 1.',
+      'Maneje la señal, o indique la correcta en `stop_signal`. El proceso 1 ignora una señal que no maneja: defina `init: true`, e inicie el programa con `exec` si el proceso 1 es un shell.',
+    ],
+    'resilience.said.stops': ['stops in {time}', 's’arrête en {time}', 'se detiene en {time}'],
+  },
+};

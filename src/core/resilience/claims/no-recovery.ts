@@ -1,0 +1,237 @@
+/** Claim: after the fault, the connection works again, and so do the requests that use it. */
+import { hasFailed } from '../../compose/requests.ts';
+import { OUTSIDE } from '../../compose/traffic.ts';
+import { edgeOf } from '../edge.ts';
+import { hasResponse, isBroker, isInFlightAt } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { commonStatus } from '../facts/normal.ts';
+import { namesOf, requestsOf } from '../facts/operations.ts';
+import type { Recovery } from '../facts/recovery.ts';
+import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { operationKey } from '../facts/usage.ts';
+import { message, timed, type ResilienceMessage } from '../message.ts';
+import { CONNECTION_FAULTS, type Call } from '../recording/events.ts';
+import type { TimeRange } from '../recording/timeline.ts';
+import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { affectedCalls } from './exposure.ts';
+
+/** Covers a backoff or an open circuit breaker of 30 s. */
+export const RECOVERY_MS = 35_000;
+/** Covers the 30 s for which the JVM and gRPC cache names, and a last connection attempt to the old address. */
+export const STALE_ADDRESS_MS = 45_000;
+/** A caller that has already failed to recover is not waited for as long again. */
+const KNOWN_MS = 8_000;
+/** How long a restarted service may refuse connections. */
+const STARTUP_MS = 60_000;
+/** An idle connection has no traffic to wait for. Its caller is watched for this long. */
+const IDLE_WATCH_MS = 4_000;
+const LASTING_MS = 10_000;
+const MIN_REQUESTS = 3;
+
+export const noRecovery: Claim = {
+  kind: 'no-recovery',
+  faults: CONNECTION_FAULTS,
+  needsRestart: true,
+  evaluate(facts) {
+    const { after, recovery, usage, timeline, edge } = facts;
+    if (after === null || recovery === null) return null;
+    if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds();
+    const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
+    if (recovery.isSteady && isWatched) return holds(...describeRecovery(facts, recovery));
+    const exited = [...usage.services].find((service) => service !== edge.from && timeline.staysDown(service));
+    if (exited !== undefined)
+      return inconclusive(message('resilience.said.exited', { names: exited }), { isContrary: true });
+    if (!hasHadItsTime(facts)) return inconclusive(message('resilience.said.recovery-unseen'), { awaits: 'recovery' });
+    if (isCalleeStarting(facts, after)) return inconclusive(message('resilience.said.starting'));
+    return recovery.missing.length > 0
+      ? brokenConnection(facts, recovery, after)
+      : lastingFailures(facts, recovery, after);
+  },
+  texts: {
+    'resilience.title.no-recovery': ['No recovery', 'Aucune reprise', 'Sin recuperación'],
+    'resilience.kind.no-recovery': ['does not recover', 'ne se rétablit pas', 'no se recupera'],
+    'resilience.kind.no-recovery.within': [
+      'no recovery within {time}',
+      'aucune reprise en {time}',
+      'sin recuperación en {time}',
+    ],
+    'resilience.kind.no-recovery.address': [
+      'still calls the old address after {time}',
+      'appelle encore l’ancienne adresse après {time}',
+      'sigue llamando a la dirección anterior tras {time}',
+    ],
+    'resilience.weak.no-recovery': [
+      '{from} does not reach {to} again within {time}: its requests keep failing',
+      '{from} ne joint plus {to} en {time} : ses requêtes échouent toujours',
+      '{from} no vuelve a alcanzar a {to} en {time}: sus peticiones siguen fallando',
+    ],
+    'resilience.weak.no-recovery.silent': [
+      '{from} does not reach {to} again within {time}: it sends no more requests',
+      '{from} ne joint plus {to} en {time} : il n’envoie plus de requêtes',
+      '{from} no vuelve a alcanzar a {to} en {time}: ya no envía peticiones',
+    ],
+    'resilience.weak.no-recovery.partly': [
+      '{percent}% of the requests to {from} keep failing after {to} is back',
+      '{percent} % des requêtes à {from} échouent encore après le retour de {to}',
+      'El {percent} % de las peticiones a {from} sigue fallando tras volver {to}',
+    ],
+    'resilience.weak.no-recovery.address': [
+      '{from} still calls the old address of {to} {time} after its restart',
+      '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
+      '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.weak.no-recovery.subscription': [
+      '{from} receives no messages from {to} within {time} after the fault',
+      '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
+      '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.weak.no-recovery.publisher': [
+      'No message from {from} reaches {to} within {time} after the fault',
+      'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
+      'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.remedy.no-recovery': [
+      'Reconnect after an error, and resolve the host name again each time.',
+      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois.',
+      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez.',
+    ],
+  },
+};
+
+/** A poller whose calls all succeeded has nothing to recover from, which saves waiting for its next poll. */
+const sawNoFailure = ({ calls, during, exits }: CheckFacts): boolean =>
+  exits.length === 0 && calls.every((call) => hasResponse(call) && !call.isCut && !isInFlightAt(call, during.endMs));
+
+function describeRecovery(
+  { usage: { traffic }, fault }: CheckFacts,
+  { recoveredMs, replica }: Recovery,
+): ResilienceMessage[] {
+  if (fault === 'slow' || (fault === 'hung' && hasCalls(traffic))) return [];
+  if (isIdle(traffic)) return [message('resilience.said.idle')];
+  // With rare traffic, the time would mostly be the wait for the next request.
+  if (isRare(traffic)) return [message('resilience.said.recovers')];
+  if (replica !== null) return [timed('resilience.said.failed-over', recoveredMs ?? 0, { replica })];
+  return [timed(hasCalls(traffic) ? 'resilience.said.back' : 'resilience.said.messages-resume', recoveredMs ?? 0)];
+}
+
+/** Whether the caller has had enough time to recover, counted from when both it and the callee were up. */
+export function hasHadItsTime(facts: CheckFacts): boolean {
+  const { after, timeline, edge, known, usage } = facts;
+  if (after === null) return false;
+  const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
+  const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
+  const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
+  const isKnown = known.has('no-recovery') || known.has('pool-leak');
+  const allowedMs = usesOldAddress(facts) ? STALE_ADDRESS_MS : isKnown ? KNOWN_MS : RECOVERY_MS;
+  // A poller's first call may still fail on a dead connection from its pool, so it gets two intervals.
+  const intervalMs = isIdle(usage.traffic)
+    ? 0
+    : Math.max(nextRequestWithinMs(usage.traffic), usage.subscriptionMs ?? 0);
+  return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
+}
+
+/** Whether the callee itself refused the call or responded with 5xx, as a service does while it starts. */
+const wasRejected = ({ outcome, status = 0, isAstray }: Call): boolean =>
+  !isAstray && (outcome === 'refused' || status >= 500);
+
+const firstServed = ({ timeline, edge }: CheckFacts, after: TimeRange): Call | undefined =>
+  timeline.inbound(edge.to, after).find(({ port, outcome }) => port === edge.port && outcome === 'answered');
+
+function isCalleeStarting(facts: CheckFacts, after: TimeRange): boolean {
+  const last = facts.timeline.calls(facts.edge, after).findLast(({ endMs }) => endMs !== null);
+  return last !== undefined && wasRejected(last) && firstServed(facts, after) === undefined;
+}
+
+function usesOldAddress({ fault, timeline, edge, during, nowMs, normal }: CheckFacts): boolean {
+  if (fault !== 'restarted') return false;
+  // Include the fault itself: once the kernel knows an address to be unreachable, it sends nothing there for a while.
+  const sinceFault = { startMs: during.startMs, endMs: nowMs };
+  const calls = timeline.seen(edge, sinceFault, 'caller');
+  if (calls.at(-1)?.isAstray || calls.some(({ isAstray, startMs }) => isAstray && startMs >= during.endMs)) return true;
+  // No container has the old address, so a call to it may be recorded as leaving the project.
+  const outside = { ...edge, to: OUTSIDE };
+  return normal.usage(outside) === undefined && timeline.calls(outside, sinceFault).some(hasFailed);
+}
+
+function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeRange): Result {
+  const { edge, timeline, usage } = facts;
+  const waitedMs = after.endMs - after.startMs;
+  const calls = timeline.calls(edge, after);
+  const weak = (symptom: string, restsOn: 'connection' | 'caller', examples = calls.slice(-2)): Result =>
+    violated(timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge)), restsOn, examples, {
+      label: timed(`resilience.kind.no-recovery${symptom === '.address' ? symptom : '.within'}`, waitedMs),
+      topic: symptom === '.address' ? 'address' : 'no-recovery',
+    });
+  const lacksCalls = missing.includes('calls');
+  if ((lacksCalls || !hasCalls(usage.traffic)) && usesOldAddress(facts)) return weak('.address', 'connection');
+  if (lacksCalls && calls.slice(-2).some(hasFailed)) return weak('', 'connection');
+
+  // No call fails, but some of the usual traffic is missing. That is a weak spot only if there was something to carry.
+  const unseen = inconclusive(
+    message('resilience.said.recovery-unseen'),
+    isRare(usage.traffic) ? {} : { isContrary: true },
+  );
+  if (hasIdleProducers(facts, after)) return inconclusive(message('resilience.said.producers-idle'));
+  if (isIdle(usage.traffic)) return missing.includes('pushed') ? weak('.subscription', 'caller') : unseen;
+  if (missing.includes('pushed'))
+    return usage.subscriptionMs === null || isRare(usage.traffic) ? unseen : weak('.subscription', 'caller');
+  const inbound = timeline.inbound(edge.from, after);
+  const hasReasonToCall = usage.parents.size === 0 || inbound.length >= MIN_REQUESTS;
+  // A connection that was already silent during the fault did not stop because of it.
+  const wasInUse = facts.fault === 'restarted' || !hasCalls(usage.traffic) || affectedCalls(facts).length > 0;
+  if (isRare(usage.traffic) || !hasReasonToCall || !wasInUse) return unseen;
+  return weak(lacksCalls ? '.silent' : '.publisher', 'caller', inbound.slice(-2));
+}
+
+/** Whether the caller consumes from a queue whose producers have sent nothing since the fault. */
+function hasIdleProducers({ edge, normal, timeline }: CheckFacts, after: TimeRange): boolean {
+  const queues = normal.usages.filter(
+    ({ from, protocol, traffic }) => from === edge.from && (isBroker(protocol) || traffic.flows.includes('pushed')),
+  );
+  return queues.some(({ to }) => {
+    const producers = normal.usages.filter(
+      (one) => one.to === to && one.from !== edge.from && !isRare(one.traffic) && !one.traffic.flows.includes('pushed'),
+    );
+    return (
+      producers.length > 0 &&
+      !producers.some((producer) => timeline.seen(producer, after, 'callee').some((call) => !hasFailed(call)))
+    );
+  });
+}
+
+/** The connection works again, but requests do not: for example, because a pool keeps dead connections. */
+function lastingFailures(facts: CheckFacts, { abnormal }: Recovery, after: TimeRange): Result {
+  const { timeline, normal, edge } = facts;
+  const lately = { ...after, startMs: Math.max(after.startMs, after.endMs - LASTING_MS) };
+  const lostLogins = lostLoginsOf(facts, lately);
+  if (lostLogins !== null) return inconclusive(lostLogins, { isContrary: true });
+  const requests = abnormal.flatMap((origin) => requestsOf(timeline, origin, lately));
+  const failed = requests.filter(normal.fails);
+  // If only the callee's own responses are errors, or the caller's are all fine, the caller is not at fault.
+  const isCalleeFailing = timeline.calls(edge, lately).some(({ status = 0 }) => status >= 500);
+  const failsAtCaller = facts.usage.parents.size === 0 || timeline.inbound(edge.from, lately).some(normal.fails);
+  if (failed.length < MIN_REQUESTS || isCalleeFailing || !failsAtCaller)
+    return inconclusive(message('resilience.said.unsettled'), { isContrary: true });
+  const values = { ...edgeOf(edge), percent: Math.round((100 * failed.length) / requests.length) };
+  return violated(message('resilience.weak.no-recovery.partly', values), 'operations', failed.slice(-2), {
+    topic: 'no-recovery',
+  });
+}
+
+/** The note about requests from outside that are now redirected or denied, because a restart ended their session. */
+export function lostLoginsOf(
+  { timeline, normal, fault }: Pick<CheckFacts, 'timeline' | 'normal' | 'fault'>,
+  lately: TimeRange,
+): ResilienceMessage | null {
+  if (fault !== 'restarted' && fault !== 'stop' && fault !== 'start') return null;
+  const origins = normal.usages.filter(({ from }) => from === OUTSIDE).flatMap((usage) => usage.origins);
+  const lost = origins.flatMap((origin) => {
+    const [before, during] = [
+      normal.kind(operationKey(origin))?.status ?? null,
+      commonStatus(requestsOf(timeline, origin, lately)),
+    ];
+    const isLost = before !== null && before < 300 && during !== null && [302, 303, 307, 401, 403].includes(during);
+    return isLost ? { name: origin.name, status: { before, during } } : [];
+  });
+  return lost.length === 0 ? null : message('resilience.note.logged-out', { names: namesOf(lost) });
+}

@@ -1,0 +1,49 @@
+/** Claim: a failed call costs the caller nothing for good. A pool that loses a client with each error runs out. */
+import { edgeOf } from '../edge.ts';
+import { isFailedConnect, isHousekeeping } from '../facts/calls.ts';
+import { message } from '../message.ts';
+import { holds, NETWORK_FAULTS, violated, type Claim } from './claim.ts';
+import { affectedCalls } from './exposure.ts';
+import { hasHadItsTime } from './no-recovery.ts';
+
+/** A caller that has opened this many connections in turn does reconnect. */
+const MIN_CONNECTIONS = 3;
+
+export const poolLeak: Claim = {
+  kind: 'pool-leak',
+  faults: NETWORK_FAULTS,
+  supersedes: ['no-recovery'],
+  needsRestart: true,
+  evaluate(facts) {
+    const { after, recovery, timeline, edge, fault } = facts;
+    if (after === null || recovery === null) return null;
+    const broken = affectedCalls(facts).filter((call) => !isFailedConnect(call));
+    const count = new Set(broken.map(({ callerPort }) => callerPort)).size;
+    if (!recovery.missing.includes('calls'))
+      return fault === 'cut' ? holds(message('resilience.said.resets', { count })) : null;
+    const requests = timeline.inbound(edge.from, after);
+    const isSilent = timeline.calls(edge, after).every(isHousekeeping);
+    if (count < MIN_CONNECTIONS || !isSilent || requests.length === 0 || !hasHadItsTime(facts)) return null;
+    const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count });
+    return violated(description, 'connection', [...broken.slice(-2), ...requests.slice(-1)]);
+  },
+  texts: {
+    'resilience.title.pool-leak': ['Pool leak', 'Fuite du pool', 'Fuga del pool'],
+    'resilience.kind.pool-leak': ['leaks its pool', 'son pool fuit', 'su pool pierde conexiones'],
+    'resilience.weak.pool-leak': [
+      '{from} stops calling {to} for good after errors on {count} connections',
+      '{from} cesse définitivement d’appeler {to} après des erreurs sur {count} connexions',
+      '{from} deja de llamar a {to} para siempre tras errores en {count} conexiones',
+    ],
+    'resilience.remedy.pool-leak': [
+      'Return the connection to the pool on every path, also after an error.',
+      'Rendez la connexion au pool dans tous les cas, y compris après une erreur.',
+      'Devuelva la conexión al pool en todos los casos, también tras un error.',
+    ],
+    'resilience.said.resets': [
+      'survives {count, plural, one {# reset} other {# resets}}',
+      'survit à {count, plural, one {# coupure} other {# coupures}}',
+      'sobrevive a {count, plural, one {# corte} other {# cortes}}',
+    ],
+  },
+};

@@ -1,0 +1,114 @@
+/** Claim: every request, and every job, either retries a failed call only a few times or backs off. */
+import { median } from '../../statistics.ts';
+import { edgeOf } from '../edge.ts';
+import { backoffsMs, isAttempt } from '../facts/caller-timing.ts';
+import { elapsedMs, hasFailedBy, latestEnd, nameOf } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { typicalCount, widthOf } from '../facts/usage.ts';
+import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
+import { holds, inconclusive, violated, type Claim } from './claim.ts';
+
+/** Clients with a retry limit usually make at most this many attempts. */
+const MAX_ATTEMPTS = 5;
+/** A shorter backoff floods a service that is recovering. */
+const MIN_BACKOFF_MS = 100;
+/** In a tight loop every gap is below the first limit, and one is below the second. A busy machine stretches some. */
+const [LOOP_GAP_MS, LOOP_SHORTEST_GAP_MS] = [250, 50];
+
+/** More than `MAX_ATTEMPTS` attempts of one request or job. `backoffMs` is an upper bound on their mean gap. */
+type Series = { parent?: Call; calls: Call[]; backoffMs: number };
+
+export const retryStorm: Claim = {
+  kind: 'retry-storm',
+  faults: ['hung', 'refused'],
+  evaluate(facts) {
+    const { edge, during, timeline } = facts;
+    const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));
+    if (failed.length <= MAX_ATTEMPTS) return null;
+    const series = [...requestSeries(facts, failed), ...jobSeries(facts, failed)];
+    const storm = series.find(({ backoffMs }) => backoffMs < MIN_BACKOFF_MS);
+    if (storm !== undefined) {
+      const spanMs = (storm.calls.at(-1)?.endMs ?? 0) - (storm.calls[0]?.startMs ?? 0);
+      const perS = Math.round((storm.calls.length * 1_000) / Math.max(1_000, spanMs));
+      const key = storm.parent === undefined ? 'resilience.weak.retry-storm' : 'resilience.weak.retry-storm.request';
+      const description = message(key, { ...edgeOf(edge), perS, count: storm.calls.length });
+      const examples = [...(storm.parent ? [storm.parent] : []), ...storm.calls.slice(0, MAX_ATTEMPTS + 1)];
+      return violated(description, 'connection', examples, { topic: 'retry-storm' });
+    }
+    // Waiting for the CPU looks like a backoff.
+    const isStarved =
+      timeline.services.get(edge.from)?.isThrottled === true ||
+      timeline.pressure.some(({ atMs }) => atMs >= during.startMs && atMs <= facts.nowMs);
+    return isStarved && series.length > 0 ? inconclusive(message('resilience.said.too-busy')) : holds();
+  },
+  texts: {
+    'resilience.title.retry-storm': ['Retry storm', 'Tempête de tentatives', 'Tormenta de reintentos'],
+    'resilience.kind.retry-storm': ['retries without backoff', 'réessaie sans backoff', 'reintenta sin backoff'],
+    'resilience.weak.retry-storm': [
+      '{from} retries {to} {perS} times a second, without backoff',
+      '{from} réessaie {to} {perS} fois par seconde, sans backoff',
+      '{from} reintenta con {to} {perS} veces por segundo, sin backoff',
+    ],
+    'resilience.remedy.retry-storm': [
+      'Retry with exponential backoff and jitter, and limit the number of attempts.',
+      'Réessayez avec un backoff exponentiel et du jitter, et limitez le nombre de tentatives.',
+      'Reintente con backoff exponencial y jitter, y limite el número de intentos.',
+    ],
+    'resilience.weak.retry-storm.request': [
+      '{from} tries {to} {count} times for one request, without backoff',
+      '{from} essaie {to} {count} fois pour une seule requête, sans backoff',
+      '{from} intenta con {to} {count} veces para una sola petición, sin backoff',
+    ],
+  },
+};
+
+function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
+  const { requests, usage, normal } = facts;
+  const links = facts.link(failed, requests);
+  return [...Map.groupBy(failed, (call) => links.get(call)?.parent)].flatMap(([parent, calls]): Series[] => {
+    if (parent === undefined) return [];
+    const usual = usage.parents.get(nameOf(parent));
+    // A request that fails stops at its first calls. One that falls back goes on, and tries each of its usual calls.
+    const tried = parent.outcome === 'answered' && !normal.fails(parent) ? typicalCount(usual) : widthOf(usual);
+    if (calls.length <= Math.max(MAX_ATTEMPTS * Math.max(1, tried), 2 * typicalCount(usual))) return [];
+    // Links can be wrong when requests overlap. So share all attempts in this span among all requests in it: whichever
+    // made them, one cannot have backed off for longer.
+    const [startMs, endMs] = [calls[0]?.startMs ?? 0, calls.at(-1)?.endMs ?? 0];
+    const attempts = failed.filter((call) => call.startMs >= startMs && call.startMs <= endMs);
+    const overlapMs = (one: Call): number =>
+      Math.max(0, Math.min(one.endMs ?? endMs, endMs) - Math.max(one.startMs, startMs));
+    const sumMs = (some: readonly Call[]): number => some.reduce((sum, one) => sum + overlapMs(one), 0);
+    const concurrent = requests.filter((request) => overlapMs(request) > 0).length;
+    if (attempts.length <= MAX_ATTEMPTS * concurrent && calls.length <= 2 * MAX_ATTEMPTS * tried) return [];
+    return [
+      { parent, calls, backoffMs: (sumMs(requests) - sumMs(attempts)) / Math.max(1, attempts.length - concurrent) },
+    ];
+  });
+}
+
+/** A job's retries follow each other much sooner than its calls normally do. */
+function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
+  const { usage, normal, during, requests } = facts;
+  const requestsEndMs = latestEnd(requests, during.endMs);
+  const own = failed.filter(
+    (call) => facts.roleOf(call) === 'background' || requestsEndMs(call.startMs) < call.startMs,
+  );
+  const normalCount = usage.calls.filter((call) => facts.roleOf(call) !== 'request').length;
+  const normalPerS = (normalCount * 1_000) / (normal.range.endMs - normal.range.startMs);
+  const maxGapMs = Math.min(LOOP_GAP_MS, 500 / Math.max(1, normalPerS));
+  const loops: Call[][] = [];
+  for (const call of own) {
+    const gapMs = call.startMs - (loops.at(-1)?.at(-1)?.endMs ?? -Infinity);
+    // Calls that wait for their timeout flood nothing, however soon the next one follows.
+    if (gapMs < maxGapMs && elapsedMs(call) < LOOP_GAP_MS) loops.at(-1)?.push(call);
+    else loops.push([call]);
+  }
+  // A job that normally sends its calls in bursts is not retrying when such a burst fails.
+  const isFaster = (own.length * 1_000) / facts.faultMs > 1.5 * normalPerS;
+  return (isFaster ? loops : []).flatMap((calls) => {
+    const gapsMs = backoffsMs(calls, during.endMs);
+    const isTight = gapsMs.some((ms) => ms < LOOP_SHORTEST_GAP_MS);
+    return gapsMs.length > MAX_ATTEMPTS ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS } : [];
+  });
+}

@@ -1,0 +1,154 @@
+/**
+ * The one place where a check gets its verdict. Any violated claim is a weak spot. Otherwise any inconclusive claim
+ * makes the check inconclusive. Only then does it pass. Pure.
+ */
+import { isService } from '../edge.ts';
+import { callerTiming } from '../facts/caller-timing.ts';
+import { nameOf } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { Cell, EvidenceStep, Weakness } from '../report/cell.ts';
+import { inconclusive, type Claim, type Inconclusive, type Result, type Violated } from './claim.ts';
+import { CLAIMS } from './claims.ts';
+import { exposure } from './exposure.ts';
+import { impactOf } from './impact.ts';
+
+/** The verdict of one attempt at a check. `doubt` is why it is inconclusive. */
+export type Attempt = { cell: Cell; doubt: Inconclusive | null; needsRestart: boolean; isFollowUp: boolean };
+
+type Outcome = { claim: Claim | null; result: Result };
+
+function outcomesOf(facts: CheckFacts): Outcome[] {
+  const outcomes = CLAIMS.filter(({ faults }) => faults.includes(facts.fault)).flatMap((claim) => {
+    const result = claim.evaluate(facts);
+    return result === null ? [] : { claim, result };
+  });
+  const superseded = outcomes.flatMap(({ claim, result }) =>
+    result.is === 'violated' ? (claim.supersedes ?? []) : [],
+  );
+  return [
+    { claim: null, result: exposure(facts) },
+    ...outcomes.filter(({ claim }) => !superseded.includes(claim.kind)),
+  ];
+}
+
+/** What the check's undecided claims are waiting for. The runner goes on until that is nothing. */
+export const awaitedBy = (facts: CheckFacts): Set<Inconclusive['awaits']> =>
+  new Set(outcomesOf(facts).map(({ result }) => (result.is === 'inconclusive' ? result.awaits : undefined)));
+
+/** Why the evidence of this check cannot be trusted. `spares` says which violations stand nevertheless. */
+function disqualification(facts: CheckFacts): { reason: ResilienceMessage; spares: (claim: Claim) => boolean } | null {
+  const { timeline, trial, edge, usages, nowMs } = facts;
+  const isDuring = ({ atMs }: { atMs: number }): boolean => atMs >= trial.atMs && atMs <= nowMs;
+  // A restart by Orrery would hide the caller's weak spots.
+  if (timeline.repairs.some((repair) => repair.service === edge.from && isDuring(repair)))
+    return { reason: message('resilience.said.disturbed'), spares: () => false };
+  const spares = (claim: Claim): boolean => claim.needsNoCapture === true;
+  if (trial.failure !== undefined) return { reason: trial.failure, spares };
+  // Without its tap, a service that works looks as if it had stopped calling.
+  const gaps = timeline.gaps.filter((gap) => isDuring(gap) && usages.some(({ services }) => services.has(gap.service)));
+  const names = [...new Set(gaps.map(({ service }) => service))].join(', ');
+  return gaps.length === 0 ? null : { reason: message('resilience.said.gap', { names }), spares };
+}
+
+/** Whether a concurrent fault could have caused the violation. The check is then repeated alone. */
+function isShared({ restsOn }: Violated, { company, edge, usages }: CheckFacts): boolean {
+  if (restsOn === 'connection') return false;
+  const services =
+    restsOn === 'caller'
+      ? [edge.from]
+      : usages.flatMap((usage) => [...usage.services].filter((one) => one !== usage.to));
+  return services.some((service) => company.has(service));
+}
+
+export function verdictOf(facts: CheckFacts): Attempt {
+  const disqualified = disqualification(facts);
+  const outcomes = outcomesOf(facts);
+  const violations = outcomes.flatMap(({ claim, result }) =>
+    claim && result.is === 'violated' ? { claim, result } : [],
+  );
+  const standing = violations.filter(
+    ({ claim, result }) => (disqualified?.spares(claim) ?? true) && !isShared(result, facts),
+  );
+  const doubts = [
+    ...(disqualified === null ? [] : [inconclusive(disqualified.reason)]),
+    ...(standing.length < violations.length ? [inconclusive(message('resilience.said.concurrent'))] : []),
+    ...outcomes.flatMap(({ result }) => (result.is === 'inconclusive' ? result : [])),
+  ];
+  const doubt = (disqualified === null ? doubts.find(({ isContrary }) => isContrary) : undefined) ?? doubts[0] ?? null;
+
+  const patience = isService(facts.edge) ? null : callerTiming(facts);
+  const impact = impactOf(facts, patience);
+  const basis = (isWanted: (kind?: string) => boolean): ResilienceMessage[] =>
+    outcomes.flatMap(({ claim, result }) => (result.is === 'holds' && isWanted(claim?.kind) ? result.basis : []));
+  const said = [...basis((kind) => kind === 'no-timeout'), ...impact.said, ...basis((kind) => kind !== 'no-timeout')];
+  const weaknesses = standing.map(({ claim, result }) => weaknessOf(claim, result, facts));
+  // A call without a timeout makes the timeout of the others misleading.
+  const lacksTimeout = weaknesses.some(({ kind }) => kind === 'no-timeout');
+  const cell: Cell = {
+    fault: facts.fault,
+    state: weaknesses.length > 0 ? 'weak' : doubt === null ? impact.state : 'unclear',
+    said: weaknesses.length === 0 && doubt !== null ? [doubt.reason] : said,
+    weaknesses,
+    operations: facts.operations.map(({ result }) => result),
+    patience: patience && { ...patience, ...(lacksTimeout && { givesUpAfterMs: null }) },
+    recoveredMs: facts.recovery?.recoveredMs ?? null,
+    atMs: facts.nowMs,
+  };
+  const needsRestart = violations.some(({ claim }) => claim.needsRestart);
+  // A weak spot settles a check, unless another one was seen and could not be attributed.
+  const isSettled = weaknesses.length > 0 && standing.length === violations.length;
+  return { cell, doubt: isSettled ? null : doubt, needsRestart, isFollowUp: facts.trial.isFollowUp === true };
+}
+
+function weaknessOf(
+  { kind }: Claim,
+  { description, label, topic, counterexample }: Violated,
+  facts: CheckFacts,
+): Weakness {
+  const { during, trial, nowMs, timeline, edge } = facts;
+  const since = (atMs: number): number => Math.round(atMs - during.startMs);
+  const calls = counterexample.map((call): EvidenceStep => {
+    // Show a call that the fault held back as it was at the end of the fault.
+    const isHeld = call.startMs < during.endMs && (call.endMs ?? Infinity) > during.endMs && facts.fault === 'hung';
+    const { from, to, status, isCut } = call;
+    const end =
+      isHeld || call.endMs === null
+        ? { endMs: null, outcome: 'waiting' as const }
+        : { endMs: since(call.endMs), outcome: call.outcome, ...(status && { status }) };
+    return { type: 'call', from, to, name: nameOf(call), atMs: since(call.startMs), ...end, ...(isCut && { isCut }) };
+  });
+  const exits = timeline.exits
+    .filter(({ service, atMs }) => service === edge.from && atMs >= trial.atMs)
+    .slice(0, 2)
+    .map(({ service, atMs, exitCode }): EvidenceStep => ({ type: 'exit', service, atMs: since(atMs), exitCode }));
+  const signal: EvidenceStep[] =
+    trial.phases.signalled === undefined
+      ? []
+      : [{ type: 'signal', service: edge.from, atMs: since(trial.phases.signalled) }];
+  const steps = [...calls, ...signal, ...exits].toSorted((a, b) => a.atMs - b.atMs);
+  const evidence = { steps, faultMs: since(during.endMs), watchedMs: since(nowMs) };
+  return { kind, said: description, ...(label && { label }), ...(topic && { topic }), evidence };
+}
+
+/** Combines the attempts at one check. A repeat adds evidence: it can fill a gap, but not outweigh what looked wrong. */
+export function combine(attempts: readonly Attempt[]): Cell | null {
+  const own = attempts.filter(({ isFollowUp }) => !isFollowUp);
+  const weak = attempts.filter(({ cell }) => cell.state === 'weak');
+  const chosen =
+    weak[0] ??
+    attempts.find(({ doubt }) => doubt?.isContrary) ??
+    own.findLast(({ doubt }) => doubt === null) ??
+    own.at(-1);
+  if (chosen === undefined) return null;
+  const byKind = Map.groupBy(
+    weak.flatMap(({ cell }) => cell.weaknesses),
+    ({ kind }) => kind,
+  );
+  const others = own.filter((attempt) => attempt !== chosen).map(({ cell: { state, said } }) => ({ state, said }));
+  return {
+    ...chosen.cell,
+    weaknesses: [...byKind.values()].flatMap((group) => group.slice(0, 1)),
+    ...(others.length > 0 && { otherAttempts: others }),
+  };
+}

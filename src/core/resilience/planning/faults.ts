@@ -1,0 +1,58 @@
+/** The faults of a resilience run: what each does, what it applies to, and how long it may take. Pure. */
+import type { FaultSpec } from '../../faults/fault.ts';
+import { OVERDUE_MS } from '../claims/exposure.ts';
+import type { ServiceEdge } from '../edge.ts';
+import { DELAY_MS } from '../facts/check-facts.ts';
+import type { Usage } from '../facts/usage.ts';
+import { decisiveCallNumber } from '../facts/writes.ts';
+import type { FaultName } from '../recording/events.ts';
+
+type FaultDefinition = {
+  /** For the command-line help. */
+  summary: string;
+  /** Maximum duration. With rare traffic, the wait for the next request is added. */
+  maxMs: number;
+  /** Typical time from the injection until traffic is normal again, for the estimate of a run. */
+  typicalMs: number;
+};
+
+/** In the order of a run: what finds most comes first, and what resets a service's memory last. */
+export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
+  hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 20_000 },
+  refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 9_000 },
+  // Long enough for a request that makes about 140 calls in a row.
+  slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 14_000 },
+  cut: { summary: 'a call is served, then its connection is reset', maxMs: 20_000, typicalMs: 10_000 },
+  restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 12_000 },
+  stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 9_000 },
+  start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 11_000 },
+};
+
+/** A network fault expires this long after its planned end, so that it cannot outlive a crash of Orrery. */
+const EXPIRY_MARGIN_MS = 30_000;
+
+type LinkSpec = Extract<FaultSpec, { kind: 'link' }>;
+
+/** A fault on one port. It names services; the caller of this module maps them to containers. */
+export const linkFault = ({ from, to, port }: ServiceEdge, forMs: number, effect: Partial<LinkSpec>): LinkSpec => ({
+  kind: 'link',
+  from: [from],
+  to: [to],
+  port,
+  bothWays: false,
+  forMs: Math.ceil(forMs) + EXPIRY_MARGIN_MS,
+  ...effect,
+});
+
+/** What a network fault does to a connection's packets. */
+export function effectOf(fault: FaultName, usage: Usage): Partial<LinkSpec> {
+  if (fault === 'hung') return { hangShare: 1 };
+  if (fault === 'refused') return { refusalShare: 1 };
+  // A request ends at its first cut, so its earlier calls must pass for its write to be reached.
+  if (fault === 'cut') return { cutShare: 1 / decisiveCallNumber(usage) };
+  // A subscriber sends nothing that could be delayed, so the callee's messages are.
+  const isSubscriber = usage.traffic.flows.every((flow) => flow === 'pushed');
+  return isSubscriber
+    ? { delayMs: DELAY_MS, from: [usage.to], to: [usage.from] }
+    : { delayMs: DELAY_MS, delayOn: 'requests' };
+}

@@ -1,0 +1,155 @@
+/** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
+import { OUTSIDE } from '../../compose/traffic.ts';
+import { awaitedBy } from '../claims/verdict.ts';
+import type { ServiceEdge } from '../edge.ts';
+import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
+import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { operationKey, typicalCount, type Usage } from '../facts/usage.ts';
+import type { ResilienceMessage } from '../message.ts';
+import type { EventOf } from '../recording/events.ts';
+import { effectOf, FAULTS, linkFault } from './faults.ts';
+import { exclusively } from './repair.ts';
+import type { Action, Procedure, Run } from './run.ts';
+import type { Job } from './schedule.ts';
+
+/** A health check can take 10 s, so one that starts now has ended when a typical hang does. */
+const HEALTH_CHECK_AFTER_MS = 23_000;
+/** How much longer a request should take, so that it is in flight when its service is stopped. */
+const STRETCH_MS = 800;
+/** Covers a `stop_grace_period` far above the default. */
+const STOP_MS = 120_000;
+
+export class TrialRun {
+  readonly #run: Run;
+  readonly #job: Job;
+  readonly #subjects: ServiceEdge[];
+  readonly id: number;
+
+  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = false) {
+    [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
+    run.record({ type: 'trial', trial: this.id, fault: job.fault, subjects, ...(isFollowUp && { isFollowUp }) });
+  }
+
+  *perform(newAddress = true): Procedure {
+    const { fault, restarts } = this.#job;
+    if (restarts === null) yield* this.#holdNetworkFault();
+    else if (fault === 'restarted')
+      this.#fail(yield* this.#run.perform({ type: 'restart', service: restarts, ...(newAddress && { newAddress }) }));
+    else
+      yield* exclusively(this.#run, this.#job, () => (fault === 'stop' ? this.#stop(restarts) : this.#start(restarts)));
+    if (fault === 'restarted') this.#enter('healing');
+    this.#enter('healed');
+    let open = this.#subjects;
+    yield* this.#run.until(() => {
+      const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
+      for (const subject of decided) this.#run.record({ type: 'check-ended', trial: this.id, subject });
+      open = open.filter((subject) => !decided.includes(subject));
+      return open.length === 0;
+    });
+  }
+
+  *#holdNetworkFault(): Procedure {
+    const { fault } = this.#job;
+    const { usage } = this.#facts();
+    const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
+    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))])) yield* this.#hold(maxMs);
+    yield* this.#heal();
+  }
+
+  /** Delays the service's calls, so that the stop meets requests in flight. */
+  *#stop(service: string): Procedure {
+    const run = this.#run;
+    const { usages, normal } = this.#facts();
+    const busy = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
+    const delays = busy
+      .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy) }))
+      .filter(({ delayMs }) => delayMs > 0);
+    const own = busy.flatMap(({ origins }) =>
+      origins.flatMap((origin) => normal.kind(operationKey(origin))?.requests[0]?.own ?? []),
+    );
+    yield* this.#inject(
+      delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
+    );
+    run.start({ type: 'hurry', requests: [...new Set(own)] });
+    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS / 2);
+    const signalMs = run.nowMs;
+    this.#enter('signalled');
+    const restart = run.start({ type: 'restart', service });
+    yield* run.until(
+      () =>
+        run.outcomes.has(restart) ||
+        run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs),
+    );
+    run.start({ type: 'hurry', requests: [] });
+    yield* this.#heal();
+    yield* run.until(() => run.outcomes.has(restart));
+  }
+
+  /** The delay must stay well below the caller's timeout, or requests would fail because of it. */
+  #tolerableDelayMs(usage: Usage, all: readonly Usage[]): number {
+    const { assessment } = this.#run;
+    if (assessment.known(usage).has('fails-when-slow')) return 0;
+    const hung = assessment.cell(usage, 'hung')?.patience ?? null;
+    const limitMs = hung === null ? DELAY_MS : Math.max(DELAY_MS, (hung.givesUpAfterMs ?? hung.longestWaitMs) / 4);
+    const callsOf = (name: string): number =>
+      all.reduce((sum, { parents }) => sum + typicalCount(parents.get(name)), 0);
+    return Math.ceil(Math.min(limitMs, STRETCH_MS / Math.max(1, ...[...usage.parents.keys()].map(callsOf))));
+  }
+
+  *#start(service: string): Procedure {
+    const run = this.#run;
+    const dependencies = this.#job.usages.filter(
+      ({ from, to }) => from === service && to !== service && to !== OUTSIDE,
+    );
+    const { maxMs } = FAULTS.start;
+    if (yield* this.#inject(dependencies.map((usage) => linkFault(usage, maxMs, { refusalShare: 1 })))) {
+      this.#enter('signalled');
+      // The restart ends only when the service is healthy, which it may not be without its dependencies.
+      run.start({ type: 'restart', service });
+      yield* this.#hold(maxMs);
+    }
+    yield* this.#heal();
+  }
+
+  /** Keeps the fault while a claim waits for it, and runs the health checks if one asks for them. */
+  *#hold(maxMs: number): Procedure {
+    const run = this.#run;
+    let healthCheck: number | null = null;
+    const isChecking = (): boolean => healthCheck !== null && !run.outcomes.has(healthCheck);
+    const isDecided = (): boolean => {
+      const facts = this.#facts();
+      const awaited = awaitedBy(facts);
+      if (awaited.has('health') && (!awaited.has('fault') || facts.faultMs >= HEALTH_CHECK_AFTER_MS))
+        healthCheck ??= run.start({ type: 'check-health', trial: this.id });
+      return !awaited.has('fault') && !isChecking();
+    };
+    yield* run.until(isDecided, maxMs);
+    yield* run.until(() => !isChecking());
+  }
+
+  *#inject(specs: Extract<Action, { type: 'inject' }>['spec'][]): Procedure<boolean> {
+    const failure = yield* this.#run.perform(
+      ...specs.map((spec): Action => ({ type: 'inject', trial: this.id, spec })),
+    );
+    this.#fail(failure);
+    this.#enter('injected');
+    return failure === null;
+  }
+
+  *#heal(): Procedure {
+    this.#enter('healing');
+    this.#fail(yield* this.#run.perform({ type: 'heal', trial: this.id }));
+  }
+
+  #fail(reason: ResilienceMessage | null): void {
+    if (reason !== null) this.#run.record({ type: 'trial-failed', trial: this.id, reason });
+  }
+
+  #enter(phase: EventOf<'phase'>['phase']): void {
+    this.#run.record({ type: 'phase', trial: this.id, phase });
+  }
+
+  #facts(subject = this.#subjects[0] as ServiceEdge): CheckFacts {
+    return this.#run.assessment.facts(this.id, subject, this.#run.nowMs);
+  }
+}

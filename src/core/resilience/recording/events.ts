@@ -1,0 +1,129 @@
+/**
+ * The events of a recording: what was seen and done during a run, in order. This is a stored format. It names requests
+ * by their masked commands, and holds no header, body, query value or SQL text.
+ */
+import { z } from 'zod';
+import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
+import type { ResilienceMessage } from '../message.ts';
+
+export const RECORDING_VERSION = 1;
+
+export const CONNECTION_FAULTS = ['slow', 'hung', 'refused', 'restarted', 'cut'] as const;
+export const SERVICE_FAULTS = ['stop', 'start'] as const;
+export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
+export type FaultName = (typeof FAULT_NAMES)[number];
+
+const [text, ms, flag] = [z.string(), z.number(), z.literal(true).exactOptional()];
+const textOf = <Value extends string>() => z.custom<Value>((value) => typeof value === 'string');
+const edge = { from: text, to: text, port: z.number() };
+const note = z.object({
+  text: textOf<ResilienceMessage['text']>(),
+  values: z.record(text, z.union([text, z.number()])).exactOptional(),
+});
+
+/** A request as one end saw it. A request in flight is recorded again, under the same `id`, when it ends. */
+const call = z.object({
+  id: z.number(),
+  ...edge,
+  seenBy: z.enum(['caller', 'callee']),
+  protocol: textOf<TapProtocol>(),
+  command: text.nullable(),
+  outcome: textOf<TapOutcome>(),
+  /** The caller's source port, which identifies the TCP connection. */
+  callerPort: z.number(),
+  startMs: ms,
+  endMs: ms.nullable(),
+  status: z.number().exactOptional(),
+  /** Stands for a trace id or a request id; equal ids have equal numbers. */
+  trace: z.number().exactOptional(),
+  isW3cTrace: flag,
+  /** The index of the user's request of which this is a repetition. */
+  own: z.number().exactOptional(),
+  /** Sent to an address that the callee no longer has. */
+  isAstray: flag,
+  /** Served, but the `cut` fault dropped the response. */
+  isCut: flag,
+  /** `once`: repeating the write changes its result. */
+  write: z.enum(['once', 'idempotent']).exactOptional(),
+  /** A salted hash of a `once` write. The salt is not recorded. */
+  hash: text.exactOptional(),
+});
+export type Call = z.infer<typeof call>;
+
+const service = z.object({
+  service: text,
+  restart: z.enum(['no', 'on-failure', 'always']),
+  stopSignal: text,
+  graceMs: ms,
+  hasHealthCheck: z.boolean(),
+  /** Whether its own CPU limit is low enough to starve it. */
+  isThrottled: z.boolean(),
+  /** The dependencies whose health check Compose waits for before it starts the service. */
+  awaited: z.array(text),
+  /** All of its IP addresses as one string, for comparison; empty while it is down. */
+  addresses: text,
+  isUp: z.boolean(),
+});
+export type Service = z.infer<typeof service>;
+
+/** A connection as the taps count it. `storeLink` is set if it belongs to the internals of a replicated store. */
+const connection = z.object({
+  ...edge,
+  protocol: textOf<TapProtocol>(),
+  isOpen: z.boolean(),
+  /** Whether it has carried a request that succeeded, one that failed, and a pushed message. */
+  hasServed: z.boolean(),
+  hasFailed: z.boolean(),
+  hasPushed: z.boolean(),
+  storeLink: z.enum(['replication', 'monitoring']).exactOptional(),
+});
+export type KnownConnection = z.infer<typeof connection>;
+
+/** One of the user's requests, with its responses before the first fault. */
+const ownRequest = z.object({
+  request: text,
+  hasCredentials: z.boolean(),
+  isRedacted: z.boolean(),
+  responses: z.array(z.object({ status: z.number(), location: text.nullable(), isLoginRedirect: z.boolean() })),
+  /** The error of the last attempt that got no response. */
+  error: text.nullable(),
+});
+export type OwnRequest = z.infer<typeof ownRequest>;
+
+const event = <Type extends string, Fields extends z.ZodRawShape>(type: Type, fields: Fields) =>
+  z.object({ type: z.literal(type), atMs: ms, ...fields });
+const trial = z.number();
+
+export const recordedEvent = z.discriminatedUnion('type', [
+  event('began', { project: text, faults: z.array(z.enum(FAULT_NAMES)), only: z.array(text) }),
+  event('service', { service }),
+  event('connection', { connection }),
+  /** `lost` lists requests in flight whose end the tap has missed. */
+  event('calls', { calls: z.array(call), lost: z.array(z.number()) }),
+  /** Messages that the taps only count: pushes, and one-way messages in an unknown protocol. */
+  event('messages', { ...edge, flow: z.enum(['sent', 'pushed']), count: z.number() }),
+  event('started', { service: text }),
+  /** `exitCode` is null if the container was running again before it could be read. */
+  event('exited', { service: text, exitCode: z.number().nullable(), isRequested: z.boolean() }),
+  /** The service's traffic was not captured completely. `failure` is set if its tap is down. */
+  event('gap', { service: text, failure: text.exactOptional() }),
+  /** The machine was so busy that programs had to wait for the CPU. */
+  event('pressure', { load: z.number(), cores: z.number() }),
+  event('workload', { requests: z.array(ownRequest), warnings: z.array(note) }),
+  /** The period of normal operation, from `startMs` until now, has ended. */
+  event('observed', { startMs: ms }),
+  /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it undoes the trial before it. */
+  event('trial', { trial, fault: z.enum(FAULT_NAMES), subjects: z.array(z.object(edge)), isFollowUp: flag }),
+  event('phase', { trial, phase: z.enum(['injected', 'signalled', 'healing', 'healed']) }),
+  event('trial-failed', { trial, reason: note }),
+  /** Whether each service's health check passed; null if the checks could not be run. */
+  event('health', { trial, results: z.record(text, z.boolean()).nullable() }),
+  event('check-ended', { trial, subject: z.object(edge) }),
+  /** Orrery restarted a service that did not work. */
+  event('repair', { service: text }),
+  event('note', { note }),
+  event('callers', { callers: z.array(z.object({ ...edge, program: text, evidence: text })) }),
+  event('ended', { end: z.enum(['complete', 'stopped', 'aborted']), leftWorking: z.boolean().nullable() }),
+]);
+export type RecordedEvent = z.infer<typeof recordedEvent>;
+export type EventOf<Type extends RecordedEvent['type']> = Extract<RecordedEvent, { type: Type }>;

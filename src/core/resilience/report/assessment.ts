@@ -1,0 +1,210 @@
+/** Reduces the events of a recording to the verdicts of its checks. A live run and a replay use it alike. Pure. */
+import { combine, verdictOf, type Attempt } from '../claims/verdict.ts';
+import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
+import { CheckFacts, type Trial } from '../facts/check-facts.ts';
+import { Normal } from '../facts/normal.ts';
+import { isIdle, isRare } from '../facts/traffic-pattern.ts';
+import type { Usage } from '../facts/usage.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import { planOf, type Plan } from '../planning/plan.ts';
+import { jobOf } from '../planning/schedule.ts';
+import type { EventOf, FaultName, RecordedEvent } from '../recording/events.ts';
+import { Timeline } from '../recording/timeline.ts';
+import type { Cell } from './cell.ts';
+
+/** `services` are those that its operations pass through, and `company` those of the trials that overlapped it. */
+type TrackedTrial = Trial & { open: Set<string>; services: ReadonlySet<string>; company: Set<string> };
+type Checked = { trial: number; subject: ServiceEdge; atMs: number; attempt: Attempt };
+
+/** Traffic is kept for this long after the start of the oldest trial that still needs it. */
+const RETENTION_MS = 60_000;
+
+export class Assessment {
+  readonly timeline = new Timeline();
+  project = '';
+  startedAtMs = 0;
+  faults: FaultName[] = [];
+  only: string[] = [];
+  normal: Normal | null = null;
+  plan: Plan | null = null;
+  workload: Pick<EventOf<'workload'>, 'requests' | 'warnings'> = { requests: [], warnings: [] };
+  callers: EventOf<'callers'>['callers'] = [];
+  ended: EventOf<'ended'> | null = null;
+  readonly notes: ResilienceMessage[] = [];
+  /** Counts the changes of the verdicts. */
+  version = 0;
+  readonly #trials = new Map<number, TrackedTrial>();
+  readonly #checked = new Map<string, Checked[]>();
+
+  get trialCount(): number {
+    return this.#trials.size;
+  }
+
+  add(event: RecordedEvent): void {
+    this.timeline.add(event);
+    const trial = 'trial' in event ? this.#trials.get(event.trial) : undefined;
+    if (event.type === 'began')
+      [this.project, this.startedAtMs, this.faults, this.only] = [event.project, event.atMs, event.faults, event.only];
+    else if (event.type === 'workload') this.workload = event;
+    else if (event.type === 'callers') this.callers = event.callers;
+    else if (event.type === 'note') this.notes.push(event.note);
+    else if (event.type === 'ended') this.ended = event;
+    else if (event.type === 'observed') {
+      this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
+      this.plan = planOf(this.timeline, this.normal, this.only);
+    } else if (event.type === 'trial') this.#begin(event);
+    else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
+    else if (trial === undefined) return;
+    else if (event.type === 'phase') trial.phases[event.phase] = event.atMs;
+    else if (event.type === 'health') trial.health = event.results;
+    else if (event.type === 'trial-failed') this.#fail(event.trial, trial, event.reason);
+    else if (event.type === 'check-ended') this.#end(trial, event);
+  }
+
+  facts(id: number, subject: ServiceEdge, nowMs: number): CheckFacts {
+    const [{ normal, timeline }, trial, [first, ...others]] = [this, this.#trials.get(id), this.#usagesOf(subject)];
+    if (normal === null || trial === undefined || first === undefined)
+      throw new Error(`${edgeText(subject)} has no such check`);
+    const context = { timeline, normal, trial, subject, nowMs, known: this.known(subject, id), company: trial.company };
+    return new CheckFacts(context, [first, ...others]);
+  }
+
+  cell(subject: ServiceEdge, fault: FaultName): Cell | null {
+    return combine(this.#attemptsAt(subject, fault));
+  }
+
+  /** The kinds of weak spots that the subject's checks have found, apart from those of trial `except`. */
+  known(subject: ServiceEdge, except = 0): Set<string> {
+    const checked = this.#checked.get(connectionKey(subject)) ?? [];
+    return new Set(
+      checked.flatMap(({ trial, attempt }) =>
+        trial === except ? [] : attempt.cell.weaknesses.map(({ kind }) => kind),
+      ),
+    );
+  }
+
+  /** Whether the connection's traffic was never seen to repeat, and none met a fault either. */
+  isUnused(subject: ServiceEdge): boolean {
+    const checked = this.#checked.get(connectionKey(subject)) ?? [];
+    const isIrregular = this.normal?.usage(subject)?.traffic.intervalMs === null;
+    return isIrregular && checked.length > 0 && checked.every(({ attempt }) => attempt.doubt?.isUnused);
+  }
+
+  /** An inconclusive check is repeated, unless it would wait for rare traffic again without any other change. */
+  deservesRepeat(subject: ServiceEdge, fault: FaultName): boolean {
+    const last = this.#checked
+      .get(connectionKey(subject))
+      ?.findLast(({ attempt }) => attempt.cell.fault === fault && !attempt.isFollowUp);
+    if (!last?.attempt.doubt) return false;
+    const wasAlone = this.#trials.get(last.trial)?.company.has(subject.from) !== true;
+    return !(
+      this.#usagesOf(subject)
+        .slice(0, 1)
+        .every(({ traffic }) => isRare(traffic)) &&
+      (wasAlone || last.attempt.doubt.isUnused)
+    );
+  }
+
+  needsRestart(trial: number, subject: ServiceEdge): boolean {
+    return (
+      this.#checked.get(connectionKey(subject))?.some((one) => one.trial === trial && one.attempt.needsRestart) === true
+    );
+  }
+
+  healedMs(trial: number): number | undefined {
+    return this.#trials.get(trial)?.phases.healed;
+  }
+
+  #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {
+    return (this.#checked.get(connectionKey(subject)) ?? []).flatMap(({ attempt }) =>
+      attempt.cell.fault === fault ? attempt : [],
+    );
+  }
+
+  #usagesOf(subject: ServiceEdge): Usage[] {
+    const own = isService(subject) ? undefined : this.normal?.usage(subject);
+    if (own !== undefined && !isIdle(own.traffic)) return [own];
+    const active = (this.normal?.usages ?? [])
+      .filter(
+        ({ from, to, traffic, failureRatio }) =>
+          from === subject.from &&
+          this.timeline.services.has(to) &&
+          to !== from &&
+          traffic.intervalMs !== null &&
+          failureRatio <= 0.5,
+      )
+      .toSorted((a, b) => (a.traffic.intervalMs ?? 0) - (b.traffic.intervalMs ?? 0));
+    return own === undefined ? active : [own, ...active];
+  }
+
+  #begin({ trial: id, ...event }: EventOf<'trial'>): void {
+    if (this.normal === null) return;
+    const { services } = jobOf(this.normal, event.fault, event.subjects);
+    const trial = {
+      ...event,
+      phases: {},
+      open: new Set(event.subjects.map(connectionKey)),
+      services,
+      company: new Set<string>(),
+    };
+    for (const other of this.#active)
+      for (const [one, another] of [
+        [trial, other],
+        [other, trial],
+      ] as const)
+        for (const service of another.services) one.company.add(service);
+    this.#trials.set(id, trial);
+  }
+
+  get #active(): TrackedTrial[] {
+    return [...this.#trials.values()].filter(({ open }) => open.size > 0);
+  }
+
+  #end(trial: TrackedTrial, { trial: id, subject, atMs }: EventOf<'check-ended'>): void {
+    const key = connectionKey(subject);
+    if (!trial.open.delete(key) || this.#usagesOf(subject).length === 0) return;
+    const attempt = verdictOf(this.facts(id, subject, atMs));
+    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt }]);
+    this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
+    this.version += 1;
+  }
+
+  /** A trial can fail after its checks have ended, when the project does not return to normal. */
+  #fail(id: number, trial: TrackedTrial, reason: ResilienceMessage): void {
+    trial.failure = reason;
+    for (const checked of [...this.#checked.values()].flat()) {
+      if (checked.trial !== id || checked.attempt.cell.state === 'weak') continue;
+      const cell: Cell = { ...checked.attempt.cell, state: 'unclear', said: [reason] };
+      checked.attempt = { ...checked.attempt, cell, doubt: { is: 'inconclusive', reason, isContrary: true } };
+    }
+    this.version += 1;
+  }
+
+  /** An exit that no open check covers belongs to the caller's last check, or else is noted. */
+  #attributeExit({ service, atMs }: EventOf<'exited'>): void {
+    const active = this.#active.filter(({ services }) => services.has(service));
+    if (
+      active.some(({ subjects, open }) =>
+        subjects.some((subject) => subject.from === service && open.has(connectionKey(subject))),
+      )
+    )
+      return;
+    const [last] = [...this.#checked.values()]
+      .flat()
+      .filter(({ subject }) => subject.from === service)
+      .toSorted((a, b) => b.atMs - a.atMs);
+    const isItsCheck =
+      last !== undefined &&
+      !isService(last.subject) &&
+      atMs - last.atMs < RETENTION_MS &&
+      this.timeline.startedMs(service) < last.atMs;
+    const cause = active.find(({ subjects }) => !subjects.some(({ from }) => from === service));
+    if (isItsCheck && cause === undefined) last.attempt = verdictOf(this.facts(last.trial, last.subject, last.atMs));
+    else if (cause !== undefined) {
+      const values = { names: service, fault: cause.fault, edges: cause.subjects.map(edgeText).join(', ') };
+      if (!this.notes.some((note) => JSON.stringify(note.values) === JSON.stringify(values)))
+        this.notes.push(message('resilience.note.exited', values));
+    }
+    this.version += 1;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * The result of a check as it is stored and printed as JSON, so its field names cannot change. A *check* is one fault on
+ * one connection or service. The report is a table with a *row* for each of those, and a *cell* for each check.
+ */
+import type { TapOutcome } from '#protocol/tap.ts';
+import type { SettingTopic } from '../advice/settings-entry.ts';
+import type { CallerTiming } from '../facts/caller-timing.ts';
+import type { OperationResult } from '../facts/operations.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { FaultName } from '../recording/events.ts';
+
+/** One thing that happened, at a time in ms since the fault began. A call's `endMs` is null if it never ended. */
+export type EvidenceStep = { atMs: number } & (
+  | {
+      type: 'call';
+      from: string;
+      to: string;
+      name: string;
+      endMs: number | null;
+      outcome: TapOutcome;
+      status?: number;
+      isCut?: true;
+    }
+  | { type: 'signal'; service: string }
+  | { type: 'exit'; service: string; exitCode: number | null }
+);
+
+/** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
+export type Weakness = {
+  kind: string;
+  said: ResilienceMessage;
+  /** The short text for a cell, if it differs from the kind's. */
+  label?: ResilienceMessage;
+  topic?: SettingTopic;
+  /** The counterexample. The fault ended at `faultMs`, and the check at `watchedMs`. */
+  evidence?: { steps: EvidenceStep[]; faultMs: number; watchedMs: number };
+};
+
+/**
+ * - `fine`: the caller coped with the fault. `slower`: operations succeed, with higher latency.
+ * - `broken`: requests fail, as is expected without a required dependency.
+ * - `weak`: a weak spot was found. `unclear`: the check was inconclusive.
+ */
+export type CellState = 'fine' | 'slower' | 'broken' | 'weak' | 'unclear';
+
+/** `said` holds what was observed, the most important first; or the reason why the check is inconclusive. */
+type Verdict = { state: CellState; said: ResilienceMessage[]; weaknesses: Weakness[] };
+
+export type Cell = Verdict & {
+  fault: FaultName;
+  operations: OperationResult[];
+  patience: CallerTiming | null;
+  recoveredMs: number | null;
+  /** When the check ended. */
+  atMs?: number;
+  /** The other attempt, if the check was repeated. */
+  otherAttempts?: Omit<Verdict, 'weaknesses'>[];
+  /** The weak spots that an earlier run found here, and this one does not. */
+  fixed?: Weakness[];
+};
+
+export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state === 'unclear';
+
+export const labelOf = ({ kind, label }: Weakness): ResilienceMessage => label ?? message(`resilience.kind.${kind}`);
+
+/** The messages shown in a cell: weak spots first, then observations, then an earlier attempt that was inconclusive. */
+export const describeCell = ({
+  said,
+  weaknesses,
+  state,
+  otherAttempts = [],
+}: Verdict & Pick<Cell, 'otherAttempts'>): ResilienceMessage[] => [
+  ...weaknesses.map(labelOf),
+  ...said,
+  ...(otherAttempts.length > 0 && state !== 'weak' && state !== 'unclear' ? [message('resilience.said.repeated')] : []),
+];

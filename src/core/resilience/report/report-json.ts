@@ -1,0 +1,55 @@
+/** The `--json` form of a report, with its messages rendered in English. Pure. */
+import { settingsFor } from '../advice/settings.ts';
+import { isService } from '../edge.ts';
+import { message } from '../message.ts';
+import { describeCell, type Cell } from './cell.ts';
+import { fixesOf } from './comparison.ts';
+import { coverageOf, summaryOf } from './coverage.ts';
+import { fixLine } from './report-text.ts';
+import { remedyFor, weaknessesOf, type ResilienceReport } from './report.ts';
+import { englishText, joinMessages } from './texts.ts';
+
+function cellJson(cell: Cell) {
+  const { fault, state, operations, patience, recoveredMs, otherAttempts } = cell;
+  return {
+    fault,
+    state,
+    operations,
+    patience,
+    recoveredMs,
+    text: joinMessages(describeCell(cell)),
+    weaknesses: cell.weaknesses.map(({ kind, said }) => ({
+      kind,
+      sentence: englishText(said),
+      remedy: englishText(remedyFor(kind)),
+    })),
+    otherAttempts: (otherAttempts ?? []).map((attempt) => ({ state: attempt.state, text: joinMessages(attempt.said) })),
+  };
+}
+
+export function reportJson(report: ResilienceReport) {
+  const { rows, services = [], notes, untested = [] } = report;
+  return {
+    ...report,
+    summary: summaryOf(report),
+    coverage: coverageOf(report),
+    untested: untested.map((one) => ({ ...one, sentence: englishText(message(`resilience.untested.${one.reason}`)) })),
+    rows: rows.map((row) => ({ ...row, cells: row.cells.map(cellJson) })),
+    services: services.map((row) => ({ ...row, cells: row.cells.map(cellJson) })),
+    notes: notes.map(englishText),
+    fixed: fixesOf(report).map(fixLine),
+    weaknesses: weaknessesOf(report).map((weakness) => {
+      const { edge, fault, kind, said, remedy, evidence } = weakness;
+      const subject = { edge, ...(isService(edge) && { service: edge.from }) };
+      return {
+        ...subject,
+        fault,
+        kind,
+        sentence: englishText(said),
+        remedy: englishText(remedy),
+        settings: settingsFor(report, weakness),
+        evidence,
+      };
+    }),
+  };
+}

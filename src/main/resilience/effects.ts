@@ -1,0 +1,119 @@
+/** Executes the effects of a resilience run on the open project. */
+import { toOrreryError } from '#protocol/errors.ts';
+import type { Client } from '#contract/contract.ts';
+import type { FaultSpec } from '#core/faults/fault.ts';
+import { message, type ResilienceMessage } from '#core/resilience/message.ts';
+import type { Action } from '#core/resilience/planning/run.ts';
+import type { RecordedEvent } from '#core/resilience/recording/events.ts';
+import type { Recorder } from '#core/resilience/recording/recorder.ts';
+import { isDown, type ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
+import { awaitReady } from './await-ready.ts';
+import type { SyntheticTraffic } from './synthetic-traffic.ts';
+
+type Context = {
+  client: Client;
+  signal: AbortSignal;
+  recorder: Recorder;
+  traffic: SyntheticTraffic;
+  record(event: RecordedEvent): void;
+};
+
+/** Identifies the run's own faults, even before their ids are known. */
+const specKey = (spec: FaultSpec): string => JSON.stringify(spec, ['kind', 'nodes', 'from', 'to', 'forMs']);
+
+export class Effects {
+  readonly #context: Context;
+  readonly #startedAtMs = Date.now();
+  readonly #specs = new Set<string>();
+  readonly #faultsByTrial = new Map<number, string[]>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Resolves with the reason why the action failed, or null. It cannot be aborted: a half-done restart would stay so. */
+  execute(action: Action): Promise<ResilienceMessage | null> {
+    return this.#perform(action).then(
+      () => null,
+      (error: unknown) => {
+        const { code, message: text } = toOrreryError(error, 'Orrery');
+        // There was nothing to heal: the fault had expired, or the user had healed it.
+        return code === 'unknown-fault'
+          ? message('resilience.said.ended-early')
+          : message('resilience.said.quote', { text });
+      },
+    );
+  }
+
+  /** Whether the user has injected a fault or killed a container. */
+  hasInterference({ faults, nodes }: ClusterSnapshot): boolean {
+    const isKilled = nodes.some(
+      ({ tombstone }) => tombstone?.cause === 'killed' && tombstone.by !== null && tombstone.atMs > this.#startedAtMs,
+    );
+    return isKilled || faults.some(({ spec }) => !this.#specs.has(specKey(spec)));
+  }
+
+  async #perform(action: Action): Promise<unknown> {
+    const { client, signal, recorder, traffic, record } = this.#context;
+    const nodesOf = (services: string | readonly string[]): string[] =>
+      [services].flat().flatMap((service) => recorder.nodesOf(service));
+    switch (action.type) {
+      case 'inject': {
+        const { spec, trial } = action;
+        const fault = await this.#inject(
+          spec.kind === 'link' ? { ...spec, from: nodesOf(spec.from), to: nodesOf(spec.to) } : spec,
+        );
+        return this.#faultsByTrial.set(trial, [...(this.#faultsByTrial.get(trial) ?? []), fault]);
+      }
+      case 'heal': {
+        const faults = action.trial === null ? ['all'] : (this.#faultsByTrial.get(action.trial) ?? []);
+        return Promise.all(faults.map((fault) => client.call('faults.heal', { fault })));
+      }
+      case 'restart':
+        return this.#restart(nodesOf(action.service), action.newAddress);
+      case 'check-health': {
+        const checked = await client.call('projects.check-health', undefined, { signal }).catch(() => null);
+        // A service is healthy if any of its replicas is, so those come last.
+        const pairs = checked
+          ?.toSorted((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
+          .map(({ node, isHealthy }) => [recorder.serviceOf(node), isHealthy] as const);
+        return record({
+          type: 'health',
+          atMs: Date.now(),
+          trial: action.trial,
+          results: pairs === undefined ? null : Object.fromEntries(pairs),
+        });
+      }
+      case 'hurry':
+        return traffic.requests.forEach((request, index) => (request.isHurried = action.requests.includes(index)));
+      case 'await-ready':
+        return awaitReady(client, signal);
+      case 'describe-workload': {
+        for (const request of traffic.requests) request.freezeRate();
+        const requests = traffic.requests.map((request) => request.evidenceSince(action.sinceMs));
+        return record({ type: 'workload', atMs: Date.now(), requests, warnings: traffic.warnings });
+      }
+    }
+  }
+
+  /** One call to the engine stops and starts a container, so that it comes back even if Orrery is killed meanwhile. */
+  async #restart(nodes: string[], newAddress?: true): Promise<void> {
+    const { client } = this.#context;
+    const snapshot = await client.call('cluster.picture', undefined);
+    const down = snapshot.nodes.flatMap((node) => (nodes.includes(node.node) && isDown(node) ? node.node : []));
+    if (down.length > 0) await client.call('nodes.respawn', { nodes: down });
+    else
+      await this.#inject({ kind: 'restart', nodes, ...(newAddress && { newAddress }) }).catch((error: unknown) => {
+        // The service is not ready yet. The claims decide how long to wait for it.
+        if (toOrreryError(error).code !== 'fault-not-seen') throw error;
+      });
+    // The runner compares addresses as soon as this effect has ended.
+    for (const event of this.#context.recorder.snapshot(await client.call('cluster.picture', undefined), Date.now()))
+      this.#context.record(event);
+  }
+
+  async #inject(spec: FaultSpec): Promise<string> {
+    this.#specs.add(specKey(spec));
+    return (await this.#context.client.call('faults.inject', spec)).fault;
+  }
+}

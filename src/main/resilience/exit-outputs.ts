@@ -1,0 +1,29 @@
+/** Reads what a crashed service printed last. It is shown with the finding and never stored, since it may hold secrets. */
+import { stripVTControlCharacters } from 'node:util';
+import type { Client } from '#contract/contract.ts';
+
+const TAIL_LINES = 200;
+/** Only this many lines before the exit are searched for its cause. A stack trace follows the cause. */
+const SEARCHED_LINES = 60;
+const LENGTH_MAX = 200;
+const CAUSES = [/^(?:panic|fatal error):/, /^[\w.]*(?:Error|Exception)\b.*:/i, /error|exception|fatal/i];
+/** The log's clock and the exit's may differ by this much. */
+const CLOCK_MS = 50;
+
+/** The line that most likely explains the service's exit at `atMs`; null if there is none. Never rejects. */
+export async function lastOutput(client: Client, node: string, atMs: number): Promise<string | null> {
+  const lines: string[] = [];
+  try {
+    for await (const line of client.stream(
+      'nodes.logs',
+      { node, tailLines: TAIL_LINES, follow: false },
+      AbortSignal.timeout(10_000),
+    ))
+      if ((line.atMs ?? 0) <= atMs + CLOCK_MS) lines.push(stripVTControlCharacters(line.text).trim());
+  } catch {
+    return null;
+  }
+  const last = lines.filter((line) => line !== '').slice(-SEARCHED_LINES);
+  const cause = CAUSES.flatMap((pattern) => last.findLast((line) => pattern.test(line)) ?? [])[0];
+  return (cause ?? last.at(-1))?.replaceAll(/\p{Cc}/gu, ' ').slice(0, LENGTH_MAX) ?? null;
+}
