@@ -37,12 +37,11 @@ export const repeatedWrite: Claim = {
     const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
     const count = cut.size;
     if (count === 0) return inconclusive(message('resilience.said.no-write-cut'), { awaits: 'fault' });
-    const writes = accepted.map(({ write }) => write);
-    const result = repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut);
-    if (result !== null) return result;
-    const isWatched = after === null || after.endMs - after.startMs >= REPORTED_WITHIN_MS;
     const once = message('resilience.said.written-once', { count });
-    return isWatched ? holds(once) : inconclusive(once, { awaits: 'recovery' });
+    if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS)
+      return inconclusive(once, { awaits: 'recovery' });
+    const writes = accepted.map(({ write }) => write);
+    return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut) ?? holds(once);
   },
   texts: {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],

@@ -16,12 +16,15 @@ const MIN_BACKOFF_MS = 100;
 /** In a tight loop every gap is below the first limit, and one is below the second. A busy machine stretches some. */
 const [LOOP_GAP_MS, LOOP_SHORTEST_GAP_MS] = [250, 50];
 
+const LINKED_ATTEMPTS = 400;
+
 /** More than `MAX_ATTEMPTS` attempts of one request or job. `backoffMs` is an upper bound on their mean gap. */
 type Series = { parent?: Call; calls: Call[]; backoffMs: number };
 
 export const retryStorm: Claim = {
   kind: 'retry-storm',
   faults: ['hung', 'refused'],
+  neverWaits: true,
   evaluate(facts) {
     const { edge, during, timeline } = facts;
     const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));
@@ -65,7 +68,11 @@ export const retryStorm: Claim = {
 
 function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const { requests, usage, normal } = facts;
-  const links = facts.link(failed, requests);
+  // Linking is costly, so it is spent on the densest stretch of attempts, where a storm would be.
+  const spanMs = (index: number): number =>
+    (failed[index + LINKED_ATTEMPTS]?.startMs ?? Infinity) - (failed[index]?.startMs ?? 0);
+  const densest = failed.reduce((best, _, index) => (spanMs(index) < spanMs(best) ? index : best), 0);
+  const links = facts.link(failed.slice(densest, densest + LINKED_ATTEMPTS), requests);
   return [...Map.groupBy(failed, (call) => links.get(call)?.parent)].flatMap(([parent, calls]): Series[] => {
     if (parent === undefined) return [];
     const usual = usage.parents.get(nameOf(parent));

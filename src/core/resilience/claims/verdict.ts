@@ -18,11 +18,13 @@ export type Attempt = { cell: Cell; doubt: Inconclusive | null; needsRestart: bo
 
 type Outcome = { claim: Claim | null; result: Result };
 
-function outcomesOf(facts: CheckFacts): Outcome[] {
-  const outcomes = CLAIMS.filter(({ faults }) => faults.includes(facts.fault)).flatMap((claim) => {
-    const result = claim.evaluate(facts);
-    return result === null ? [] : { claim, result };
-  });
+function outcomesOf(facts: CheckFacts, claims = CLAIMS): Outcome[] {
+  const outcomes = claims
+    .filter(({ faults }) => faults.includes(facts.fault))
+    .flatMap((claim) => {
+      const result = claim.evaluate(facts);
+      return result === null ? [] : { claim, result };
+    });
   const superseded = outcomes.flatMap(({ claim, result }) =>
     result.is === 'violated' ? (claim.supersedes ?? []) : [],
   );
@@ -32,9 +34,13 @@ function outcomesOf(facts: CheckFacts): Outcome[] {
   ];
 }
 
+const WAITING_CLAIMS = CLAIMS.filter(({ neverWaits }) => !neverWaits);
+
 /** What the check's undecided claims are waiting for. The runner goes on until that is nothing. */
 export const awaitedBy = (facts: CheckFacts): Set<Inconclusive['awaits']> =>
-  new Set(outcomesOf(facts).map(({ result }) => (result.is === 'inconclusive' ? result.awaits : undefined)));
+  new Set(
+    outcomesOf(facts, WAITING_CLAIMS).map(({ result }) => (result.is === 'inconclusive' ? result.awaits : undefined)),
+  );
 
 /** Why the evidence of this check cannot be trusted. `spares` says which violations stand nevertheless. */
 function disqualification(facts: CheckFacts): { reason: ResilienceMessage; spares: (claim: Claim) => boolean } | null {

@@ -7,7 +7,7 @@ import { indexAt } from '../recording/timeline.ts';
 import { nameOf } from './calls.ts';
 
 /** Only this many calls are linked at once, which bounds the time that a retry storm or a busy service costs. */
-export const LINKED_CALLS_MAX = 3_000;
+export const LINKED_CALLS_MAX = 1_500;
 
 /** The request during which a call was made. It is only a candidate unless the call's role allows a parent. */
 export type Link = { parent: Call; isTraced: boolean; isDoubtful: boolean };

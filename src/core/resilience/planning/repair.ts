@@ -88,14 +88,14 @@ export function* restore(
     return deepest.map(({ from, to }) => (from === OUTSIDE ? to : from));
   };
   const remedies = [() => broken, deepestCallers, () => [...scope.services], () => []];
-  for (const remedy of remedies) {
+  for (const [index, remedy] of remedies.entries()) {
+    if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;
     const services = [...downIn(run, scope), ...remedy()];
     // Orrery cannot restart a program on the host.
     if (services.includes(HOST)) return abnormal.length > 0 ? abnormal : scope.usages;
     if (services.length === 0) continue;
     yield* repair(run, scope, services);
     abnormal = yield* settle(run, scope, run.nowMs);
-    if (abnormal.length === 0 && downIn(run, scope).length === 0) break;
   }
   return abnormal;
 }
