@@ -34,6 +34,8 @@ const WORKER_KILL_MS = 26_000;
 /** A call that has waited this much longer than the others' timeout may have none. */
 const TIMEOUT_MARGIN_MS = 2_000;
 
+const MIN_RETRIES = 5;
+
 export const noTimeout: Claim = {
   kind: 'no-timeout',
   faults: ['hung', 'refused'],
@@ -121,13 +123,15 @@ function everyCallEnds(facts: CheckFacts): Result | null {
 
   const open = calls.filter((call) => isInFlightAt(call, during.endMs));
   const isBlocking = ({ startMs }: Call): boolean => clientsEndMs(startMs) === Infinity || gaveUpMs(startMs) > startMs;
+  const openByName = Map.groupBy(open, nameOf);
   const movedOnAfter = jobsMovedOn(facts, calls);
   const stateOf = (call: Call): 'blocking' | 'stuck' | 'abandoned' | 'unknown' => {
     const role = facts.roleOf(call);
     if (role === 'background') return movedOnAfter(call) ? 'abandoned' : 'stuck';
     if (isBlocking(call)) return 'blocking';
-    if (role === 'request' && clientsEndMs(call.startMs) > call.startMs) return 'abandoned';
-    // A client that closes the calls that time out has no timeout on one that stays open.
+    // A client that closes the calls that time out has no timeout on one that stays open, unless it leaves many so.
+    const isTypical = closed.length === 0 || (openByName.get(nameOf(call))?.length ?? 0) > 2;
+    if (role === 'request' && isTypical && clientsEndMs(call.startMs) > call.startMs) return 'abandoned';
     return closed.length > 0 ? 'stuck' : 'unknown';
   };
   const undecided = open.filter((call) => stateOf(call) !== 'abandoned');
@@ -186,7 +190,13 @@ function requestsEnd(facts: CheckFacts): Result | null {
   const hasTimeout = late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs));
   const oldest = late.find((request) => isInFlightAt(request, during.endMs));
   if (oldest === undefined || hasTimeout) return null;
-  if (waitMs(oldest) >= OVERDUE_MS) return stillWaits(facts, '.request', oldest);
+  if (waitMs(oldest) >= OVERDUE_MS) {
+    // A starved caller may only be slow to work through a limited number of retries.
+    const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
+    return facts.isStarved && isRetrying
+      ? inconclusive(message('resilience.said.too-busy'))
+      : stillWaits(facts, '.request', oldest);
+  }
   const waits = timed('resilience.said.still-waits', waitMs(oldest));
   return facts.faultMs >= patienceMs(facts) && facts.known.has('no-timeout')
     ? holds(waits)

@@ -1,6 +1,6 @@
 /** Claim: a write whose response is lost is not sent again, unless repeating it is harmless. */
 import { edgeOf } from '../edge.ts';
-import { isOpaque, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isOpaque, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { commitsOf } from '../facts/writes.ts';
@@ -92,22 +92,28 @@ const twice = ({ edge }: CheckFacts, calls: Call[]): Result =>
 function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
   const { usage, timeline, edge, during, nowMs } = facts;
   const requests = [...facts.inbound, ...timeline.inbound(edge.from, { startMs: during.endMs, endMs: nowMs })];
-  const links = facts.link(writes, requests);
-  const allowed = (request: Call, name: string): number =>
-    maxOf(
-      (usage.parents.get(nameOf(request))?.samples ?? []).map(
-        (calls) => calls.filter((call) => nameOf(call) === name).length,
-      ),
+  // The 90th percentile, because a few of the links in normal operation are wrong.
+  const allowed = (request: Call, name: string): number => {
+    const counts = (usage.parents.get(nameOf(request))?.samples ?? []).map(
+      (calls) => calls.filter((call) => nameOf(call) === name).length,
     );
+    return counts.toSorted((a, b) => a - b)[Math.floor(0.9 * counts.length)] ?? 0;
+  };
   let doubt: Result | null = null;
   for (const [name, sameName] of Map.groupBy(writes, nameOf)) {
     const limits = new Map(
       [...Map.groupBy(requests, nameOf)].map(([kind, [first]]) => [kind, first ? allowed(first, name) : 0]),
     );
+    const writers = requests.filter((request) => (limits.get(nameOf(request)) ?? 0) > 0);
+    const links = facts.link(sameName, writers);
     // Whichever request made which write, there are more writes than all of them account for.
-    const isSurplus =
-      sameName.filter((write) => links.has(write)).length >
-      requests.reduce((sum, one) => sum + (limits.get(nameOf(one)) ?? 0), 0);
+    const surplus = links.size - writers.reduce((sum, one) => sum + (limits.get(nameOf(one)) ?? 0), 0);
+    const isSurplus = surplus > 0;
+    if (isSurplus)
+      doubt =
+        surplus >= MIN_WRITES
+          ? twice(facts, sameName.slice(0, 2))
+          : inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
     for (const [parent, calls] of Map.groupBy(sameName, (write) => links.get(write)?.parent)) {
       const [first, ...later] = calls.slice(
         Math.max(
@@ -125,7 +131,7 @@ function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: Rea
       )
         continue;
       if (isSurplus || calls.every((call) => !links.get(call)?.isDoubtful)) return twice(facts, [parent, first, again]);
-      doubt = inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
+      doubt ??= inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
     }
   }
   return doubt;

@@ -2,7 +2,7 @@
 import { median } from '../../statistics.ts';
 import { edgeOf } from '../edge.ts';
 import { backoffsMs, isAttempt } from '../facts/caller-timing.ts';
-import { elapsedMs, hasFailedBy, latestEnd, nameOf } from '../facts/calls.ts';
+import { elapsedMs, hasFailedBy, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { typicalCount, widthOf } from '../facts/usage.ts';
 import { message } from '../message.ts';
@@ -26,7 +26,7 @@ export const retryStorm: Claim = {
   faults: ['hung', 'refused'],
   neverWaits: true,
   evaluate(facts) {
-    const { edge, during, timeline } = facts;
+    const { edge, during } = facts;
     const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));
     if (failed.length <= MAX_ATTEMPTS) return null;
     const series = [...requestSeries(facts, failed), ...jobSeries(facts, failed)];
@@ -40,10 +40,7 @@ export const retryStorm: Claim = {
       return violated(description, 'connection', examples, { topic: 'retry-storm' });
     }
     // Waiting for the CPU looks like a backoff.
-    const isStarved =
-      timeline.services.get(edge.from)?.isThrottled === true ||
-      timeline.pressure.some(({ atMs }) => atMs >= during.startMs && atMs <= facts.nowMs);
-    return isStarved && series.length > 0 ? inconclusive(message('resilience.said.too-busy')) : holds();
+    return facts.isStarved && series.length > 0 ? inconclusive(message('resilience.said.too-busy')) : holds();
   },
   texts: {
     'resilience.title.retry-storm': ['Retry storm', 'Tempête de tentatives', 'Tormenta de reintentos'],
@@ -68,6 +65,12 @@ export const retryStorm: Claim = {
 
 function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const { requests, usage, normal } = facts;
+  const allowedFor = (request: Call): number => {
+    const usual = usage.parents.get(nameOf(request));
+    // A request that fails stops at its first calls. One that falls back goes on, and tries each of its usual calls.
+    const tried = request.outcome === 'answered' && !normal.fails(request) ? typicalCount(usual) : widthOf(usual);
+    return Math.max(MAX_ATTEMPTS * Math.max(1, tried), 2 * typicalCount(usual));
+  };
   // Linking is costly, so it is spent on the densest stretch of attempts, where a storm would be.
   const spanMs = (index: number): number =>
     (failed[index + LINKED_ATTEMPTS]?.startMs ?? Infinity) - (failed[index]?.startMs ?? 0);
@@ -75,10 +78,7 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const links = facts.link(failed.slice(densest, densest + LINKED_ATTEMPTS), requests);
   return [...Map.groupBy(failed, (call) => links.get(call)?.parent)].flatMap(([parent, calls]): Series[] => {
     if (parent === undefined) return [];
-    const usual = usage.parents.get(nameOf(parent));
-    // A request that fails stops at its first calls. One that falls back goes on, and tries each of its usual calls.
-    const tried = parent.outcome === 'answered' && !normal.fails(parent) ? typicalCount(usual) : widthOf(usual);
-    if (calls.length <= Math.max(MAX_ATTEMPTS * Math.max(1, tried), 2 * typicalCount(usual))) return [];
+    if (calls.length <= allowedFor(parent)) return [];
     // Links can be wrong when requests overlap. So share all attempts in this span among all requests in it: whichever
     // made them, one cannot have backed off for longer.
     const [startMs, endMs] = [calls[0]?.startMs ?? 0, calls.at(-1)?.endMs ?? 0];
@@ -86,8 +86,10 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
     const overlapMs = (one: Call): number =>
       Math.max(0, Math.min(one.endMs ?? endMs, endMs) - Math.max(one.startMs, startMs));
     const sumMs = (some: readonly Call[]): number => some.reduce((sum, one) => sum + overlapMs(one), 0);
-    const concurrent = requests.filter((request) => overlapMs(request) > 0).length;
-    if (attempts.length <= MAX_ATTEMPTS * concurrent && calls.length <= 2 * MAX_ATTEMPTS * tried) return [];
+    const allowances = requests.filter((request) => overlapMs(request) > 0).map(allowedFor);
+    const concurrent = allowances.length;
+    const isSurplus = attempts.length > allowances.reduce((sum, count) => sum + count, 0);
+    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent) return [];
     return [
       { parent, calls, backoffMs: (sumMs(requests) - sumMs(attempts)) / Math.max(1, attempts.length - concurrent) },
     ];

@@ -4,7 +4,7 @@ import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { nameOf, REPORTED_WITHIN_MS } from './calls.ts';
 import { LINKED_CALLS_MAX, linkService, twinsIn, type Link } from './links.ts';
-import { busyRatio, roleOf, type Role } from './roles.ts';
+import { loadOf, roleOf, type Role } from './roles.ts';
 
 /** The parent of a call at the start of the period may have begun this much earlier. */
 const LEAD_IN_MS = 5_000;
@@ -33,10 +33,10 @@ export class CallTrees {
         lists.flatMap(([, calls]) => calls),
         observed.endMs,
       );
-      const busy = busyRatio(inbound, range);
+      const load = loadOf(inbound, range);
       for (const [key, calls, count] of lists) {
         const byName = [...Map.groupBy(calls, nameOf)];
-        const roles = new Map(byName.map(([name, group]) => [name, roleOf(group, links, busy)]));
+        const roles = new Map(byName.map(([name, group]) => [name, roleOf(group, links, load)]));
         for (const call of calls) {
           const link = links.get(call);
           if (link !== undefined && roles.get(nameOf(call)) !== 'background') this.#links.set(call, link);

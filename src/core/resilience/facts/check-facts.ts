@@ -121,6 +121,15 @@ export class CheckFacts {
     return this.timeline.crashesOf(this.edge.from, this.trial.atMs);
   }
 
+  /** Whether the caller may have had to wait for the CPU. */
+  get isStarved(): boolean {
+    const { services, pressure } = this.timeline;
+    return (
+      services.get(this.edge.from)?.isThrottled === true ||
+      pressure.some(({ atMs }) => atMs >= this.during.startMs && atMs <= this.nowMs)
+    );
+  }
+
   /** A command that normal operation lacks, such as a login, is taken to serve requests if all others do. */
   roleOf(call: Call): Role {
     const roles = new Set(this.usage.roles.values());

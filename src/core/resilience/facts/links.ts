@@ -35,11 +35,18 @@ export function linkService(inbound: readonly Call[], outbound: readonly Call[],
       isWaiting: endMs === nowMs,
     };
   });
+  const enclosing = ({ startMs, endMs }: Call): Call | undefined =>
+    inbound
+      .slice(0, indexAt(inbound, startMs))
+      .findLast((request) => (request.endMs ?? Infinity) >= (endMs ?? startMs));
   const links = new Map<Call, Link>();
   for (const { call, parent, certainty } of linkCalls(traced)) {
-    const [child, request] = [calls[call], calls[parent ?? -1]];
-    if (child === undefined || request === undefined) continue;
-    links.set(child, { parent: request, isTraced: certainty === 'read', isDoubtful: certainty === 'doubtful' });
+    const child = calls[call];
+    if (child === undefined || call < inbound.length) continue;
+    // The linker leaves a call that fits no request well without a parent. That does not make it background work.
+    const request = calls[parent ?? -1] ?? (certainty === 'doubtful' ? enclosing(child) : undefined);
+    if (request !== undefined)
+      links.set(child, { parent: request, isTraced: certainty === 'read', isDoubtful: certainty === 'doubtful' });
   }
   return links;
 }

@@ -22,19 +22,21 @@ const MIN_ORPHAN_RATIO = 0.05;
 const MAX_SPREAD = 0.15;
 const MIN_PARENTS = 5;
 
-/** The fraction of the range in which at least one of the requests was in flight. */
-export function busyRatio(requests: readonly Call[], { startMs, endMs }: TimeRange): number {
+/** `busy` is the chance that a job's call overlaps a request, and `gapMs` the mean time between requests. */
+type Load = { busy: number; gapMs: number };
+
+export function loadOf(requests: readonly Call[], { startMs, endMs }: TimeRange): Load {
   let [busyMs, untilMs] = [0, startMs];
   for (const request of requests) {
     const requestEndMs = Math.min(request.endMs ?? endMs, endMs);
     busyMs += Math.max(0, requestEndMs - Math.max(request.startMs, untilMs));
     untilMs = Math.max(untilMs, requestEndMs);
   }
-  return busyMs / Math.max(1, endMs - startMs);
+  return { busy: busyMs / Math.max(1, endMs - startMs), gapMs: (endMs - startMs) / Math.max(1, requests.length) };
 }
 
-/** `calls` have one command, and `busy` is the service's `busyRatio`: the chance that a job's call overlaps a request. */
-export function roleOf(calls: readonly Call[], links: ReadonlyMap<Call, Link>, busy: number): Role {
+/** `calls` have one command, and `load` is that of their service. */
+export function roleOf(calls: readonly Call[], links: ReadonlyMap<Call, Link>, { busy, gapMs }: Load): Role {
   const linked = calls.filter((call) => links.has(call));
   const orphans = calls.length - linked.length;
   if (linked.length === 0) return 'background';
@@ -42,17 +44,18 @@ export function roleOf(calls: readonly Call[], links: ReadonlyMap<Call, Link>, b
   const followsRequests =
     linked.some((call) => links.get(call)?.isTraced) ||
     (wilsonInterval(linked.length, calls.length)?.low ?? 0) > busy ||
-    hasFixedPosition(linked, links);
+    hasFixedPosition(linked, links, gapMs);
   if (followsRequests) return hasOrphans ? 'unknown' : 'request';
   return hasOrphans ? 'background' : 'unknown';
 }
 
 /** Whether a request's first such call follows its arrival, or its last one precedes its response, by a steady time. */
-function hasFixedPosition(calls: readonly Call[], links: ReadonlyMap<Call, Link>): boolean {
+function hasFixedPosition(calls: readonly Call[], links: ReadonlyMap<Call, Link>, gapMs: number): boolean {
   const groups = [...Map.groupBy(calls, (call) => links.get(call)?.parent)].flatMap(([parent, children]) =>
     parent === undefined || parent.endMs === null ? [] : { parent, endMs: parent.endMs, children },
   );
-  const limitMs = MAX_SPREAD * (median(groups.map(({ parent }) => elapsedMs(parent))) ?? 0);
+  // Among many concurrent requests, the linker finds one that fits any call well.
+  const limitMs = MAX_SPREAD * Math.min(gapMs, median(groups.map(({ parent }) => elapsedMs(parent))) ?? 0);
   const isSteady = (offsetsMs: number[]): boolean => {
     const middleMs = median(offsetsMs) ?? 0;
     return 2 * (median(offsetsMs.map((ms) => Math.abs(ms - middleMs))) ?? 0) < limitMs;

@@ -1,0 +1,179 @@
+/** The runner's decisions, against simulated projects. */
+import { describe, expect, test } from 'vitest';
+import { edgeText } from '../edge.ts';
+import type { FaultName } from '../recording/events.ts';
+import { describeCell } from '../report/cell.ts';
+import { fixesOf, mergeReports, withFixes } from '../report/comparison.ts';
+import { coverageOf } from '../report/coverage.ts';
+import { fixLine } from '../report/report-text.ts';
+import { checksOf, weaknessesOf, type ResilienceReport } from '../report/report.ts';
+import { joinMessages } from '../report/texts.ts';
+import { gateway, kindsIn, shop } from '../simulator/cases.testing.ts';
+import { simulate, type SimulationOptions } from '../simulator/simulate.testing.ts';
+import type { Input } from './runner.ts';
+
+const PACE = { everyMs: 350, workMs: 20, timeoutMs: 1_500 };
+const run = (changes: Parameters<typeof shop>[0], faults: FaultName[], options: SimulationOptions = {}) =>
+  simulate(shop(changes)(PACE), { faults, ...options });
+const textsOf = (report: ResilienceReport): string[] =>
+  checksOf(report).map(({ cell }) => `${cell.state}: ${joinMessages(describeCell(cell))}`);
+
+/** Adds inputs once, as soon as the first fault is in force. */
+function duringFault(extra: (atMs: number) => Input[]): SimulationOptions {
+  let isDone = false;
+  return {
+    intercept(inputs, { faults, clock }) {
+      if (isDone || faults.size === 0) return inputs;
+      isDone = true;
+      return [...inputs, ...extra(clock.nowMs)];
+    },
+  };
+}
+
+test('a sound project is restarted only by the faults that restart it', () => {
+  const { events } = run({}, ['slow', 'hung', 'refused', 'cut']);
+  expect(events.filter(({ type }) => type === 'repair' || type === 'exited')).toEqual([]);
+});
+
+test('a pass states its basis', () => {
+  expect(textsOf(run({}, ['slow']).report)).toEqual([expect.stringMatching(/^slower: .*0 of \d\d requests failed$/)]);
+});
+
+test('a fault that is not in force gives no verdict', () => {
+  const intercept: SimulationOptions['intercept'] = (inputs, { faults }) => (faults.clear(), inputs);
+  const { report } = run({}, ['slow', 'hung', 'refused', 'cut'], { intercept });
+  expect(coverageOf(report)).toMatchObject({ judged: 0, inconclusive: 4 });
+});
+
+test('a check that passes on its repeat says so', () => {
+  const { report } = run(
+    {},
+    ['refused'],
+    duringFault((atMs) => [{ type: 'gap', atMs, service: 'db' }]),
+  );
+  expect(textsOf(report)).toEqual([expect.stringMatching(/^broken: .*the first attempt was inconclusive$/)]);
+});
+
+test('a repeat that passes does not outweigh a failure in the first attempt', () => {
+  const failure = (atMs: number): Input[] => {
+    const call = {
+      id: -1,
+      from: '(outside)',
+      to: 'api',
+      port: 8_000,
+      seenBy: 'callee',
+      protocol: 'http',
+      command: 'GET /',
+    } as const;
+    return [
+      {
+        type: 'calls',
+        atMs,
+        lost: [],
+        calls: [{ ...call, outcome: 'error', status: 500, callerPort: 1, startMs: atMs + 900, endMs: atMs + 950 }],
+      },
+    ];
+  };
+  const [cell] = run({}, ['slow'], duringFault(failure)).report.rows[0]?.cells ?? [];
+  expect(cell).toMatchObject({
+    state: 'unclear',
+    said: [{ text: 'resilience.said.one-failed' }],
+    otherAttempts: [{ state: 'slower' }],
+  });
+});
+
+test('on a starved machine, an apparent backoff is inconclusive', () => {
+  const intercept: SimulationOptions['intercept'] = (inputs, { clock }) => [
+    ...inputs,
+    { type: 'pressure', atMs: clock.nowMs, load: 40, cores: 2 },
+  ];
+  const { report } = run({ read: { attempts: 8, backoffMs: 100 } }, ['refused'], { intercept });
+  expect(textsOf(report)).toEqual(['unclear: the machine was too busy to measure the backoff']);
+});
+
+test('a crash after the check has ended still belongs to it', () => {
+  let hasCrashed = false;
+  const intercept: SimulationOptions['intercept'] = (inputs, world, { assessment }) => {
+    if (assessment.version === 0 || hasCrashed) return inputs;
+    hasCrashed = true;
+    world.exit('api', 1, false);
+    return [...inputs, ...world.inbox.splice(0)];
+  };
+  expect(kindsIn(run({}, ['refused'], { intercept }).report)).toEqual(['caller-ends']);
+});
+
+test('the timeout of a caller that it crashes is that of the oldest call', () => {
+  const crash = { onError: 'crash' } as const;
+  const { report } = run({ read: crash, write: crash, api: { restart: 'always' } }, ['hung']);
+  expect([kindsIn(report), report.rows[0]?.cells[0]?.patience?.givesUpAfterMs]).toEqual([
+    ['crashes'],
+    expect.closeTo(1_500, 0),
+  ]);
+});
+
+test('a stopped run heals its fault, and gives that check no verdict', () => {
+  const { report, world } = run(
+    {},
+    ['hung'],
+    duringFault(() => [{ type: 'interrupt', by: 'stop' }]),
+  );
+  expect(report).toMatchObject({ end: 'stopped', leftWorking: true, rows: [{ cells: [] }] });
+  expect(world.faults.size).toBe(0);
+});
+
+test('a caller that never reconnects is waited for in full only once', () => {
+  const faults: FaultName[] = ['hung', 'refused', 'cut', 'restarted'];
+  const [sound, weak] = [run({}, faults).report, run({ api: { givesUpAfter: 2 } }, faults).report];
+  expect(kindsIn(weak)).toEqual(['no-recovery']);
+  expect(weak.tookMs - sound.tookMs).toBeLessThan(2 * 35_000);
+});
+
+test('a retest says what was fixed, and keeps the other results', () => {
+  const before = run({ read: { timeoutMs: Infinity, onError: 'not-found' } }, ['hung', 'refused']).report;
+  const retest = (timeoutMs: number) => withFixes(before, run({ read: { timeoutMs } }, ['hung']).report);
+  expect(fixesOf(retest(Infinity))).toEqual([]);
+  expect(fixesOf(retest(1_500)).map(fixLine)).toEqual([
+    'Fixed: api → db, hung: times out after 1.5 s (was: no timeout).',
+  ]);
+  expect(kindsIn(mergeReports(before, retest(1_500)))).toEqual(['misleading-status']);
+});
+
+describe('20 services behind a gateway', { tags: ['slow'] }, () => {
+  const defects = {
+    'search search-db': { timeoutMs: Infinity },
+    'cart cache': { onError: 'fail' },
+    'user user-helper': { attempts: 30 },
+    'order-helper order-db': { onError: 'crash' },
+    'gateway review': { onError: 'not-found' },
+    'stock stock-db': { timeoutMs: 150 },
+  } as const;
+  const found = (report: ResilienceReport): string[] =>
+    weaknessesOf(report)
+      .map(({ edge, kind }) => `${edgeText(edge)} ${kind}`)
+      .toSorted();
+
+  test('take under ten minutes, as estimated', () => {
+    const { report, estimateMs } = simulate(gateway());
+    expect([report.rows.length, found(report), coverageOf(report).inconclusive]).toEqual([30, [], 0]);
+    expect(report.tookMs).toBeLessThan(600_000);
+    expect(Math.abs(estimateMs / report.tookMs - 1)).toBeLessThan(0.3);
+  });
+
+  test('have the same weak spots whether faults are injected together or in turn', () => {
+    const faults: FaultName[] = ['slow', 'hung', 'refused'];
+    const [together, inTurn] = [false, true].map((isSerial) =>
+      found(simulate(gateway(defects), { faults, isSerial }).report),
+    );
+    expect(together).toEqual(inTurn);
+    expect(together).toEqual(
+      expect.arrayContaining([
+        'search → search-db no-timeout',
+        'cart → cache cache-needed',
+        'user → user-helper retry-storm',
+        'order-helper → order-db caller-ends',
+        'gateway → review misleading-status',
+        'stock → stock-db fails-when-slow',
+      ]),
+    );
+  });
+});
