@@ -2,9 +2,9 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { Client } from '#contract/contract.ts';
 
-const TAIL_LINES = 200;
-/** Only this many lines before the exit are searched for its cause. A stack trace follows the cause. */
-const SEARCHED_LINES = 60;
+const TAIL_LINES = 2_000;
+/** The cause of an exit is searched for in this time before it. A long stack trace or object dump may follow it. */
+const SEARCHED_MS = 3_000;
 const LENGTH_MAX = 200;
 const CAUSES = [/^(?:panic|fatal error):/, /^[\w.]*(?:Error|Exception)\b.*:/i, /error|exception|fatal/i];
 /** The log's clock and the exit's may differ by this much. */
@@ -19,11 +19,11 @@ export async function lastOutput(client: Client, node: string, atMs: number): Pr
       { node, tailLines: TAIL_LINES, follow: false },
       AbortSignal.timeout(10_000),
     ))
-      if ((line.atMs ?? 0) <= atMs + CLOCK_MS) lines.push(stripVTControlCharacters(line.text).trim());
+      if ((line.atMs ?? atMs) <= atMs + CLOCK_MS && (line.atMs ?? atMs) >= atMs - SEARCHED_MS) lines.push(stripVTControlCharacters(line.text).trim());
   } catch {
     return null;
   }
-  const last = lines.filter((line) => line !== '').slice(-SEARCHED_LINES);
+  const last = lines.filter((line) => line !== '');
   const cause = CAUSES.flatMap((pattern) => last.findLast((line) => pattern.test(line)) ?? [])[0];
   return (cause ?? last.at(-1))?.replaceAll(/\p{Cc}/gu, ' ').slice(0, LENGTH_MAX) ?? null;
 }

@@ -32,7 +32,9 @@ export const falseSuccess: Claim = {
         !hasFailed(request) &&
         (request.status ?? 500) < 300,
     );
-    if (acknowledged.length === 0 || after === null) return null;
+    // If writes got through, the fault was not in force, and the check is inconclusive for that reason.
+    const wasBypassed = facts.calls.some((call) => isWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call));
+    if (acknowledged.length === 0 || after === null || wasBypassed) return null;
     const lost = acknowledged.filter((request) => !isSideEffect(facts, nameOf(request)));
     const names = [...new Set((lost.length > 0 ? lost : acknowledged).map(nameOf))].join(', ');
     if (lost.length === 0) return holds(message('resilience.said.side-write', { names }));

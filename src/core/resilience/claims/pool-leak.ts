@@ -1,6 +1,6 @@
 /** Claim: a failed call costs the caller nothing for good. A pool that loses a client with each error runs out. */
 import { edgeOf } from '../edge.ts';
-import { isFailedConnect, isHousekeeping } from '../facts/calls.ts';
+import { hasFailedBy, isFailedConnect, isHousekeeping } from '../facts/calls.ts';
 import { message } from '../message.ts';
 import { holds, NETWORK_FAULTS, violated, type Claim } from './claim.ts';
 import { affectedCalls } from './exposure.ts';
@@ -23,7 +23,10 @@ export const poolLeak: Claim = {
       return fault === 'cut' ? holds(message('resilience.said.resets', { count })) : null;
     const requests = timeline.inbound(edge.from, after);
     const isSilent = timeline.calls(edge, after).every(isHousekeeping);
-    if (count < MIN_CONNECTIONS || !isSilent || requests.length === 0 || !hasHadItsTime(facts)) return null;
+    // A caller that gave up at its first errors has no leak. Under `hung`, leaked connections stay open without any.
+    const firstErrorMs = broken.find((call) => call.isCut || hasFailedBy(call, facts.during.endMs))?.endMs ?? -Infinity;
+    const hasSurvived = broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
+    if (count < MIN_CONNECTIONS || !hasSurvived || !isSilent || requests.length === 0 || !hasHadItsTime(facts)) return null;
     const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count });
     return violated(description, 'connection', [...broken.slice(-2), ...requests.slice(-1)]);
   },

@@ -18,7 +18,7 @@ const [LOOP_GAP_MS, LOOP_SHORTEST_GAP_MS] = [250, 50];
 
 const LINKED_ATTEMPTS = 400;
 
-/** More than `MAX_ATTEMPTS` attempts of one request or job. `backoffMs` is an upper bound on their mean gap. */
+/** More than `MAX_ATTEMPTS` attempts of one request or job. `backoffMs` is an upper bound on their mean gap, if there is one. */
 type Series = { parent?: Call; calls: Call[]; backoffMs: number };
 
 export const retryStorm: Claim = {
@@ -89,7 +89,7 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
     const allowances = requests.filter((request) => overlapMs(request) > 0).map(allowedFor);
     const concurrent = allowances.length;
     const isSurplus = attempts.length > allowances.reduce((sum, count) => sum + count, 0);
-    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent) return [];
+    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent) return [{ parent, calls, backoffMs: Infinity }];
     return [
       { parent, calls, backoffMs: (sumMs(requests) - sumMs(attempts)) / Math.max(1, attempts.length - concurrent) },
     ];

@@ -16,16 +16,16 @@ type FaultDefinition = {
   typicalMs: number;
 };
 
-/** In the order of a run: what finds most comes first, and what resets a service's memory last. */
+/** What finds most comes first. */
 export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
-  hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 20_000 },
+  hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 17_000 },
   refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 9_000 },
   // Long enough for a request that makes about 140 calls in a row.
   slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 14_000 },
   cut: { summary: 'a call is served, then its connection is reset', maxMs: 20_000, typicalMs: 10_000 },
-  restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 12_000 },
-  stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 9_000 },
-  start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 11_000 },
+  restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
+  stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 5_000 },
+  start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
 };
 
 /** A network fault expires this long after its planned end, so that it cannot outlive a crash of Orrery. */

@@ -40,9 +40,13 @@ test('a pass states its basis', () => {
 });
 
 test('a fault that is not in force gives no verdict', () => {
-  const intercept: SimulationOptions['intercept'] = (inputs, { faults }) => (faults.clear(), inputs);
+  const intercept: SimulationOptions['intercept'] = (inputs, { faults }) => {
+    faults.set = () => faults;
+    return inputs;
+  };
   const { report } = run({}, ['slow', 'hung', 'refused', 'cut'], { intercept });
-  expect(coverageOf(report)).toMatchObject({ judged: 0, inconclusive: 4 });
+  const bypassed = 'unclear: the fault was not in force: requests passed unaffected';
+  expect(textsOf(report)).toEqual([bypassed, bypassed, bypassed, 'unclear: no request used the connection']);
 });
 
 test('a check that passes on its repeat says so', () => {

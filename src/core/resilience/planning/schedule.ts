@@ -60,14 +60,15 @@ const readsQueue = ({ protocol, traffic, roles }: Usage): boolean =>
   traffic.flows.includes('pushed') ||
   ((protocol === 'redis' || isBroker(protocol)) && [...roles.values()].includes('background'));
 
-/** What requests depend on comes first, then background work, then one-way telemetry. */
-function importance({ usages, restarts }: Job): number {
-  if (restarts !== null) return 3;
-  return usages.some(({ parents, traffic }) => parents.size > 0 && hasCalls(traffic))
-    ? 0
-    : usages.some(({ traffic }) => hasCalls(traffic))
-      ? 1
-      : 2;
+/**
+ * First the outages of what requests depend on. Then the restarts, which cannot overlap each other and so should overlap
+ * the rest. One-way telemetry comes last.
+ */
+function importance({ usages, restarts, fault }: Job): number {
+  if (restarts !== null) return 2;
+  if (!usages.some(({ traffic }) => hasCalls(traffic))) return 4;
+  if (fault !== 'hung' && fault !== 'refused') return 3;
+  return usages.some(({ parents }) => parents.size > 0) ? 0 : 1;
 }
 
 export function jobsOf(normal: Normal, { rows, services }: Plan, faults: readonly FaultName[]): Job[] {
