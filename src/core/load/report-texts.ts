@@ -16,9 +16,9 @@ export const REPORT_TEXTS = {
     'Estos resultados no reflejan el objetivo.',
   ],
   'why-latency-invalid': [
-    'The verdict rests on the error count. The latencies are not reliable:',
-    'Le verdict repose sur le nombre d’erreurs. Les latences ne sont pas fiables :',
-    'El veredicto se basa en el número de errores. Las latencias no son fiables:',
+    'The verdict rests on the error count. The latencies are not reliable.',
+    'Le verdict repose sur le nombre d’erreurs. Les latences ne sont pas fiables.',
+    'El veredicto se basa en el número de errores. Las latencias no son fiables.',
   ],
   'invalid-lag': [
     'The load generator lagged: this machine is too busy (p99 {value} ms, at most {limit} ms)',

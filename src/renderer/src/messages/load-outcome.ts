@@ -67,17 +67,7 @@ export const loadOutcome = {
     'Terminé avant la fin prévue, car sa cible a été arrêtée.',
     'Terminó antes porque se detuvo su objetivo.',
   ],
-  'load.felt-all': [
-    'When {node} died, all requests failed; p95 was {before} before that.',
-    'À la mort de {node}, plus aucune requête n’a eu de réponse ; avant, le p95 était de {before}.',
-    'Al morir {node}, ya no se respondió ninguna petición; antes, el p95 era de {before}.',
-  ],
   'load.broke': ['Saturated at {rate}.', 'Saturation à {rate}.', 'Saturación a {rate}.'],
-  'load.felt': [
-    'When {node} died, p95 went from {before} to {after}; {failed, plural, =0 {no request failed} one {# request failed} other {# requests failed}}.',
-    'À la mort de {node}, le p95 est passé de {before} à {after} ; {failed, plural, =0 {aucune requête n’a échoué} one {# requête a échoué} other {# requêtes ont échoué}}.',
-    'Al morir {node}, el p95 pasó de {before} a {after}; {failed, plural, =0 {ninguna petición falló} one {falló # petición} other {fallaron # peticiones}}.',
-  ],
   'load.next.pass': [
     'Next: raise the rate, or kill a node during the run.',
     'Ensuite : un débit plus élevé, ou tuez un nœud pendant le test.',

@@ -121,7 +121,7 @@ const Lines = memo(function Lines({ width, height, ...plot }: Sized) {
       ))}
       {axes(width, bounds, plot)}
       {labels.map(({ x, text, anchor, colour }) => (
-        <text key={x} x={x} y={top - 6} textAnchor={anchor} {...AXIS_NUMBERS} fill={`var(--${colour})`}>
+        <text key={anchor + x} x={x} y={top - 6} textAnchor={anchor} {...AXIS_NUMBERS} fill={`var(--${colour})`}>
           {text}
         </text>
       ))}

@@ -66,7 +66,7 @@ export function markLabels(marks: readonly PlotMark[], width: number, span: Plot
   const labelled = marks.filter(({ second, label }) => label !== undefined && second >= span.from && second <= span.to);
   const xs = labelled.map(({ second }) => xOfSecond(width, span, second));
   const charactersIn = (px: number): number => Math.floor(px / LABEL_CHARACTER_PX) - 1;
-  let takenToX = 0;
+  let takenToX = GUTTER;
   return labelled.flatMap(({ label = '', colour }, at) => {
     const x = xs[at] ?? 0;
     const [left, right] = [charactersIn(x - takenToX), charactersIn((xs[at + 1] ?? width) - x)];

@@ -35,7 +35,7 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
   const { plan, seconds } = run;
   const [cursor, setCursor] = useState<number | null>(null);
   const points = useMemo(() => cachedPoints(seconds), [seconds]);
-  const failures = useMemo(() => failingPeriods(points, stepOf(seconds)), [points, seconds]);
+  const failures = useMemo(() => failingPeriods(seconds), [seconds]);
   const marks = useMemo(
     () =>
       incidents.map(({ mark, second }, at) => ({

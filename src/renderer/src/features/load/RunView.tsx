@@ -3,7 +3,7 @@ import { Button, Menu, Progress } from '@mantine/core';
 import { memo, useMemo, useState } from 'react';
 import { IconArrowRight, IconPlayerPause, IconPlayerPlay, IconPlayerStop, IconRepeat, IconSkull } from 'virtual:icons';
 import type { LoadPlan } from '#core/load/load-plan.ts';
-import { isOver, type LoadProgress, type LoadRun, type LoadRunHead } from '#core/load/load-run.ts';
+import { isOver, type LoadMark, type LoadProgress, type LoadRun, type LoadRunHead } from '#core/load/load-run.ts';
 import { basisOf, type LoadSummary } from '#core/load/load-summary.ts';
 import { formatThreshold } from '#core/load/plan-text.ts';
 import { coverageText, inconclusiveTexts, invalidTexts, thresholdTexts } from '#core/load/report-numbers.ts';
@@ -18,7 +18,7 @@ import { Section } from '../../ui/layout.tsx';
 import { OverviewChart, RunCharts } from './RunCharts.tsx';
 import { saturationRate } from './saturation-rate.ts';
 import { draftOf } from './draft.ts';
-import { costliestExit, incidentImpacts } from './event-costs.ts';
+import { incidentImpacts } from './event-costs.ts';
 import { exportRun, translateReport, type ExportKind } from './export-run.ts';
 import { annotateRun, loadStore, pauseLoad, startLoad, stopLoad, summaryOf } from './load-store.ts';
 import styles from './load.module.css';
@@ -219,15 +219,13 @@ function RunResult({ run, summary, rerun }: ResultProps) {
   const { loop } = run.plan;
   const hasRunError = run.state === 'failed';
   const verdict = hasRunError ? 'fail' : summary.verdict;
-  // The node exit that hurt the run most. Its `afterMs` is the p95 after the exit, or null if no request succeeded in
-  // that window.
-  const worstExit = useMemo(() => costliestExit(run), [run]);
   const inconclusiveReasons = inconclusiveTexts(summary, translateReport);
   // One reason is enough: a generator that lags usually also wakes late.
   const invalidReason = invalidTexts({ ...summary, invalid: summary.invalid.slice(0, 1) }, translateReport).join(' ');
   const isConclusive = inconclusiveReasons.length === 0;
-  const hasPassedDespiteExit = verdict === 'pass' && worstExit !== null;
-  const showsNextStep = !hasRunError && isConclusive && !hasPassedDespiteExit;
+  // The advice for a pass or a fail is about capacity, which is beside the point if something was broken.
+  const isAboutFault = (verdict === 'pass' || verdict === 'fail') && run.marks.some(isDisruption);
+  const showsNextStep = !hasRunError && isConclusive && !isAboutFault;
   const coverage = hasRunError ? null : coverageText(summary, translateReport);
   // The rate to suggest for rerunning an invalid run. The suggestion is hidden if redirects made the run invalid,
   // because a lower rate would not help.
@@ -241,16 +239,6 @@ function RunResult({ run, summary, rerun }: ResultProps) {
         {inconclusiveReasons.map((reason) => (
           <p key={reason}>{reason}</p>
         ))}
-        {worstExit !== null && (
-          <p>
-            {t(worstExit.afterMs === null ? 'load.felt-all' : 'load.felt', {
-              node: worstExit.node,
-              before: formatMs(worstExit.beforeMs),
-              after: formatMs(worstExit.afterMs),
-              failed: worstExit.failed,
-            })}
-          </p>
-        )}
         {showsNextStep && <p>{nextStep(summary)}</p>}
         <p className="row small">
           {summary.judgements.map((result) => (
@@ -269,6 +257,8 @@ function RunResult({ run, summary, rerun }: ResultProps) {
     </div>
   );
 }
+
+const isDisruption = ({ body }: LoadMark): boolean => body.type === 'node-exited' || body.type === 'fault-asked';
 
 function verdictSentence({ plan, seconds }: LoadRun, summary: LoadSummary): string {
   const { verdict, offered, ok } = summary;

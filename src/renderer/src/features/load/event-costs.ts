@@ -1,6 +1,5 @@
 /** Measures how each cluster event during a load run affected latency and errors. */
 import { populationOf } from '#core/load/latency-counts.ts';
-import type { LoadTarget } from '#core/load/load-plan.ts';
 import type { LoadMark, LoadRun } from '#core/load/load-run.ts';
 import type { LoadSecond } from '#core/load/load-second.ts';
 import { countWhile, secondAt } from '#core/load/load-series.ts';
@@ -49,53 +48,16 @@ function impactsOf({ plan, seconds, marks }: Run): EventImpact[] {
 
 /**
  * Returns one row per incident (a cause and the events that follow from it). A row holds the impact of the incident's
- * first event, and `related` counts the remaining events. Only the first `rowsMax` incidents are listed. The incident
- * with the costliest node exit is always included, because the verdict mentions it.
+ * first event, and `related` counts the remaining events. Only the first `rowsMax` incidents are listed.
  */
 export function incidentImpacts(
   run: Run,
   rowsMax: number,
 ): { rows: (EventImpact & { related: number })[]; omitted: number } {
-  const costliestSeq = costliestExit(run)?.mark.seq;
   const incidents = incidentsOf(run.marks.map((mark) => ({ ...mark, hlc: '' })));
-  const listed = incidents.filter(
-    ({ events }, index) => index < rowsMax || events.some(({ seq }) => seq === costliestSeq),
-  );
+  const listed = incidents.slice(0, rowsMax);
   const rows = listed.flatMap(({ events }) =>
     impactsOf({ ...run, marks: events.slice(0, 1) }).map((impact) => ({ ...impact, related: events.length - 1 })),
   );
   return { rows, omitted: incidents.length - listed.length };
-}
-
-/** The nodes that a load test's requests never reach, as a name pattern for each kind of target. */
-const OFF_PATH: Record<Exclude<LoadTarget['kind'], 'http'>, RegExp> = {
-  sync: /^(headnode|datanode)\b/,
-  durable: /^(headnode|datanode|worker)\b/,
-  record: /^worker\b/,
-};
-
-/**
- * For an HTTP target, Orrery cannot know which nodes serve the requests. A node's exit counts as affecting the load
- * only if requests fail or p95 rises by more than this factor.
- */
-const SLOWDOWN_MIN = 1.5;
-
-function isOnPath({ kind }: LoadTarget, { node, failed, beforeMs, afterMs }: EventImpact & { node: string }): boolean {
-  if (kind !== 'http') return !OFF_PATH[kind].test(node);
-  const hasSlowedDown = (afterMs ?? 0) > SLOWDOWN_MIN * (beforeMs ?? Infinity);
-  return failed > 0 || hasSlowedDown;
-}
-
-/**
- * Returns the node exit that caused the most failures. Ties go to the highest p95. Ignores exits during the warm-up,
- * and exits of nodes that do not serve the load test's requests.
- */
-export function costliestExit(run: Run): (EventImpact & { node: string }) | null {
-  const exits = run.marks.filter(({ body }) => body.type === 'node-exited');
-  const exitImpacts = impactsOf({ ...run, marks: exits })
-    .flatMap((impact) =>
-      impact.mark.body.type === 'node-exited' && impact.second >= 0 ? [{ ...impact, node: impact.mark.body.node }] : [],
-    )
-    .filter((exit) => isOnPath(run.plan.target, exit));
-  return exitImpacts.toSorted((a, b) => b.failed - a.failed || (b.afterMs ?? 0) - (a.afterMs ?? 0))[0] ?? null;
 }

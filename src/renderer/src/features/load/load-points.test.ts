@@ -11,13 +11,15 @@ test('in a downsampled run, only the points whose rows changed are recomputed', 
   expect(after.flatMap((point, at) => (point === before[at] ? [] : [point.second]))).toEqual([6]);
 });
 
-test('consecutive seconds with failures form one period', () => {
-  const isFailing = (atMs: number) => [2, 3, 6].includes(Math.floor((atMs + 1) / 1_000));
-  const { seconds } = runVirtually({ durationMs: 9_000 }, (atMs) => ({
-    doneMs: atMs + 1,
-    ...(isFailing(atMs) && { error: 'reset' }),
-  }));
-  expect(failingPeriods(cachedPoints(seconds), 1)).toEqual([
+test('timeouts are shown in the seconds in which their requests were due', () => {
+  const hangs = (atMs: number) => [2, 3, 6].includes(Math.floor(atMs / 1_000));
+  const plan = {
+    loop: { kind: 'open', rate: 10, shape: { kind: 'constant' } },
+    durationMs: 9_000,
+    timeoutMs: 2_000,
+  } as const;
+  const { seconds } = runVirtually(plan, (atMs) => ({ doneMs: hangs(atMs) ? Infinity : atMs + 1 }));
+  expect(failingPeriods(seconds)).toEqual([
     { from: 2, to: 4 },
     { from: 6, to: 7 },
   ]);

@@ -61,14 +61,15 @@ const ofWorker = (row: LoadSecond, worker: string): LoadSecond => ({
   service: [],
 });
 
-/** The periods in which requests failed. Each point covers `stepS` seconds. */
-export function failingPeriods(points: readonly LoadPoint[], stepS: number): PlotRange[] {
+/** The periods in which the failed requests were due, which is also where their latencies would be drawn. */
+export function failingPeriods(rows: Group): PlotRange[] {
+  const step = stepOf(rows);
   const periods: PlotRange[] = [];
-  for (const { second, errors, notSent } of points) {
-    if (errors + notSent === 0) continue;
+  for (const { second } of rows.filter(({ failed }) => failed > 0)) {
     const last = periods.at(-1);
-    if (last?.to === second) last.to += stepS;
-    else periods.push({ from: second, to: second + stepS });
+    // Gaps narrower than a chart point are closed, which bounds the number of periods.
+    if (last !== undefined && second - last.to < step) last.to = second + 1;
+    else periods.push({ from: second, to: second + step });
   }
   return periods;
 }
