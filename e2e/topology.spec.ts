@@ -23,6 +23,33 @@ test('a killed datanode is repaired on the graph, and the link to the repair sta
   await expect(page.getByRole('main', { name: 'Records' })).toBeVisible();
 });
 
+test('with six workers and the inspector in a small window, all text measures 11 px and every card is in view', async ({
+  own,
+  openWindow,
+}) => {
+  const { panel } = await own.start({ args: ['--workers', '6', '--datanodes', '1'] });
+  const { page, topology } = await openWindow(panel);
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await panel.run('kill', 'worker-6');
+  await panel.run('fault', 'delay', 'master', '--by', '50ms', '--for', '10m');
+  await topology.select('worker-6');
+  await expect(page.getByTestId('badge-master')).toBeVisible();
+  const smallestText = () =>
+    topology.picture.locator('.react-flow__viewport').evaluate((viewport) => {
+      const zoom = new DOMMatrix(getComputedStyle(viewport).transform).a;
+      const sizes = [...viewport.querySelectorAll('span, button, text')]
+        .filter((element) => element.textContent !== '' && element.checkVisibility())
+        .map((element) => {
+          const scale = element instanceof SVGTextElement ? (element.getCTM()?.a ?? 1) : 1;
+          return Number.parseFloat(getComputedStyle(element).fontSize) * scale * zoom;
+        });
+      return Math.min(...sizes);
+    });
+  for (const card of await topology.nodes('Worker').all()) await expect(card).toBeInViewport({ ratio: 0.99 });
+  await expect.poll(smallestText).toBeGreaterThanOrEqual(11);
+  await expectReadableLabels(page, 'six workers');
+});
+
 test('a fault chosen by keyboard marks only its own edge, and a dead node has no marks', async ({
   own,
   openWindow,

@@ -19,6 +19,12 @@ export const topology = {
     'Afficher le trafic de supervision ({count})',
     'Mostrar el tráfico de supervisión ({count})',
   ],
+  'topology.hub-callers': ['hub: {count} callers', 'hub : {count} appelants', 'hub: {count} clientes'],
+  'topology.show-hub-links': [
+    'Show {count} hidden connections',
+    'Afficher {count} connexions masquées',
+    'Mostrar {count} conexiones ocultas',
+  ],
   'topology.show-peer-links': [
     'Show links between datanodes ({count})',
     'Afficher les liens entre datanodes ({count})',
@@ -93,6 +99,7 @@ export const topology = {
     'Aucune sortie pour l’instant. Python met sa sortie en tampon, sauf avec -u ou PYTHONUNBUFFERED=1.',
     'Aún no hay salida. Python guarda su salida en un búfer salvo con -u o PYTHONUNBUFFERED=1.',
   ],
+  'logs.wrap': ['Wrap lines', 'Retour à la ligne', 'Ajustar líneas'],
   'logs.follow': ['Follow', 'Suivre', 'Seguir'],
   'logs.filter': ['Filter lines', 'Filtrer les lignes', 'Filtrar líneas'],
   'logs.copy': ['Copy lines', 'Copier les lignes', 'Copiar las líneas'],

@@ -35,7 +35,9 @@ type Props = {
   layout: Layout;
   edges: readonly GraphEdge[];
   overlay: FaultOverlay;
-  isZoomedOut: boolean;
+  textScale: number;
+  /** Whether edges that the selection does not touch are dimmed. */
+  isDimming: boolean;
   /** Called with the labels' bounding boxes after each render, so that animations can avoid covering the labels. */
   onLabelsPlaced: (boxes: Box[]) => void;
 };
@@ -56,7 +58,7 @@ function useTraffic(layout: Layout): (link: Link) => EdgeTraffic {
   };
 }
 
-function useEdgeStates({ layout, edges, overlay }: Props): EdgeState[] {
+function useEdgeStates({ layout, edges, overlay, isDimming }: Props): EdgeState[] {
   const trafficOf = useTraffic(layout);
   const comparisons = useComparisons();
   const selection = useSelection();
@@ -72,7 +74,8 @@ function useEdgeStates({ layout, edges, overlay }: Props): EdgeState[] {
   const bySource = Map.groupBy(edges, ({ from }) => from);
   const selectionOf = (edge: GraphEdge): EdgeState['selection'] => {
     if (edge.id === selectedEdge) return 'selected';
-    return touches(edge, selectedNodes) ? 'near' : 'none';
+    if (touches(edge, selectedNodes)) return 'near';
+    return isDimming && !overlay.affected.has(edge.id) ? 'far' : 'none';
   };
   return edges.map((edge) => ({
     edge,
@@ -93,11 +96,11 @@ function faultKindOf({ mark }: EdgeState): LineProps['fault'] {
 }
 
 export function EdgeLayer(props: Props) {
-  const { layout, edges, overlay, isZoomedOut, onLabelsPlaced } = props;
+  const { layout, edges, overlay, textScale, onLabelsPlaced } = props;
   const states = useEdgeStates(props);
   const space = useMemo(() => labelSpaceOf(layout, edges), [layout, edges]);
   const labels = placeLabels(
-    states.flatMap((state) => labelRequestOf(state, isZoomedOut) ?? []),
+    states.flatMap((state) => labelRequestOf(state, textScale, layout.isDense) ?? []),
     space,
   );
   useEffect(() => onLabelsPlaced(labels.map(({ centre, label }) => boxAt(centre, label))));

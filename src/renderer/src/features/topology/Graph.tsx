@@ -4,7 +4,7 @@ import type { Node, NodeChange, ReactFlowProps } from '@xyflow/react';
 import '@xyflow/react/dist/base.css';
 import { useElementSize } from '@mantine/hooks';
 import { IconTerminal2, IconWorld } from 'virtual:icons';
-import { useMemo, useState, type MouseEvent } from 'react';
+import { useMemo, useState, type CSSProperties, type MouseEvent } from 'react';
 import { t } from '../../messages/i18n.ts';
 import { openActionMenu } from '../../parts/ActionMenu.tsx';
 import { useIsLive } from '../../player/playback.ts';
@@ -13,12 +13,14 @@ import { useCompareDuringFaults } from '../../stores/comparison-store.ts';
 import { clearSelection, selectionStore, selectNodes, useSelection } from '../../stores/selection-store.ts';
 import { EdgeLayer } from './EdgeLayer.tsx';
 import { faultOverlayOf, type FaultBadge } from './fault-overlay.ts';
+import type { Size } from './geometry.ts';
 import { handleGraphKey } from './graph-keys.ts';
-import { GraphTools, TOOLS_HEIGHT } from './GraphTools.tsx';
+import { GraphTools } from './GraphTools.tsx';
 import { GroupView, type GroupData } from './GroupView.tsx';
 import { HostFrames } from './HostFrames.tsx';
-import { LANE_HEADER_WIDTH, LaneHeaders } from './LaneHeaders.tsx';
+import { LaneControls } from './LaneControls.tsx';
 import { boxOf } from './layout.ts';
+import { neighbourhoodOf } from './links.ts';
 import { Motion } from './motion.ts';
 import { MotionLayer } from './MotionLayer.tsx';
 import nodeStyles from './nodes.module.css';
@@ -28,7 +30,10 @@ import styles from './topology.module.css';
 import { useParsed } from './use-parsed.ts';
 import { useClusterTopology, useEdges, useProjectTopology, type Topology } from './use-topology.ts';
 import { useView } from './use-view.ts';
-import { ZOOM_MIN, type Area } from './viewport.ts';
+import { ZOOM_MIN } from './viewport.ts';
+
+/** Height of the toolbar below the graph, in CSS pixels. */
+const TOOLS_HEIGHT = 36;
 
 /** Draws the pseudo-node that stands for the cluster's clients, or for everything outside a Compose project. */
 function ClientView() {
@@ -42,8 +47,12 @@ function ClientView() {
   );
 }
 
-/** React Flow's nodes for the elements of the layout. */
-function useFlowNodes({ layout, slots }: Topology, faultBadges: readonly FaultBadge[]): Node[] {
+/** React Flow's nodes for the elements of the layout. If `near` is given, all others are dimmed. */
+function useFlowNodes(
+  { layout, slots }: Topology,
+  faultBadges: readonly FaultBadge[],
+  near: ReadonlySet<string> | null,
+): Node[] {
   const { nodes: selected } = useSelection();
   const badges = useParsed<FaultBadge[]>(JSON.stringify(faultBadges));
   const unselected = useMemo(
@@ -54,7 +63,7 @@ function useFlowNodes({ layout, slots }: Topology, faultBadges: readonly FaultBa
         const data: GroupData | NodeData =
           element.kind === 'group'
             ? { role: element.role, members: element.members, slots }
-            : { badges: badges.filter(({ node }) => node === id) };
+            : { badges: badges.filter(({ node }) => node === id), callers: layout.hubs.get(id)?.length };
         // Groups use the type `tile`, because React Flow reserves `group`.
         const type = kind === 'group' ? 'tile' : kind;
         return { id, type, data, position: { x, y }, width, height, selectable: kind === 'node', selected: false };
@@ -62,8 +71,12 @@ function useFlowNodes({ layout, slots }: Topology, faultBadges: readonly FaultBa
     [layout, slots, badges],
   );
   return useMemo(
-    () => unselected.map((node) => (selected.includes(node.id) ? { ...node, selected: true } : node)),
-    [unselected, selected],
+    () =>
+      unselected.map((node) => {
+        if (selected.includes(node.id)) return { ...node, selected: true };
+        return near === null || near.has(node.id) ? node : { ...node, className: nodeStyles['far'] ?? '' };
+      }),
+    [unselected, selected, near],
   );
 }
 
@@ -128,7 +141,7 @@ export function Graph({ stale, hasControls = true }: Props) {
   const { ref, width, height } = useElementSize();
   const isProject = useCluster((snapshot) => snapshot.project !== null);
   const SystemGraph = isProject ? ProjectGraph : ClusterGraph;
-  const area = { width, height: height - TOOLS_HEIGHT, left: isProject ? 0 : LANE_HEADER_WIDTH };
+  const area = { width, height: height - TOOLS_HEIGHT };
   return (
     <div
       className={styles['graph']}
@@ -144,7 +157,7 @@ export function Graph({ stale, hasControls = true }: Props) {
   );
 }
 
-type SystemProps = Required<Props> & { area: Area };
+type SystemProps = Required<Props> & { area: Size };
 
 function ClusterGraph(props: SystemProps) {
   return <Flow topology={useClusterTopology(props.area)} {...props} />;
@@ -162,8 +175,17 @@ function Flow({ topology, area, stale, hasControls }: SystemProps & { topology: 
   const faults = useCluster((snapshot) => snapshot.faults);
   const members = useCluster((snapshot) => snapshot.nodes);
   const overlay = useMemo(() => faultOverlayOf(faults, members, layout, edges), [faults, members, layout, edges]);
-  const nodes = useFlowNodes(topology, overlay.badges);
-  const view = useView(layout.box, area);
+  const isProject = layout.flow === 'right';
+  const { nodes: selected, edge } = useSelection();
+  const near = useMemo(
+    () => (isProject ? neighbourhoodOf(selected, edge, links) : null),
+    [isProject, selected, edge, links],
+  );
+  const nodes = useFlowNodes(topology, overlay.badges, near);
+  // Only keyboard focus pans the graph. A card that moved on mouse down would miss its click.
+  const [focused, setFocused] = useState<string | undefined>();
+  const inView = layout.elementOf.get(focused ?? selected.at(-1) ?? edge?.to ?? '');
+  const view = useView(layout.box, area, inView === undefined ? null : boxOf(inView));
   const [motion] = useState(() => new Motion());
   return (
     <>
@@ -172,7 +194,11 @@ function Flow({ topology, area, stale, hasControls }: SystemProps & { topology: 
         role="group"
         aria-label={t('topology.graph')}
         tabIndex={0}
-        data-zoomed-out={view.isZoomedOut}
+        style={{ '--text-scale': view.textScale } as CSSProperties}
+        data-zoomed-out={view.textScale > 1.1}
+        data-dense={layout.isDense}
+        onFocus={({ target }) => setFocused(target.matches(':focus-visible') ? target.dataset['walk'] : undefined)}
+        onBlur={() => setFocused(undefined)}
         data-fitted={view.isFitted}
         onKeyDown={(event) => handleGraphKey(event, topology)}
       >
@@ -184,23 +210,26 @@ function Flow({ topology, area, stale, hasControls }: SystemProps & { topology: 
               layout={layout}
               edges={edges}
               overlay={overlay}
-              isZoomedOut={view.isZoomedOut}
+              textScale={view.textScale}
+              isDimming={near !== null}
               onLabelsPlaced={(boxes) => motion.setLabels(boxes)}
             />
           </ViewportPortal>
           <MotionLayer motion={motion} layout={layout} edges={edges} />
-          <LaneHeaders lanes={layout.lanes} height={area.height} hasControls={hasControls} disabled={!isControllable} />
         </ReactFlow>
       </div>
-      {hasControls && (
-        <GraphTools
-          view={view}
-          links={links}
-          showsAllLinks={showsAllLinks}
-          onShowAllLinks={setShowsAllLinks}
-          canInjectFaults={isControllable}
-        />
-      )}
+      <div className={styles['tools']} style={{ height: TOOLS_HEIGHT }}>
+        {!isProject && <LaneControls hasControls={hasControls} disabled={!isControllable} />}
+        {hasControls && (
+          <GraphTools
+            view={view}
+            topology={topology}
+            showsAllLinks={showsAllLinks}
+            onShowAllLinks={setShowsAllLinks}
+            canInjectFaults={isControllable}
+          />
+        )}
+      </div>
     </>
   );
 }

@@ -1,31 +1,32 @@
-/**
- * The toolbar below the graph: a hint on injecting faults, the toggle for links that are hidden by default, and the
- * zoom buttons.
- */
+/** The tools below the graph: a hint on injecting faults, the toggle for hidden links, and the zoom buttons. */
 import { ActionIcon, Checkbox } from '@mantine/core';
 import { IconMaximize, IconMinus, IconPlus } from 'virtual:icons';
 import { t } from '../../messages/i18n.ts';
-import { hiddenLinks, type Link } from './links.ts';
+import { hiddenLinks } from './links.ts';
 import styles from './topology.module.css';
+import type { Topology } from './use-topology.ts';
 import type { View } from './use-view.ts';
-
-/** Height of the toolbar in CSS pixels. This space is left free when the graph is fitted to the view. */
-export const TOOLS_HEIGHT = 32;
 
 type Props = {
   view: View;
-  links: readonly Link[];
+  topology: Topology;
   showsAllLinks: boolean;
   onShowAllLinks: (showsAll: boolean) => void;
   canInjectFaults: boolean;
 };
 
-export function GraphTools({ view, links, showsAllLinks, onShowAllLinks, canInjectFaults }: Props) {
-  const hidden = hiddenLinks(links);
-  const kind = hidden[0]?.kind === 'peer' ? 'peer' : 'monitoring';
+export function GraphTools({
+  view,
+  topology: { links, layout },
+  showsAllLinks,
+  onShowAllLinks,
+  canInjectFaults,
+}: Props) {
+  const hidden = hiddenLinks(links, layout);
+  const kind = layout.hubs.size > 0 ? 'hub' : hidden[0]?.kind === 'peer' ? 'peer' : 'monitoring';
   return (
-    <div className={styles['tools']} style={{ height: TOOLS_HEIGHT }} role="group" aria-label={t('topology.view')}>
-      {canInjectFaults && <span className={styles['hint']}>{t('topology.fault-hint')}</span>}
+    <>
+      <span className={styles['hint']}>{canInjectFaults && <span>{t('topology.fault-hint')}</span>}</span>
       {hidden.length > 0 && (
         <Checkbox
           mr={8}
@@ -43,6 +44,6 @@ export function GraphTools({ view, links, showsAllLinks, onShowAllLinks, canInje
       <ActionIcon aria-label={t('action.fit')} onClick={view.fit}>
         <IconMaximize size={16} />
       </ActionIcon>
-    </div>
+    </>
   );
 }

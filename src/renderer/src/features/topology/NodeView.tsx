@@ -2,7 +2,7 @@
  * A node's card, with its icon, name and status. A dead node's card also has the buttons "Respawn" and "What
  * happened?".
  */
-import { memo, useId, type CSSProperties } from 'react';
+import { memo, useId } from 'react';
 import type { NodeProps } from '@xyflow/react';
 import { IconCrown } from 'virtual:icons';
 import { useStore } from 'zustand';
@@ -20,21 +20,16 @@ import { useSamplesTick } from '../../stores/samples-store.ts';
 import { selectionStore, useIsSelected } from '../../stores/selection-store.ts';
 import { hasFailureToExplain, showWhatHappened } from '../sequence/what-happened.ts';
 import type { FaultBadge } from './fault-overlay.ts';
-import { CARD } from './layout.ts';
 import { statusOf, type StatusNote } from './node-status.ts';
 import styles from './nodes.module.css';
 
-export type NodeData = { badges?: FaultBadge[] };
+/** `callers` is set for a hub, whose edges are hidden by default. */
+export type NodeData = { badges?: FaultBadge[]; callers?: number | undefined };
 
-/** Width of a card's icon and padding, in pixels. The rest of the card is available for the name. */
-const ICON_AND_PADDING_WIDTH = 56;
-/** Width of a monospace character relative to the font size. */
-const CHARACTER_RATIO = 0.61;
-
-export const NodeView = memo(function NodeView({ id, data, width = CARD.width }: NodeProps) {
+export const NodeView = memo(function NodeView({ id, data }: NodeProps) {
   const node = useNode(id);
-  const { badges = [] } = data as NodeData;
-  return node ? <Card node={node} badges={badges} width={width} /> : null;
+  const { badges = [], callers } = data as NodeData;
+  return node ? <Card node={node} badges={badges} callers={callers} /> : null;
 });
 
 /**
@@ -47,7 +42,7 @@ function leadershipOf({ replicatedStores }: ClusterSnapshot, node: string): 'sol
   return leaders.length === 1 ? 'sole' : 'contested';
 }
 
-function Card({ node, badges, width }: { node: NodeSnapshot; badges: FaultBadge[]; width: number }) {
+function Card({ node, badges, callers }: Required<NodeData> & { node: NodeSnapshot }) {
   const name = node.node;
   const descriptionId = useId();
   const isSelected = useIsSelected(name);
@@ -59,12 +54,10 @@ function Card({ node, badges, width }: { node: NodeSnapshot; badges: FaultBadge[
   const state = displayStateOf(node);
   const canRespawn = isTombstoned(node) && !hasFinished(node) && node.external === undefined;
   const canExplain = hasFailureToExplain(node);
-  const largestFont = (width - ICON_AND_PADDING_WIDTH) / (name.length * CHARACTER_RATIO);
   return (
     <>
       <div
         className={styles['card']}
-        style={{ '--largest-font': `${largestFont.toFixed(1)}px` } as CSSProperties}
         data-role={node.role}
         data-external={node.external}
         data-state={state}
@@ -89,7 +82,7 @@ function Card({ node, badges, width }: { node: NodeSnapshot; badges: FaultBadge[
         <div className={styles['text']}>
           <span className={styles['name']}>{name}</span>
           <div id={`${descriptionId}-status`} className={styles['status']}>
-            <Status node={node} isLeader={leadership !== undefined} />
+            <Status node={node} isLeader={leadership !== undefined} callers={callers} />
           </div>
         </div>
         {(canRespawn || canExplain) && <Actions node={name} canRespawn={canRespawn} canExplain={canExplain} />}
@@ -103,14 +96,15 @@ function Card({ node, badges, width }: { node: NodeSnapshot; badges: FaultBadge[
  * Shows the status lines under a node's name. A separate component, so that the rest of the card does not render again
  * on every measurement, event and clock tick.
  */
-function Status({ node, isLeader }: { node: NodeSnapshot; isLeader: boolean }) {
+function Status({ node, isLeader, callers }: { node: NodeSnapshot; isLeader: boolean; callers: number | undefined }) {
   const nowMs = useNowMs(node.state === 'suspect' || node.state === 'starting' ? undefined : 1_000);
   const snapshot = useCluster((current) => current);
   useSamplesTick();
   const { lines, note } = statusOf(node, snapshot, nowMs);
+  const shown = callers === undefined ? lines : [t('topology.hub-callers', { count: callers })];
   return (
     <>
-      {lines.length > 0 && <Activity lines={lines} isLeader={isLeader} />}
+      {lines.length > 0 && <Activity lines={shown} isLeader={isLeader} />}
       {note !== null && <Note node={node} note={note} />}
     </>
   );

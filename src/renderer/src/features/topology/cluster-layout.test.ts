@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { assignSlots, cellOf, layOutCluster } from './cluster-layout.ts';
-import { overlaps } from './geometry.ts';
-import { clusterNodes, numbered } from './graph.testing.ts';
+import { encloses, inflate, overlaps, type Box, type Size } from './geometry.ts';
+import { AREA, clusterLayout, clusterNodes, numbered } from './graph.testing.ts';
 import { boxOf } from './layout.ts';
-import { fitBox, stickyTops, stretchIn } from './viewport.ts';
+import { fitBox, textScaleAt, type Viewport } from './viewport.ts';
 
 describe('slots', () => {
   test('a lane fills from slot 0 and each lane has its own slots', () => {
@@ -43,7 +43,7 @@ describe('cells', () => {
 describe('layout', () => {
   test('nodes are in order of their numbers', () => {
     const nodes = clusterNodes(6, 4);
-    const { elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes));
+    const { elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes), AREA);
     for (const role of ['worker', 'datanode'] as const) {
       const xs = numbered(role, role === 'worker' ? 6 : 4).map(({ node }) => elementOf.get(node)?.x ?? NaN);
       expect(xs).toEqual(xs.toSorted((a, b) => a - b));
@@ -52,7 +52,7 @@ describe('layout', () => {
 
   test('workers are above the master, datanodes below the headnode', () => {
     const nodes = clusterNodes(12, 12);
-    const { elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes));
+    const { elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes), AREA);
     const y = (node: string): number => elementOf.get(node)?.y ?? NaN;
     expect(y('worker-12')).toBeLessThan(y('worker-1'));
     expect(y('worker-1')).toBeLessThan(y('master'));
@@ -63,7 +63,7 @@ describe('layout', () => {
 
   test('a thousand workers become groups of 25, every worker in exactly one', () => {
     const nodes = clusterNodes(1_000, 3);
-    const { placed, elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes));
+    const { placed, elementOf } = layOutCluster(nodes, assignSlots(new Map(), nodes), AREA);
     const groups = placed.filter((element) => element.kind === 'group');
     expect(groups).toHaveLength(40);
     expect(groups.flatMap((group) => group.members)).toHaveLength(1_000);
@@ -75,14 +75,14 @@ describe('layout', () => {
     'with %i workers and as many datanodes, no two elements overlap',
     (count) => {
       const nodes = clusterNodes(count, count);
-      const boxes = layOutCluster(nodes, assignSlots(new Map(), nodes)).placed.map(boxOf);
+      const boxes = layOutCluster(nodes, assignSlots(new Map(), nodes), AREA).placed.map(boxOf);
       expect(boxes.filter((box, index) => boxes.slice(0, index).some((other) => overlaps(box, other)))).toEqual([]);
     },
   );
 
   test('everything lies inside the box', () => {
     const nodes = clusterNodes(60, 14);
-    const { placed, box } = layOutCluster(nodes, assignSlots(new Map(), nodes));
+    const { placed, box } = layOutCluster(nodes, assignSlots(new Map(), nodes), AREA);
     for (const { x, y } of placed) {
       expect(x).toBeGreaterThan(box.left);
       expect(x).toBeLessThan(box.right);
@@ -92,37 +92,35 @@ describe('layout', () => {
   });
 });
 
-test('fitting keeps the whole box inside the area, right of the margin', () => {
-  const box = { left: -500, right: 500, top: -300, bottom: 400 };
-  const area = { width: 1_000, height: 500, left: 160 };
-  const { x, y, zoom } = fitBox(box, area);
-  expect(box.left * zoom + x).toBeGreaterThanOrEqual(area.left);
-  expect(box.right * zoom + x).toBeLessThanOrEqual(area.width);
-  expect(box.top * zoom + y).toBeGreaterThanOrEqual(0);
-  expect(box.bottom * zoom + y).toBeLessThanOrEqual(area.height);
+/** The graph's area at 1280 × 720 with the tour's banner and the inspector. */
+const SMALLEST = { width: 808, height: 444 };
+
+function isInView(box: Box, { x, y, zoom }: Viewport, { width, height }: Size): boolean {
+  const view = { left: -x / zoom, top: -y / zoom, right: (width - x) / zoom, bottom: (height - y) / zoom };
+  return encloses(inflate(view, 1), box);
+}
+
+test.each([1, 4, 6, 9, 30, 500])('with %i workers in the smallest area, text measures at least 11 px', (workers) => {
+  const { zoom } = fitBox(clusterLayout(workers, 4, SMALLEST).box, SMALLEST);
+  expect(12 * textScaleAt(zoom) * zoom).toBeGreaterThanOrEqual(11);
 });
 
-describe('sticky headers', () => {
-  test('stay at their lanes when there is room', () => {
-    expect(stickyTops([10, 100, 200], [60, 60, 60], 400)).toEqual([10, 100, 200]);
-  });
-  test('push one another down, and back up from the lower edge', () => {
-    expect(stickyTops([-50, -20, 390], [60, 60, 60], 400)).toEqual([0, 60, 340]);
-    expect(stickyTops([300, 360, 380], [60, 60, 60], 400)).toEqual([220, 280, 340]);
-  });
-  test('do not overlap in an area that is too short', () => {
-    expect(stickyTops([10, 40], [60, 60], 80)).toEqual([0, 60]);
-  });
+test.each([1, 4, 6, 9])('%i workers wrap so that they fit the smallest area', (workers) => {
+  const { box } = clusterLayout(workers, 4, SMALLEST);
+  expect(isInView(box, fitBox(box, SMALLEST), SMALLEST)).toBe(true);
+});
+
+test('a graph that does not fit is panned to the element in focus', () => {
+  const { box, placed } = clusterLayout(30, 12, SMALLEST);
+  const cards = placed.map(boxOf);
+  expect(cards.every((card) => isInView(card, fitBox(box, SMALLEST), SMALLEST))).toBe(false);
+  expect(cards.every((card) => isInView(card, fitBox(box, SMALLEST, card), SMALLEST))).toBe(true);
 });
 
 test('the graph is stretched in a wide area, and nothing leaves its box', () => {
-  const nodes = clusterNodes(3, 4);
-  const slots = assignSlots(new Map(), nodes);
-  const { box } = layOutCluster(nodes, slots);
-  expect(stretchIn(box, { width: 600, height: 900, left: 160 })).toBe(1);
-  const stretch = stretchIn(box, { width: 1_840, height: 880, left: 160 });
-  expect(stretch).toBeGreaterThan(1.3);
-  const wide = layOutCluster(nodes, slots, stretch);
+  const narrow = clusterLayout(3, 4, { width: 800, height: 900 });
+  const wide = clusterLayout(3, 4, { width: 1_840, height: 880 });
+  expect(wide.box.right).toBeGreaterThan(1.3 * narrow.box.right);
   expect(wide.box.right).toBeGreaterThan(Math.max(...wide.placed.map(({ x }) => x)));
   expect(wide.elementOf.get('master')?.x).toBe(0);
 });

@@ -5,11 +5,13 @@
  */
 import type { Role } from '#protocol/roles.ts';
 import { boundsOf, inflate, type Point, type Size } from './geometry.ts';
-import { boxOf, CARD, CLIENT, CLIENT_CARD, layoutOf, type Lane, type Layout, type Placed } from './layout.ts';
+import { FITTED_ZOOM_MIN, stretchIn } from './viewport.ts';
+import { boxOf, CARD, CLIENT, CLIENT_CARD, layoutOf, type Layout, type Placed } from './layout.ts';
 
 export const GROUP_SIZE = 25;
 /** A lane with more nodes than this is shown as groups. */
 const UNGROUPED_MAX = 36;
+const ROW_CAPACITY_MIN = 4;
 const TILE: Size = { width: 132, height: 148 };
 /** Space between the cards or tiles of a lane, in pixels. Edges to the outer rows pass through this space. */
 const GAP = { x: 28, y: 36 };
@@ -85,13 +87,12 @@ export function cellOf(at: number, count: number, capacity: number): { row: numb
   return { row, column: at - rowStart - (rowLength - 1) / 2 + shift };
 }
 
-/**
- * Returns the number of cards or tiles in a full row. Up to 13 items are placed in one row, or in two rows of similar
- * length. This keeps the graph legible when it is fitted to the view.
- */
-function rowCapacity(count: number, isGrouped: boolean): number {
-  if (count > 13) return isGrouped ? 12 : 8;
-  return count <= 6 ? 6 : Math.max(5, Math.ceil((count + 1) / 2));
+/** Returns the length of a full row: the shortest that needs no more rows than the available `width` does. */
+function rowCapacity(count: number, size: Size, width: number): number {
+  const rowsAt = (capacity: number): number => cellOf(count - 1, count, capacity).row;
+  let capacity = Math.max(ROW_CAPACITY_MIN, Math.floor((width - 2 * MARGIN + GAP.x) / (size.width + GAP.x)));
+  while (capacity > ROW_CAPACITY_MIN && rowsAt(capacity - 1) === rowsAt(capacity)) capacity -= 1;
+  return capacity;
 }
 
 type LaneFrame = {
@@ -100,16 +101,20 @@ type LaneFrame = {
   /** The direction in which rows are added: -1 is up. */
   rowDirection: 1 | -1;
   stretch: number;
+  /** The width at which rows wrap, in graph pixels. */
+  width: number;
 };
 
-function placeLane(nodes: readonly LaneNode[], slots: Slots, { monitorY, rowDirection, stretch }: LaneFrame): Placed[] {
+function placeLane(nodes: readonly LaneNode[], slots: Slots, frame: LaneFrame): Placed[] {
+  const { monitorY, rowDirection, stretch, width } = frame;
   const isGrouped = nodes.length > UNGROUPED_MAX;
   const size = isGrouped ? TILE : CARD;
   const groups = Map.groupBy(nodes, ({ node }) => Math.floor((slots.get(node) ?? 0) / GROUP_SIZE));
   const count = isGrouped ? Math.max(...groups.keys()) + 1 : nodes.length;
   const firstRowDistance = CARD.height / 2 + LANE_GAP + size.height / 2;
+  const capacity = rowCapacity(count, size, width);
   const positionAt = (at: number): Point & Size => {
-    const { row, column } = cellOf(at, count, rowCapacity(count, isGrouped));
+    const { row, column } = cellOf(at, count, capacity);
     const distance = firstRowDistance + row * (size.height + GAP.y);
     return { x: column * (size.width + GAP.x) * stretch, y: monitorY + rowDirection * distance, ...size };
   };
@@ -121,29 +126,30 @@ function placeLane(nodes: readonly LaneNode[], slots: Slots, { monitorY, rowDire
   });
 }
 
-/** Lays out the whole cluster with the master at the origin. `stretch` widens the spacing within the lanes. */
-export function layOutCluster(nodes: readonly LaneNode[], slots: Slots, stretch = 1): Layout {
+/** Lays out the whole cluster with the master at the origin. Lanes wrap or spread out to suit `area`. */
+export function layOutCluster(nodes: readonly LaneNode[], slots: Slots, area: Size): Layout {
+  const width = area.width / FITTED_ZOOM_MIN;
+  return placeCluster(nodes, slots, width, stretchIn(placeCluster(nodes, slots, width, 1).box, area));
+}
+
+function placeCluster(nodes: readonly LaneNode[], slots: Slots, width: number, stretch: number): Layout {
   const withRole = (role: Role): LaneNode[] => nodes.filter((node) => node.role === role);
   const monitor = (role: Role, y: number): Placed[] =>
     withRole(role).map(({ node }) => ({ kind: 'node', id: node, role, x: 0, y, ...CARD }));
   const members = [
-    ...placeLane(withRole('worker'), slots, { monitorY: 0, rowDirection: -1, stretch }),
+    ...placeLane(withRole('worker'), slots, { monitorY: 0, rowDirection: -1, stretch, width }),
     ...monitor('master', 0),
     ...monitor('headnode', HEADNODE_Y),
-    ...placeLane(withRole('datanode'), slots, { monitorY: HEADNODE_Y, rowDirection: 1, stretch }),
+    ...placeLane(withRole('datanode'), slots, { monitorY: HEADNODE_Y, rowDirection: 1, stretch, width }),
   ];
   // Place the clients' card at the far left, away from the edges between the master and the datanodes.
   const left = Math.min(-CLIENT_DISTANCE * stretch, ...members.map((member) => boxOf(member).left));
   const client: Placed = { kind: 'client', id: CLIENT, x: left + CLIENT_CARD.width / 2, y: 0, ...CLIENT_CARD };
   const placed = [...members, client];
-  // Reserve the height of one row even for an empty lane, so that there is room for its header.
+  // Reserve the height of one row even for an empty lane, so that its first node does not move the others.
   const laneHeight = CARD.height * 1.5 + LANE_GAP;
   const minimumBox = { left: 0, right: CLIENT_DISTANCE * stretch, top: -laneHeight, bottom: HEADNODE_Y + laneHeight };
   const bounds = inflate(boundsOf([minimumBox, ...placed.map(boxOf)]), MARGIN);
   const box = { ...bounds, bottom: bounds.bottom - MARGIN + PEER_EDGES_HEIGHT };
-  const lanes: Lane[] = [
-    { role: 'worker', top: box.top + MARGIN },
-    { role: 'datanode', top: HEADNODE_Y + CARD.height / 2 + LANE_GAP },
-  ];
-  return layoutOf({ flow: 'down', placed, lanes, stores: [], box });
+  return layoutOf({ flow: 'down', placed, stores: [], box, isDense: false, hubs: new Map() });
 }

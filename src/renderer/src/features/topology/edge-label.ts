@@ -56,18 +56,16 @@ export type EdgeLabel = Size & { lines: LabelLine[]; cut: LinkMark['cut']; scale
 /** Metrics of the monospace label font, in pixels. */
 export const LABEL_FONT = { characterWidth: 7.2, lineHeight: 15 };
 const PADDING: Size = { width: 10, height: 4 };
-/** Maximum number of characters in a label line, so that it fits between two columns of cards. */
-const LINE_LENGTH_MAX = 14;
+/** Maximum numbers of characters in a label line, so that it fits between two columns of cards: usual, and narrow. */
+const LINE_LENGTHS = [14, 8];
 const LINES_MAX = 4;
-/** Labels are enlarged by this factor when the graph is zoomed far out. */
-const ENLARGED = 1.35;
 
-/** Breaks a line between words. A single longer word is kept whole. */
-function wrap({ text, tone }: LabelLine): LabelLine[] {
+/** Breaks a line between words, but not before a unit. A single longer word is kept whole. */
+function wrap({ text, tone }: LabelLine, lengthMax: number): LabelLine[] {
   const rows: string[] = [];
-  for (const word of text.split(' ')) {
+  for (const word of text.split(/ (?!(?:m?s|%)(?: |$))/)) {
     const extended = `${rows.at(-1) ?? ''} ${word}`;
-    if (rows.length > 0 && extended.length <= LINE_LENGTH_MAX) rows[rows.length - 1] = extended;
+    if (rows.length > 0 && extended.length <= lengthMax) rows[rows.length - 1] = extended;
     else rows.push(word);
   }
   return rows.map((row) => ({ text: row, tone }));
@@ -83,11 +81,12 @@ function textLabel(lines: LabelLine[], scale: number): EdgeLabel {
  * Returns the ways to draw a label, from the complete text down to only its first line. Placement uses the first one
  * that fits.
  */
-export function textVariants(lines: readonly LabelLine[], isZoomedOut: boolean): EdgeLabel[] {
-  const shortened = lines
-    .map((_, dropped) => lines.slice(0, lines.length - dropped).flatMap(wrap))
-    .filter((rows, dropped) => rows.length <= LINES_MAX || dropped === lines.length - 1);
-  return shortened.flatMap((rows) => (isZoomedOut ? [ENLARGED, 1] : [1]).map((scale) => textLabel(rows, scale)));
+export function textVariants(lines: readonly LabelLine[], scale: number): EdgeLabel[] {
+  return lines.flatMap((_, dropped) =>
+    LINE_LENGTHS.map((length) => lines.slice(0, lines.length - dropped).flatMap((line) => wrap(line, length)))
+      .filter((rows) => rows.length <= LINES_MAX || dropped === lines.length - 1)
+      .map((rows) => textLabel(rows, scale)),
+  );
 }
 
 /** The symbol of a partition. A one-way partition also has an arrow, which needs more room. */

@@ -42,7 +42,7 @@ describe('the links of a cluster', () => {
     const folded = (count: number): number => {
       const nodes = numbered('datanode', count).map(({ node }) => node);
       const pairs = nodes.flatMap((from) => nodes.map((to) => ({ from, to })));
-      return hiddenLinks(clusterLinks(clusterLayout(1, count), pairs)).length;
+      return hiddenLinks(clusterLinks(clusterLayout(1, count), pairs), { hubs: new Map() }).length;
     };
     expect([folded(6), folded(7)]).toEqual([0, 21]);
   });

@@ -25,7 +25,7 @@ function labelOf(figures: Partial<Connection>, state: Partial<EdgeState> = {}, k
     isTransferring: false,
   } as const;
   return routeEdges(projectLayout(links), links)
-    .flatMap((edge) => labelRequestOf({ edge, traffic, ...ordinary, ...state }, false)?.variants[0]?.lines ?? [])
+    .flatMap((edge) => labelRequestOf({ edge, traffic, ...ordinary, ...state }, 1)?.variants[0]?.lines ?? [])
     .map(({ text }) => text);
 }
 
@@ -52,6 +52,11 @@ test('an edge in a bundle is labelled only while selected or faulted', () => {
   expect(labelOf({}, { isBundled: true })).toEqual([]);
   expect(labelOf({}, { isBundled: true, selection: 'selected' })).toEqual(['10 req/s', 'p50 4.00 ms']);
   expect(labelOf({}, { isBundled: true, mark: DELAYED })).toEqual(['+200 ms']);
+});
+
+test('an edge that the selection does not touch is labelled only if it fails', () => {
+  expect(labelOf({}, { selection: 'far' })).toEqual([]);
+  expect(labelOf({ failedPerS: 10 }, { selection: 'far' })).toEqual(['100 % fail', '10 req/s']);
 });
 
 test('during a fault, only a noticeable change of latency is shown', () => {

@@ -13,8 +13,11 @@ export type EdgeState = {
   mark: LinkMark | null;
   /** The latency before and during a fault. Undefined if no active fault can affect this edge's latency. */
   comparison: LatencyComparison | undefined;
-  /** `selected` if the edge is selected; `near` if only a node at one of its ends is. */
-  selection: 'selected' | 'near' | 'none';
+  /**
+   * `selected` if the edge is selected, and `near` if only a node at one of its ends is. `far` if another part of a
+   * Compose project is selected, which dims this edge.
+   */
+  selection: 'selected' | 'near' | 'none' | 'far';
   /** Whether a node at either end of the edge has no running container. */
   isDown: boolean;
   /**
@@ -47,10 +50,10 @@ export function lineWidthOf({ rate, pushedRate }: EdgeTraffic): number {
   return 1.5 + Math.min(2.5, Math.round(decades * 2) / 2);
 }
 
-const PRIORITIES = { selected: 4, fault: 3, failing: 2, near: 1, none: 0 };
+const PRIORITIES = { selected: 4, fault: 3, failing: 2, near: 1, none: 0, far: 0 };
 
 /** The label to place on an edge; null if there is nothing to show. */
-export function labelRequestOf(state: EdgeState, isZoomedOut: boolean): LabelRequest<EdgeLabel> | null {
+export function labelRequestOf(state: EdgeState, textScale: number, isDense = false): LabelRequest<EdgeLabel> | null {
   const { edge, traffic, mark, comparison, selection, isDown } = state;
   if (mark !== null && mark.cut !== null) return { edge, priority: PRIORITIES.fault, variants: [cutLabel(mark.cut)] };
   const isFailing = traffic.failedPercent > 0;
@@ -59,7 +62,7 @@ export function labelRequestOf(state: EdgeState, isZoomedOut: boolean): LabelReq
   const isSecondary = state.isBundled || edge.kind === 'peer' || edge.kind === 'monitoring';
   // If one end is down, hide the figures: the rate is a moving average and would still show traffic that has stopped.
   // The exception is failing requests, which show that callers are still trying to reach the node.
-  const hasFigures = isFailing || (!isDown && (!isSecondary || selection !== 'none'));
+  const hasFigures = isFailing || (!isDown && (selection === 'none' ? !isSecondary : selection !== 'far'));
   const figures = hasFigures ? trafficLines(edge, traffic) : [];
   const changes = isDown ? [] : faultLines(mark, comparison, traffic);
   // The label shows the fault's effects instead of the normal traffic figures, but keeps the line about failed
@@ -68,5 +71,7 @@ export function labelRequestOf(state: EdgeState, isZoomedOut: boolean): LabelReq
   if (lines.length === 0) return null;
   const reason = changes.length > 0 ? 'fault' : isFailing ? 'failing' : 'none';
   const priority = Math.max(PRIORITIES[reason], PRIORITIES[selection]);
-  return { edge, priority, variants: textVariants(lines, isZoomedOut) };
+  // Among the many edges of a dense graph, ordinary figures are cut down to the rate, and must not cover another edge.
+  const isOptional = isDense && priority <= PRIORITIES.near;
+  return { edge, priority, isOptional, variants: textVariants(isOptional ? lines.slice(0, 1) : lines, textScale) };
 }

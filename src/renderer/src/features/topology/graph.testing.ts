@@ -6,6 +6,9 @@ import type { Layout } from './layout.ts';
 import type { Link } from './links.ts';
 import { layOutProject, type StoreNodes } from './project-layout.ts';
 
+/** The graph's area in a window of 1280 × 720. */
+export const AREA = { width: 1_148, height: 500 };
+
 export const numbered = (role: Role, count: number): LaneNode[] =>
   Array.from({ length: count }, (_, index) => ({ node: `${role}-${index + 1}`, role }));
 
@@ -16,9 +19,9 @@ export const clusterNodes = (workers: number, datanodes: number): LaneNode[] => 
   ...numbered('datanode', datanodes),
 ];
 
-export function clusterLayout(workers: number, datanodes: number): Layout {
+export function clusterLayout(workers: number, datanodes: number, area = AREA): Layout {
   const nodes = clusterNodes(workers, datanodes);
-  return layOutCluster(nodes, assignSlots(new Map(), nodes));
+  return layOutCluster(nodes, assignSlots(new Map(), nodes), area);
 }
 
 /** Links written as `from>to`, separated by spaces. */
@@ -28,13 +31,11 @@ export const linksIn = (text: string, kind: Link['kind'] = 'calls'): Link[] =>
     return { from, to, kind };
   });
 
-export const AREA = { width: 1_148, height: 500, left: 0 };
-
 /** The layout of a project whose services are the ends of `links`. */
-export function projectLayout(links: readonly Link[], stores: readonly StoreNodes[] = []): Layout {
+export function projectLayout(links: readonly Link[], stores: readonly StoreNodes[] = [], area = AREA): Layout {
   const names = new Set(links.flatMap(({ from, to }) => [from, to]).filter((name) => name !== '(outside)'));
   const nodes = [...names].sort().map((node) => ({ node, service: node }));
-  return layOutProject({ nodes, links, dependencies: [], stores }, AREA);
+  return layOutProject({ nodes, links, dependencies: [], stores }, area);
 }
 
 export const SHOP = linksIn('visitors>web web>api api>store api>queue packer>queue');

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { AREA } from './graph.testing.ts';
 import { byHost, hostFrames } from './host-frames.ts';
 import { assignSlots, layOutCluster, type LaneNode } from './cluster-layout.ts';
 
@@ -18,7 +19,7 @@ const nodes: LaneNode[] = [
 
 test('the nodes of a host are adjacent, in a frame for each lane, and no two frames touch', () => {
   const known = nodes.map((node) => ({ ...node, host: hosts.get(node.node) ?? '' }));
-  const frames = hostFrames(layOutCluster(byHost(known, 'home'), new Map()).placed, hosts);
+  const frames = hostFrames(layOutCluster(byHost(known, 'home'), new Map(), AREA).placed, hosts);
   expect(frames.map(({ host, role, nodes: framed }) => [host, role, framed])).toEqual([
     ['home', 'worker', ['worker-1', 'worker-3']],
     ['lab2', 'worker', ['worker-2']],
@@ -36,7 +37,7 @@ test('in a grouped lane, each group has the nodes of one host and its own frame'
   }));
   const slots = assignSlots(new Map(), many);
   const hostOf = new Map(many.map(({ node, host }) => [node, host]));
-  const frames = hostFrames(layOutCluster(many, slots).placed, hostOf);
+  const frames = hostFrames(layOutCluster(many, slots, AREA).placed, hostOf);
   expect(frames.map(({ host, nodes: { length } }) => [host, length])).toEqual([
     ['home', 25],
     ['lab2', 25],
@@ -51,5 +52,5 @@ test('in a grouped lane, each group has the nodes of one host and its own frame'
 });
 
 test('a cluster on one host has no frames', () => {
-  expect(hostFrames(layOutCluster(nodes, new Map()).placed, new Map())).toEqual([]);
+  expect(hostFrames(layOutCluster(nodes, new Map(), AREA).placed, new Map())).toEqual([]);
 });

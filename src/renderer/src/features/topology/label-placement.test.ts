@@ -12,7 +12,7 @@ const lines = (...texts: string[]): LabelLine[] => texts.map((text) => ({ text, 
 /** Labels every link with `texts`, and checks that no label covers another label or a card. */
 function labelled(layout: Layout, links: readonly Link[], texts: string[], urgent?: string) {
   const edges = routeEdges(layout, links);
-  const variants = textVariants(lines(...texts), false);
+  const variants = textVariants(lines(...texts), 1);
   const requests = edges.map((edge) => ({ edge, variants, priority: edge.id === urgent ? 1 : 0 }));
   const labels = placeLabels(requests, labelSpaceOf(layout, edges));
   const boxes = [...layout.placed.map(boxOf), ...labels.map(({ centre, label }) => boxAt(centre, label))];

@@ -1,5 +1,5 @@
 /** The positions of everything in the graph except edges. cluster-layout.ts and project-layout.ts compute them. */
-import type { Role, SpawnableRole } from '#protocol/roles.ts';
+import type { Role } from '#protocol/roles.ts';
 import type { OUTSIDE } from '#core/compose/traffic.ts';
 import type { NodeRole } from '#core/state/node-role.ts';
 import { boxAt, type Box, type Point, type Size } from './geometry.ts';
@@ -21,9 +21,6 @@ export type Placed = Point &
     | { kind: 'client'; id: typeof CLIENT | typeof OUTSIDE }
   );
 
-/** A lane: the rows that hold a cluster's workers or its datanodes. Each lane has a header. */
-export type Lane = { role: SpawnableRole; top: number };
-
 /** The frame around the members of a replicated store. Its title takes the top STORE_TITLE_HEIGHT pixels. */
 export type StoreFrame = { store: string; box: Box };
 export const STORE_TITLE_HEIGHT = 32;
@@ -32,7 +29,10 @@ export type Layout = {
   /** The axis along which edges leave and enter nodes: vertical in a cluster, horizontal in a project. */
   flow: 'down' | 'right';
   placed: Placed[];
-  lanes: Lane[];
+  /** Whether the project is so large that its cards are low, and labels appear only clear of other edges. */
+  isDense: boolean;
+  /** The callers of each hub: a service that nearly everything calls, and whose edges are hidden by default. */
+  hubs: ReadonlyMap<string, readonly string[]>;
   stores: StoreFrame[];
   box: Box;
   /**

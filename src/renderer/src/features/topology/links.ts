@@ -46,9 +46,20 @@ export function clusterLinks({ placed, elementOf }: Layout, active: readonly Pai
 }
 
 /** Returns the links that are hidden by default. Such a link appears when the user selects it or one of its ends. */
-export function hiddenLinks(links: readonly Link[]): Link[] {
+export function hiddenLinks(links: readonly Link[], { hubs }: Pick<Layout, 'hubs'>): Link[] {
   const hasManyPeers = links.filter(({ kind }) => kind === 'peer').length > PEER_LINKS_MAX;
-  return links.filter(({ kind }) => kind === 'monitoring' || (kind === 'peer' && hasManyPeers));
+  return links.filter(({ kind, to }) => kind === 'monitoring' || (kind === 'peer' && hasManyPeers) || hubs.has(to));
+}
+
+/** The selected elements and those linked to them, or the two ends of the selected edge. Null without a selection. */
+export function neighbourhoodOf(
+  selected: readonly string[],
+  edge: Pair | null,
+  links: readonly Link[],
+): Set<string> | null {
+  const near = edge === null ? links.filter((link) => touches(link, selected)) : [edge];
+  const elements = new Set([...selected, ...near.flatMap(({ from, to }) => [from, to])]);
+  return elements.size === 0 ? null : elements;
 }
 
 export const touches = ({ from, to }: Pair, elements: readonly string[]): boolean =>

@@ -6,11 +6,12 @@ import { familyOf, layersOf } from '#core/compose/layers.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import { edgeName } from '#core/faults/fault-rules.ts';
 import { withFewCrossings } from './column-order.ts';
+import { alignColumns, hubsOf } from './dense-layout.ts';
 import { boundsOf, inflate, type Box, type Size } from './geometry.ts';
 import { boxOf, CARD, CLIENT_CARD, layoutOf, STORE_TITLE_HEIGHT } from './layout.ts';
 import type { Layout, Placed, StoreFrame } from './layout.ts';
 import type { Link, Pair } from './links.ts';
-import { areaInGraphPixels, type Area } from './viewport.ts';
+import { areaInGraphPixels } from './viewport.ts';
 
 export type ServiceNode = { node: string; service: string };
 /**
@@ -34,14 +35,18 @@ export type ProjectGraph = {
 type Block = { id: string; family: string; store: string | null; nodes: string[]; monitors: string[] };
 
 /**
- * Minimum gaps in pixels. `width` is the gap between columns, which holds the edge labels. `height` is the gap between
- * the cards of a column.
+ * Sizes in pixels. `gap` is the usual space between columns, which holds the edge labels, and between the cards of a
+ * column. Services beyond `columnCardsMax` at the same call depth continue in another column.
  */
-const GAP_MIN: Size = { width: 136, height: 28 };
+type Style = { cardHeight: number; gap: Size; columnCardsMax: number };
+const ROOMY: Style = { cardHeight: CARD.height, gap: { width: 136, height: 28 }, columnCardsMax: 8 };
+const DENSE: Style = { cardHeight: 42, gap: { width: 136, height: 10 }, columnCardsMax: 13 };
+/** A project with more nodes than this is laid out densely. */
+const ROOMY_NODES_MAX = 14;
+/** Columns move this close together before the graph has to be panned. A short label still fits between them. */
+const GAP_WIDTH_MIN = 100;
 const GAP_MAX: Size = { width: 280, height: 116 };
-const GAP_STEP = 8;
-/** Maximum number of cards in a column. Further services at the same call depth continue in another column. */
-const COLUMN_CARDS_MAX = 8;
+const GAP_STEP = 4;
 /**
  * Space reserved to the right of a column, in pixels, for edges that connect two nodes of that column, such as
  * replication edges.
@@ -50,10 +55,10 @@ const ARCS_WIDTH = 148;
 const FRAME_PADDING = 16;
 const MARGIN = 28;
 /**
- * Widths in pixels, used to widen a card for a long name. `character` is the width of one character. `surroundings` is
- * the width of everything on the card except the name.
+ * Widths in pixels, used to widen a card for a long name. `character` is the width of one character of enlarged text.
+ * `surroundings` is the width of everything on the card except the name.
  */
-const NAME = { character: 7.3, surroundings: 60 };
+const NAME = { character: 9.4, surroundings: 48 };
 const CARD_WIDTH_MAX = 300;
 
 function blocksOf({ nodes, links, stores }: ProjectGraph): Block[] {
@@ -117,22 +122,45 @@ function layersOfBlocks(graph: ProjectGraph, blocks: readonly Block[], calls: re
   return layers;
 }
 
-function columnsOf(graph: ProjectGraph): Block[][] {
+/** What does not depend on the area. `calls` excludes those to hubs. */
+type Plan = Pick<Layout, 'isDense' | 'hubs'> & {
+  columns: Block[][];
+  calls: Pair[];
+  links: readonly Link[];
+  style: Style;
+};
+
+function planOf(graph: ProjectGraph): Plan {
+  const isDense = graph.nodes.length > ROOMY_NODES_MAX;
+  const style = isDense ? DENSE : ROOMY;
   const blocks = blocksOf(graph);
-  const calls = callsBetween(blocks, graph.links);
+  const allCalls = callsBetween(blocks, graph.links);
+  const hubs = hubsOf(isDense ? allCalls : []);
+  // A replicated store keeps its edges, which show where the leader is.
+  for (const { id, store } of blocks) if (store !== null || id === OUTSIDE) hubs.delete(id);
+  const calls = allCalls.filter(({ to }) => !hubs.has(to));
   const layers = layersOfBlocks(graph, blocks, calls);
-  const byLayer = [...Map.groupBy(blocks, ({ id }) => layers.get(id) ?? 0)].sort(([a], [b]) => a - b);
+  const layerOf = (id: string): number => layers.get(id) ?? 0;
+  // A hub goes left of most of its callers, where there is room, so that its edges are short when they are shown.
+  for (const [hub, callers] of hubs)
+    layers.set(hub, (callers.map(layerOf).sort((a, b) => a - b)[Math.floor(callers.length / 2)] ?? 0) - 1);
+  const byLayer = [...Map.groupBy(blocks, ({ id }) => layerOf(id))].sort(([a], [b]) => a - b);
   const ordered = withFewCrossings(
     byLayer.map(([, layer]) => layer),
     calls,
-  );
+  ).map((layer) => layer.toSorted((a, b) => Number(hubs.has(a.id)) - Number(hubs.has(b.id))));
+  const links = graph.links.filter(({ to }) => !hubs.has(to));
+  return { isDense, hubs, columns: wrapped(ordered, style), calls, links, style };
+}
+
+function wrapped(ordered: readonly Block[][], { columnCardsMax }: Style): Block[][] {
   return ordered.flatMap((layer) => {
     const columns: Block[][] = [];
     // Starts at Infinity, so that the first block opens a column.
     let rows = Infinity;
     for (const block of layer) {
       rows += rowsOf(block);
-      if (rows > COLUMN_CARDS_MAX) {
+      if (rows > columnCardsMax) {
         columns.push([]);
         rows = rowsOf(block);
       }
@@ -152,18 +180,18 @@ function widthFor(nodes: readonly string[]): number {
  * Places a column with its left side at `left`, centred on y = 0. In the result, `right` is the right side of the
  * column's cards and frames. `arcsRight` also includes the space for edges between nodes of this column.
  */
-function placeColumn(column: readonly Block[], left: number, gap: number, links: readonly Link[]) {
+function placeColumn(column: readonly Block[], left: number, gap: number, { links, style: { cardHeight } }: Plan) {
   const width = widthFor(column.flatMap(nodesIn));
   // Vertical distance between the centres of two neighbouring cards.
-  const pitch = CARD.height + gap;
+  const pitch = cardHeight + gap;
   const framing = ({ store }: Block) =>
     store === null ? { above: 0, below: 0 } : { above: STORE_TITLE_HEIGHT + 12, below: FRAME_PADDING };
   const heightOf = (block: Block): number => rowsOf(block) * pitch + framing(block).above + framing(block).below;
   const stack = (nodes: readonly string[], x: number, middle: number, hasArcsLeft = false): Placed[] =>
     nodes.map((id, index) => {
       const centre = { x, y: middle + (index - (nodes.length - 1) / 2) * pitch };
-      if (id === OUTSIDE) return { kind: 'client', id, ...centre, ...CLIENT_CARD };
-      return { kind: 'node', id, role: 'service', ...centre, width, height: CARD.height, hasArcsLeft };
+      if (id === OUTSIDE) return { kind: 'client', id, ...centre, ...CLIENT_CARD, height: cardHeight };
+      return { kind: 'node', id, role: 'service', ...centre, width, height: cardHeight, hasArcsLeft };
     });
   const placed: Placed[] = [];
   const stores: StoreFrame[] = [];
@@ -188,36 +216,37 @@ function placeColumn(column: readonly Block[], left: number, gap: number, links:
   return { placed, stores, right, arcsRight: hasArcs ? left + width + ARCS_WIDTH : right };
 }
 
-function placeColumns(columns: readonly Block[][], gap: Size, links: readonly Link[]): Layout {
-  const placed: Placed[] = [];
-  const stores: StoreFrame[] = [];
+function placeColumns(plan: Plan, gap: Size): Layout {
+  const { isDense, hubs, calls, style } = plan;
   const extents: Box[] = [{ left: 0, right: 0, top: 0, bottom: 0 }];
   let left = 0;
-  for (const blocks of columns) {
-    const column = placeColumn(blocks, left, gap.height, links);
-    placed.push(...column.placed);
-    stores.push(...column.stores);
+  const columns = plan.columns.map((blocks) => {
+    const column = placeColumn(blocks, left, gap.height, plan);
     extents.push({ left, right: column.arcsRight, top: 0, bottom: 0 });
     left = column.right + gap.width;
-  }
+    return column;
+  });
+  if (isDense) alignColumns(columns, calls, hubs, style.cardHeight + gap.height);
+  const placed = columns.flatMap((column) => column.placed);
+  const stores = columns.flatMap((column) => column.stores);
   const bounds = boundsOf([...extents, ...placed.map(boxOf), ...stores.map(({ box }) => box)]);
-  return layoutOf({ flow: 'right', placed, lanes: [], stores, box: inflate(bounds, MARGIN) });
+  return layoutOf({ flow: 'right', placed, stores, box: inflate(bounds, MARGIN), isDense, hubs });
 }
 
-/** Lays the project out, with gaps that are widened to fill `area`. */
-export function layOutProject(graph: ProjectGraph, area: Area): Layout {
-  const columns = columnsOf(graph);
-  const { box } = placeColumns(columns, GAP_MIN, graph.links);
+/** Lays the project out, with gaps that are widened or narrowed to fill `area`. */
+export function layOutProject(graph: ProjectGraph, area: Size): Layout {
+  const plan = planOf(graph);
+  const { columns, style } = plan;
+  const { box } = placeColumns(plan, style.gap);
   const room = areaInGraphPixels(box, area);
-  // Distribute the space that the tightest layout leaves unused evenly among the gaps, in multiples of `GAP_STEP`.
-  const widened = (side: keyof Size, used: number, gapCount: number): number => {
-    const sparePerGap = Math.max(0, room[side] - used) / Math.max(1, gapCount);
-    return Math.min(GAP_MAX[side], GAP_MIN[side] + Math.floor(sparePerGap / GAP_STEP) * GAP_STEP);
+  // Distribute the unused or missing space evenly among the gaps, in multiples of `GAP_STEP`.
+  const adjusted = (side: keyof Size, used: number, gapCount: number, min: number): number => {
+    const sparePerGap = Math.round(room[side] - used) / Math.max(1, gapCount);
+    return Math.max(min, Math.min(GAP_MAX[side], style.gap[side] + Math.floor(sparePerGap / GAP_STEP) * GAP_STEP));
   };
   const rows = Math.max(0, ...columns.map((column) => column.reduce((sum, block) => sum + rowsOf(block), 0)));
-  const gap = {
-    width: widened('width', box.right - box.left, columns.length - 1),
-    height: widened('height', box.bottom - box.top, rows - 1),
-  };
-  return placeColumns(columns, gap, graph.links);
+  return placeColumns(plan, {
+    width: adjusted('width', box.right - box.left, columns.length - 1, GAP_WIDTH_MIN),
+    height: adjusted('height', box.bottom - box.top, rows - 1, style.gap.height),
+  });
 }

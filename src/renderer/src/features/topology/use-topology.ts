@@ -6,19 +6,21 @@ import { edgeName } from '#core/faults/fault-rules.ts';
 import { HOME_HOST } from '#core/reconcile/placement.ts';
 import type { ReplicatedStore } from '#core/replication/replicated-store.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
+import { faultsByEdge } from '../../parts/fault-marks.ts';
 import { mainLinks, projectLinks } from '../../parts/project-links.ts';
 import { useCluster, useMembers } from '../../stores/cluster-store.ts';
+import { useHighlightedHops } from '../../stores/highlight-store.ts';
 import { allConnections, useSampled } from '../../stores/samples-store.ts';
 import { selectionStore } from '../../stores/selection-store.ts';
 import { assignSlots, layOutCluster, type LaneNode, type Slots } from './cluster-layout.ts';
 import { routeEdges, type GraphEdge } from './edge-routing.ts';
 import { totalsBetweenElements } from './edge-traffic.ts';
+import type { Size } from './geometry.ts';
 import { byHost, hostFrames, type HostFrame } from './host-frames.ts';
 import type { Layout } from './layout.ts';
 import { clusterLinks, hiddenLinks, touches, type Link, type Pair } from './links.ts';
 import { layOutProject, type ProjectGraph, type StoreNodes } from './project-layout.ts';
 import { useParsed } from './use-parsed.ts';
-import { stretchIn, type Area } from './viewport.ts';
 
 export type Topology = {
   layout: Layout;
@@ -40,22 +42,21 @@ function distinctPairs(pairs: readonly Pair[]): Pair[] {
   return [...byName].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, pair]) => pair);
 }
 
-export function useClusterTopology(area: Area): Topology {
+export function useClusterTopology({ width, height }: Size): Topology {
   const run = useCluster((snapshot) => snapshot.run);
   const members = useMembers();
   // Omit the nodes' states, so that a state change does not trigger a new layout.
   const nodes = useParsed<Required<LaneNode>[]>(
     useMemo(() => JSON.stringify(members.map(({ node, role, host = '' }) => ({ node, role, host }))), [members]),
   );
-  const { sorted, slots, box } = useMemo(() => {
+  const { sorted, slots } = useMemo(() => {
     const sorted = byHost(nodes, HOME_HOST);
     const previous = slotsStore.getState();
     const slots = assignSlots(previous.run === run ? previous.slots : new Map(), sorted);
     slotsStore.setState({ run, slots });
-    return { sorted, slots, box: layOutCluster(sorted, slots).box };
+    return { sorted, slots };
   }, [run, nodes]);
-  const stretch = stretchIn(box, area);
-  const layout = useMemo(() => layOutCluster(sorted, slots, stretch), [sorted, slots, stretch]);
+  const layout = useMemo(() => layOutCluster(sorted, slots, { width, height }), [sorted, slots, width, height]);
   const withTraffic = useParsed<Pair[]>(useSampled(() => JSON.stringify(distinctPairs(totalsBetweenElements(layout)))));
   const repairs = useCluster(({ store }) => store.repairs);
   const withTransfers = useParsed<Pair[]>(useMemo(() => JSON.stringify(distinctPairs(repairs)), [repairs]));
@@ -83,7 +84,7 @@ function structureOf(nodes: readonly NodeSnapshot[], stores: readonly Replicated
   };
 }
 
-export function useProjectTopology({ width, height, left }: Area): Topology {
+export function useProjectTopology({ width, height }: Size): Topology {
   const structure = useParsed<Omit<ProjectGraph, 'links'>>(
     useCluster(({ nodes, replicatedStores = [] }) => JSON.stringify(structureOf(nodes, replicatedStores))),
   );
@@ -95,17 +96,34 @@ export function useProjectTopology({ width, height, left }: Area): Topology {
     }),
   );
   return useMemo(() => {
-    const layout = layOutProject({ ...structure, links }, { width, height, left });
+    const layout = layOutProject({ ...structure, links }, { width, height });
     return { layout, links, slots: new Map(), hostFrames: [] };
-  }, [structure, links, width, height, left]);
+  }, [structure, links, width, height]);
+}
+
+/** The names of the edges to hubs that need attention: those that fail, have a fault or are part of the shown trace. */
+function useNotableHubEdges({ hubs }: Layout): string[] {
+  const faults = useCluster((snapshot) => snapshot.faults);
+  const members = useMembers();
+  const hops = useHighlightedHops();
+  const faulted = useMemo(
+    () => (hubs.size === 0 ? [] : [...faultsByEdge(faults, members).keys()]),
+    [hubs, faults, members],
+  );
+  const failing = useSampled(() =>
+    JSON.stringify(allConnections().flatMap((one) => (hubs.has(one.to) && one.failedPerS > 0 ? edgeName(one) : []))),
+  );
+  return [...faulted, ...useParsed<string[]>(failing), ...hops.map(edgeName)];
 }
 
 /**
- * Routes the links that are drawn. A link that is hidden by default is drawn only if `showsAll` is set, or if the link
- * or one of its ends is selected.
+ * Routes the links that are drawn. A link that is hidden by default is drawn only if `showsAll` is set, if the link or
+ * one of its ends is selected, or if it leads to a hub and needs attention.
  */
 export function useEdges({ layout, links }: Topology, showsAll: boolean): GraphEdge[] {
-  const hiddenByDefault = useMemo(() => (showsAll ? [] : hiddenLinks(links)), [links, showsAll]);
+  const notable = useNotableHubEdges(layout);
+  const foldable = useMemo(() => (showsAll ? [] : hiddenLinks(links, layout)), [links, layout, showsAll]);
+  const hiddenByDefault = foldable.filter((link) => link.kind !== 'calls' || !notable.includes(edgeName(link)));
   const hidden = useParsed<string[]>(
     useStore(selectionStore, ({ nodes, edge }) => {
       const selected = nodes.map((node) => layout.elementOf.get(node)?.id ?? node);

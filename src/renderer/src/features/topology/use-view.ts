@@ -2,14 +2,13 @@
 import { useReactFlow, useStore } from '@xyflow/react';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { fireAndForget } from '../../event-handlers.ts';
-import type { Box } from './geometry.ts';
-import { fitBox, type Area } from './viewport.ts';
-
-/** Below this zoom, names and labels are enlarged and ordinary status lines are hidden. */
-const ZOOMED_OUT = 0.68;
+import type { Box, Size } from './geometry.ts';
+import { useParsed } from './use-parsed.ts';
+import { fitBox, textScaleAt, type Viewport } from './viewport.ts';
 
 export type View = {
-  isZoomedOut: boolean;
+  /** The factor by which text is enlarged to stay legible. */
+  textScale: number;
   /** False until the graph has been fitted for the first time. */
   isFitted: boolean;
   fit: () => void;
@@ -21,15 +20,16 @@ export type View = {
   onMove: (event: unknown) => void;
 };
 
-export function useView({ left, right, top, bottom }: Box, { width, height, left: areaLeft }: Area): View {
+/** `focus` is the element that must stay in view if the whole `box` does not fit. */
+export function useView(box: Box, { width, height }: Size, focus: Box | null): View {
+  const fitted = useParsed<Viewport>(JSON.stringify(fitBox(box, { width, height }, focus)));
   const { setViewport, zoomTo, getZoom } = useReactFlow();
   const isUserPositioned = useRef(false);
   const [isFitted, setFitted] = useState(false);
   const fit = useCallback(() => {
     if (width <= 0 || height <= 0) return;
-    const viewport = fitBox({ left, right, top, bottom }, { width, height, left: areaLeft });
-    fireAndForget(setViewport(viewport).then(() => setFitted(true)));
-  }, [left, right, top, bottom, areaLeft, width, height, setViewport]);
+    fireAndForget(setViewport(fitted).then(() => setFitted(true)));
+  }, [fitted, width, height, setViewport]);
   useEffect(() => {
     if (!isUserPositioned.current) fit();
   }, [fit]);
@@ -37,7 +37,7 @@ export function useView({ left, right, top, bottom }: Box, { width, height, left
     if (event) isUserPositioned.current = true;
   }, []);
   return {
-    isZoomedOut: useStore(({ transform: [, , zoom] }) => zoom < ZOOMED_OUT),
+    textScale: useStore(({ transform: [, , zoom] }) => textScaleAt(zoom)),
     isFitted,
     fit: () => {
       isUserPositioned.current = false;

@@ -1,9 +1,5 @@
-/**
- * The headers beside the workers' and the datanodes' rows (lanes), with node counts and Spawn buttons. They stay in
- * view while the graph is panned.
- */
+/** The number of workers and datanodes with their Spawn buttons, and the state of re-replication. */
 import { ActionIcon, Button, NativeSelect, NumberInput } from '@mantine/core';
-import { useViewport } from '@xyflow/react';
 import { IconFocus2 } from 'virtual:icons';
 import { memo, useCallback, useState } from 'react';
 import type { SpawnableRole } from '#protocol/roles.ts';
@@ -15,44 +11,26 @@ import { hostName } from '../../parts/display-state.ts';
 import { usePolled } from '../../parts/use-polled.ts';
 import { readyNodes, useCluster } from '../../stores/cluster-store.ts';
 import styles from './lanes.module.css';
-import type { Lane } from './layout.ts';
 import { RepairLink, useRepairStatus } from './RepairLink.tsx';
-import { stickyTops } from './viewport.ts';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 
-/** Width of the lane headers in CSS pixels. This space is left free when the graph is fitted to the view. */
-export const LANE_HEADER_WIDTH = 176;
-/** Heights of the parts of a header, in CSS pixels. */
-const HEIGHTS = { title: 36, spawn: 32, hostChoice: 32, repairLink: 50 };
+const LANES: readonly SpawnableRole[] = ['worker', 'datanode'];
 
-/** The space above a header's title, in CSS pixels. */
-const TITLE_MARGIN = 12;
+type Props = { hasControls: boolean; disabled: boolean };
 
-type Props = { lanes: Lane[]; height: number; hasControls: boolean; disabled: boolean };
-
-export const LaneHeaders = memo(function LaneHeaders({ lanes, height, hasControls, disabled }: Props) {
-  const { y, zoom } = useViewport();
+export const LaneControls = memo(function LaneControls({ hasControls, disabled }: Props) {
   const hosts = useHosts();
   const repair = useRepairStatus();
-  const spawnHeight = hasControls ? HEIGHTS.spawn + (hosts.length > 0 ? HEIGHTS.hostChoice : 0) : 0;
-  const heights = lanes.map(
-    ({ role }) => HEIGHTS.title + spawnHeight + (role === 'datanode' && repair ? HEIGHTS.repairLink : 0),
-  );
-  const tops = stickyTops(
-    lanes.map((lane) => lane.top * zoom + y - TITLE_MARGIN),
-    heights,
-    height,
-  );
   return (
-    <div className={styles['headers']} style={{ width: LANE_HEADER_WIDTH }}>
-      {lanes.map(({ role }, at) => (
-        <div key={role} className={styles['header']} style={{ transform: `translateY(${tops[at] ?? 0}px)` }}>
+    <>
+      {LANES.map((role) => (
+        <div key={role} className={styles['lane']}>
           <LaneTitle role={role} hasControls={hasControls} />
           {hasControls && <Spawn role={role} hosts={hosts} disabled={disabled} />}
-          {role === 'datanode' && repair && <RepairLink status={repair} />}
         </div>
       ))}
-    </div>
+      {repair && <RepairLink status={repair} />}
+    </>
   );
 });
 
@@ -100,7 +78,8 @@ function Spawn({ role, hosts, disabled }: { role: SpawnableRole; hosts: string[]
         max={100}
         clampBehavior="strict"
         allowDecimal={false}
-        w={56}
+        hideControls
+        w={44}
         classNames={{ input: styles['spawnCount'] ?? '' }}
         disabled={disabled}
       />
