@@ -25,11 +25,12 @@ test('a new user sees demo traffic, which stores nothing and pauses during a loa
     expect((await api.records()).records).toEqual([]);
   });
 
-  await test.step('a load test interrupts it', async () => {
+  await test.step('a load test interrupts it, until the top bar stops the test', async () => {
     await window.open('Load');
     await page.getByRole('form', { name: 'Setup' }).getByRole('button', { name: 'Start' }).click();
-    await expect(control).toHaveText('Demo traffic on hold');
-    await page.getByRole('button', { name: 'Stop the test' }).click();
+    await window.open('Topology');
+    await expect(control).toBeHidden();
+    await window.bar.getByRole('group', { name: 'Load test running' }).getByRole('button').click();
     await expect(control).toHaveAttribute('data-running', 'true');
   });
 

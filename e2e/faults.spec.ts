@@ -36,6 +36,7 @@ test('run the tour, inject a delay from the menu, then heal and verify all fault
     for (const step of ['spawn', 'load', 'kill', 'partition', 'heal', 'repair']) {
       await expect(tour).toHaveAttribute('data-step', step);
       await expect(page.locator('[data-pointed]')).toBeVisible();
+      if (step === 'kill') await expect(page.getByTestId('running')).toContainText('Load test running');
       if (step === 'heal') await expectAccessible(page, 'the first minute', PART.side);
       if (step === 'repair') {
         await expect(tour).toContainText('spawn 2 more datanodes');
@@ -47,17 +48,21 @@ test('run the tour, inject a delay from the menu, then heal and verify all fault
     await expect(page.getByRole('main', { name: 'Topology' })).toBeVisible();
     await expect(tour.getByRole('button', { name: /^What happened to datanode-\d/ })).toBeVisible();
     await expect.poll(async () => (await api.records()).records, { message: 'sample records' }).toEqual([]);
-    await tour.getByRole('button', { name: 'Close the tour' }).click();
-    await expect(tour).toBeHidden();
     // Only one worker and one datanode are down, so the second click of each double-click did nothing.
     await expect(page.getByTestId('nodes-down')).toHaveText('2 down');
   });
 
+  await test.step('closing the tour respawns its victims, removes its worker and stops its load', async () => {
+    await page.getByRole('button', { name: 'Close the tour' }).click();
+    await expect(page.getByTestId('tour')).toBeHidden();
+    await expect(page.getByTestId('running')).toBeHidden();
+    await expect(page.getByTestId('count-worker')).toHaveText('1');
+    await window.expectRunning(7);
+  });
+
   await test.step('a fault is marked on its edge, listed in the fault bar and measured', async () => {
     await window.open('Topology');
-    // The tour killed the worker that was busiest.
-    const ready = topology.picture.getByRole('button', { name: /^worker-\d+, Worker, ready$/ }).first();
-    const [worker = ''] = ((await ready.getAttribute('aria-label')) ?? '').split(',');
+    const worker = 'worker-1';
     await topology.node(worker).click({ button: 'right' });
     await expectAccessible(page, 'the menu of a node', PART.menu);
     await page.getByRole('menuitem', { name: 'Delay by 200 ms' }).click();

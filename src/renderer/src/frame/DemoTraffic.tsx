@@ -33,9 +33,9 @@ export function DemoTraffic() {
   }, [isUndecided]);
   const isSwitchedOn = isOn === true;
   const isBlocked = blocker !== null;
-  // While the traffic is blocked, for example by a load test, show the button only if the user has switched the traffic
-  // on. The button then reads "on hold".
-  if (blocker === 'unavailable' || (isBlocked && !isSwitchedOn)) return null;
+  // While the traffic is blocked, show the button only if the user has switched the traffic on. It then reads "on
+  // hold". A load test takes the button's place.
+  if (blocker === 'unavailable' || blocker === 'load-test' || (isBlocked && !isSwitchedOn)) return null;
   const isRunning = isSwitchedOn && !isBlocked;
   const unpausedLabel = isBlocked ? 'demo.on-hold' : 'demo.running';
   const action = t(isSwitchedOn ? 'demo.pause' : 'demo.resume');

@@ -1,4 +1,4 @@
-/** Top bar: cluster and engine status, active faults, start and stop, and the command palette button. */
+/** Top bar: cluster and engine status, active faults, the running test, start and stop, and the command palette button. */
 import { Button, Kbd, Popover } from '@mantine/core';
 import { IconBolt, IconChevronDown, IconPlayerPlay, IconPlayerStop, IconSearch } from 'virtual:icons';
 import { hasFinished } from '#core/state/cluster-snapshot.ts';
@@ -13,12 +13,13 @@ import { fireAndForget } from '../event-handlers.ts';
 import { useIsLive } from '../player/playback.ts';
 import { useNowMs } from '../stores/clock-store.ts';
 import { useConnection } from '../stores/connection-store.ts';
-import { openPage, openStopDialog, showTab } from '../stores/navigation-store.ts';
+import { openPage, openProjectDialog, openStopDialog, showTab } from '../stores/navigation-store.ts';
 import { useHasCluster, useCluster, useProgress } from '../stores/cluster-store.ts';
 import { palette } from '../stores/palette-store.ts';
 import { selectNodes } from '../stores/selection-store.ts';
 import { toneOf } from '../ui/StateText.tsx';
 import { DemoTraffic } from './DemoTraffic.tsx';
+import { RunningTest, useRunningTest } from './RunningTest.tsx';
 import styles from './frame.module.css';
 
 const onMac = /mac/i.test(navigator.platform);
@@ -32,7 +33,9 @@ export function TopBar() {
       <span className="push" />
       <Progress />
       <FaultBar />
+      <RunningTest />
       <DemoTraffic />
+      <OpenProjectButton />
       <RunControl disabled={!connected} />
       <Button
         variant="subtle"
@@ -134,6 +137,14 @@ function Progress() {
       {[step, percentText, age].filter(Boolean).join(' · ')}
     </span>
   );
+}
+
+/** Offered while the built-in cluster is undisturbed. Faults and tests need its room; the palette always has it. */
+function OpenProjectButton() {
+  const isCalm = useCluster(({ phase, project, faults }) => phase === 'running' && project === null && !faults.length);
+  const isTesting = useRunningTest() !== undefined;
+  if (!useIsLive() || !isCalm || isTesting) return null;
+  return <Button onClick={() => openProjectDialog()}>{t('bar.open-project')}</Button>;
 }
 
 /** The button that cancels opening a project, stops the running system, or starts a cluster. */

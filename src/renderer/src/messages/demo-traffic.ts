@@ -10,11 +10,6 @@ export const demoTraffic = {
     'Orrery envoie {tasks} tâches et {reads} lectures par seconde, pour qu’il y ait du trafic à observer. Rien n’est stocké dans le cluster.',
     'Orrery envía {tasks} tareas y {reads} lecturas por segundo, para que haya tráfico que observar. No se guarda nada en el clúster.',
   ],
-  'demo.blocked.load-test': [
-    'It resumes when the load test ends.',
-    'Il reprend à la fin du test de charge.',
-    'Se reanuda cuando termina la prueba de carga.',
-  ],
   'demo.blocked.autoscaler': [
     'It resumes when autoscaling is switched off.',
     'Il reprend quand l’autoscaling est désactivé.',

@@ -45,10 +45,11 @@ export const tour = {
     'Todas las réplicas están restauradas.',
   ],
   'tour.over-why': [
-    'Now break anything you like: right-click a node or an edge, or press F.',
-    'Cassez maintenant ce que vous voulez : clic droit sur un nœud ou un lien, ou touche F.',
-    'Ahora rompa lo que quiera: clic derecho en un nodo o un enlace, o la tecla F.',
+    'Finish restores the cluster. Then break anything you like: right-click a node or an edge.',
+    '« Terminer » rétablit le cluster. Cassez ensuite ce que vous voulez : clic droit sur un nœud ou un lien.',
+    '«Terminar» restaura el clúster. Luego rompa lo que quiera: clic derecho en un nodo o un enlace.',
   ],
+  'tour.finish': ['Finish', 'Terminer', 'Terminar'],
   'tour.repair': [
     'Kill a datanode and watch the repair.',
     'Tuez un datanode et regardez la réparation.',

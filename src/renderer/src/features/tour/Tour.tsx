@@ -7,12 +7,12 @@ import { t } from '../../messages/i18n.ts';
 import { describeIncident } from '../../parts/describe-incident.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { usePlayback } from '../../player/playback.ts';
-import { openPage, showRecordsTab } from '../../stores/navigation-store.ts';
 import { clusterStore, readyNodes, useEvents, useCluster } from '../../stores/cluster-store.ts';
 import { edgeOf, useSampled } from '../../stores/samples-store.ts';
 import { clearSelection } from '../../stores/selection-store.ts';
 import { savedStep, showStep, tourStore, useTour } from '../../stores/tour-store.ts';
 import { showWhatHappened } from '../sequence/what-happened.ts';
+import { notePerformed, restoreCluster } from './restore.ts';
 import { SAMPLE_RECORDS, STEP_ACTIONS, targetOf } from './step-actions.ts';
 import {
   datanodesToAdd,
@@ -43,7 +43,9 @@ function useProgress(step: TourStep | undefined, after: number): void {
   useEffect(() => {
     if (step === undefined) return;
     const effect = effectOf(step, { events: events.filter(({ seq }) => seq > after), responses, missing });
-    if (effect !== null) showStep(stepAfter(step) ?? 'over', effect.seq);
+    if (effect === null) return;
+    notePerformed(step, after);
+    showStep(stepAfter(step) ?? 'over', effect.seq);
   }, [step, after, events, responses, missing]);
 }
 
@@ -53,6 +55,11 @@ async function offerTour(): Promise<void> {
   const saved = await savedStep(TOUR_STEPS[0]).catch(() => null);
   if (saved === null || tourStore.getState().step !== null) return;
   showStep(resumeAt(saved, clusterStore.getState().snapshot));
+}
+
+function closeTour(): void {
+  showStep(null);
+  fireAndForget(restoreCluster());
 }
 
 export function Tour() {
@@ -79,7 +86,7 @@ export function Tour() {
       data-step={step}
     >
       {current ? <Step key={current} step={current} /> : <End />}
-      <CloseButton aria-label={closeText} title={closeText} onClick={() => showStep(null)} />
+      <CloseButton aria-label={closeText} title={closeText} onClick={closeTour} />
     </aside>
   );
 }
@@ -123,6 +130,7 @@ function useStepAction(step: TourStep, node: string | undefined): [boolean, () =
   const start = (): void => {
     const controller = new AbortController();
     setAttempt(controller);
+    notePerformed(step, tourStore.getState().after);
     fireAndForget(STEP_ACTIONS[step](node, controller.signal));
   };
   return [attempt !== null, start];
@@ -141,13 +149,9 @@ function RepairNote({ node }: { node: string | undefined }) {
   });
 }
 
-/** The tour's final banner, with links to the "What happened?" diagram and the Shards tab, which explain the repair. */
+/** The tour's final banner, with a link to the "What happened?" diagram, which explains the repair. */
 function End() {
   const killed = useLastIncident()?.exited;
-  const showRepairs = (): void => {
-    showRecordsTab('shards');
-    openPage('records');
-  };
   return (
     <>
       <div className={styles['text']} aria-live="polite">
@@ -159,7 +163,7 @@ function End() {
           {t('tour.what-happened', { node: killed })}
         </Button>
       )}
-      <Button onClick={showRepairs}>{t('records.tab-shards')}</Button>
+      <Button onClick={closeTour}>{t('tour.finish')}</Button>
     </>
   );
 }

@@ -3,7 +3,16 @@ import type { StoreReason } from '#protocol/stream.ts';
 import type { FaultSpec } from '#core/faults/fault.ts';
 import { EMPTY_SNAPSHOT, type ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { JournalBody, JournalEvent } from '#core/state/journal.ts';
-import { effectOf, isReadyForRepair, resumeAt, stepAfter, TOUR_STEPS, type TourStep } from './tour-steps.ts';
+import {
+  changeOf,
+  effectOf,
+  isReadyForRepair,
+  restorationOf,
+  resumeAt,
+  stepAfter,
+  TOUR_STEPS,
+  type TourStep,
+} from './tour-steps.ts';
 
 const events = (...bodies: JournalBody[]): JournalEvent[] =>
   bodies.map((body, at) => ({ seq: at + 1, hlc: '', atMs: at, body }));
@@ -80,4 +89,31 @@ test('after a restart the tour continues where it was left, if that step is stil
     'partition',
     'spawn',
   ]);
+});
+
+const killAsked = (node: string): JournalBody => ({ type: 'node-kill-asked', node, by: 'user' });
+const wanted = (node: string): JournalBody => ({ type: 'node-wanted', node, role: 'worker', by: 'user' });
+const loadRun = (run: string): JournalBody => ({ type: 'load-started', run, name: '', by: 'user' });
+
+test('a step changes one thing, whatever else the user does meanwhile', () => {
+  const since = events(killAsked('worker-1'), wanted('worker-4'), wanted('worker-5'));
+  expect(changeOf('spawn', since)).toEqual(wanted('worker-4'));
+  expect(changeOf('load', since)).toBeUndefined();
+});
+
+test('closing the tour undoes its own changes that are still in effect, and no others', () => {
+  const states = { 'worker-1': 'dead', 'worker-2': 'ready', 'worker-4': 'dead', 'datanode-1': 'dead' };
+  const snapshot = {
+    nodes: Object.entries(states).map(([node, state]) => ({ node, state })),
+    faults: [{ fault: 'f' }, { fault: 'own' }],
+  } as ClusterSnapshot;
+  const kills = ['worker-2', 'worker-4', 'datanode-1'].map(killAsked);
+  const changes = [wanted('worker-4'), loadRun('tour'), asked(cut), ...kills];
+  expect(restorationOf(changes, snapshot, events(...changes))).toEqual({
+    stopsLoad: true,
+    heal: ['f'],
+    remove: ['worker-4'],
+    respawn: ['datanode-1'],
+  });
+  expect(restorationOf(changes, snapshot, events(...changes, loadRun('own'))).stopsLoad).toBe(false);
 });

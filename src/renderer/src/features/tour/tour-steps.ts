@@ -54,6 +54,48 @@ const killedIn = (events: readonly JournalEvent[]): string[] =>
 export const effectOf = (step: TourStep, observed: TourObservation): JournalEvent | null =>
   EFFECTS[step](observed) ?? null;
 
+/** The event with which each step changes the cluster. Whatever else the user does meanwhile is theirs to keep. */
+const CHANGES: Record<TourStep, (body: JournalBody) => boolean> = {
+  spawn: (body) => body.type === 'node-wanted' && body.role === 'worker' && body.by === 'user',
+  load: (body) => body.type === 'load-started',
+  kill: (body) => body.type === 'node-kill-asked',
+  partition: (body) => body.type === 'fault-asked' && body.spec.kind === 'partition',
+  heal: () => false,
+  repair: (body) => body.type === 'node-kill-asked',
+};
+
+/** @param events those since the step began */
+export const changeOf = (step: TourStep, events: readonly JournalEvent[]): JournalBody | undefined =>
+  events.map(({ body }) => body).find(CHANGES[step]);
+
+export type Restoration = { stopsLoad: boolean; heal: string[]; remove: string[]; respawn: string[] };
+
+/**
+ * What undoes the steps' `changes`, as far as they are still in effect. Datanodes that were added for the repair stay,
+ * because they now hold replicas.
+ */
+export function restorationOf(
+  changes: readonly JournalBody[],
+  { nodes, faults }: Pick<ClusterSnapshot, 'nodes' | 'faults'>,
+  events: readonly JournalEvent[],
+): Restoration {
+  const changedBy = (type: 'node-wanted' | 'node-kill-asked', node: string): boolean =>
+    changes.some((body) => body.type === type && body.node === node);
+  const lastLoad = events.findLast(({ body }) => body.type === 'load-started' || body.type === 'load-finished')?.body;
+  const remove = nodes.filter(({ node }) => changedBy('node-wanted', node)).map(({ node }) => node);
+  const killed = nodes.filter(({ node, state }) => state === 'dead' && changedBy('node-kill-asked', node));
+  return {
+    stopsLoad: changes.some(
+      (body) => body.type === 'load-started' && lastLoad?.type === body.type && lastLoad.run === body.run,
+    ),
+    heal: faults
+      .map(({ fault }) => fault)
+      .filter((id) => changes.some((body) => body.type === 'fault-asked' && body.fault === id)),
+    remove,
+    respawn: killed.map(({ node }) => node).filter((node) => !remove.includes(node)),
+  };
+}
+
 /**
  * Returns how many datanodes must be added so that shards can be fully replicated without `victim`. A datanode holds at
  * most one replica of each shard.
