@@ -6,6 +6,7 @@ import { edgeName } from '#core/faults/fault-rules.ts';
 import { monitorOf } from '#core/state/node-names.ts';
 import { tierFor } from '#core/latency/latency-history.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
+import type { JournalEvent } from '#core/state/journal.ts';
 import { exceeds, TOLERANCES } from '#core/statistics.ts';
 import { getClient } from '../bridge.ts';
 import { usePolled } from '../parts/use-polled.ts';
@@ -52,6 +53,27 @@ async function mediansBetween(fromMs: number, toMs: number): Promise<Map<string,
   );
 }
 
+const LOAD_CHANGES = new Set(['load-started', 'load-finished']);
+const SYSTEM_CHANGES = new Set(['node-ready', 'node-exited', 'fault-ended']);
+
+/**
+ * The period with which a fault is compared: the time before it in which the load and the nodes were as at its start.
+ * Null if there is none, or if the load has changed since, because a difference could then have either cause.
+ * @param windowMs length of the latency history's windows; those that contain a change or the fault are left out
+ */
+export function baselineOf(
+  events: readonly JournalEvent[],
+  faultStartMs: number,
+  windowMs: number,
+): { fromMs: number; toMs: number } | null {
+  const change = events.findLast(
+    ({ atMs, body: { type } }) => LOAD_CHANGES.has(type) || (atMs < faultStartMs && SYSTEM_CHANGES.has(type)),
+  );
+  const toMs = Math.floor(faultStartMs / windowMs) * windowMs;
+  const fromMs = Math.max(toMs - BASELINE_WINDOW_MS, Math.ceil((change?.atMs ?? 0) / windowMs) * windowMs);
+  return fromMs < toMs ? { fromMs, toMs } : null;
+}
+
 /** Refreshes the comparison while a fault is active. */
 export function useCompareDuringFaults(): void {
   const faultStartMs = useCluster(({ faults }) =>
@@ -60,13 +82,13 @@ export function useCompareDuringFaults(): void {
   const compare = useCallback(async () => {
     if (faultStartMs === null) return NONE;
     const nowMs = windowNowMs();
-    // Leave out the aggregation window in which the fault began, because it mixes requests from before and during the
-    // fault. The window length depends on the data's age: older data is stored in longer windows.
+    // Older data is stored in longer windows.
     const { windowMs } = tierFor(nowMs - faultStartMs + BASELINE_WINDOW_MS);
-    const baselineEndMs = Math.floor(faultStartMs / windowMs) * windowMs;
+    const baseline = baselineOf(clusterStore.getState().events, faultStartMs, windowMs);
+    if (baseline === null) return NONE;
     const [before, now] = await Promise.all([
-      mediansBetween(baselineEndMs - BASELINE_WINDOW_MS, baselineEndMs),
-      mediansBetween(Math.max(baselineEndMs + windowMs, nowMs - CURRENT_WINDOW_MS), nowMs),
+      mediansBetween(baseline.fromMs, baseline.toMs),
+      mediansBetween(Math.max(baseline.toMs + windowMs, nowMs - CURRENT_WINDOW_MS), nowMs),
     ]);
     const names = new Set([...before.keys(), ...now.keys()]);
     return new Map(
