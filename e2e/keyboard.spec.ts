@@ -60,6 +60,7 @@ test('pages, the palette and nodes work with the keyboard alone', async ({ windo
     await page.keyboard.press('Enter');
     await expect(page.getByRole('main', { name: 'Topology' })).toBeVisible();
     await expect(palette).toBeHidden();
+    await expect(page.getByRole('main')).toBeFocused();
   });
 
   await test.step('the palette also opens while typing an expression', async () => {

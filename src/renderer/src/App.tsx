@@ -2,7 +2,7 @@
 import { MantineProvider } from '@mantine/core';
 import { useWindowEvent } from '@mantine/hooks';
 import { Notifications } from '@mantine/notifications';
-import { useEffect } from 'react';
+import { useEffect, useRef } from 'react';
 import { pathOf } from './bridge.ts';
 import { Inspector } from './features/inspector/Inspector.tsx';
 import { Palette } from './features/palette/Palette.tsx';
@@ -49,6 +49,7 @@ function Frame() {
   const page = usePage();
   useEscape();
   useDrop();
+  useFocusOnPage(page);
   return (
     <div className={styles['frame']}>
       <Rail />
@@ -111,6 +112,17 @@ export function App({ nonce }: { nonce: string }) {
       <Frame key={language} />
     </MantineProvider>
   );
+}
+
+/** Moves the focus to a new page if the control that had it, such as the palette or a link in the old page, is gone. */
+function useFocusOnPage(page: PageName): void {
+  const previous = useRef(page);
+  useEffect(() => {
+    if (previous.current === page) return;
+    previous.current = page;
+    const { activeElement, body } = document;
+    if (activeElement === body || activeElement?.closest('[data-palette]')) document.getElementById('page')?.focus();
+  }, [page]);
 }
 
 const useEscape = (): void => useWindowEvent('keydown', closeOnEscape);

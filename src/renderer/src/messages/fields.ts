@@ -23,17 +23,11 @@ export const fields = {
   'field.at': ['Time', 'Heure', 'Hora'],
   'field.by': ['By', 'Par', 'Por'],
   'field.exit-code': ['Exit code', 'Code de sortie', 'Código de salida'],
-  'hint.incarnation': [
-    'Process start time, in ms since the Unix epoch. Distinguishes its messages from those of the previous process.',
-    'Début de ce processus, en ms depuis 1970. Distingue ses messages de ceux du processus précédent.',
-    'Inicio de este proceso, en ms desde 1970. Distingue sus mensajes de los del proceso anterior.',
-  ],
   'hint.lag': [
     'How long callbacks wait for the event loop. Above about 50 ms, the process is overloaded.',
     'Retard avec lequel le processus traite son travail. Au-delà de 50 ms environ, il est surchargé.',
     'Retraso con que el proceso atiende su trabajo. Por encima de unos 50 ms está sobrecargado.',
   ],
-  'field.incarnation': ['Incarnation', 'Incarnation', 'Encarnación'],
   'field.ready-in': ['Startup time', 'Temps de démarrage', 'Tiempo de arranque'],
   'field.lag': ['Event loop lag', 'Retard de boucle', 'Retraso del bucle'],
   'field.id': ['ID', 'ID', 'ID'],

@@ -41,8 +41,8 @@ export const sequence = {
     'anotado en el diario {delay} después',
   ],
   'outage.label.heartbeat': ['heartbeat', 'battement', 'latido'],
-  'outage.label.kill': ['SIGKILL', 'SIGKILL', 'SIGKILL'],
-  'outage.label.stop': ['SIGTERM', 'SIGTERM', 'SIGTERM'],
+  'outage.label.kill': ['kill requested', 'kill demandé', 'kill solicitado'],
+  'outage.label.stop': ['stop requested', 'arrêt demandé', 'parada solicitada'],
   'outage.label.pause': ['pause', 'gel', 'pausa'],
   'outage.label.resume': ['resume', 'reprise', 'reanudar'],
   'outage.label.start': ['start', 'démarrage', 'arranque'],
@@ -141,9 +141,14 @@ export const sequence = {
     'Si {node} vuelve a tiempo, sus shards no tienen que cambiar de nodo.',
   ],
   'outage.wait.no-transfer': [
-    '{node} may return. No transfer has started; one also needs a spare datanode.',
-    '{node} peut revenir. Aucun transfert n’a démarré ; il faut aussi un datanode libre.',
-    '{node} puede volver. No ha empezado ninguna transferencia; también hace falta un datanode libre.',
+    '{node} may return. No transfer has started.',
+    '{node} peut revenir. Aucun transfert n’a démarré.',
+    '{node} puede volver. No ha empezado ninguna transferencia.',
+  ],
+  'outage.wait.no-spare': [
+    'No transfer can start: there is no spare datanode. Respawn {node}, or spawn another.',
+    'Aucun transfert ne peut démarrer : aucun datanode n’est libre. Relancez {node}, ou lancez-en un autre.',
+    'Ninguna transferencia puede empezar: no hay datanode libre. Relance {node} o lance otro.',
   ],
   'outage.order': [
     'The {monitor} ordered a new replica of shard {shard}',

@@ -48,6 +48,7 @@ type Props = {
 export function LogLines({ label, lines, withNodes = false, controls, children }: Props) {
   const [filter, setFilter] = useState('');
   const [follow, setFollow] = useState(true);
+  const [wraps, setWraps] = useState(!withNodes);
   const scroller = useRef<HTMLDivElement>(null);
   const shown = useMemo(() => {
     const query = filter.trim().toLowerCase();
@@ -68,6 +69,7 @@ export function LogLines({ label, lines, withNodes = false, controls, children }
       <div className="row">
         {controls}
         <TextBox inside={t('logs.filter')} value={filter} onChange={setFilter} style={{ flex: 1 }} />
+        {withNodes && <Toggle label={t('logs.wrap')} checked={wraps} onChange={setWraps} />}
         <Toggle label={t('logs.follow')} checked={follow} onChange={setFollow} />
         <Tooltip label={t('logs.copy')}>
           <ActionIcon aria-label={t('logs.copy')} onClick={() => fireAndForget(copy())}>
@@ -75,7 +77,15 @@ export function LogLines({ label, lines, withNodes = false, controls, children }
           </ActionIcon>
         </Tooltip>
       </div>
-      <div className={styles['lines']} ref={scroller} role="log" aria-label={label} tabIndex={0} data-nodes={withNodes}>
+      <div
+        className={styles['lines']}
+        ref={scroller}
+        role="log"
+        aria-label={label}
+        tabIndex={0}
+        data-nodes={withNodes}
+        data-wraps={wraps}
+      >
         <div>
           {shown.map((line) => (
             <LogRow key={line.id} line={line} withNode={withNodes} />

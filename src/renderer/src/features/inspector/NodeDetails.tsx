@@ -222,7 +222,7 @@ function Usage({ node }: { node: NodeSnapshot }) {
 
 function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) {
   useSamplesTick();
-  const { tombstone, host, incarnation, readyTookMs } = node;
+  const { tombstone, host, readyTookMs } = node;
   const beat = lastBeatOf(node.node);
   const aliveBeat = currentBeatOf(node);
   // A `tombstone` records how a dead node ended. Entries that evaluate to false are not shown.
@@ -232,7 +232,7 @@ function NodeProperties({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) 
     typeof tombstone?.exitCode === 'number' && [t('field.exit-code'), String(tombstone.exitCode)],
     !!tombstone?.by && [t('field.by'), t(`actor.${tombstone.by}`)],
     host !== undefined && [t('field.host'), hostName(host)],
-    incarnation !== null && [t('field.incarnation'), String(incarnation), t('hint.incarnation')],
+
     // Omit the startup time if it is unknown (0), as for a container that was already running when it was discovered.
     readyTookMs !== 0 && [t('field.ready-in'), formatMs(readyTookMs)],
     beat !== undefined && [t('field.last-beat'), t('age.ago', { age: formatElapsed(nowMs - beat.atMs) })],

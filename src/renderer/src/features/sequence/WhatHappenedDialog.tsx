@@ -6,6 +6,7 @@ import { Select } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { useStore } from 'zustand';
 import { shardOf } from '#algorithms/rendezvous.ts';
+import { underReplicationOf } from '#core/records/recovery.ts';
 import { findFailure, shardRecoveriesOf, type ShardRecovery } from '#core/sequence/node-failure.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { t } from '../../messages/i18n.ts';
@@ -31,9 +32,10 @@ function FailureDialog({ node, atMs }: FailureQuery) {
   const followed = shards.find(({ shard }) => shard === chosenShard) ?? defaultShard(shards, snapshot);
   const runtime = runtimeName(snapshot.engine);
   const delayMs = snapshot.store.settings?.rereplicationDelayMs ?? null;
+  const lacksSpare = (underReplicationOf(snapshot)?.replicasWithoutNode ?? 0) > 0;
   const sequence = useMemo(
-    () => failure && failureSequence(failure, { runtime, delayMs, shards, followed }),
-    [failure, runtime, delayMs, shards, followed],
+    () => failure && failureSequence(failure, { runtime, delayMs, lacksSpare, shards, followed }),
+    [failure, runtime, delayMs, lacksSpare, shards, followed],
   );
   const placeholder = t(events === null ? 'outage.loading' : 'outage.not-recorded', { node });
   const shardNumbers = [...new Set(shards.map(({ shard }) => shard))].toSorted((a, b) => a - b);

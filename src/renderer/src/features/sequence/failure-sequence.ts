@@ -6,14 +6,12 @@ import { t } from '../../messages/i18n.ts';
 import { formatTimestamp } from '../../ui/format-clock.ts';
 import { detectionSpans, detectionSteps, startOf } from './detection-steps.ts';
 import { RUNTIME_LANE } from './failure-steps.ts';
-import { repairSteps } from './repair-steps.ts';
+import { repairSteps, type RepairSettings } from './repair-steps.ts';
 import { retrySteps } from './retry-steps.ts';
 
-export type FailureContext = {
+export type FailureContext = RepairSettings & {
   /** The name of the runtime that runs the nodes, such as Docker. */
   runtime: string;
-  /** The headnode's re-replication delay; null if it is not known. */
-  delayMs: number | null;
   /**
    * `shards` has the recovery of each shard that the failed datanode held. `followed` is the one shard whose transfer
    * is drawn.
@@ -35,12 +33,12 @@ export function failureSequence(failure: NodeFailure, context: FailureContext): 
 }
 
 /** Task retries if a worker failed (its monitor is the master), or shard repairs if a datanode did. */
-function consequenceSteps(failure: NodeFailure, { shards, followed, delayMs }: FailureContext): Step[] {
+function consequenceSteps(failure: NodeFailure, { shards, followed, ...settings }: FailureContext): Step[] {
   const { monitor } = failure;
   if (monitor === 'master') return retrySteps({ ...failure, monitor });
   return monitor === null || followed === undefined
     ? []
-    : repairSteps({ ...failure, monitor }, shards, followed, delayMs);
+    : repairSteps({ ...failure, monitor }, shards, followed, settings);
 }
 
 /**

@@ -15,6 +15,13 @@ import { timesOf, type MonitoredFailure } from './failure-steps.ts';
  */
 const ANNOUNCEMENT_MS_MAX = 500;
 
+export type RepairSettings = {
+  /** The headnode's re-replication delay; null if it is not known. */
+  delayMs: number | null;
+  /** Whether a missing replica has no datanode to go to. */
+  lacksSpare?: boolean;
+};
+
 /**
  * Returns the diagram steps for the repair of a failed datanode's shards. Only the `followed` shard is drawn in detail.
  * `delayMs` is the headnode's re-replication delay, or null if unknown.
@@ -23,11 +30,11 @@ export function repairSteps(
   failure: MonitoredFailure,
   recoveries: readonly ShardRecovery[],
   followed: ShardRecovery,
-  delayMs: number | null,
+  settings: RepairSettings,
 ): Step[] {
   return [
     removalStep(failure, recoveries, followed),
-    ...delayStep(failure, followed, delayMs),
+    ...delayStep(failure, followed, settings),
     ...commandSteps(failure, followed),
     ...transferSteps(failure, followed),
     ...totalStep(failure, recoveries),
@@ -60,12 +67,13 @@ function removalStep(
 function delayStep(
   { node, monitor }: MonitoredFailure,
   { removal, starts }: ShardRecovery,
-  delayMs: number | null,
+  { delayMs, lacksSpare }: RepairSettings,
 ): Step[] {
   if (delayMs === null || delayMs === 0) return [];
   const startMs = starts[0]?.atMs;
   if (startMs !== undefined && startMs - removal.atMs < delayMs - ANNOUNCEMENT_MS_MAX) return [];
   const delay = briefMs(delayMs);
+  const pending = lacksSpare ? 'outage.wait.no-spare' : 'outage.wait.no-transfer';
   return [
     {
       ...timesOf(removal),
@@ -74,7 +82,7 @@ function delayStep(
       lane: monitor,
       label: t('outage.label.wait', { delay }),
       title: t('outage.wait', { monitor, delay }),
-      reason: t(startMs === undefined ? 'outage.wait.no-transfer' : 'outage.wait.why', { node }),
+      reason: t(startMs === undefined ? pending : 'outage.wait.why', { node }),
     },
   ];
 }

@@ -184,7 +184,8 @@ function MirrorBox() {
   const mirror = useWeather((state) => state.cluster?.mirror);
   const state = mirror?.state ?? 'off';
   return (
-    <Section title={t('weather.mirror')}>
+    <details open={state !== 'off'}>
+      <summary>{t('weather.mirror')}</summary>
       <form
         className="row pad"
         onSubmit={onFormSubmit(() =>
@@ -216,7 +217,7 @@ function MirrorBox() {
           </Button>
         )}
       </form>
-    </Section>
+    </details>
   );
 }
 
