@@ -15,6 +15,8 @@ export const resilienceStart = z.strictObject({
   requests: requestInputs,
   /** First rebuilds or restarts the services that have changed, as a retest needs. */
   update: z.boolean().optional(),
+  /** Whether to look for requests if there are none. It does by default. */
+  findsRequests: z.boolean().optional(),
   /** Set if the project is taken down after the run, so that it need not be restored. */
   isTemporary: z.boolean().optional(),
 });

@@ -23,7 +23,6 @@ const specKey = (spec: FaultSpec): string => JSON.stringify(spec, ['kind', 'node
 
 export class Effects {
   readonly #context: Context;
-  readonly #startedAtMs = Date.now();
   readonly #specs = new Set<string>();
   readonly #faultsByTrial = new Map<number, string[]>();
 
@@ -46,11 +45,8 @@ export class Effects {
   }
 
   /** Whether the user has injected a fault or killed a container. */
-  hasInterference({ faults, nodes }: ClusterSnapshot): boolean {
-    const isKilled = nodes.some(
-      ({ tombstone }) => tombstone?.cause === 'killed' && tombstone.by !== null && tombstone.atMs > this.#startedAtMs,
-    );
-    return isKilled || faults.some(({ spec }) => !this.#specs.has(specKey(spec)));
+  hasInterference({ faults }: ClusterSnapshot): boolean {
+    return this.#context.recorder.hasSeenKill || faults.some(({ spec }) => !this.#specs.has(specKey(spec)));
   }
 
   async #perform(action: Action): Promise<unknown> {

@@ -30,6 +30,8 @@ const rounded = (us: number): number => Math.round(us) / 1_000;
 
 export class Recorder {
   targets: readonly OwnTarget[] = [];
+  /** Whether a container was killed through Orrery, which a run never does. */
+  hasSeenKill = false;
   #services = new Map<string, string>();
   readonly #inFlight = new Map<string, { call: Call; node: string; reportedMs: number }>();
   readonly #traces = new Map<string, number>();
@@ -65,7 +67,8 @@ export class Recorder {
   }
 
   journal(body: JournalBody): RecordedEvent[] {
-    if (body.type === 'node-stop-asked') this.#stopping.add(body.node);
+    if (body.type === 'node-kill-asked') this.hasSeenKill = true;
+    if (body.type === 'node-stop-asked' || body.type === 'node-kill-asked') this.#stopping.add(body.node);
     if (body.type === 'node-started') return [{ type: 'started', atMs: body.atMs, service: this.serviceOf(body.node) }];
     if (body.type !== 'node-exited') return [];
     const { node, atMs, exitCode } = body;
