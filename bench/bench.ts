@@ -16,6 +16,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   panel: () => import('./panel.ts'),
   tap: () => import('./tap.ts'),
   peers: () => import('./peers.ts'),
+  resilience: () => import('./resilience.ts'),
   requests: () => import('./requests.ts'),
 };
 /** Benchmarks that accept input files. */
