@@ -21,13 +21,19 @@ import { withPanel } from './own-panel.ts';
 
 const ROOT = path.resolve(import.meta.dirname, '..');
 const AREAS = ['search', 'cart', 'account', 'order', 'review', 'stock'];
-const DEFECTS: Record<string, string> = { 'search-rules': 'no-timeout', cart: 'cache-needed', 'order-rules': 'crashes' };
+const DEFECTS: Record<string, string> = {
+  'search-rules': 'no-timeout',
+  cart: 'cache-needed',
+  'order-rules': 'crashes',
+};
 const PLANTED = ['cart → cache cache-needed', 'order-rules → order-db crashes', 'search-rules → search-db no-timeout'];
 
 function composeFile(): string {
   const image = '${ORRERY_IMAGE}';
   const scripts = `${ROOT}/bench/resilience:/app/bench:ro`;
-  const lent = ['/usr/bin', '/usr/lib', '/usr/share', '/lib', '/lib64', '/etc/passwd'].map((file) => `${file}:${file}:ro`);
+  const lent = ['/usr/bin', '/usr/lib', '/usr/share', '/lib', '/lib64', '/etc/passwd'].map(
+    (file) => `${file}:${file}:ro`,
+  );
   const program = (name: string, command: string[], timeoutMs: number): object => ({
     image,
     entrypoint: ['/usr/local/bin/node', '/app/bench/service.mjs'],
@@ -36,10 +42,21 @@ function composeFile(): string {
     environment: { DEFECT: DEFECTS[name] ?? '', TIMEOUT_MS: timeoutMs },
     restart: 'always',
   });
-  const database = { image, entrypoint: ['/bin/sh', '/app/bench/database.sh'], volumes: [scripts, ...lent], user: '65534', shm_size: '128m', stop_signal: 'SIGINT' };
+  const database = {
+    image,
+    entrypoint: ['/bin/sh', '/app/bench/database.sh'],
+    volumes: [scripts, ...lent],
+    user: '65534',
+    shm_size: '128m',
+    stop_signal: 'SIGINT',
+  };
   const services = {
     gateway: { ...program('gateway', AREAS, 5_000), ports: ['127.0.0.1::8000'] },
-    cache: { image, entrypoint: ['/usr/bin/redis-server', '--bind', '0.0.0.0', '--protected-mode', 'no', '--save', ''], volumes: lent },
+    cache: {
+      image,
+      entrypoint: ['/usr/bin/redis-server', '--bind', '0.0.0.0', '--protected-mode', 'no', '--save', ''],
+      volumes: lent,
+    },
     ...Object.fromEntries(
       AREAS.flatMap((area) => [
         [area, program(area, ['cache', `${area}-rules`, `${area}-db`], 3_000)],

@@ -19,7 +19,8 @@ export async function lastOutput(client: Client, node: string, atMs: number): Pr
       { node, tailLines: TAIL_LINES, follow: false },
       AbortSignal.timeout(10_000),
     ))
-      if ((line.atMs ?? atMs) <= atMs + CLOCK_MS && (line.atMs ?? atMs) >= atMs - SEARCHED_MS) lines.push(stripVTControlCharacters(line.text).trim());
+      if ((line.atMs ?? atMs) <= atMs + CLOCK_MS && (line.atMs ?? atMs) >= atMs - SEARCHED_MS)
+        lines.push(stripVTControlCharacters(line.text).trim());
   } catch {
     return null;
   }

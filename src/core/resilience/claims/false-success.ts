@@ -33,7 +33,9 @@ export const falseSuccess: Claim = {
         (request.status ?? 500) < 300,
     );
     // If writes got through, the fault was not in force, and the check is inconclusive for that reason.
-    const wasBypassed = facts.calls.some((call) => isWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call));
+    const wasBypassed = facts.calls.some(
+      (call) => isWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call),
+    );
     if (acknowledged.length === 0 || after === null || wasBypassed) return null;
     const lost = acknowledged.filter((request) => !isSideEffect(facts, nameOf(request)));
     const names = [...new Set((lost.length > 0 ? lost : acknowledged).map(nameOf))].join(', ');

@@ -26,7 +26,8 @@ export const poolLeak: Claim = {
     // A caller that gave up at its first errors has no leak. Under `hung`, leaked connections stay open without any.
     const firstErrorMs = broken.find((call) => call.isCut || hasFailedBy(call, facts.during.endMs))?.endMs ?? -Infinity;
     const hasSurvived = broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
-    if (count < MIN_CONNECTIONS || !hasSurvived || !isSilent || requests.length === 0 || !hasHadItsTime(facts)) return null;
+    if (count < MIN_CONNECTIONS || !hasSurvived || !isSilent || requests.length === 0 || !hasHadItsTime(facts))
+      return null;
     const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count });
     return violated(description, 'connection', [...broken.slice(-2), ...requests.slice(-1)]);
   },

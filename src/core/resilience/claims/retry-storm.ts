@@ -89,7 +89,8 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
     const allowances = requests.filter((request) => overlapMs(request) > 0).map(allowedFor);
     const concurrent = allowances.length;
     const isSurplus = attempts.length > allowances.reduce((sum, count) => sum + count, 0);
-    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent) return [{ parent, calls, backoffMs: Infinity }];
+    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent)
+      return [{ parent, calls, backoffMs: Infinity }];
     return [
       { parent, calls, backoffMs: (sumMs(requests) - sumMs(attempts)) / Math.max(1, attempts.length - concurrent) },
     ];
