@@ -15,12 +15,13 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   load: () => import('./load.ts'),
   panel: () => import('./panel.ts'),
   tap: () => import('./tap.ts'),
+  'tap-idle': () => import('./tap-idle.ts'),
   peers: () => import('./peers.ts'),
   resilience: () => import('./resilience.ts'),
   requests: () => import('./requests.ts'),
 };
 /** Benchmarks that accept input files. */
-const READERS = new Set(['requests']);
+const READERS = new Set(['requests', 'tap-idle']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
 

@@ -83,7 +83,7 @@ async function measureCost(bench: Bench): Promise<Figures> {
       const measured = await measure(container);
       ended.abort();
       samples.push(Math.max(...(await watched).map(({ sampledOneIn }) => sampledOneIn)));
-      megabytes.push(await memoryMb(bench, container));
+      megabytes.push((await statsOf(bench.engine, container)).mb);
       return measured;
     });
   await wrk(bench, 32);
@@ -130,8 +130,8 @@ async function measureCost(bench: Bench): Promise<Figures> {
  */
 async function loadWith(bench: Bench, others: readonly string[]): Promise<{ perCpuS: number; othersShare: number }> {
   const cpuNs = async (containers: readonly string[]) => {
-    const stats = await Promise.all(containers.map((container) => statsOf(bench, container)));
-    return stats.reduce((sum, { cpu_stats: { cpu_usage: usage } }) => sum + usage.total_usage, 0);
+    const stats = await Promise.all(containers.map((container) => statsOf(bench.engine, container)));
+    return stats.reduce((sum, usage) => sum + usage.cpuNs, 0);
   };
   const look = () => Promise.all([cpuNs([bench.service, bench.client]), cpuNs(others)]);
   const before = await look();
@@ -142,8 +142,14 @@ async function loadWith(bench: Bench, others: readonly string[]): Promise<{ perC
   return { perCpuS: (requests * 1e9) / allNs, othersShare: othersNs / allNs };
 }
 
-const statsOf = ({ engine }: Bench, container: string) =>
-  engine.docker.getContainer(container).stats({ stream: false, 'one-shot': true });
+/** A container's CPU time so far, and its memory as `docker stats` reports it: without inactive page cache. */
+export async function statsOf(engine: DockerClient, container: string): Promise<{ cpuNs: number; mb: number }> {
+  const all = await engine.docker.getContainer(container).stats({ stream: false, 'one-shot': true });
+  // cgroup v1 and v2 name it differently.
+  const stats: Partial<typeof all.memory_stats.stats> = all.memory_stats.stats;
+  const bytes = all.memory_stats.usage - (stats.total_inactive_file ?? stats.inactive_file ?? 0);
+  return { cpuNs: all.cpu_stats.cpu_usage.total_usage, mb: bytes / 1e6 };
+}
 
 /** Failed requests at 1,000/s while taps attach and detach; half of the requests use keep-alive. */
 async function measureTapChurn({ quick, say, project, host, service }: Bench): Promise<Figures> {
@@ -194,14 +200,6 @@ async function wrk(
   const [, p50 = '', unit = ''] = /50%\s+([\d.]+)(us|ms|s)/.exec(text) ?? [];
   const perMs = { us: 0.001, ms: 1, s: 1_000 }[unit] ?? Number.NaN;
   return { requests: Number(/(\d+) requests in/.exec(text)?.[1]), p50Ms: Number(p50) * perMs };
-}
-
-/** As `docker stats` reports it: without inactive page cache. */
-async function memoryMb(bench: Bench, container: string): Promise<number> {
-  const { memory_stats: memory } = await statsOf(bench, container);
-  // cgroup v1 and v2 name it differently.
-  const stats: Partial<typeof memory.stats> = memory.stats;
-  return (memory.usage - (stats.total_inactive_file ?? stats.inactive_file ?? 0)) / 1e6;
 }
 
 async function version(program: string): Promise<string> {

@@ -1,80 +1,113 @@
 /**
  * Runs a tap, a sidecar in one container's network namespace that reports the container's traffic and injects faults.
  */
-import { TAP_REPORT_INTERVAL_MS, type TapListener } from '../protocol/tap.ts';
+import { TAP_REPORT_INTERVAL_MS, type TapCommand, type TapListener, type TapRuleCounts } from '../protocol/tap.ts';
 import { CaptureCorrections } from './capture-corrections.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
 import { serveCommands, send } from './panel-channel.ts';
-import { hasNetwork, readSockets } from './proc-net.ts';
+import { hasNetwork, readSockets, socketCounts } from './proc-net.ts';
 import { ownPorts, socketTable } from './socket-table.ts';
+import { SocketWatch } from './socket-watch.ts';
 import { Traffic } from './traffic-core.ts';
 
-const SOCKETS_INTERVAL_MS = 1_000;
-/** Report interval while there is no traffic. */
+/** Interval of reports while there is no traffic, and of checks for new sockets. */
 const QUIET_INTERVAL_MS = 1_000;
 
-export function tapContainer(): void {
-  const traffic = new Traffic();
-  const corrections = new CaptureCorrections(traffic);
-  const reader = new PacketReader('network', (packet, weight) => corrections.add(packet, weight));
-  reader.onSample = () => traffic.changeSample();
-  reader.wholePorts = () => traffic.wholePorts;
-  const injector = new PacketFaultInjector((held) => traffic.directionOf(held), corrections);
-  reader.beforeRead = () => injector.drain();
-  reader.afterRead = (atMs) => corrections.flush(atMs * 1_000);
-  const hadNetwork = hasNetwork();
-  let reportedAtMs = Date.now();
-  let listeners: TapListener[] = [];
-  let loopbackPorts: number[] = [];
+class ContainerTap {
+  readonly #traffic = new Traffic();
+  readonly #sockets = new SocketWatch();
+  readonly #corrections = new CaptureCorrections(this.#traffic);
+  readonly #injector = new PacketFaultInjector((held) => this.#traffic.directionOf(held), this.#corrections);
+  readonly #reader = new PacketReader('network', (packet, weight) => {
+    this.#corrections.add(packet, weight);
+    this.#reportSoon();
+  });
+  readonly #hadNetwork = hasNetwork();
+  #listeners: TapListener[] = [];
+  #ownPorts: number[] = [];
+  #reportedAtMs = performance.now();
+  /** Set while captured packets wait for their report. */
+  #busyReport: NodeJS.Timeout | null = null;
 
-  function scanSockets(): void {
-    const rows = readSockets();
-    const table = socketTable(rows);
-    traffic.setSockets(table);
-    ({ listeners } = table);
-    loopbackPorts = ownPorts(rows);
-    // The network device disappears when the observed container stops.
-    if (hadNetwork && !hasNetwork()) send({ type: 'end' }, () => process.exit(0));
+  constructor() {
+    this.#traffic.sockets = this.#sockets;
+    this.#reader.onSample = () => this.#traffic.changeSample();
+    this.#reader.wholePorts = () => this.#traffic.wholePorts;
+    this.#reader.beforeRead = () => this.#injector.drain();
+    this.#checkSockets();
+    setInterval(() => {
+      this.#checkSockets();
+      if (this.#busyReport === null && this.#msUntilReport() === 0) this.#report();
+    }, QUIET_INTERVAL_MS);
   }
 
-  function report(): void {
-    const atMs = Date.now();
-    const isDue = traffic.hasTraffic || atMs - reportedAtMs >= QUIET_INTERVAL_MS;
+  execute(command: TapCommand): TapRuleCounts | undefined {
+    if (command.type === 'count-rules') return this.#injector.countRules();
+    if (command.type === 'probe') this.#injector.probe();
+    else if (command.type === 'apply') this.#injector.apply(command.fault);
+    else if (command.type === 'heal') this.#injector.heal(command.id);
+    else if (command.type === 'requests') {
+      this.#traffic.log.switch(command.isOn, command.salt);
+      this.#reader.follow(command.isOn);
+    }
+    return undefined;
+  }
+
+  close(): void {
+    this.#injector.close();
+  }
+
+  #msUntilReport(): number {
+    return Math.max(0, this.#reportedAtMs + TAP_REPORT_INTERVAL_MS - performance.now());
+  }
+
+  #checkSockets(): void {
+    // The network device disappears when the observed container stops.
+    if (this.#hadNetwork && !hasNetwork()) send({ type: 'end' }, () => process.exit(0));
+    if (!this.#sockets.isDue(socketCounts(), performance.now())) return;
+    const rows = readSockets();
+    const table = socketTable(rows);
+    this.#traffic.setSockets(table);
+    this.#listeners = table.listeners;
+    this.#ownPorts = ownPorts(rows);
+  }
+
+  #reportSoon(): void {
+    this.#busyReport ??= setTimeout(() => {
+      this.#report();
+      this.#busyReport = null;
+      if (this.#traffic.hasTraffic) this.#reportSoon();
+    }, this.#msUntilReport());
+  }
+
+  #report(): void {
+    this.#reportedAtMs = performance.now();
     // Backpressure: skip the report while stdout is full. The counts carry over to the next report.
-    if (!isDue || process.stdout.writableNeedDrain) return;
-    reportedAtMs = atMs;
-    const flows = traffic.take(atMs * 1_000);
-    const missed = reader.takeMissed();
+    if (process.stdout.writableNeedDrain) return;
+    const atMs = Date.now();
+    const [traffic, atUs] = [this.#traffic, atMs * 1_000];
+    this.#reader.read();
+    this.#corrections.flush(atUs);
     send({
       type: 'report',
       atMs,
-      flows,
-      failedHosts: traffic.lookups.take(atMs * 1_000),
-      listeners,
-      ownPorts: loopbackPorts,
-      sampledOneIn: reader.sample.oneIn,
-      missed,
-      faults: injector.states(),
-      ...(traffic.log.isOn && traffic.log.take(atMs * 1_000)),
+      flows: traffic.take(atUs),
+      failedHosts: traffic.lookups.take(atUs),
+      listeners: this.#listeners,
+      ownPorts: this.#ownPorts,
+      sampledOneIn: this.#reader.sample.oneIn,
+      missed: this.#reader.takeMissed(),
+      faults: this.#injector.states(),
+      ...(traffic.log.isOn && traffic.log.take(atUs)),
     });
   }
+}
 
-  scanSockets();
-  setInterval(report, TAP_REPORT_INTERVAL_MS);
-  setInterval(scanSockets, SOCKETS_INTERVAL_MS);
+export function tapContainer(): void {
+  const tap = new ContainerTap();
   serveCommands(
-    (command) => {
-      if (command.type === 'count-rules') return injector.countRules();
-      if (command.type === 'probe') injector.probe();
-      else if (command.type === 'apply') injector.apply(command.fault);
-      else if (command.type === 'heal') injector.heal(command.id);
-      else if (command.type === 'requests') {
-        traffic.log.switch(command.isOn, command.salt);
-        reader.follow(command.isOn);
-      }
-      return undefined;
-    },
-    () => injector.close(),
+    (command) => tap.execute(command),
+    () => tap.close(),
   );
 }

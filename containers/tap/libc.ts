@@ -39,7 +39,8 @@ function checked(operation: string, result: number): number {
 
 export class RawSocket {
   readonly fd: number;
-  poll: unknown;
+  /** Kept here, because polling stops when the handle is garbage-collected. */
+  #poll: ReturnType<Koffi['node']['poll']> | null = null;
 
   constructor(domain: number, type: number, protocol: number) {
     this.fd = checked('socket', calls.socket(domain, type, protocol));
@@ -92,9 +93,11 @@ export class RawSocket {
     return koffi.view(pointer, length);
   }
 
-  onReadable(listener: () => void): void {
-    // Keep a reference: polling stops when the handle is garbage-collected.
-    this.poll = koffi.node.poll(this.fd, { readable: true }, listener);
+  /** Calls `listener` whenever there is something to read; null stops that. */
+  onReadable(listener: (() => void) | null): void {
+    if (listener === null) this.#poll?.stop();
+    else if (this.#poll === null) this.#poll = koffi.node.poll(this.fd, { readable: true }, listener);
+    else this.#poll.start({ readable: true }, listener);
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Polls the kernel's ring buffer of captured packets, and adapts the sampling rate to the packet rate. Time is divided
+ * Reads the kernel's ring buffer of captured packets, and adapts the sampling rate to the packet rate. Time is divided
  * into windows of `SPAN_MS`, and packets are captured in one of every `sample.oneIn` windows.
  */
 import type { CaptureScope } from './packet-filter.ts';
@@ -9,14 +9,16 @@ import { EVERYTHING, isCaptureWindow, nextSample, PACKETS_PER_S_MAX, SPAN_MS, ty
 
 /** After the ring buffer overflows, long packets are truncated on all ports for this long, to save space in it. */
 const OVERFLOW_COOLDOWN_MS = 10_000;
+/** Packets in one window from which the tap counts as busy, and the cost of a wake-up in packets. */
+const BUSY_PACKETS = 200;
+const WAKE_UP_PACKETS = 50;
 
 export class PacketReader {
   sample: SamplingState = EVERYTHING;
   /** Called when capture resumes after a sampling gap. */
   onSample: () => void = () => undefined;
-  /** Called before and after each read of the ring buffer. */
+  /** Called before each read of the ring buffer. */
   beforeRead: () => void = () => undefined;
-  afterRead: (startedAtMs: number) => void = () => undefined;
   /** Server ports whose packets must be captured in full. */
   wholePorts: () => readonly number[] = () => [];
   readonly #ring: PacketRing;
@@ -27,36 +29,60 @@ export class PacketReader {
   #missed = 0;
   #truncateUntilMs = 0;
   #capturingSinceMs = performance.now();
+  readonly #packet = new Packet();
+  readonly #visit: () => void;
+  readonly #readsPerWindow: number;
 
   /**
-   * Starts polling. Wake-ups are an idle tap's main cost, and polling keeps them rare. No accuracy is lost, because
-   * packets carry kernel timestamps.
+   * Wake-ups are a tap's main cost. A quiet tap therefore sleeps until the kernel hands over packets, and a busy one
+   * reads on a timer. No accuracy is lost, because packets carry kernel timestamps.
    * @param onPacket receives a reused packet object and its sampling weight
    * @param readsPerWindow reads per sampling window; use more than 1 to see short connections while they are open
    */
   constructor(scope: CaptureScope, onPacket: (packet: Packet, weight: number) => void, readsPerWindow = 1) {
     this.#ring = new PacketRing(scope);
-    const packet = new Packet();
-    const visit = () => onPacket(packet, this.sample.oneIn);
-    const everyMs = SPAN_MS / readsPerWindow;
-    const scheduleRead = (): void => {
-      const sinceMs = Date.now() % everyMs;
-      // Read at the next multiple of `everyMs` on the wall clock. If the timer fired slightly early, skip that
-      // multiple, because it was just read.
-      setTimeout(read, everyMs - sinceMs + (sinceMs > everyMs * 0.9 ? everyMs : 0));
-    };
-    let reads = 0;
+    this.#visit = () => onPacket(this.#packet, this.sample.oneIn);
+    this.#readsPerWindow = readsPerWindow;
+    this.#sleep();
+  }
+
+  /** Reads the packets that are ready, and returns their number. */
+  read(): number {
+    this.beforeRead();
+    const packets = this.#ring.read(this.#packet, this.#visit);
+    this.#packets += packets;
+    this.#updateSnapLength(this.wholePorts());
+    return packets;
+  }
+
+  #sleep(): void {
+    let [windowStartMs, packets] = [0, 0];
+    this.#ring.onReadable(() => {
+      const nowMs = performance.now();
+      if (nowMs - windowStartMs > SPAN_MS) [windowStartMs, packets] = [nowMs, 0];
+      // A wake-up counts too: a few long packets fill a block.
+      packets += this.read() + WAKE_UP_PACKETS;
+      if (packets < BUSY_PACKETS) return;
+      this.#ring.onReadable(null);
+      this.#setSampling(EVERYTHING);
+      this.#scheduleRead(1);
+    });
+  }
+
+  #scheduleRead(count: number): void {
+    const everyMs = SPAN_MS / this.#readsPerWindow;
+    const sinceMs = Date.now() % everyMs;
     const read = (): void => {
-      const startedAtMs = Date.now();
-      this.beforeRead();
-      this.#packets += this.#ring.read(packet, visit);
-      this.afterRead(startedAtMs);
-      this.#updateSnapLength(this.wholePorts());
-      reads += 1;
-      if (reads % readsPerWindow === 0) this.#advanceWindow();
-      scheduleRead();
+      this.read();
+      const endsWindow = count % this.#readsPerWindow === 0;
+      const isQuiet = endsWindow && count > this.#readsPerWindow && this.#packets === 0 && this.sample.oneIn === 1;
+      if (isQuiet) return this.#sleep();
+      if (endsWindow) this.#advanceWindow();
+      this.#scheduleRead(count + 1);
     };
-    scheduleRead();
+    // Read at the next multiple of `everyMs` on the wall clock. If the timer fired slightly early, skip that multiple,
+    // because it was just read.
+    setTimeout(read, everyMs - sinceMs + (sinceMs > everyMs * 0.9 ? everyMs : 0));
   }
 
   /** Raises the packet rate limit while request logging is on, and restores it afterwards. */

@@ -82,6 +82,11 @@ export class PacketRing {
     return new Uint32Array(this.#socket.read(SOL_PACKET, PACKET_STATISTICS, 12).buffer)[1] ?? 0;
   }
 
+  /** Calls `listener` whenever the kernel has handed over a block; null stops that. */
+  onReadable(listener: (() => void) | null): void {
+    this.#socket.onReadable(listener);
+  }
+
   /** Parses each captured packet into `packet` and calls `visit`. Returns the number of packets. */
   read(packet: Packet, visit: () => void): number {
     let count = 0;

@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { ACK, FIN } from './packet.ts';
+import { Wire } from './packets.testing.ts';
+import { SocketWatch } from './socket-watch.ts';
 import { ownPorts, socketRows, socketTable } from './socket-table.ts';
 
 const HEAD = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n';
@@ -42,4 +45,19 @@ test('reports ports that are bound only to loopback', () => {
   );
   const tcp6 = rows('00000000000000000000000001000000:1388 00000000000000000000000000000000:0000 0A');
   expect(ownPorts({ tcp: [tcp, tcp6].flatMap(socketRows) })).toEqual([5000]);
+});
+
+test('the table is read again only if sockets changed, and not for connections that came and went', () => {
+  const [wire, watch] = [new Wire(), new SocketWatch()];
+  wire.traffic.sockets = watch;
+  const ends = { peer: '10.0.0.2', peerPort: 40_000, localPort: 80 };
+  const close = () => [true, false].map((isOutgoing) => wire.send({ ...ends, flags: FIN | ACK, isOutgoing }));
+  expect([watch.isDue('1', 0), watch.isDue('1', 1_000), watch.isDue('2', 2_000)]).toEqual([true, false, true]);
+  wire.open(ends);
+  close();
+  expect(watch.isDue('2', 3_000)).toBe(false);
+  wire.open(ends);
+  expect(watch.isDue('2', 4_000)).toBe(true);
+  close();
+  expect([watch.isDue('2', 5_000), watch.isDue('2', 6_000), watch.isDue('2', 65_000)]).toEqual([true, false, true]);
 });

@@ -60,16 +60,15 @@ export function ownPorts({ tcp }: Pick<SocketRows, 'tcp'>): number[] {
   return [...new Set(listening.map(({ port }) => port))].filter((port) => !reachable.has(port));
 }
 
+/** A row, unless its state is TIME_WAIT (06): short connections leave tens of thousands of those, without an owner. */
+const ROW = /^ *\d+: (\w+:\w+) (\w+:\w+) (?!06)(\w\w)(?:(?: +\S+){5} +(\d+))?/gm;
+
 export function socketRows(text: string): SocketRow[] {
-  return text
-    .split('\n')
-    .slice(1)
-    .flatMap((line) => {
-      const [, local = '', remote = '', state = '', , , , , , inode = ''] = line.trim().split(/\s+/);
-      const [address, port] = parseEndpoint(local);
-      const [peer, peerPort] = parseEndpoint(remote);
-      return Number.isNaN(port) ? [] : [{ address, port, peer, peerPort, state, inode: Number(inode) }];
-    });
+  return Array.from(text.matchAll(ROW), ([, local = '', remote = '', state = '', inode]) => {
+    const [address, port] = parseEndpoint(local);
+    const [peer, peerPort] = parseEndpoint(remote);
+    return { address, port, peer, peerPort, state, inode: Number(inode) };
+  });
 }
 
 /** Parses `0100007F:1F90`: the address as 32-bit words in host byte order (little-endian), then the port. */

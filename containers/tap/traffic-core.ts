@@ -10,6 +10,7 @@ import { Lookups } from './lookups.ts';
 import { ACK, FIN, LOOPBACK_NET, RST, SYN, TCP, UDP, type Packet } from './packet.ts';
 import { Relaying } from './relaying.ts';
 import { RequestLog } from './request-log.ts';
+import type { SocketWatch } from './socket-watch.ts';
 import { isServerPort, type SocketTable } from './socket-table.ts';
 
 const CONNECTIONS_MAX = 10_000;
@@ -28,6 +29,8 @@ const TCP_IDLE_US = 3_600_000_000;
 
 export class Traffic {
   readonly lookups = new Lookups();
+  /** Told of connections that open and close; null if the socket table is read regardless. */
+  sockets: SocketWatch | null = null;
   /** Keyed by local port (see `portKey`), then by peer address and port (`peerKey`). */
   #connections = new Map<number, Map<number, Connection>>();
   #connectionCount = 0;
@@ -175,7 +178,9 @@ export class Traffic {
   #trackTcpState(connection: Connection, packet: Packet, port: number, peerKey: number, weight: number): void {
     const { flags } = packet;
     const { counts } = connection.flow;
-    if ((flags & (RST | FIN)) !== 0) connection.close(packet, weight);
+    const isClosing = (flags & (RST | FIN)) !== 0;
+    if (isClosing) connection.close(packet, weight);
+    if (isClosing && connection.finished === 0 && connection.openingUs === 0) this.sockets?.noteClosed(connection);
     if ((flags & RST) !== 0) {
       if (connection.openingUs > 0) {
         counts.refused += weight;
@@ -185,6 +190,7 @@ export class Traffic {
     } else if ((flags & (SYN | ACK)) === (SYN | ACK)) {
       if (connection.openingUs > 0) {
         counts.opened += weight;
+        this.sockets?.noteOpened(connection);
         connection.establish(packet.atUs);
       }
       connection.openingUs = 0;

@@ -35,6 +35,8 @@ import type { Header, Message } from './mongodb-wire.ts';
 const HOUSEKEEPING = /^(hello|ismaster|endSessions)$/i;
 /** Commands that only the members of a replica set send to each other. */
 const MEMBER_COMMANDS = /^replSet(Heartbeat|UpdatePosition|RequestVotes)\b/;
+/** The field of a `hello` response that only the member of a replica set has. */
+const SET_NAME = Buffer.from('\x02setName\0');
 const LOGINS = /^(sasl(Start|Continue)|authenticate)$/;
 
 /**
@@ -70,13 +72,17 @@ function decoder(): Decoder {
   let hasChangeStream = false;
   /** Set if the latest segment was a health check, between replica set members or by a client's driver. */
   let monitoring: 'member' | 'client' | null = null;
+  /** A driver also sends `hello` to a standalone server, whose connection is then merely idle. */
+  let isReplicaSet = false;
 
   function response(bytes: Uint8Array, start: number, end: number, length = end - start): DecodedResponses | null {
     const responses = serverReader.read(bytes, start, end, length).map(readable);
     if (responses.length === 0) return null;
-    monitoring = responses.some(isHelloResponse) ? 'client' : null;
+    const isHello = monitoring === 'client' || responses.some(isHelloResponse);
+    isReplicaSet ||= isHello && responses.some((reply) => contains(reply, SET_NAME));
+    monitoring = isHello ? 'client' : null;
     for (const reply of responses)
-      if (pendingGetMores.delete(reply.responseTo)) hasChangeStream ||= hasResumeToken(reply);
+      if (pendingGetMores.delete(reply.responseTo)) hasChangeStream ||= contains(reply, RESUME_TOKEN);
     // A login is not counted as a request, so its failure is reported separately, in `errors`.
     const failedLogins = responses.filter((reply) => pendingLogins.delete(reply.responseTo) && isFailure(reply));
     return {
@@ -116,7 +122,7 @@ function decoder(): Decoder {
     },
     response,
     unsolicited: response,
-    monitoring: () => monitoring,
+    monitoring: () => (monitoring === 'client' && !isReplicaSet ? null : monitoring),
     isIncomplete: () => serverReader.isMidFrame,
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
   };
@@ -184,8 +190,8 @@ function commandOf(frame: Message): string {
   return hasCollection ? `${first.name} ${textAt(frame.bytes, first.at + 4, first.at + first.size - 1)}` : first.name;
 }
 
-const hasResumeToken = ({ bytes, start, end }: Message): boolean =>
-  Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).includes(RESUME_TOKEN);
+const contains = ({ bytes, start, end }: Message, field: Buffer): boolean =>
+  Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).includes(field);
 
 /** Whether a response reports an error. Error responses are short, so the captured prefix is enough. */
 function isFailure(frame: Message): boolean {

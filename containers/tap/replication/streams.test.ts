@@ -45,6 +45,13 @@ test.each(['redis-sentinel', 'etcd-from-follower', 'mongodb-driver'])(
   },
 );
 
+test("a driver's hello to a standalone MongoDB is not monitoring", () => {
+  const wire = new Wire();
+  for (const [connection, from, , text] of recorded('mongodb-driver'))
+    wire.send({ ...endsOf(connection), isOutgoing: from === 'callee', text: text.replaceAll('setName', 'unknown') });
+  expect(wire.take().map(({ protocol, purpose }) => [protocol, purpose])).toEqual([['mongodb', undefined]]);
+});
+
 test.each(['mariadb', 'nats', 'etcd-client', 'php-fpm'])('%s is ordinary calls', (name) => {
   expect(replay(name).flow.purpose).toBe('calls');
 });

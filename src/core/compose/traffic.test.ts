@@ -265,3 +265,10 @@ test('a request counts once, even if its socket opened during an earlier report'
   // A socket that closes unused, as a TCP health check does, is a request of its own.
   expect(totalOf({ opened: 1 }, { open: 0 }, { opened: 1, requests: 2 })).toBe(3);
 });
+
+test('a quiet connection between two nodes stays, unless it only ever failed', () => {
+  const flows = [flow({ open: 0 }), flow({ open: 0, port: 81, errors: 5 }), flow({ open: 0, peer: '192.168.0.1' })];
+  const { traffic } = withReport(NO_TRAFFIC, { node: 'api', report: report(flows), nowMs: 0 }, book);
+  const later = withReport(traffic, { node: 'api', report: report([]), nowMs: 3_600_000 }, book).traffic;
+  expect(connectionsOf(later, 3_600_000)).toMatchObject([{ from: 'web', to: 'api', port: 8000, requestsPerS: 0 }]);
+});

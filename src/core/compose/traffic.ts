@@ -12,8 +12,9 @@ import type { TapFlow, TapProtocol, TapPurpose, TapReport } from '#protocol/tap.
 /** Pseudo-node for all peers outside the project: browsers, host programs, remote servers. Not a valid service name. */
 export const OUTSIDE = '(outside)';
 
-/** A connection is dropped after this long without traffic or open sockets. */
+/** A connection is dropped after this long without traffic or open sockets, unless it `isLasting`. */
 const IDLE_EXPIRY_MS = 300_000;
+const EPHEMERAL_PORTS_FROM = 32_768;
 
 /** Traffic between two nodes on one port of the callee. */
 export type Connection = Rates & {
@@ -219,9 +220,17 @@ export function withReport(
     });
     if (flow.latency.length > 0) fresh.push({ from, to, buckets: flow.latency });
   }
-  for (const [key, { lastMs }] of connections) if (lastMs < nowMs - IDLE_EXPIRY_MS) connections.delete(key);
+  for (const [key, tracked] of connections)
+    if (tracked.lastMs < nowMs - IDLE_EXPIRY_MS && !isLasting(tracked)) connections.delete(key);
   return { traffic: { connections, sinceMs: traffic.sinceMs ?? nowMs }, fresh };
 }
+
+/**
+ * Whether a connection is part of the project's design, however rarely it is used, like a registration at startup. One
+ * that only ever failed may have been misdirected, and ephemeral ports would pile up.
+ */
+const isLasting = ({ from, to, flow, purpose, requests, failed }: Tracked): boolean =>
+  from !== OUTSIDE && to !== OUTSIDE && purpose === 'calls' && requests > failed && flow.port < EPHEMERAL_PORTS_FROM;
 
 /** Drops the connections of a removed node. */
 export function withoutNode(traffic: Traffic, node: string): Traffic {
