@@ -66,7 +66,10 @@ class ContainerTap {
     // The network device disappears when the observed container stops.
     if (this.#hadNetwork && !hasNetwork()) send({ type: 'end' }, () => process.exit(0));
     if (!this.#sockets.isDue(socketCounts(), performance.now())) return;
+    const cpuBefore = process.cpuUsage();
     const rows = readSockets();
+    // Only the kernel's time: the first parse also includes compilation.
+    this.#sockets.noteScanCost(process.cpuUsage(cpuBefore).system / 1_000);
     const table = socketTable(rows);
     this.#traffic.setSockets(table);
     this.#listeners = table.listeners;

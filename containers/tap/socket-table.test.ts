@@ -60,4 +60,6 @@ test('the table is read again only if sockets changed, and not for connections t
   expect(watch.isDue('2', 4_000)).toBe(true);
   close();
   expect([watch.isDue('2', 5_000), watch.isDue('2', 6_000), watch.isDue('2', 65_000)]).toEqual([true, false, true]);
+  watch.noteScanCost(100);
+  expect([watch.isDue('3', 66_000), watch.isDue('3', 70_000)]).toEqual([false, true]);
 });

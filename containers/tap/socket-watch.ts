@@ -6,6 +6,10 @@
 /** Catches what neither sign shows, such as a server that moves to another port. */
 const SCAN_INTERVAL_MS_MAX = 60_000;
 
+/** Scans take at most this fraction of a core. They get slow when short connections fill the table. */
+const CPU_RATIO_MAX = 0.02;
+const BACKOFF_MS_MAX = 10_000;
+
 export class SocketWatch {
   /** Connections that were opened since the last scan, and are still open. */
   readonly #opened = new Set<object>();
@@ -13,6 +17,11 @@ export class SocketWatch {
   #hasClosed = false;
   #counts = '';
   #scannedAtMs = -Infinity;
+  #backoffMs = 0;
+
+  noteScanCost(cpuMs: number): void {
+    this.#backoffMs = Math.min(BACKOFF_MS_MAX, cpuMs / CPU_RATIO_MAX);
+  }
 
   noteOpened(connection: object): void {
     this.#opened.add(connection);
@@ -29,7 +38,7 @@ export class SocketWatch {
    */
   isDue(counts: string, nowMs: number): boolean {
     const hasChanged = this.#hasClosed || this.#opened.size > 0 || counts !== this.#counts;
-    if (!hasChanged && nowMs - this.#scannedAtMs < SCAN_INTERVAL_MS_MAX) return false;
+    if (nowMs - this.#scannedAtMs < (hasChanged ? this.#backoffMs : SCAN_INTERVAL_MS_MAX)) return false;
     this.#opened.clear();
     this.#hasClosed = false;
     this.#counts = counts;

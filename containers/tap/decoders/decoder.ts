@@ -166,10 +166,15 @@ export function decodedRequests(
   return { count: requests.length, isTimed, streams, commands, unclear: extrapolation > 1 ? 1 : 0 };
 }
 
+let wrapped: { bytes: Uint8Array | null; buffer: Buffer } = { bytes: null, buffer: Buffer.alloc(0) };
+
 /** Decodes a byte range as Latin-1 text. */
 export function textAt(bytes: Uint8Array, start: number, end: number): string {
-  const { buffer, byteOffset, length } = bytes.subarray(start, end);
-  return Buffer.from(buffer, byteOffset, length).toString('latin1');
+  const to = Math.min(end, bytes.length);
+  if (start >= to) return '';
+  // Nearly all calls read the capture's ring buffer, and wrapping it costs more than decoding.
+  if (wrapped.bytes !== bytes) wrapped = { bytes, buffer: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length) };
+  return wrapped.buffer.toString('latin1', start, to);
 }
 
 /** Whether the captured bytes begin with this Latin-1 text. */

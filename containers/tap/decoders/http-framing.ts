@@ -8,6 +8,7 @@ import { EventCounter } from './server-sent-events.ts';
 /** Maximum length of a header section or chunk size line. Beyond it, the parser stops tracking the response. */
 const HEAD_BYTES_MAX = 16_384;
 const PIPELINED_MAX = 256;
+const [CR, LF] = [13, 10];
 const CRLF = '\r\n';
 const BLANK_LINE = '\r\n\r\n';
 
@@ -88,20 +89,18 @@ export class ResponseFraming {
   /** Reads a header section or one line, and returns the offset after it. */
   #readText(bytes: Uint8Array, at: number, end: number, segmentEnd: number): number {
     const terminator = this.#state === 'head' ? BLANK_LINE : CRLF;
-    const captured = Buffer.from(bytes.buffer, bytes.byteOffset + Math.min(at, end), Math.max(0, end - at));
-    const terminatorAt = captured.indexOf(terminator, 0, 'latin1');
+    const limit = Math.min(end, at + HEAD_BYTES_MAX);
     const before = this.#partial;
-    const text =
-      before + captured.toString('latin1', 0, terminatorAt === -1 ? HEAD_BYTES_MAX : terminatorAt + terminator.length);
-    // Search again in the joined text, because the terminator may span two segments.
-    const textEnd = text.indexOf(terminator);
+    const text = before + textAt(bytes, at, (this.#state === 'head' ? headEndAt : lineEndAt)(bytes, at, limit));
+    // The terminator may span two segments. Otherwise it can only be at the end.
+    const textEnd = text.indexOf(terminator, before === '' ? text.length - terminator.length : 0);
     if (textEnd === -1) {
       this.#partial = text;
       if (end < segmentEnd || text.length >= HEAD_BYTES_MAX) this.#loseFraming();
       return segmentEnd;
     }
     this.#partial = '';
-    if (this.#state === 'head') this.#readHead(text.slice(0, textEnd));
+    if (this.#state === 'head') this.#readHead(before === '' ? text : text.slice(0, textEnd));
     else if (this.#state === 'chunk-size') this.#readChunkSize(text);
     else if (textEnd === 0) this.#state = 'head';
     return at + textEnd + terminator.length - before.length;
@@ -136,4 +135,22 @@ export class ResponseFraming {
     if (size > 0) this.#remaining = size + CRLF.length;
     else this.#state = size === 0 ? 'trailers' : 'unknown';
   }
+}
+
+function lineEndAt(bytes: Uint8Array, start: number, end: number): number {
+  for (let at = start + 1; at < end; at += 1) if (bytes[at] === LF && bytes[at - 1] === CR) return at + 1;
+  return end;
+}
+
+/**
+ * Returns the offset after the blank line that ends the headers, or `end` if there is none. Skips up to four bytes at a
+ * time, because this is a hot path.
+ */
+export function headEndAt(bytes: Uint8Array, start: number, end: number): number {
+  for (let at = start + 3; at < end;) {
+    const byte = bytes[at];
+    if (byte === LF && bytes[at - 1] === CR && bytes[at - 2] === LF && bytes[at - 3] === CR) return at + 1;
+    at += byte === CR ? 1 : byte === LF ? 2 : 4;
+  }
+  return end;
 }

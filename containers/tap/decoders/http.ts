@@ -1,8 +1,8 @@
 /** Decodes HTTP/1 request lines and status codes. Pure. */
 import type { TapWrite } from '../../protocol/tap.ts';
 import { startsWith, textAt, type DecodedResponses, type Decoder, type Protocol } from './decoder.ts';
-import { ResponseFraming } from './http-framing.ts';
-import { requestName } from './names.ts';
+import { headEndAt, ResponseFraming } from './http-framing.ts';
+import { requestLineName } from './names.ts';
 
 /** Recognized HTTP methods: the standard ones, plus those of WebDAV, search services and caches. */
 const METHODS =
@@ -14,7 +14,8 @@ const TARGETS = ['/', 'http', '* HTTP/'];
 const CONNECT = 'CONNECT ';
 const HEAD = 'HEAD ';
 const STATUS_LINE = 'HTTP/1.';
-const [CR, LF] = [13, 10];
+const SPACE = 32;
+const QUERY_START = 63;
 /** Number of bytes of the request line that are used to name the request. */
 const LINE_BYTES_MAX = 120;
 /** Matches the end of a chunked body: the empty last chunk and any trailers. */
@@ -125,9 +126,10 @@ const isHttp: StartTest = (bytes, start, end) => {
 
 /** Names the request that begins at `start`. For example, `GET /users/17?full=1` becomes `GET /users/*`. */
 function commandAt(bytes: Uint8Array, start: number, end: number): string {
-  const line = textAt(bytes, start, Math.min(end, start + LINE_BYTES_MAX));
-  const [, method = '', path = ''] = /^(\w+) (?:https?:\/\/[^/ ]+)?([^ ]*)/.exec(line) ?? [];
-  return requestName(method, path);
+  const limit = Math.min(end, start + LINE_BYTES_MAX);
+  let pathEnd = bytes.indexOf(SPACE, start) + 1;
+  while (pathEnd < limit && bytes[pathEnd] !== SPACE && bytes[pathEnd] !== QUERY_START) pathEnd += 1;
+  return requestLineName(textAt(bytes, start, pathEnd));
 }
 
 /** Offsets of pipelined messages after the first. */
@@ -141,19 +143,6 @@ function pipelinedOffsets(bytes: Uint8Array, start: number, end: number, isMessa
     if (at >= end || !isMessage(bytes, at, end)) return offsets;
     offsets.push(at);
   }
-}
-
-/**
- * Returns the offset after the blank line that ends the headers, or `end` if there is none. Skips up to four bytes at a
- * time, because this is a hot path.
- */
-function headEndAt(bytes: Uint8Array, start: number, end: number): number {
-  for (let at = start + 3; at < end;) {
-    const byte = bytes[at];
-    if (byte === LF && bytes[at - 1] === CR && bytes[at - 2] === LF && bytes[at - 3] === CR) return at + 1;
-    at += byte === CR ? 1 : byte === LF ? 2 : 4;
-  }
-  return end;
 }
 
 /** Returns the offset at which a message's body ends, or Infinity. `text` holds the segment from `start` onwards. */

@@ -66,10 +66,13 @@ const ACTION =
  * Names an HTTP request, without its query string and variable parts. For example, `GET /users/17?full=1` becomes `GET
  * /users/*`.
  */
-export function requestName(method: string, path: string): string {
-  const request = `${method} ${path}`;
+export const requestName = (method: string, path: string): string => requestLineName(`${method} ${path}`);
+
+/** The same for a method and a target, as they start an HTTP/1 request. */
+export function requestLineName(request: string): string {
   const cached = nameCache.get(request);
   if (cached !== undefined) return cached;
+  const [, method = '', path = ''] = /^([^ ]*) (?:https?:\/\/[^/]+)?(.*)/s.exec(request) ?? [];
   const name = `${method || '?'} ${path === '' ? '?' : subject(path.replace(/[?;#].*/, ''), '/')}`;
   if (nameCache.size >= NAME_CACHE_MAX) nameCache.clear();
   nameCache.set(request, name);
