@@ -52,8 +52,12 @@ export default defineConfig(
     input: `containers/${program}/main.ts`,
     platform: 'node' as const,
     plugins: [httpAlone, recordPackages(program)],
-    output: { file: `out/containers/${program}.mjs`, format: 'esm' as const, codeSplitting: false,
- // V8 keeps the source in memory, and every container of a project has a tap. Names stay, for stack traces.
- ...(program === 'tap' && { minify: { mangle: false } }) },
+    output: {
+      file: `out/containers/${program}.mjs`,
+      format: 'esm' as const,
+      codeSplitting: false,
+      // V8 keeps the source in memory, and every container of a project has a tap. Names stay, for stack traces.
+      ...(program === 'tap' && { minify: { mangle: false } }),
+    },
   })),
 );
