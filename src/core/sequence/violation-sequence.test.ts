@@ -36,7 +36,7 @@ test('the operations are drawn with the fault and the election between them, and
   expect(zeroMs).toBe(1_000);
   expect(lanes.map(({ id }) => id)).toEqual(['c1', 'c2', 'a', 'b']);
   expect(steps.toSorted((a, b) => a.atMs - b.atMs)).toMatchObject([
-    { lane: 'a', title: 'Partition: b, c | a' },
+    { lane: 'a', title: 'Partition: b, c cut off from a' },
     { from: 'c1', to: 'a', title: 'SET k 1' },
     { from: 'a', to: 'c1', style: 'success' },
     { lane: 'b', title: 'b became the leader' },

@@ -48,7 +48,7 @@ export const partition: FaultKind<PartitionSpec> = {
             'Partition à sens unique : rien de {a} vers {b}',
             'Partición en un sentido: nada de {a} a {b}',
           ]
-        : ['Partition: {a} | {b}', 'Partition : {a} | {b}', 'Partición: {a} | {b}'],
+        : ['Partition: {a} cut off from {b}', 'Partition : {a} coupé de {b}', 'Partición: {a} aislado de {b}'],
       { a: listNodes(spec.sideA, t), b: listNodes(spec.sideB, t) },
     ),
   step: faultStep(

@@ -92,7 +92,7 @@ test('a failover is part of the incident that caused it; a later one is an incid
   ];
   const events = bodies.map((body, seq) => ({ ...event(body, seq), atMs: seq * 10_000 }));
   expect(incidentsOf(events).map((one) => describeIncident(one)?.description.text)).toEqual([
-    'Partition: a | b, c, by you · new leader: b · split brain · healed',
+    'Partition: a cut off from b, c, by you · new leader: b · split brain · healed',
     'No leader: b is unreachable or stepped down · new leader: c',
   ]);
 });

@@ -3,6 +3,7 @@
  * default.
  */
 import type { TapPurpose } from '#protocol/tap.ts';
+import { OUTSIDE } from '#core/compose/traffic.ts';
 import { edgeName } from '#core/faults/fault-rules.ts';
 import { monitorOf } from '#core/state/node-names.ts';
 import { CLIENT, type Layout } from './layout.ts';
@@ -67,4 +68,4 @@ export const touches = ({ from, to }: Pair, elements: readonly string[]): boolea
 
 /** Whether faults can be injected on a link. Both ends must be single nodes, not a group or the clients. */
 export const acceptsFaults = ({ from, to }: Pair, { elementOf }: Layout): boolean =>
-  [from, to].every((id) => elementOf.get(id)?.kind === 'node');
+  [from, to].every((id) => id === OUTSIDE || elementOf.get(id)?.kind === 'node');
