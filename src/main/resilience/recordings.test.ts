@@ -1,0 +1,69 @@
+/**
+ * Verdicts on recorded runs of real containers. `orders-*` and `minority-*` are small Node services on PostgreSQL or HTTP, each
+ * with one planted defect or none. The other recordings are described where they are listed.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, test } from 'vitest';
+import { edgeText } from '#core/resilience/edge.ts';
+import { baselineText, compareWithBaseline, readBaseline } from '#core/resilience/report/baseline.ts';
+import { replay } from '#core/resilience/report/build-report.ts';
+import { outcomeOf } from '#core/resilience/report/outcome.ts';
+import { checksOf, weaknessesOf } from '#core/resilience/report/report.ts';
+import { readRecording } from './recording-file.ts';
+
+const FOLDER = path.join(import.meta.dirname, 'recordings');
+const eventsOf = (name: string) => readRecording(readFileSync(path.join(FOLDER, `${name}.jsonl.gz`)), name);
+const reportOf = (name: string) => replay(eventsOf(name));
+
+/** The weak spots of each recording, then its inconclusive checks. Every other check has a verdict. */
+const EXPECTED: Record<string, string[]> = {
+  'orders-none': [],
+  'orders-crash': ['api → db crashes'],
+  'orders-drops-on-stop': ['api drops-requests'],
+  'orders-false-200': ['api → db false-success'],
+  'orders-needs-db-at-start': ['api fails-at-start'],
+  'orders-no-timeout': ['api → db no-timeout'],
+  'orders-pool-leak': ['api → db pool-leak'],
+  'orders-write-twice': ['api → db repeated-write'],
+  'minority-none': [],
+  'minority-stuck-job': ['web → store no-timeout'],
+  'minority-tight-timeout': ['web → store fails-when-slow'],
+  // Prometheus with Alertmanager and two exporters, unmodified.
+  prometheus: ['db-exporter → db no-timeout', 'db-exporter start?'],
+  // `ferry` gives up and `barge` exits when they lose their connection a second time; `pilot` recovers.
+  ferry: ['barge → dock caller-ends', 'ferry → dock no-recovery'],
+  // The tap of `pilot`, which has no timeout, is killed during the first attempt.
+  'ferry-dead-tap': ['pilot → dock no-timeout'],
+};
+
+test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('%s', (name) => {
+  const report = reportOf(name);
+  const inconclusive = checksOf(report).filter(({ cell }) => cell.state === 'unclear');
+  expect([
+    ...weaknessesOf(report)
+      .map(({ edge, kind }) => `${edgeText(edge)} ${kind}`)
+      .toSorted(),
+    ...inconclusive.map(({ edge, cell }) => `${edgeText(edge)} ${cell.fault}?`),
+  ]).toEqual(EXPECTED[name]);
+  expect(checksOf(report).length).toBeGreaterThan(0);
+  const baseline = readBaseline(Buffer.from(baselineText(report)), name);
+  expect(compareWithBaseline(baseline, report)).toMatchObject({ worse: [], notCompared: [] });
+});
+
+test('a check during which a tap died is inconclusive', () => {
+  const events = eventsOf('ferry-dead-tap');
+  const firstAttempt = events.slice(0, events.findIndex(({ type }) => type === 'check-ended') + 1);
+  expect(replay(firstAttempt).rows[0]?.cells).toMatchObject([
+    { state: 'unclear', weaknesses: [], said: [{ text: 'resilience.said.gap' }] },
+  ]);
+});
+
+test('a baseline fails on a new kind of weak spot only if it was saved by a release that knew the kind', () => {
+  const current = readBaseline(Buffer.from(baselineText(reportOf('orders-none'))), 'base.json');
+  const earlier = { resilience: current.resilience, connections: current.connections };
+  const outcomes = (name: string) =>
+    [earlier, current].map((baseline) => outcomeOf(reportOf(name), compareWithBaseline(baseline, reportOf(name))));
+  expect(outcomes('orders-crash')).toEqual(['done', 'failed']);
+  expect(outcomes('orders-no-timeout')).toEqual(['failed', 'failed']);
+});
