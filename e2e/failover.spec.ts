@@ -45,6 +45,7 @@ test('an isolated Redis primary loses writes, which the diagram shows @docker @r
     await row.getByRole('button', { name: 'Diagram' }).click();
     const lost = page.getByRole('listitem', { name: /client-1 → redis-a.* acknowledged writes lost/ });
     await expect(lost.first()).toBeVisible();
+    await expect(page.getByRole('listitem', { name: /redis-a discarded .* acknowledged writes/ })).toBeVisible();
     await expectReadableLabels(page, 'the failover diagram', PART.dialog);
     await page.keyboard.press('Escape');
 

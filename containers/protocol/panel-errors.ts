@@ -220,7 +220,7 @@ export const PANEL_ERRORS = {
   'store-login-failed': {
     status: 409,
     what: '{product} in {nodes} did not accept {tried}.',
-    todo: 'Give the password with --password or ORRERY_STORE_PASSWORD, and the user with --user.',
+    todo: 'Give the password with --password or ORRERY_STORE_PASSWORD, and the user with --user. Redis Sentinel may need --sentinel-password.',
   },
   'store-not-ready': {
     status: 409,

@@ -65,9 +65,8 @@ export type Identification =
   /** The server speaks another protocol, or is still starting. */
   | { status: 'unknown' };
 
-export type Advice = { setting: string; value: string; text: string };
-
 export type StoreSettings = {
+  /** The settings that affect a failover, by name. A value is undefined if the server does not reveal it. */
   values: Record<string, string | undefined>;
   /** How long a failover may take, derived from the system's own timeouts. */
   failoverLimitMs: number;
@@ -75,13 +74,12 @@ export type StoreSettings = {
    * Whether a killed leader would lose its latest data when it restarts. Its replicas would then discard that data too.
    */
   restartsEmpty: boolean;
-  /**
-   * For each failure mode of a failover test, the store setting to blame and an explanation. If the test killed the
-   * leader, the `…AfterKill` entries take precedence.
-   */
-  advice: Partial<
-    Record<'loss' | 'lossAfterKill' | 'noFailover' | 'noFailoverAfterKill' | 'outage', Advice | undefined>
-  >;
+  /** Redis: the folder of the leader's files. */
+  dataFolder?: string | undefined;
+  /** Redis: each member whose `masterauth` a possible primary rejects, and whether it has none at all. */
+  rejectedLogins?: { node: string; by: string; isMissing: boolean }[];
+  /** Endpoints of the replicas and Sentinels that Sentinel knows, but sees as down. */
+  downPeers?: string[];
 };
 
 /** One finished write. Times come from the container host's clock. */

@@ -90,11 +90,20 @@ async function identify(server: StoreServer): Promise<Identification> {
   };
 }
 
+/** Whether this is etcd's client port. Its peer port lacks `/health`, and its metrics port lacks `/version`. */
+async function isClientPort(server: StoreServer): Promise<boolean> {
+  const get = async (path: string) => (await requestJson<object>(server, { path, timeoutMs: REQUEST_TIMEOUT_MS })).body;
+  return 'etcdserver' in ((await get('/version')) ?? {}) && 'health' in ((await get('/health')) ?? {});
+}
+
 export const adapter: StoreAdapter = {
   identify: (server) =>
-    identify(server).catch((error: unknown): Identification => {
+    identify(server).catch(async (error: unknown): Promise<Identification> => {
       if (/user name is empty|authentication failed|permission denied/.test(messageOf(error)))
         return { status: 'denied' };
+      // With `--config-file`, etcd 3.4 leaves the gateway off unless the file turns it on.
+      if (error instanceof EtcdError && error.status === 404 && (await isClientPort(server)))
+        return { status: 'unsupported', reason: 'no JSON gateway (set enable-grpc-gateway: true)' };
       throw error;
     }),
   async status(server) {
@@ -111,19 +120,13 @@ export const adapter: StoreAdapter = {
     }
     return null;
   },
-  async settings({ target: { members }, flags }) {
+  async settings({ flags }) {
     const timeout = flags['election-timeout'] ?? DEFAULT_ELECTION_TIMEOUT_MS;
-    const outage = `A follower waits for one to two times election-timeout (${timeout} ms) before it starts an election.`;
-    const tooFew = 'A majority of two members is two, so the cluster survives no failure. Run three members.';
     return {
       values: { 'election-timeout': timeout },
       // The limit is long enough for a second election after a split vote.
       failoverLimitMs: 4 * Number(timeout) + FAILOVER_MARGIN_MS,
       restartsEmpty: false,
-      advice: {
-        outage: { setting: 'election-timeout', value: timeout, text: outage },
-        noFailover: members.length === 2 ? { setting: 'initial-cluster', value: '2 members', text: tooFew } : undefined,
-      },
     };
   },
   checkOptions: async ({ options }) => (Object.keys(options).length > 0 ? 'etcd has no options for writes' : null),

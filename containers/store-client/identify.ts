@@ -8,7 +8,7 @@ import { CONNECT_TIMEOUT_MS, type StoreAdapter } from './adapter.ts';
 
 export async function identify(
   adapter: Pick<StoreAdapter, 'identify'>,
-  { address, port, otherPorts, logins }: StoreInput<'identify'>,
+  { system, address, port, otherPorts, logins }: StoreInput<'identify'>,
 ): Promise<StoreResult<'identify'>> {
   let isDenied = false;
   for (const [index, login] of logins.entries()) {
@@ -16,7 +16,9 @@ export async function identify(
     const result = await adapter.identify(server, otherPorts).catch(() => null);
     if (result?.status === 'denied') isDenied = true;
     else if (result !== null) return { ...result, login: index };
-    else if (await speaksTls(address, port)) return { status: 'unsupported', reason: 'TLS', login: 0 };
+    // PostgreSQL negotiates TLS in its own protocol. A TLS port in its container is another program's, such as Patroni's.
+    else if (system !== 'postgres' && (await speaksTls(address, port)))
+      return { status: 'unsupported', reason: 'TLS', login: 0 };
     else return { status: 'unknown', login: 0 };
   }
   return { status: isDenied ? 'denied' : 'unknown', login: 0 };

@@ -3,7 +3,6 @@ import { MongoClient, MongoServerError, MongoWriteConcernError, type Document, t
 import { messageOf } from '../protocol/errors.ts';
 import {
   TEST_NAMESPACE,
-  type Advice,
   type ClientOptions,
   type Identification,
   type StoreServer,
@@ -11,14 +10,17 @@ import {
 } from '../protocol/store-client.ts';
 import { ADMIN_TIMEOUT_MS, countOf, REQUEST_TIMEOUT_MS, type StoreAdapter, type Writer } from './adapter.ts';
 import { endpointOf, leaderOf, memberAt } from './addresses.ts';
-import { causeOf, ConnectionPool, hostOf } from './connections.ts';
+import { causeOf, ConnectionPool, hostOf, NotSent } from './connections.ts';
 
 /** The reply to `hello`, in which a server describes its role and its replica set. */
 type Hello = Partial<Record<'hosts' | 'passives' | 'arbiters', string[]>> &
   Partial<Record<'isWritablePrimary' | 'secondary' | 'arbiterOnly' | 'isreplicaset', boolean>> &
   Partial<Record<'setName' | 'primary' | 'msg', string>>;
 type MemberState = { name: string; stateStr: string; optimeDate?: Date; optime?: { t: number } };
-type SetConfig = { members: { votes: number; priority: number }[]; settings: { electionTimeoutMillis: number } };
+type SetConfig = {
+  members: { votes: number; priority: number; arbiterOnly: boolean }[];
+  settings: { electionTimeoutMillis: number };
+};
 
 const COLLECTION = 'writes';
 /** The connection string options that `--client-option` accepts. */
@@ -102,20 +104,6 @@ async function identify(server: StoreServer): Promise<Identification> {
   return { status: 'identified', identity: { ...identity, isArbiter: reply.arbiterOnly === true } };
 }
 
-function noFailoverAdvice({ members }: SetConfig): Advice | undefined {
-  const voters = members.filter(({ votes }) => votes > 0).length;
-  if (voters < 3) {
-    const text = `With ${countOf(voters, 'voting member')}, no majority is left when the primary fails. Run three.`;
-    return { setting: 'members.votes', value: String(voters), text };
-  }
-  if (members.filter(({ priority }) => priority > 0).length > 1) return undefined;
-  return {
-    setting: 'members.priority',
-    value: '0',
-    text: 'Every other member has priority 0, so none can be elected.',
-  };
-}
-
 function openWriter({ target, options }: WriterSpec): Writer {
   const client = clientOf(target.members, options, {
     replicaSet: target.group ?? '',
@@ -123,18 +111,27 @@ function openWriter({ target, options }: WriterSpec): Writer {
     // Close connections to a primary that no longer responds. Otherwise they would stay busy in the driver's pool.
     socketTimeoutMS: 2 * REQUEST_TIMEOUT_MS,
   });
-  // The `onSent` callback of each write in flight, by value. Only the driver's command events reveal the target server.
-  const onSentByValue = new Map<string, (node: string | null) => void>();
-  client.on('commandStarted', ({ command, address }) => {
-    const onSent = onSentByValue.get((command as { documents?: { _id: string }[] }).documents?.[0]?._id ?? '');
-    if (onSent !== undefined) memberAt(target, splitHost(address)[0]).then(onSent, () => undefined);
-  });
+  // Called with the target's address when the write of a value is sent. Only the driver's command events reveal it.
+  const onStarted = new Map<string, (address: string) => void>();
+  client.on('commandStarted', ({ command, address }) =>
+    onStarted.get((command as { documents?: { _id: string }[] }).documents?.[0]?._id ?? '')?.(address),
+  );
   const collection = client.db(TEST_NAMESPACE).collection<{ _id: string }>(COLLECTION);
   return {
     inFlightMax: 10,
     async write(value, onSent) {
-      onSentByValue.set(value, onSent);
-      await collection.insertOne({ _id: value }).finally(() => onSentByValue.delete(value));
+      let wasSent = false;
+      onStarted.set(value, (address) => {
+        wasSent = true;
+        memberAt(target, splitHost(address)[0]).then(onSent, () => undefined);
+      });
+      try {
+        await collection.insertOne({ _id: value });
+      } catch (cause) {
+        throw wasSent ? cause : new NotSent(messageOf(cause), { cause });
+      } finally {
+        onStarted.delete(value);
+      }
     },
     close: () => close(client),
   };
@@ -170,20 +167,18 @@ export const adapter: StoreAdapter = {
     const { defaultWriteConcern } = await run<{ defaultWriteConcern?: { w: unknown } }>(leader, {
       getDefaultRWConcern: 1,
     });
-    const defaultW = String(defaultWriteConcern?.w ?? 1);
-    const w = input.options['w'] ?? defaultW;
     const timeout = config.settings.electionTimeoutMillis;
-    const loss = `The write concern is w: ${w}. Use w: majority, so that an acknowledged write cannot be rolled back.`;
-    const outage = `A secondary waits for electionTimeoutMillis (${timeout}) before it starts an election.`;
+    const voters = config.members.filter(({ votes }) => votes > 0);
     return {
-      values: { defaultWriteConcern: `w: ${defaultW}`, electionTimeoutMillis: String(timeout) },
+      values: {
+        defaultWriteConcern: `w: ${String(defaultWriteConcern?.w ?? 1)}`,
+        electionTimeoutMillis: String(timeout),
+        'voting members': String(voters.length),
+        'electable members': String(voters.filter(({ priority }) => priority > 0).length),
+        arbiters: String(voters.filter(({ arbiterOnly }) => arbiterOnly).length),
+      },
       failoverLimitMs: 3 * timeout + FAILOVER_MARGIN_MS,
       restartsEmpty: false,
-      advice: {
-        loss: w === 'majority' ? undefined : { setting: 'w', value: w, text: loss },
-        noFailover: noFailoverAdvice(config),
-        outage: { setting: 'electionTimeoutMillis', value: String(timeout), text: outage },
-      },
     };
   },
   async checkOptions({ target, options }) {

@@ -1,13 +1,11 @@
 /**
  * The store adapter for PostgreSQL with streaming replication, with or without Patroni. Test values are written to a
- * single table. The `Advice` functions explain a failover test's result (lost writes, no failover, or the outage): they
- * name the setting behind it and say what to change.
+ * single table.
  */
 import pg from 'pg';
 import { messageOf } from '../protocol/errors.ts';
 import {
   TEST_NAMESPACE,
-  type Advice,
   type ClientOptions,
   type Identification,
   type StoreServer,
@@ -49,28 +47,59 @@ const IN_DOUBT_CODES = /^(08|57|58|XX|40003)/;
 const isRejection = (error: unknown): boolean =>
   error instanceof pg.DatabaseError && !IN_DOUBT_CODES.test(error.code ?? '');
 
+/** The endpoints that accept only TLS: servers by their pg_hba.conf, and Patroni by `restapi.certfile`. */
+const tlsEndpoints = new Set<string>();
+
+/** Tries plain text and TLS, beginning with the one that worked last. `mayNeedOther` tells if an error calls for the other. */
+async function withOrWithoutTls<Result>(
+  server: StoreServer,
+  mayNeedOther: (error: unknown) => boolean,
+  attempt: (tls: boolean) => Promise<Result>,
+): Promise<Result> {
+  const endpoint = `${hostOf(server)}:${server.port}`;
+  const tls = tlsEndpoints.has(endpoint);
+  try {
+    return await attempt(tls);
+  } catch (error) {
+    if (!mayNeedOther(error)) throw error;
+    const result = await attempt(!tls).catch((other: unknown) => Promise.reject(mayNeedOther(other) ? error : other));
+    if (tls) tlsEndpoints.delete(endpoint);
+    else tlsEndpoints.add(endpoint);
+    return result;
+  }
+}
+
+async function connect(server: StoreServer, tls: boolean, options: ClientOptions): Promise<pg.Client> {
+  const { user = 'postgres', password = '', database = 'postgres' } = server.login;
+  const client = new pg.Client({
+    host: hostOf(server),
+    port: server.port,
+    user,
+    password: () => password,
+    database,
+    // Unverified, as with libpq's default: the address comes from Docker, and the certificate is usually self-signed.
+    ssl: tls && { rejectUnauthorized: false },
+    application_name: 'orrery',
+    connectionTimeoutMillis: 2 * CONNECT_TIMEOUT_MS,
+  });
+  try {
+    await client.on('error', () => undefined).connect();
+    for (const option of Object.entries(options)) await client.query('SELECT set_config($1, $2, false)', option);
+    return client;
+  } catch (error) {
+    client.connection.stream.destroy();
+    throw error;
+  }
+}
+
+const isWrongTransport = (error: unknown): boolean => /pg_hba\.conf|does not support SSL/.test(messageOf(error));
+
 /** Creates a pool whose connections apply `options` as session settings. */
 const createPool = (options: ClientOptions) =>
   new ConnectionPool<pg.Client>({
     async open(server, onClosed) {
-      const { user = 'postgres', password = '', database = 'postgres' } = server.login;
-      const client = new pg.Client({
-        host: hostOf(server),
-        port: server.port,
-        user,
-        password: () => password,
-        database,
-        application_name: 'orrery',
-        connectionTimeoutMillis: 2 * CONNECT_TIMEOUT_MS,
-      });
-      try {
-        await client.on('error', onClosed).on('end', onClosed).connect();
-        for (const option of Object.entries(options)) await client.query('SELECT set_config($1, $2, false)', option);
-        return client;
-      } catch (error) {
-        client.connection.stream.destroy();
-        throw error;
-      }
+      const client = await withOrWithoutTls(server, isWrongTransport, (tls) => connect(server, tls, options));
+      return client.on('error', onClosed).on('end', onClosed);
     },
     close: (client) => void client.end().catch(() => undefined),
     survives: isRejection,
@@ -85,13 +114,12 @@ async function query<Row>(server: StoreServer, text: string, timeoutMs = ADMIN_T
  * Sends a GET to Patroni's REST API, whose read-only endpoints need no authentication. Returns null if the request
  * fails.
  */
-const patroniGet = <Body>(api: StoreServer | undefined, path: string): Promise<Body | null> =>
-  api === undefined
-    ? Promise.resolve(null)
-    : requestJson<Body>(api, { path, timeoutMs: REQUEST_TIMEOUT_MS }).then(
-        ({ body }) => body,
-        () => null,
-      );
+async function patroniGet<Body>(api: StoreServer | undefined, path: string): Promise<Body | null> {
+  if (api === undefined) return null;
+  const get = (tls: boolean) => requestJson<Body>(api, { path, timeoutMs: REQUEST_TIMEOUT_MS, tls });
+  const response = await withOrWithoutTls(api, (error) => !(error instanceof NotSent), get).catch(() => null);
+  return response?.body ?? null;
+}
 
 const isSynchronous = (config: PatroniConfig): boolean => /^(true|on|quorum)$/.test(String(config.synchronous_mode));
 
@@ -129,45 +157,11 @@ async function patroniObstacle({ monitors: [api], members }: StoreTarget): Promi
   ];
   if (cluster?.members === undefined || config === null) return `Patroni in ${api?.node} does not respond`;
   const running = cluster.members.filter(({ state }) => state === 'running' || state === 'streaming');
-  if (running.length < members.length) return 'Patroni does not list every member as running';
+  if (running.length < Math.max(members.length, cluster.members.length))
+    return 'Patroni does not list every member as running';
   if (!running.some(({ role }) => role === 'leader')) return 'no member holds the leader lock of Patroni';
   const hasSynchronous = running.some(({ role }) => role === 'sync_standby' || role === 'quorum_standby');
   return isSynchronous(config) && !hasSynchronous ? 'Patroni has not chosen a synchronous standby' : null;
-}
-
-/** Names the setting that explains lost writes. `patroni` is null if Patroni is absent or does not respond. */
-function lossAdvice(commitMode: string, standbys: string, patroni: PatroniConfig | null): Advice {
-  const advice = (setting: string, value: string, remedy: string): Advice => ({
-    setting,
-    value,
-    text: `${setting} is ${value}. ${remedy}`,
-  });
-  if (commitMode === 'off' || commitMode === 'local')
-    return advice(
-      'synchronous_commit',
-      commitMode,
-      'Set it to on, with a synchronous standby, so that a commit waits for that standby.',
-    );
-  if (patroni !== null && !isSynchronous(patroni))
-    return advice(
-      'synchronous_mode',
-      'off',
-      'Turn it on, so that a commit waits for a standby and Patroni promotes only that one.',
-    );
-  if (patroni !== null && patroni.synchronous_mode_strict !== true)
-    return advice('synchronous_mode_strict', 'off', 'Turn it on, so that the primary never commits without a standby.');
-  if (standbys === '')
-    return advice('synchronous_standby_names', 'empty', 'Name a standby, so that a commit waits for it.');
-  return advice('synchronous_standby_names', standbys, 'The failover manager must promote only a synchronous standby.');
-}
-
-function noFailoverAdvice(manager: string | null, patroni: PatroniConfig | null): Advice | undefined {
-  if (patroni?.pause === true)
-    return { setting: 'pause', value: 'true', text: 'Patroni is paused. Run patronictl resume to enable failover.' };
-  if (manager !== null) return undefined;
-  const text =
-    'No failover manager was found, and PostgreSQL never promotes a standby by itself. Add one, such as Patroni, or call pg_promote().';
-  return { setting: 'failover manager', value: 'none', text };
 }
 
 /**
@@ -212,7 +206,7 @@ export const adapter: StoreAdapter = {
       const { code = '' } = (causeOf(error) ?? {}) as { code?: string };
       const message = messageOf(error);
       if (message.includes('pg_hba.conf'))
-        return { status: 'unsupported', reason: 'a pg_hba.conf that requires TLS or rejects other containers' };
+        return { status: 'unsupported', reason: 'a pg_hba.conf that rejects other containers' };
       // Wrong password or role (class 28), unknown database (3D000), missing privilege (42501), or no password where
       // one is needed (SASL).
       if (/^(28|3D000|42501)/.test(code) || message.startsWith('SASL')) return { status: 'denied' };
@@ -244,20 +238,19 @@ export const adapter: StoreAdapter = {
     const { ttl = 30, loop_wait: loopWait = 10, retry_timeout: retryTimeout = 10 } = patroni ?? {};
     const patroniLimitMs = (Number(ttl) + 2 * Number(loopWait) + Number(retryTimeout)) * 1_000 + FAILOVER_MARGIN_MS;
     const limitWithoutPatroniMs = manager === null ? UNMANAGED_LIMIT_MS : OTHER_MANAGER_LIMIT_MS;
-    const outage = `Patroni promotes a standby when the leader lock expires, after ttl (${ttl} s).`;
     return {
       values: {
         synchronous_commit: commitMode,
         synchronous_standby_names: standbys,
-        ...(patroni && { synchronous_mode: isSynchronous(patroni) ? 'on' : 'off', ttl: String(ttl) }),
+        ...(patroni && {
+          synchronous_mode: isSynchronous(patroni) ? 'on' : 'off',
+          synchronous_mode_strict: patroni.synchronous_mode_strict === true ? 'on' : 'off',
+          pause: String(patroni.pause === true),
+          ttl: String(ttl),
+        }),
       },
       failoverLimitMs: patroni ? patroniLimitMs : limitWithoutPatroniMs,
       restartsEmpty: false,
-      advice: {
-        loss: lossAdvice(input.options['synchronous_commit'] ?? commitMode, standbys, patroni),
-        noFailover: noFailoverAdvice(manager, patroni),
-        outage: patroni ? { setting: 'ttl', value: String(ttl), text: outage } : undefined,
-      },
     };
   },
   async checkOptions(input) {

@@ -1,17 +1,12 @@
-/**
- * The store adapter for Redis and Valkey, with or without Sentinel. Test values are written to a single Redis set. The
- * `Advice` functions explain a failover test's result (lost writes, no failover, or the outage): they name the setting
- * behind it and say what to change.
- */
-import { isIP } from 'node:net';
+/** The store adapter for Redis and Valkey, with or without Sentinel. Test values are written to a single Redis set. */
 import { Redis, ReplyError } from 'ioredis';
 import { messageOf } from '../protocol/errors.ts';
 import {
   TEST_NAMESPACE,
-  type Advice,
   type Identification,
   type ServerIdentity,
   type StoreServer,
+  type StoreSettings,
   type StoreTarget,
   type WriterSpec,
 } from '../protocol/store-client.ts';
@@ -43,6 +38,9 @@ const TILT_MS = 30_000;
 const FAILOVER_MARGIN_MS = 15_000;
 
 const isRejection = (error: unknown): boolean => error instanceof ReplyError;
+
+const isWrongLogin = (error: unknown): boolean =>
+  /^(NOAUTH|WRONGPASS)|invalid password/.test(messageOf(causeOf(error)));
 
 const credentialsOf = ({ login }: StoreServer) => ({ username: login.user, password: login.password });
 
@@ -130,6 +128,9 @@ async function identify(server: StoreServer): Promise<Identification> {
   return { status: 'identified', identity };
 }
 
+/** Other flags are unreliable: `master_down` may remain set after a failover. */
+const isDown = ({ flags = '' }: Fields): boolean => /s_down|disconnected/.test(flags);
+
 /** Why this Sentinel could not fail over from `leader` right now; null if it could. */
 async function sentinelObstacle(sentinel: StoreServer, target: StoreTarget, leader: string): Promise<string | null> {
   const name = `the Sentinel in ${sentinel.node}`;
@@ -137,11 +138,8 @@ async function sentinelObstacle(sentinel: StoreServer, target: StoreTarget, lead
   if (primary['flags'] !== 'master' || (await memberAt(target, primary['ip'])) !== leader)
     return `${name} does not see ${leader} as a healthy primary`;
   if ((await info(sentinel, 'sentinel'))['sentinel_tilt'] === '1') return `${name} is in TILT mode`;
-  // Check only `s_down` and `disconnected`. Other flags are unreliable: `master_down` may remain set after a failover.
   const countHealthy = async (list: string) =>
-    (await sentinelList(sentinel, list, target.group ?? '')).filter(
-      ({ flags = '' }) => !/s_down|disconnected/.test(flags),
-    ).length;
+    (await sentinelList(sentinel, list, target.group ?? '')).filter((peer) => !isDown(peer)).length;
   if ((await countHealthy('SLAVES')) < target.members.length - 1) return `${name} does not see every replica`;
   if ((await countHealthy('SENTINELS')) < target.monitors.length - 1)
     return `${name} does not see every other Sentinel`;
@@ -149,83 +147,46 @@ async function sentinelObstacle(sentinel: StoreServer, target: StoreTarget, lead
 }
 
 /**
- * Names the setting that explains lost writes. The client option `wait` is the number of replicas that must confirm a
- * write. The two `min-replicas` settings make a primary reject writes while too few replicas are in sync, unless one of
- * the two is 0.
+ * Logs in to each of `primaries` as each other member would after a failover, with its `masteruser` and `masterauth`.
+ * Returns the first rejection for each member.
  */
-function lossAdvice({ 'min-replicas-to-write': replicas, 'min-replicas-max-lag': lag }: Fields, wait?: string): Advice {
-  if (wait !== undefined && wait !== '0') {
-    const text = `WAIT ${wait} makes a loss unlikely, but Sentinel may promote a replica that lacks the write.`;
-    return { setting: 'wait', value: wait, text };
-  }
-  const mayBeDisabled = replicas === undefined || replicas === '0' || lag === '0';
-  if (mayBeDisabled) {
-    const isDisabledByLag = replicas !== '0' && lag === '0';
-    const setting = isDisabledByLag ? 'min-replicas-max-lag' : 'min-replicas-to-write';
-    const value = isDisabledByLag ? '0' : (replicas ?? 'unknown');
-    return {
-      setting,
-      value,
-      text: `${setting} is ${value}. Set it to 1 to limit the loss to min-replicas-max-lag seconds.`,
-    };
-  }
-  const text = `min-replicas-to-write is ${replicas}, which limits the loss to about min-replicas-max-lag (${lag} s). Replication is asynchronous: only WAIT after each write (--client-option wait=1) narrows it further.`;
-  return { setting: 'min-replicas-max-lag', value: lag ?? 'unknown', text };
+async function rejectedLogins(
+  members: readonly StoreServer[],
+  primaries: readonly StoreServer[],
+): Promise<NonNullable<StoreSettings['rejectedLogins']>> {
+  const rejections = members.map(async (member) => {
+    const [user, password] = [await config(member, 'masteruser'), await config(member, 'masterauth')];
+    if (password === undefined) return [];
+    const login = password === '' ? {} : { password, ...(user && { user }) };
+    for (const primary of primaries.filter((other) => other !== member))
+      if (await call({ ...primary, login }, ['PING']).then(() => false, isWrongLogin))
+        return { node: member.node, by: primary.node, isMissing: password === '' };
+    return [];
+  });
+  return (await Promise.all(rejections)).flat();
 }
 
-async function noFailoverAdvice(target: StoreTarget, leader: string, quorum: number): Promise<Advice | undefined> {
-  if (target.monitors.length === 0)
-    return {
-      setting: 'sentinel monitor',
-      value: 'none',
-      text: 'No Sentinel monitors this primary, so no replica is promoted.',
-    };
-  const remaining = target.monitors.filter(({ node }) => node !== leader).length;
-  const needed = Math.max(quorum, Math.floor(target.monitors.length / 2) + 1);
-  if (remaining < needed) {
-    const text = `A failover needs ${countOf(needed, 'Sentinel')} (the quorum of ${quorum}, and a majority), but ${remaining} run outside the primary's container.`;
-    return { setting: 'quorum', value: String(quorum), text };
-  }
-  const replicas = target.members.filter(({ node }) => node !== leader);
-  const priorities = await Promise.all(
-    replicas.map(async (peer) => (await info(peer, 'replication'))['slave_priority']),
-  );
-  if (priorities.some((priority) => priority !== '0')) return undefined;
-  return {
-    setting: 'replica-priority',
-    value: '0',
-    text: 'replica-priority is 0 on every replica, so Sentinel promotes none.',
-  };
-}
-
-const ASYNCHRONOUS_ADVICE: Advice = {
-  setting: 'wait',
-  value: '0',
-  text: 'Replication is asynchronous. Send WAIT after each write (--client-option wait=1) to make a loss unlikely.',
-};
-
-/**
- * Returns advice if Sentinel may be monitoring the primary by host name. `host` is the primary's address as Sentinel
- * reports it. An IP address there does not rule out a host name, because Sentinel reports names only with
- * `announce-hostnames` on. In that case, `resolve-hostnames` decides.
- */
-async function hostNameAdvice(sentinel: StoreServer, host: string): Promise<Advice | undefined> {
-  const remedy =
-    'does not resolve while its container is stopped, and the failed lookups can stall Sentinel. Monitor a fixed IP address instead.';
-  if (isIP(host) === 0)
-    return {
-      setting: 'sentinel monitor',
-      value: host,
-      text: `Sentinel monitors the host name ${host}, which ${remedy}`,
-    };
+/** Reads a Sentinel's settings for the store, and the peers that it sees as down. */
+async function sentinelSettings(
+  sentinel: StoreServer,
+  target: StoreTarget,
+): Promise<{ values: Fields; downPeers: string[] }> {
+  const primary = await monitoredPrimary(sentinel, target);
   const [, resolves] = await call<string[]>(sentinel, ['SENTINEL', 'CONFIG', 'GET', 'resolve-hostnames']).catch(
     () => [],
   );
-  if (resolves !== 'yes') return undefined;
+  const peers = await Promise.all(
+    ['SLAVES', 'SENTINELS'].map((list) => sentinelList(sentinel, list, target.group ?? '')),
+  );
   return {
-    setting: 'resolve-hostnames',
-    value: 'yes',
-    text: `resolve-hostnames is yes. A monitored host name ${remedy}`,
+    values: {
+      'sentinel monitor': primary['ip'],
+      'resolve-hostnames': resolves,
+      'down-after-milliseconds': primary['down-after-milliseconds'],
+      'failover-timeout': primary['failover-timeout'],
+      quorum: primary['quorum'],
+    },
+    downPeers: peers.flat().flatMap((peer) => (isDown(peer) ? `${peer['ip']}:${peer['port']}` : [])),
   };
 }
 
@@ -278,7 +239,7 @@ export const adapter: StoreAdapter = {
   identify: (server) =>
     identify(server).catch((error: unknown): Identification => {
       const message = messageOf(causeOf(error));
-      if (/^(NOAUTH|WRONGPASS|NOPERM)|invalid password/.test(message)) return { status: 'denied' };
+      if (isWrongLogin(error) || message.startsWith('NOPERM')) return { status: 'denied' };
       if (message.startsWith('DENIED')) return { status: 'unsupported', reason: 'protected mode' };
       throw error;
     }),
@@ -293,36 +254,31 @@ export const adapter: StoreAdapter = {
     return obstacles.find((obstacle) => obstacle !== null) ?? null;
   },
   async settings(input) {
-    const { target, leader, options } = input;
-    const [server, [sentinel]] = [leaderOf(input), target.monitors];
-    const primary = sentinel === undefined ? {} : await monitoredPrimary(sentinel, target);
-    const { ip: host, quorum, 'down-after-milliseconds': downAfter, 'failover-timeout': failoverTimeout } = primary;
-    const hasAppendLog = (await info(server, 'persistence'))['aof_enabled'] === '1';
-    const values: Fields = {
-      appendonly: hasAppendLog ? 'yes' : 'no',
-      'min-replicas-to-write': await config(server, 'min-replicas-to-write'),
-      'min-replicas-max-lag': await config(server, 'min-replicas-max-lag'),
-      'down-after-milliseconds': downAfter,
-      'failover-timeout': failoverTimeout,
-      quorum,
-    };
-    // In the slowest failover, Sentinel detects the failure, retries after a split vote, and pauses once in TILT mode
-    // (see `TILT_MS`).
-    const retryMs = Math.min(2 * Number(failoverTimeout ?? 0), RETRY_WAIT_MAX_MS);
-    const slowestFailoverMs = downAfter === undefined ? 0 : Number(downAfter) + retryMs + TILT_MS;
-    const outage = `Sentinel waits for down-after-milliseconds (${downAfter}) before it starts a failover.`;
+    const { target } = input;
+    const [leader, [sentinel]] = [leaderOf(input), target.monitors];
+    const { values, downPeers = [] } = sentinel === undefined ? {} : await sentinelSettings(sentinel, target);
+    const hasAppendLog = (await info(leader, 'persistence'))['aof_enabled'] === '1';
+    const replicas = target.members.filter((member) => member !== leader);
+    const priorities = await Promise.all(
+      replicas.map(async (replica) => (await info(replica, 'replication'))['slave_priority']),
+    );
+    const promotable = replicas.filter((_, index) => sentinel !== undefined && priorities[index] !== '0');
+    // In the slowest failover, Sentinel detects the failure, retries after a split vote, and pauses once in TILT mode.
+    const retryMs = Math.min(2 * Number(values?.['failover-timeout']), RETRY_WAIT_MAX_MS);
+    const slowestFailoverMs = values === undefined ? 0 : Number(values['down-after-milliseconds']) + retryMs + TILT_MS;
     return {
-      values,
+      values: {
+        appendonly: hasAppendLog ? 'yes' : 'no',
+        'min-replicas-to-write': await config(leader, 'min-replicas-to-write'),
+        'min-replicas-max-lag': await config(leader, 'min-replicas-max-lag'),
+        'replica-priority': [...new Set(priorities)].join(', '),
+        ...values,
+      },
       failoverLimitMs: slowestFailoverMs + FAILOVER_MARGIN_MS,
       restartsEmpty: !hasAppendLog,
-      advice: {
-        loss: lossAdvice(values, options['wait']),
-        lossAfterKill: options['wait'] === undefined ? ASYNCHRONOUS_ADVICE : undefined,
-        noFailover: await noFailoverAdvice(target, leader, Number(quorum)),
-        noFailoverAfterKill: sentinel && (await hostNameAdvice(sentinel, host ?? '')),
-        outage:
-          downAfter === undefined ? undefined : { setting: 'down-after-milliseconds', value: downAfter, text: outage },
-      },
+      dataFolder: await config(leader, 'dir'),
+      rejectedLogins: await rejectedLogins(target.members, [leader, ...promotable]),
+      downPeers,
     };
   },
   async checkOptions({ options }) {

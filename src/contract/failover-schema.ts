@@ -14,6 +14,9 @@ export const failoverStart = z.strictObject({
   /** `user` and `password` override the credentials found in the containers. They are neither logged nor stored. */
   user: text.optional(),
   password: text.optional(),
+  /** The same for Redis Sentinels that have a login of their own. */
+  sentinelUser: text.optional(),
+  sentinelPassword: text.optional(),
   /**
    * Whether the user accepts that the test may lose data. If false, a run on a store that holds data fails with
    * `consent-required`.

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { ServerIdentity, StoreSystem } from '#protocol/store-client.ts';
 import { chooseStore } from './choose-store.ts';
 import { groupServers, type IdentifiedServer } from './group-servers.ts';
-import { runsSystem, unsupportedProductIn } from './programs.ts';
+import { postgresManagerIn, runsSystem, STORE_PROGRAMS, unsupportedProductIn } from './programs.ts';
 import type { SkippedServers } from './store.ts';
 
 /** The server's address is its node's name. */
@@ -18,7 +18,7 @@ const server = (
   port,
   addresses: [node],
   identity: {
-    product: system === 'redis' ? 'Redis' : system,
+    product: STORE_PROGRAMS[system].product,
     version: '1',
     clusterId: null,
     group: null,
@@ -40,13 +40,17 @@ const patroni = ['p1', 'p2'].map((node) =>
 
 function choose(
   servers: IdentifiedServer[],
-  { service, skipped = [] }: { service?: string; skipped?: SkippedServers[] } = {},
+  {
+    service,
+    skipped = [],
+    expectsPatroni = false,
+  }: { service?: string; skipped?: SkippedServers[]; expectsPatroni?: boolean } = {},
 ) {
   const detection = groupServers(servers);
   const named = service === undefined ? null : { name: service, nodes: [service] };
   return chooseStore(
     { ...detection, skipped: [...detection.skipped, ...skipped] },
-    { project: 'shop', service: named, hasGivenPassword: false },
+    { project: 'shop', service: named, hasGivenPassword: false, expectsPatroni },
   );
 }
 
@@ -101,8 +105,57 @@ test.each<[string, string, IdentifiedServer[], SkippedServers[]]>([
   expect(choose(servers, { skipped })).toMatchObject({ code, message: expect.stringContaining(message) });
 });
 
+test.each<[string, SkippedServers['cause']]>([
+  ['store-not-ready', 'starting'],
+  ['store-login-failed', 'denied'],
+  ['store-unsupported', 'unsupported'],
+])('a store that was not detected gives %s, and etcd is tested only on request', (code, cause) => {
+  const skipped = [{ nodes: ['p1', 'p2'], product: 'PostgreSQL', cause }];
+  for (const expectsPatroni of [false, true])
+    expect(choose(etcd, { skipped, expectsPatroni })).toMatchObject({
+      code,
+      message: expect.stringContaining('p1, p2'),
+    });
+  expect(choose(etcd, { skipped, expectsPatroni: true, service: 'e1' })).toMatchObject({ system: 'etcd' });
+});
+
+test('Patroni’s etcd is not tested in its place before PostgreSQL has a standby', () => {
+  expect(choose(etcd, { expectsPatroni: true })).toMatchObject({ code: 'store-not-ready' });
+  expect(choose([...etcd, ...patroni.slice(1)], { expectsPatroni: true })).toMatchObject({
+    code: 'no-replicated-store',
+  });
+});
+
+test('a store is not tested without a member that is still starting, or without its Sentinels', () => {
+  const starting: SkippedServers = { nodes: ['p3'], product: 'PostgreSQL', cause: 'starting' };
+  expect(choose(patroni, { skipped: [starting] })).toMatchObject({ code: 'store-not-ready' });
+  const denied: SkippedServers = { nodes: ['s'], product: 'Redis Sentinel', cause: 'denied' };
+  expect(choose([redis('r1'), redis('r2', 'r1')], { skipped: [denied], service: 'r1' })).toMatchObject({
+    message: expect.stringContaining('Redis Sentinel in s did not accept'),
+  });
+});
+
+test('servers that cannot be a supported replicated store do not prevent the test', () => {
+  const skipped: SkippedServers[] = [
+    { nodes: ['cache'], product: 'Redis', cause: 'denied' },
+    { nodes: ['n1', 'n2'], product: 'NATS', cause: 'unsupported' },
+  ];
+  expect(choose(patroni, { skipped })).toMatchObject({ system: 'postgres' });
+});
+
+test('Patroni is recognised by its process', () => {
+  const lines = [
+    '/usr/bin/python3 /usr/local/bin/patroni /p.yml',
+    'python3 -u /patroni.py',
+    'python3 /bin/patronictl',
+    'tail /patroni',
+  ];
+  expect(lines.map((line) => postgresManagerIn([line]))).toEqual(['Patroni', 'Patroni', null, null]);
+});
+
 test('a container is probed only if it runs a server process', () => {
   expect(runsSystem(['/usr/bin/valkey-server *:6379'], 'redis')).toBe(true);
+  expect(runsSystem(['/run/rosetta/rosetta /opt/bin/mongod mongod --replSet rs'], 'mongodb')).toBe(true);
   expect(runsSystem(['postgres: checkpointer'], 'postgres')).toBe(true);
   expect(runsSystem(['postgres_exporter', 'node app.js postgres'], 'postgres')).toBe(false);
   expect(unsupportedProductIn(['java -cp libs kafka.Kafka server.properties'])).toBe('Kafka');

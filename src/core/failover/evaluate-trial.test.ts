@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { evaluateTrial, outcomeOf, trialNotRun, type ObservedWrite, type TrialEvidence } from './evaluate-trial.ts';
-import type { FailoverClient } from './report.ts';
+import type { FailoverClient, FailoverTrial } from './report.ts';
 
 const write = (
   client: FailoverClient,
@@ -15,7 +15,6 @@ const write = (
   endMs: startMs + 10,
   outcome,
 });
-const advice = (setting: string) => ({ setting, value: '0', text: setting });
 const readOf = (writes: readonly ObservedWrite[]) => ({ values: new Set(writes.map(({ value }) => value)) });
 
 const BEFORE = [write('client-1', 'a', 990), write('client-2', 'a', 990)];
@@ -28,7 +27,20 @@ const ROLES: TrialEvidence['roles'] = [
 ];
 /** `a` is isolated from 1 s to 9 s, and `b` replaces it. */
 const SAFE: TrialEvidence = {
-  system: 'redis',
+  setup: {
+    system: 'redis',
+    manager: 'Sentinel',
+    members: 3,
+    monitors: 3,
+    monitorsLeft: 3,
+    values: {
+      'min-replicas-to-write': '0',
+      'down-after-milliseconds': '3000',
+      quorum: '2',
+      'resolve-hostnames': 'yes',
+    },
+    options: {},
+  },
   fault: 'partition',
   leader: 'a',
   startedAtMs: 0,
@@ -40,7 +52,8 @@ const SAFE: TrialEvidence = {
   disturbance: null,
   unhealthy: null,
   finalRead: readOf([...BEFORE, ...AFTER]),
-  advice: { loss: advice('loss'), outage: advice('outage'), noFailoverAfterKill: advice('host name') },
+  crashRisk: null,
+  rejoinError: null,
 };
 
 test('a complete failover is safe, and writes without an acknowledgement are not lost', () => {
@@ -54,7 +67,7 @@ test('a complete failover is safe, and writes without an acknowledgement are not
     lost: 0,
     unknown: 1,
     failed: 1,
-    advice: { setting: 'outage' },
+    advice: { setting: 'down-after-milliseconds' },
   });
 });
 
@@ -76,7 +89,7 @@ test('writes that the isolated leader acknowledged are lost, and do not shorten 
     acknowledged: 5,
     lost: 1,
     unavailableMs: 5_000,
-    advice: { setting: 'loss' },
+    advice: { setting: 'min-replicas-to-write' },
   });
   expect(trial.reason).toContain('a kept accepting writes while isolated');
   expect(trial.history?.writes.filter(({ outcome }) => outcome === 'lost')).toMatchObject([{ startMs: 3_000 }]);
@@ -122,18 +135,58 @@ describe('a safe verdict needs every piece of evidence', () => {
 test('without a new leader there is no failover, and advice about stopped containers is given only for a kill', () => {
   const unchanged = { ...SAFE, writes: BEFORE, roles: ROLES.slice(0, 2) };
   expect(evaluateTrial(unchanged)).toMatchObject({ verdict: 'no-failover', unavailableMs: null, advice: null });
-  expect(evaluateTrial({ ...unchanged, fault: 'kill' }).advice?.setting).toBe('host name');
+  expect(evaluateTrial({ ...unchanged, fault: 'kill' }).advice?.setting).toBe('resolve-hostnames');
 });
 
-test('the outcome is done only if every trial is safe and the cluster was restored', () => {
+test('a missing failover and a loss are reported together, with the advice for the failover', () => {
+  const roles: TrialEvidence['roles'] = [...ROLES.slice(0, 2), { atMs: 39_000, node: 'b', role: 'leader' }];
+  const writes = [...BEFORE, write('client-1', 'a', 20_000)];
+  expect(evaluateTrial({ ...SAFE, fault: 'kill', roles, writes })).toMatchObject({
+    verdict: 'lost-writes',
+    reason: expect.stringMatching(/^No other member became the primary within 8.0 s. b took over 30 s after/),
+    advice: { setting: 'resolve-hostnames', text: expect.stringContaining('replicaof') },
+  });
+});
+
+test('a new leader that rejects every write is a failed failover, with or without a loss', () => {
+  const writes = [...BEFORE, { ...write('client-2', 'b', 6_000, 'failed'), error: 'NOREPLICAS Not enough' }];
+  const failure = {
+    reason: expect.stringContaining('acknowledged no write while a was away (NOREPLICAS'),
+    advice: { setting: 'min-replicas-to-write', text: expect.stringContaining('Add a data member') },
+  };
+  expect(evaluateTrial({ ...SAFE, writes })).toMatchObject({ ...failure, verdict: 'no-failover' });
+  expect(evaluateTrial({ ...SAFE, writes, finalRead: readOf([]) })).toMatchObject({
+    ...failure,
+    verdict: 'lost-writes',
+  });
+});
+
+test('a kill is not safe if a real crash would lose data', () => {
+  const crashRisk = { setting: 'appendonly', value: 'no', text: '' };
+  expect(evaluateTrial({ ...SAFE, fault: 'kill', crashRisk })).toMatchObject({
+    verdict: 'misconfigured',
+    advice: crashRisk,
+  });
+  expect(evaluateTrial({ ...SAFE, fault: 'pause', crashRisk }).verdict).toBe('safe');
+});
+
+test('a member that cannot rejoin because of a setting is a finding', () => {
+  const rejoinError = { setting: 'masterauth', value: 'missing', text: '' };
+  const trial = evaluateTrial({ ...SAFE, unhealthy: 'a is not replicating', rejoinError });
+  expect(trial).toMatchObject({ verdict: 'misconfigured', advice: rejoinError });
+});
+
+test('the outcome is done only if every trial is safe, the configuration is sound and the cluster was restored', () => {
   const [safe, lost, notRun] = [
     evaluateTrial(SAFE),
     evaluateTrial({ ...SAFE, finalRead: readOf([]) }),
     trialNotRun('kill', 'no'),
   ];
-  expect(outcomeOf([safe, safe], [])).toBe('done');
-  expect([outcomeOf([safe], ['a was left stopped']), outcomeOf([safe, notRun], []), outcomeOf([], [])]).toEqual(
+  const outcome = (trials: FailoverTrial[], rest = {}) => outcomeOf({ trials, findings: [], warnings: [], ...rest });
+  expect(outcome([safe, safe])).toBe('done');
+  expect([outcome([safe], { warnings: ['a was left stopped'] }), outcome([safe, notRun]), outcome([])]).toEqual(
     Array(3).fill('inconclusive'),
   );
-  expect(outcomeOf([notRun, lost], [])).toBe('failed');
+  expect(outcome([notRun, lost])).toBe('failed');
+  expect(outcome([safe], { findings: [{ setting: 'appendonly' }] })).toBe('failed');
 });

@@ -3,16 +3,19 @@
  * write. The verdict is `safe` only if the fault was in force, a new leader accepted writes, the cluster recovered and
  * still accepted writes, and a final read found every acknowledged write.
  */
-import type { ClientWrite, StoreSettings, StoreSystem } from '#protocol/store-client.ts';
+import type { ClientWrite } from '#protocol/store-client.ts';
 import { formatElapsed } from '../format.ts';
+import { adviceFor, type StoreSetup } from './advice.ts';
 import {
   FAILOVER_CLIENTS,
   leaderTerm,
   type FailoverClient,
   type FailoverFault,
+  type FailoverReport,
   type FailoverTrial,
   type RecordedWrite,
   type RoleChange,
+  type SettingAdvice,
 } from './report.ts';
 
 export type ObservedWrite = ClientWrite & { client: FailoverClient };
@@ -25,7 +28,7 @@ export type FaultTimes = { startMs: number; inForceMs: number; endMs: number; re
 
 /** Everything that was observed during one trial (one fault on the leader). All times are in ms since `startedAtMs`. */
 export type TrialEvidence = {
-  system: StoreSystem;
+  setup: StoreSetup;
   fault: FailoverFault;
   leader: string;
   startedAtMs: number;
@@ -41,7 +44,10 @@ export type TrialEvidence = {
   unhealthy: string | null;
   /** The values on the leader at the end, or why they could not be read. */
   finalRead: { values: ReadonlySet<string> } | { error: string };
-  advice: StoreSettings['advice'];
+  /** A configuration error that would make a real crash lose data, although the injected kill does not. */
+  crashRisk: SettingAdvice | null;
+  /** The configuration error that kept a member from rejoining, if one was found. */
+  rejoinError: SettingAdvice | null;
 };
 
 type Observations = Pick<TrialEvidence, 'leader' | 'writes' | 'roles' | 'times'>;
@@ -113,60 +119,93 @@ export function evaluateTrial(evidence: TrialEvidence): FailoverTrial {
   const claims = leaderClaims(evidence);
   const hasOutageEnded = hasFailedOver(evidence) && hasWrittenAfterFault(evidence);
   const faults = [{ fault, nodes: evidence.affected, startMs, endMs: times.endMs }];
+  const unavailableMs = hasOutageEnded && 'values' in finalRead ? longestGap(writes, startMs) : null;
+  const lost = writes.filter(({ outcome }) => outcome === 'lost');
   return {
     fault,
     leader,
     newLeader: claims.at(-1)?.node ?? null,
     electionMs: claims[0] === undefined ? null : Math.max(0, claims[0].atMs - startMs),
-    unavailableMs: hasOutageEnded && 'values' in finalRead ? longestGap(writes, startMs) : null,
+    unavailableMs,
     dualLeaderMs: dualLeaderMs(evidence.roles, durationMs),
     acknowledged: count('acknowledged') + count('lost'),
     lost: 'values' in finalRead ? count('lost') : null,
     unknown: count('unknown'),
     failed: count('failed'),
-    ...verdictOf(
-      evidence,
-      writes.filter(({ outcome }) => outcome === 'lost'),
-    ),
+    ...verdictOf(evidence, lost, unavailableMs),
     history: { startedAtMs, durationMs, writes, faults, roles: [...evidence.roles] },
   };
 }
 
-function verdictOf(evidence: TrialEvidence, lost: readonly RecordedWrite[]): Verdict {
-  const { fault, leader, times, finalRead, unhealthy, advice } = evidence;
-  const term = leaderTerm(evidence.system);
-  const inconclusive = (reason: string): Verdict => ({ verdict: 'inconclusive', reason, advice: null });
-  const afterKill = (key: 'lossAfterKill' | 'noFailoverAfterKill') => (fault === 'kill' ? advice[key] : undefined);
-  // Check for lost writes first. They decide the verdict even if the trial was otherwise inconclusive.
-  if (lost.length > 0)
-    return {
-      verdict: 'lost-writes',
-      reason: describeLoss(evidence, lost),
-      advice: afterKill('lossAfterKill') ?? advice.loss ?? null,
-    };
+function verdictOf(evidence: TrialEvidence, lost: readonly RecordedWrite[], unavailableMs: number | null): Verdict {
+  const { fault, leader, times, finalRead, unhealthy, setup, crashRisk, rejoinError } = evidence;
   const invalidReason = evidence.disturbance ?? missingPrecondition(evidence);
+  const failure = invalidReason === null ? failoverFailure(evidence) : null;
+  // Lost writes decide the verdict even if the trial was otherwise inconclusive. If the failover failed too, that is
+  // the first thing to fix.
+  if (lost.length > 0) {
+    const reason = describeLoss(evidence, lost);
+    if (failure?.verdict === 'no-failover')
+      return { ...failure, verdict: 'lost-writes', reason: `${failure.reason} ${reason}` };
+    const wasIsolated = fault === 'partition' && lost.some(({ endMs }) => endMs > times.inForceMs);
+    const isByOldLeader = lost.some(({ node }) => node === leader || node === null);
+    const advice = adviceFor({ kind: 'loss', wasIsolated, isByOldLeader }, setup);
+    return { verdict: 'lost-writes', reason, advice };
+  }
   if (invalidReason !== null) return inconclusive(invalidReason);
-  const [claim] = leaderClaims(evidence);
-  if (claim === undefined) {
-    const unreachable = unreachableMember(evidence);
-    if (unreachable !== undefined)
-      return inconclusive(`${unreachable} did not respond to Orrery, so its role is unknown.`);
-    const reason = `No other member became the ${term} within ${formatElapsed(times.endMs - times.startMs)}.`;
-    return { verdict: 'no-failover', reason, advice: advice.noFailover ?? afterKill('noFailoverAfterKill') ?? null };
+  if (failure !== null) return failure;
+  if (unhealthy !== null) {
+    // Without a known cause, the member may only need more time to copy its data.
+    const verdict = rejoinError === null ? 'inconclusive' : 'misconfigured';
+    return { verdict, reason: `The cluster did not recover: ${unhealthy}.`, advice: rejoinError };
   }
-  if (!hasFailedOver(evidence)) {
-    const error = evidence.writes.findLast((write) => write.client === 'client-2' && write.endMs <= times.endMs)?.error;
-    return inconclusive(
-      `${claim.node} became the ${term}, but acknowledged no write while ${leader} was away (${error ?? 'no error'}).`,
-    );
-  }
-  if (unhealthy !== null) return inconclusive(`The cluster did not recover: ${unhealthy}.`);
   if (!hasWrittenAfterFault(evidence)) {
     const error = evidence.writes.findLast((write) => write.error)?.error;
     return inconclusive(`The cluster acknowledged no write after the fault had ended (${error ?? 'no error'}).`);
   }
   if ('error' in finalRead) return inconclusive(`The final read failed: ${finalRead.error}.`);
-  return { verdict: 'safe', reason: null, advice: advice.outage ?? null };
+  if (fault === 'kill' && crashRisk !== null) {
+    const reason = `Nothing was lost, but only because Orrery kept ${leader} stopped until its replicas had left it.`;
+    return { verdict: 'misconfigured', reason, advice: crashRisk };
+  }
+  const errors = errorsOf(sentToSuccessor(evidence));
+  const advice = adviceFor({ kind: 'outage', fault, unavailableMs: unavailableMs ?? 0, errors }, setup);
+  return { verdict: 'safe', reason: null, advice };
+}
+
+const inconclusive = (reason: string): Verdict => ({ verdict: 'inconclusive', reason, advice: null });
+
+const errorsOf = (writes: readonly ObservedWrite[]): string[] => writes.flatMap(({ error }) => error ?? []);
+
+/** The writes that went to another member than the old leader, between the election and the end of the fault. */
+function sentToSuccessor(observed: Observations): ObservedWrite[] {
+  const { writes, leader, times } = observed;
+  const electedMs = leaderClaims(observed)[0]?.atMs ?? Infinity;
+  return writes.filter(
+    ({ node, startMs, endMs }) => node !== null && node !== leader && startMs >= electedMs && endMs <= times.endMs,
+  );
+}
+
+/** Explains why no other member took over the writes during the fault. Returns null if one did. */
+function failoverFailure(evidence: TrialEvidence): Verdict | null {
+  if (hasFailedOver(evidence)) return null;
+  const { fault, leader, times, setup } = evidence;
+  const term = leaderTerm(setup.system);
+  const claim = leaderClaims(evidence).at(-1);
+  if (claim === undefined) {
+    const unreachable = unreachableMember(evidence);
+    if (unreachable !== undefined)
+      return inconclusive(`${unreachable} did not respond to Orrery, so its role is unknown.`);
+    const reason = `No other member became the ${term} within ${formatElapsed(times.endMs - times.startMs)}.`;
+    return { verdict: 'no-failover', reason, advice: adviceFor({ kind: 'no-election', fault }, setup) };
+  }
+  const errors = errorsOf(sentToSuccessor(evidence));
+  const lastOfClient = evidence.writes.findLast(({ client, endMs }) => client === 'client-2' && endMs <= times.endMs);
+  const error = errors.at(-1) ?? lastOfClient?.error ?? 'no error';
+  const reason = `${claim.node} became the ${term}, but acknowledged no write while ${leader} was away (${error}).`;
+  // If no write reached the new leader, the fault may lie with the client.
+  if (errors.length === 0) return inconclusive(reason);
+  return { verdict: 'no-failover', reason, advice: adviceFor({ kind: 'no-writes', errors }, setup) };
 }
 
 /**
@@ -198,8 +237,14 @@ function missingPrecondition(evidence: TrialEvidence): string | null {
 /** Explains how the writes were lost. The explanation depends on which member acknowledged them, and when. */
 function describeLoss(evidence: TrialEvidence, lost: readonly RecordedWrite[]): string {
   const { fault, leader, times } = evidence;
-  if (leaderClaims(evidence).length === 0)
-    return `No member replaced ${leader}, and acknowledged writes were missing when it came back.`;
+  if (leaderClaims(evidence).length === 0) {
+    const late = evidence.roles.find(
+      ({ node, role, atMs }) => role === 'leader' && node !== leader && atMs > times.endMs,
+    );
+    return late === undefined
+      ? `Acknowledged writes were missing when ${leader} came back.`
+      : `${late.node} took over ${formatElapsed(late.atMs - times.endMs)} after the fault had ended, and acknowledged writes were lost.`;
+  }
   const others = [...new Set(lost.flatMap(({ node }) => (node === null || node === leader ? [] : node)))];
   if (others.length > 0)
     return `Writes that ${others.join(' and ')} acknowledged are missing after ${leader} came back.`;
@@ -233,11 +278,13 @@ function dualLeaderMs(roles: readonly RoleChange[], endMs: number): number {
  * The overall outcome, which decides the exit code. One failed trial fails the run, even if another trial was
  * inconclusive.
  */
-export function outcomeOf(
-  trials: readonly FailoverTrial[],
-  warnings: readonly string[],
-): 'done' | 'failed' | 'inconclusive' {
-  if (trials.some(({ verdict }) => verdict === 'lost-writes' || verdict === 'no-failover')) return 'failed';
+export function outcomeOf({
+  trials,
+  findings,
+  warnings,
+}: Pick<FailoverReport, 'trials' | 'findings' | 'warnings'>): FailoverReport['outcome'] {
+  if (findings.length > 0 || trials.some(({ verdict }) => verdict !== 'safe' && verdict !== 'inconclusive'))
+    return 'failed';
   return trials.length > 0 && warnings.length === 0 && trials.every(({ verdict }) => verdict === 'safe')
     ? 'done'
     : 'inconclusive';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { flagsOf, loginsFor } from './launch.ts';
+import { flagsOf, loginsFor, mentionsPatroni } from './launch.ts';
 
-const launch = (command: string[], env: Record<string, string> = {}) => ({ command, env, hasTmpfs: false });
+const launch = (command: string[], env: Record<string, string> = {}) => ({ command, env, tmpfs: [], restart: 'no' });
 
 test.each<[string, string[], Record<string, string>]>([
   ['an argument', ['redis-server', '--requirepass', 'p w'], {}],
@@ -42,4 +42,23 @@ test('etcd’s election timeout comes from its options or variables', () => {
   expect(flagsOf(launch(['etcd', '--election-timeout', '5000']))).toEqual({ 'election-timeout': '5000' });
   expect(flagsOf(launch(['etcd'], { ETCD_ELECTION_TIMEOUT: '2500' }))).toEqual({ 'election-timeout': '2500' });
   expect(flagsOf(launch(['etcd']))).toEqual({});
+});
+
+test('Redis keeps the detected password beside the given ones, because its Sentinels may have their own', () => {
+  const launches = [launch(['redis-server', '--requirepass', 'found'])];
+  expect(loginsFor('redis', launches, { user: 'app', password: 'data', sentinel: { password: 'watch' } })).toEqual([
+    {},
+    { user: 'app', password: 'data' },
+    { password: 'watch' },
+    { password: 'found' },
+  ]);
+});
+
+test('a container is meant for Patroni if its command or its variables say so', () => {
+  const launches = [
+    launch(['sh', '-c', 'sleep 5; exec patroni /etc/cluster.yml']),
+    launch(['/entrypoint.sh'], { PATRONI_SCOPE: 'demo' }),
+    launch(['etcd', '--initial-cluster-token', 'patroni-lab']),
+  ];
+  expect(launches.map(mentionsPatroni)).toEqual([true, true, false]);
 });

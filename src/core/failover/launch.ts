@@ -1,7 +1,17 @@
 /** Reads credentials and options from the command line and environment of a store's container. */
 import type { Login, StoreSystem } from '#protocol/store-client.ts';
 
-export type ContainerLaunch = { command: string[]; env: Record<string, string>; hasTmpfs: boolean };
+export type ContainerLaunch = {
+  command: string[];
+  env: Record<string, string>;
+  /** The folders that are kept in memory, and so are empty after a restart. */
+  tmpfs: string[];
+  /** Docker's restart policy, such as `no` or `always`. */
+  restart: string;
+};
+
+/** The credentials that the user gave. `sentinel` is for Redis Sentinels that have a login of their own. */
+export type GivenLogins = Login & { sentinel?: Login };
 
 /** The names of the environment variables that hold the parts of one login. */
 type LoginSource = { password: string; user?: string; defaultUser?: string; database?: string };
@@ -69,16 +79,24 @@ function loginsIn(system: StoreSystem, launch: ContainerLaunch): Login[] {
 /**
  * Returns the logins to try on a server, in order. `launches` holds the command and environment of each container of
  * this system, starting with the server's own. The others are needed because a replica often has no credentials. Fields
- * in `userLogin` come from the user, and override the discovered ones.
+ * in `given` override the discovered ones. Redis also gets the discovered logins, because its Sentinels and data
+ * servers may have different ones.
  */
-export function loginsFor(system: StoreSystem, launches: readonly ContainerLaunch[], userLogin: Login = {}): Login[] {
+export function loginsFor(
+  system: StoreSystem,
+  launches: readonly ContainerLaunch[],
+  { sentinel, ...given }: GivenLogins = {},
+): Login[] {
   const found = launches.flatMap((launch) => loginsIn(system, launch));
-  const logins =
-    Object.keys(userLogin).length === 0 ? found : [...found, {}].map((login) => ({ ...login, ...userLogin }));
+  const overridden = (fields: Login = {}): Login[] =>
+    Object.keys(fields).length === 0 ? found : [...found, {}].map((login) => ({ ...login, ...fields }));
+  const logins = [...overridden(given), ...(system === 'redis' ? [...overridden(sentinel), ...found] : [])];
   // The empty login `{}` has no credentials. For PostgreSQL, try it last, because PostgreSQL logs every failed attempt.
   // For the other systems, try it first, because they reject a password when none is required.
   const ordered = system === 'postgres' ? [...logins, {}] : [{}, ...logins];
-  return [...new Map(ordered.map((login) => [JSON.stringify(login), login])).values()];
+  return [
+    ...new Map(ordered.map((login) => [JSON.stringify([login.user, login.password, login.database]), login])).values(),
+  ];
 }
 
 /** Reads etcd's election timeout from its command line or `ETCD_ELECTION_TIMEOUT`, because etcd does not report it. */
@@ -86,3 +104,8 @@ export function flagsOf({ command, env }: ContainerLaunch): Record<string, strin
   const timeout = /--election-timeout[= ](\d+)/.exec(command.join(' '))?.[1] ?? env['ETCD_ELECTION_TIMEOUT'] ?? '';
   return /^\d+$/.test(timeout) ? { 'election-timeout': timeout } : {};
 }
+
+/** Whether a container is set up for Patroni, which may not be running yet. `SPILO_…` belongs to its usual image. */
+export const mentionsPatroni = ({ command, env }: ContainerLaunch): boolean =>
+  command.some((word) => /(^|[\s/])patroni(\.py)?(\s|$)/.test(word)) ||
+  Object.keys(env).some((name) => /^(PATRONI|SPILO)_/.test(name));

@@ -3,6 +3,7 @@
  * services never receive database protocol messages. The server's response to the probe determines its type.
  */
 import type { StoreSystem } from '#protocol/store-client.ts';
+import { withoutEmulator } from '../compose/emulator.ts';
 
 type Program = { product: string; pattern: RegExp };
 
@@ -29,15 +30,26 @@ const UNSUPPORTED_PROGRAMS: Program[] = [
   { product: 'Consul', pattern: programPattern('consul') },
 ];
 
-/** PostgreSQL failover managers that have no API for Orrery to query. */
 const POSTGRES_MANAGERS: Program[] = [
+  { product: 'Patroni', pattern: /^(\S*python[\d.]* +(-\S+ +)*)?(\S*\/)?patroni(\.py)?(\s|$)/ },
   { product: 'repmgr', pattern: programPattern('repmgrd') },
   { product: 'pg_auto_failover', pattern: programPattern('pg_autoctl') },
   { product: 'Stolon', pattern: programPattern('stolon-keeper') },
 ];
 
+const PROXIES: Program[] = [
+  { product: 'HAProxy', pattern: programPattern('haproxy') },
+  { product: 'PgBouncer', pattern: programPattern('pgbouncer') },
+  { product: 'Pgpool-II', pattern: programPattern('pgpool') },
+  { product: 'PgCat', pattern: programPattern('pgcat') },
+  { product: 'Stolon proxy', pattern: programPattern('stolon-proxy') },
+  { product: 'twemproxy', pattern: programPattern('nutcracker') },
+  { product: 'Predixy', pattern: programPattern('predixy') },
+  { product: 'Envoy', pattern: programPattern('envoy') },
+];
+
 const runs = (processes: readonly string[], { pattern }: Program): boolean =>
-  processes.some((line) => pattern.test(line));
+  processes.some((line) => pattern.test(withoutEmulator(line)));
 
 export const runsSystem = (processes: readonly string[], system: StoreSystem): boolean =>
   runs(processes, STORE_PROGRAMS[system]);
@@ -47,3 +59,16 @@ export const unsupportedProductIn = (processes: readonly string[]): string | nul
 
 export const postgresManagerIn = (processes: readonly string[]): string | null =>
   POSTGRES_MANAGERS.find((program) => runs(processes, program))?.product ?? null;
+
+export const proxyIn = (processes: readonly string[]): string | null =>
+  PROXIES.find((program) => runs(processes, program))?.product ?? null;
+
+/** Whether a server of the system is about to run. A PostgreSQL standby starts only after it has copied its primary. */
+export const preparesSystem = (processes: readonly string[], system: StoreSystem): boolean =>
+  system === 'postgres' &&
+  (postgresManagerIn(processes) !== null ||
+    runs(processes, { product: 'PostgreSQL', pattern: programPattern('initdb|pg_basebackup') }));
+
+/** Whether a Redis container's server on this port is a Sentinel, judged by its process title or the default port. */
+export const isSentinelPort = (processes: readonly string[], port: number): boolean =>
+  port === 26379 || processes.some((line) => line.includes(`:${port} [sentinel]`));

@@ -2,7 +2,7 @@
 import { escapeText, htmlPage, paragraph, section, table } from '../report/html-page.ts';
 import { sequenceSvg } from '../sequence/export-svg.ts';
 import { sequenceInEnglish } from '../sequence/texts.ts';
-import { storeTitle, summaryLine, trialRows } from './report-text.ts';
+import { otherFindings, storeTitle, summaryLine, trialRows } from './report-text.ts';
 import { type FailoverReport, type FailoverTrial } from './report.ts';
 import { trialSequence } from './sequence.ts';
 
@@ -13,7 +13,7 @@ const OUTCOME_CLASSES: Record<FailoverReport['outcome'], string> = {
 };
 
 export function failoverReportHtml(report: FailoverReport): string {
-  const { project, trials, settings, clientOptions, warnings } = report;
+  const { project, trials, settings, clientOptions, warnings, notes } = report;
   const title = `Failover report: ${project}`;
   const [head = [], ...rows] = trialRows(report);
   const settingRows = [
@@ -25,7 +25,9 @@ export function failoverReportHtml(report: FailoverReport): string {
     paragraph(storeTitle(report)),
     `<p class="verdict ${OUTCOME_CLASSES[report.outcome]}">${escapeText(summaryLine({ ...report, leaderNow: null }))}</p>`,
     table(head, rows),
+    ...otherFindings(report).map(({ text }) => `<p class="fail">${escapeText(text)}</p>`),
     ...warnings.map((warning) => `<p class="inconclusive">${escapeText(warning)}</p>`),
+    notes.length === 0 ? '' : section('Not covered', notes.map((note) => paragraph(note)).join('')),
     ...trials.map((trial) => trialHtml(report, trial)),
     settingRows.length === 0 ? '' : section('Settings', table([], settingRows, false)),
   ]);

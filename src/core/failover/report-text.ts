@@ -1,6 +1,6 @@
 /** The failover report in English, for the terminal and the HTML page. */
 import { fixed, formatCount } from '../format.ts';
-import { leaderTerm, type FailoverReport, type FailoverTrial } from './report.ts';
+import { leaderTerm, type FailoverReport, type FailoverTrial, type SettingAdvice } from './report.ts';
 
 const seconds = (ms: number | null): string => (ms === null ? '–' : `${fixed(ms / 1_000, 1)} s`);
 
@@ -33,11 +33,9 @@ export function trialRows({ system, trials }: FailoverReport): string[][] {
   ];
 }
 
-/**
- * Returns the reason and the responsible setting for each trial whose verdict is not `safe`. Duplicate explanations are
- * omitted.
- */
-export function explanationLines({ trials }: FailoverReport): string[] {
+/** Returns the lines below the table. Trials with the same reason and advice share their lines. */
+export function explanationLines(report: FailoverReport): string[] {
+  const { trials, notes, warnings } = report;
   const explained = trials.filter(({ reason }) => reason !== null);
   const lines = [...Map.groupBy(explained, ({ reason, advice }) => `${reason}${advice?.text}`).values()].flatMap(
     (group) => {
@@ -45,17 +43,37 @@ export function explanationLines({ trials }: FailoverReport): string[] {
       return [`${group.map(({ fault }) => fault).join(', ')}: ${reason}`, ...(advice ? [`  ${advice.text}`] : [])];
     },
   );
-  const outage = trials.find(({ verdict }) => verdict === 'safe')?.advice;
-  return outage ? [...lines, `outage: ${outage.text}`] : lines;
+  // The longest outage is the one that needs an explanation.
+  const safe = trials.filter(({ verdict }) => verdict === 'safe');
+  const outage = safe.toSorted((a, b) => (b.unavailableMs ?? 0) - (a.unavailableMs ?? 0))[0]?.advice;
+  return [
+    ...lines,
+    ...otherFindings(report).map(({ text }) => `configuration: ${text}`),
+    ...(outage ? [`outage: ${outage.text}`] : []),
+    ...notes.map((note) => `note: ${note}`),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
 }
 
-export function summaryLine({ system, trials, leaderNow }: FailoverReport): string {
+/** The configuration errors that no trial gives as its advice. */
+export const otherFindings = ({ findings, trials }: FailoverReport): SettingAdvice[] =>
+  findings.filter(({ setting }) => !trials.some(({ advice }) => advice?.setting === setting));
+
+export const completedCount = (trials: readonly FailoverTrial[]): number =>
+  trials.filter(({ verdict, history }) => verdict !== 'inconclusive' && history !== null).length;
+
+export function summaryLine({ system, trials, findings, leaderNow }: FailoverReport): string {
   const count = (verdict: FailoverTrial['verdict']) => trials.filter((trial) => trial.verdict === verdict).length;
+  const lostWithoutFailover = trials.filter(
+    ({ verdict, newLeader }) => verdict === 'lost-writes' && newLeader === null,
+  );
+  const withoutFailover = count('no-failover') + lostWithoutFailover.length;
   return [
-    `${trials.length - count('inconclusive')} of ${trials.length} ${trials.length === 1 ? 'trial' : 'trials'} completed.`,
+    `${completedCount(trials)} of ${trials.length} ${trials.length === 1 ? 'trial' : 'trials'} completed.`,
     count('lost-writes') > 0 && `Acknowledged writes were lost in ${count('lost-writes')}.`,
-    count('no-failover') > 0 && `There was no failover in ${count('no-failover')}.`,
-    count('safe') === trials.length && 'No acknowledged write was lost.',
+    withoutFailover > 0 && `There was no failover in ${withoutFailover}.`,
+    findings.length > 0 && `The configuration is unsafe (${findings.map(({ setting }) => setting).join(', ')}).`,
+    findings.length === 0 && count('safe') === trials.length && 'No acknowledged write was lost.',
     leaderNow !== null && `${leaderNow} is the ${leaderTerm(system)} now.`,
   ]
     .filter(Boolean)

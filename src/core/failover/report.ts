@@ -4,7 +4,7 @@ import type { MemberRole, StoreSystem } from '#protocol/store-client.ts';
 export const FAILOVER_FAULTS = ['kill', 'pause', 'partition'] as const;
 export type FailoverFault = (typeof FAILOVER_FAULTS)[number];
 
-export type FailoverVerdict = 'safe' | 'lost-writes' | 'no-failover' | 'inconclusive';
+export type FailoverVerdict = 'safe' | 'lost-writes' | 'no-failover' | 'misconfigured' | 'inconclusive';
 
 /**
  * The two clients that write during a test. In a partition, `client-1` is cut off together with the old leader, and
@@ -105,6 +105,10 @@ export type FailoverReport = {
   trials: FailoverTrial[];
   /** The leader after the last trial. */
   leaderNow: string | null;
+  /** Errors in the configuration, found by reading it. Each fails the run, whichever faults were chosen. */
+  findings: SettingAdvice[];
+  /** What the test did not cover: other stores, proxies, and faults that are milder than real ones. */
+  notes: string[];
   /** What could not be restored, such as a member that did not rejoin. Empty if the cluster was left healthy. */
   warnings: string[];
   /** The overall result. It decides the exit code: 0 for `done`, 1 for `failed` and 3 for `inconclusive`. */

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { sequenceInEnglish } from '../sequence/texts.ts';
 import { failoverReportHtml } from './report-html.ts';
+import { explanationLines, summaryLine } from './report-text.ts';
 import type { FailoverReport, FailoverTrial, RecordedWrite } from './report.ts';
 import { trialSequence } from './sequence.ts';
 
@@ -65,6 +66,8 @@ const report: FailoverReport = {
   durationMs: 5_000,
   trials: [partition, { ...partition, fault: 'kill', verdict: 'inconclusive', history: null }],
   leaderNow: 'a',
+  findings: [],
+  notes: [],
   warnings: [],
   outcome: 'failed',
 };
@@ -75,20 +78,51 @@ test('a partition shows the lost writes before and after the election, and both 
   expect(steps.toSorted((a, b) => a.atMs - b.atMs).map(({ kind, title }) => `${kind}: ${title}`)).toEqual([
     'arrow: client-1: 100 writes acknowledged',
     'note: Isolated b, client-1 from the others',
-    'arrow: client-1: 200 acknowledged writes lost',
     'note: client-2: 200 writes failed',
+    'arrow: client-1: 200 acknowledged writes lost',
+    'arrow: The lost writes never reached a',
     'note: a reported itself as the primary',
     'arrow: client-1: 100 acknowledged writes lost',
     'arrow: client-2: 100 writes acknowledged',
     'note: The fault ended after 3.00 s',
     'note: b stepped down, and is not yet in sync',
     'note: b is now a replica',
+    'note: b discarded 300 acknowledged writes',
+  ]);
+  // The lost writes arrived. Only their replication did not, so only that arrow ends in a cross.
+  expect(steps.filter((step) => step.kind === 'arrow' && step.style === 'violation')).toMatchObject([
+    { from: 'b', to: 'a' },
   ]);
   expect(steps.find(({ label }) => label === 'primary')?.reason).toBe('Split brain: b still claims this role too.');
   expect(spans.filter(({ kind }) => kind === 'leader')).toMatchObject([
     { lanes: ['b'], fromMs: null, toMs: 4_500 },
     { lanes: ['a'], fromMs: 3_000, toMs: null },
   ]);
+});
+
+test('a write that waited for the end of a partition is drawn after it, and nothing is discarded', () => {
+  const delayed = { client: 'client-1', value: 'v', node: 'a', startMs: 3_200, endMs: 4_100 } as const;
+  const history = partition.history && {
+    ...partition.history,
+    writes: [{ ...delayed, outcome: 'acknowledged' as const }],
+  };
+  const steps = trialSequence(report, { ...partition, history }, sequenceInEnglish)?.steps ?? [];
+  const labels = steps.toSorted((a, b) => a.atMs - b.atMs).map(({ label }) => label);
+  expect(labels).toEqual(['isolated', 'primary', 'healed', 'ok', 'stepped down', 'replica']);
+});
+
+test('findings and notes are in the text and the HTML report, and a finding withdraws the all-clear', () => {
+  const unsafe: FailoverReport = {
+    ...report,
+    trials: [{ ...partition, verdict: 'safe', reason: null }],
+    findings: [{ setting: 'appendonly', value: 'no', text: 'Set appendonly yes.' }],
+    notes: ['Not tested: etcd.'],
+  };
+  expect(explanationLines(unsafe)).toEqual(['configuration: Set appendonly yes.', 'note: Not tested: etcd.']);
+  expect(summaryLine(unsafe)).toBe(
+    '1 of 1 trial completed. The configuration is unsafe (appendonly). a is the primary now.',
+  );
+  expect(failoverReportHtml(unsafe)).toMatch(/Set appendonly yes[^]*Not tested: etcd/);
 });
 
 test('the HTML report draws only the trials that ran, and escapes server messages', () => {

@@ -19,13 +19,17 @@ import {
 
 const STYLES: Record<RecordedWrite['outcome'], ArrowStyle> = {
   acknowledged: 'success',
-  lost: 'violation',
+  lost: 'lost',
   unknown: 'unknown',
   failed: 'failure',
 };
 
 /** Maximum delay between the recorded start of a fault and its effect. */
 const FAULT_ONSET_MS = 300;
+
+/** A write is drawn when it was acknowledged, which may be after the fault that delayed it; otherwise when it was sent. */
+const timeOf = ({ outcome, startMs, endMs }: RecordedWrite): number =>
+  outcome === 'acknowledged' || outcome === 'lost' ? endMs : startMs;
 
 /** Builds the diagram of one trial (the test of one fault). Returns null if the trial did not run. */
 export function trialSequence(
@@ -42,7 +46,7 @@ export function trialSequence(
   // Merge a client's consecutive writes into one step if they have the same target and outcome. A fault or an election
   // starts a new step.
   const runs = foldRuns(history.writes, {
-    atMs: ({ startMs }) => startMs,
+    atMs: timeOf,
     streamOf: ({ client }) => client,
     keyOf: ({ node, outcome }) => `${node} ${outcome}`,
     boundariesMs: [...faults, ...elections].map(({ atMs }) => atMs),
@@ -52,11 +56,12 @@ export function trialSequence(
     title: t('sequence.trial.title', { product, fault, leader: leader ?? '–' }),
     zeroMs: history.faults[0]?.startMs ?? 0,
     lanes: lanesOf(history, trial),
-    steps: [...faults, ...roles, ...runs.map((run) => writeStep(run, t))],
+    steps: [...faults, ...roles, ...runs.map((run) => writeStep(run, t)), ...lossSteps(history, leader, t)],
     spans: [...history.faults.flatMap(faultSpans), ...leaderSpans(history.roles)],
     legend: {
       success: t('sequence.outcome.acknowledged'),
-      violation: t('sequence.outcome.lost'),
+      lost: t('sequence.outcome.lost'),
+      violation: t('sequence.label.not-replicated'),
       unknown: t('sequence.outcome.unknown'),
       failure: t('sequence.outcome.failed'),
       fault: t('sequence.legend.fault'),
@@ -153,6 +158,41 @@ function roleSteps(roles: readonly RoleChange[], term: string, t: TranslateSeque
   return steps;
 }
 
+/**
+ * Explains the old leader's lost writes: they never reached its successor, and it discarded them when it became a
+ * replica. Both follow from the final read, which went to the successor.
+ */
+function lossSteps({ writes, roles }: TrialHistory, node: string | null, t: TranslateSequence): Step[] {
+  const times = writes.flatMap((write) => (write.outcome === 'lost' && write.node === node ? write.endMs : []));
+  const successor = roles.findLast(({ role }) => role === 'leader')?.node;
+  if (node === null || times.length === 0 || successor === undefined || successor === node) return [];
+  const values = { node, successor, count: times.length };
+  const notReplicated: Step = {
+    kind: 'arrow',
+    from: node,
+    to: successor,
+    style: 'violation',
+    atMs: Math.min(...times),
+    endMs: Math.max(...times),
+    label: t('sequence.label.not-replicated'),
+    title: t('sequence.writes.not-replicated', values),
+    reason: t('sequence.writes.not-awaited', values),
+  };
+  // A rollback or a full synchronisation ends when the member is a replica for good.
+  const rejoined = roles.findLast((change) => change.node === node);
+  if (rejoined?.role !== 'replica') return [notReplicated];
+  const discarded: Step = {
+    kind: 'note',
+    lane: node,
+    tone: 'error',
+    atMs: rejoined.atMs,
+    label: t('sequence.label.discarded'),
+    title: t('sequence.writes.discarded', values),
+    reason: t('sequence.writes.overwritten', values),
+  };
+  return [notReplicated, discarded];
+}
+
 const leaderSpans = (roles: readonly RoleChange[]): Span[] =>
   roles.flatMap(({ atMs, node, role }, index): Span[] => {
     if (role !== 'leader') return [];
@@ -161,14 +201,14 @@ const leaderSpans = (roles: readonly RoleChange[]): Span[] =>
   });
 
 function writeStep(run: Run<RecordedWrite>, t: TranslateSequence): Step {
-  const [{ client, node, outcome, value, startMs }] = run;
+  const [{ client, node, outcome, value }] = run;
   const last = run.at(-1) ?? run[0];
   const durations = run.map((write) => write.endMs - write.startMs);
   const errors = [...new Set(run.flatMap(({ error }) => error ?? []))];
   const reason = outcome === 'lost' ? t('sequence.writes.missing', { node: node ?? '–' }) : errors[0];
   const outcomeLabel = t(`sequence.label.${outcome}`);
   const step = {
-    atMs: startMs,
+    atMs: timeOf(run[0]),
     endMs: last.endMs,
     label: run.length === 1 ? outcomeLabel : `${outcomeLabel} ×\u00a0${formatCount(run.length)}`,
     title: `${client}: ${t(`sequence.writes.${outcome}`, { count: run.length })}`,

@@ -36,3 +36,6 @@ export type SkippedServers = {
 };
 
 export type Detection = { stores: ReplicatedStore[]; skipped: SkippedServers[] };
+
+/** The `product` of skipped Sentinels, which may need another login than the data servers. */
+export const SENTINEL = 'Redis Sentinel';

@@ -52,7 +52,7 @@ export function drawRow(row: RowLayout, layout: SequenceLayout, palette: Palette
   const { step, time, title, reason } = row;
   const topOf = (lines: number): number => row.top + (row.height - lines * LINE_HEIGHT) / 2;
   const textTop = topOf(title.length + reason.length);
-  const isAlarming = step.kind === 'arrow' && step.style === 'violation';
+  const isAlarming = step.kind === 'arrow' && (step.style === 'violation' || step.style === 'lost');
   const timeStyle = { 'text-anchor': 'end', 'font-variant': 'tabular-nums', fill: palette('dim') };
   const [start = '', ...end] = time;
   return [

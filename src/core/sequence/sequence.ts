@@ -11,7 +11,7 @@ export type Lane = {
 };
 
 /** Each style has its own line and arrowhead, so that outcomes can be told apart without colour. */
-export const ARROW_STYLES = ['plain', 'success', 'violation', 'unknown', 'failure'] as const;
+export const ARROW_STYLES = ['plain', 'success', 'lost', 'violation', 'unknown', 'failure'] as const;
 export type ArrowStyle = (typeof ARROW_STYLES)[number];
 
 export type NoteTone = 'plain' | 'leader' | 'success' | 'warning' | 'error';

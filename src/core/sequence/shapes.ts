@@ -16,6 +16,7 @@ type ArrowLook = { colour: ColourName; width: number; dash: string; head: string
 export const ARROW_LOOKS: Record<ArrowStyle, ArrowLook> = {
   plain: { colour: 'text', width: 1.5, dash: 'none', head: 'M-8 -5L0 0L-8 5', isFilled: false },
   success: { colour: 'ok', width: 2, dash: 'none', head: 'M-9 -4.5L0 0L-9 4.5Z', isFilled: true },
+  lost: { colour: 'error', width: 3, dash: 'none', head: 'M-11 -6L0 0L-11 6', isFilled: false },
   violation: { colour: 'error', width: 3, dash: 'none', head: 'M-11 -5L-1 5M-11 5L-1 -5', isFilled: false },
   unknown: { colour: 'unknown', width: 2, dash: '7 5', head: 'M0 0a4 4 0 1 0 -8 0a4 4 0 1 0 8 0', isFilled: false },
   failure: { colour: 'dim', width: 2, dash: '0.1 5', head: 'M-4 -6V6', isFilled: false },
@@ -30,7 +31,7 @@ export function drawArrow(
   const { from, to, y } = line;
   const direction = Math.sign(to - from);
   const stroke = { stroke: palette(colour), 'stroke-linecap': 'round', 'stroke-linejoin': 'round' };
-  const shaftEnd = style === 'plain' ? to : to - direction * (style === 'violation' ? 14 : 9);
+  const shaftEnd = style === 'plain' || style === 'lost' ? to : to - direction * (style === 'violation' ? 14 : 9);
   return element(
     'g',
     { ...stroke, 'stroke-width': width },

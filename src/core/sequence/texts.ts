@@ -70,7 +70,9 @@ export const sequenceTexts = {
   'sequence.outcome.unknown': ['outcome unknown', 'issue inconnue', 'resultado desconocido'],
   'sequence.outcome.failed': ['rejected', 'refusée', 'rechazada'],
   'sequence.label.acknowledged': ['ok', 'ok', 'ok'],
-  'sequence.label.lost': ['lost', 'perdue', 'perdida'],
+  'sequence.label.lost': ['ok, then lost', 'ok, perdue', 'ok, perdida'],
+  'sequence.label.not-replicated': ['not replicated', 'non répliquées', 'sin replicar'],
+  'sequence.label.discarded': ['discarded', 'effacées', 'descartadas'],
   'sequence.label.unknown': ['unknown', 'inconnue', 'incierta'],
   'sequence.label.failed': ['failed', 'échec', 'fallo'],
   'sequence.writes.acknowledged': [
@@ -97,6 +99,26 @@ export const sequenceTexts = {
     'Acknowledged by {node}, but missing from the final read.',
     'Confirmation de {node}, mais absence dans la lecture finale.',
     'Confirmación de {node}, pero ausencia en la lectura final.',
+  ],
+  'sequence.writes.not-replicated': [
+    'The lost writes never reached {successor}',
+    'Les écritures perdues n’ont jamais atteint {successor}',
+    'Las escrituras perdidas nunca llegaron a {successor}',
+  ],
+  'sequence.writes.not-awaited': [
+    '{node} acknowledged them without waiting for {successor}.',
+    '{node} les a confirmées sans attendre {successor}.',
+    '{node} las confirmó sin esperar a {successor}.',
+  ],
+  'sequence.writes.discarded': [
+    '{node} discarded {count, plural, one {# acknowledged write} other {# acknowledged writes}}',
+    '{node} a effacé {count, plural, one {# écriture confirmée} other {# écritures confirmées}}',
+    '{node} descartó {count, plural, one {# escritura confirmada} other {# escrituras confirmadas}}',
+  ],
+  'sequence.writes.overwritten': [
+    'To follow {successor}, it gave up all data that {successor} does not have.',
+    'Pour suivre {successor}, il a abandonné toutes les données que {successor} n’a pas.',
+    'Para seguir a {successor}, abandonó todos los datos que {successor} no tiene.',
   ],
   'sequence.writes.values': ['write {values}', 'écriture de {values}', 'escritura de {values}'],
   'sequence.writes.latency': [

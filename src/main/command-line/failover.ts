@@ -29,6 +29,8 @@ type FailoverArguments = {
   clientOption?: Record<string, string>;
   user?: string;
   password?: string;
+  sentinelUser?: string;
+  sentinelPassword?: string;
   yes?: true;
   json?: true;
   report?: string;
@@ -37,8 +39,8 @@ type FailoverArguments = {
 const HELP = `
 Works with Redis or Valkey Sentinel, etcd, PostgreSQL (Patroni or a plain standby) and MongoDB replica sets.
 The test causes data loss on purpose. If the store holds your data, it asks first.
-Exit codes: 0 nothing lost and every failover completed; 1 lost writes or no failover; 2 bad usage, no supported
-store, a wrong password or no consent; 3 inconclusive.`;
+Exit codes: 0 nothing lost and every failover completed; 1 lost writes, no failover or an unsafe configuration;
+2 bad usage, no supported store, a wrong password or no consent; 3 inconclusive.`;
 
 /** Errors that the user can fix by changing the command. Any other error makes the run inconclusive. */
 const USAGE_ERRORS: ReadonlySet<ErrorCode> = new Set([
@@ -59,6 +61,11 @@ export function addFailoverCommand(program: Command, act: RunAction): void {
     .option('--client-option <name=value>', 'an option of the client, such as w=1; repeatable', parseClientOption)
     .option('--user <name>', "the store's user, if the containers' variables do not name it")
     .option('--password <password>', "the store's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
+    .option('--sentinel-user <name>', "the Sentinels' user, if they have their own")
+    .option(
+      '--sentinel-password <password>',
+      "the Sentinels' password, if they have their own; or ORRERY_SENTINEL_PASSWORD",
+    )
     .option('--yes', 'run even if the store holds your data')
     .option('--json', 'print the report as JSON')
     .option('--report <file>', 'write the report as one HTML file, with sequence diagrams')
@@ -84,8 +91,9 @@ function parseClientOption(text: string, earlier: Record<string, string> = {}): 
 }
 
 async function failover(ports: CommandPorts, project: OpenProjectInput, options: FailoverArguments): Promise<ExitCode> {
-  const { faults, service, user, clientOption: clientOptions = {}, yes } = options;
+  const { faults, service, user, sentinelUser, clientOption: clientOptions = {}, yes } = options;
   const password = options.password || process.env['ORRERY_STORE_PASSWORD'];
+  const sentinelPassword = options.sentinelPassword || process.env['ORRERY_SENTINEL_PASSWORD'];
   checkOutput(options.report);
   const start: FailoverStart = {
     faults,
@@ -94,6 +102,8 @@ async function failover(ports: CommandPorts, project: OpenProjectInput, options:
     ...(service !== undefined && { service }),
     ...(user && { user }),
     ...(password && { password }),
+    ...(sentinelUser && { sentinelUser }),
+    ...(sentinelPassword && { sentinelPassword }),
   };
   let hasResult = false;
   const code = await withProject(ports, project, async (hosted) => {
@@ -164,8 +174,8 @@ function printReport(
   report: FailoverReport,
   { json, report: file }: FailoverArguments,
 ): ExitCode {
-  const notes = [...explanationLines(report), ...report.warnings.map((warning) => `warning: ${warning}`)];
-  const blocks = [storeTitle(report), tabulate(trialRows(report)), notes.join('\n'), summaryLine(report)];
+  const explanations = explanationLines(report).join('\n');
+  const blocks = [storeTitle(report), tabulate(trialRows(report)), explanations, summaryLine(report)];
   stdout(`${json ? JSON.stringify(report) : blocks.filter(Boolean).join('\n\n')}\n`);
   if (file !== undefined) withFile(file, () => writeFileSync(file, failoverReportHtml(report)));
   return EXIT[report.outcome];

@@ -4,8 +4,9 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
-import type { Login } from '#protocol/store-client.ts';
-import { chooseStore, isSameFamily, type StoreChoice } from '#core/failover/choose-store.ts';
+import { chooseStore, nodesOfStore, type StoreChoice } from '#core/failover/choose-store.ts';
+import { mentionsPatroni, type GivenLogins } from '#core/failover/launch.ts';
+import { postgresManagerIn } from '#core/failover/programs.ts';
 import type { Detection, ReplicatedStore } from '#core/failover/store.ts';
 import type { ProjectSession } from '../compose/project-session.ts';
 import { waitUntilHealthy, type Health } from './cluster-health.ts';
@@ -26,16 +27,19 @@ const HEALTHY_TIMEOUT_MS = 60_000;
 /** Overall timeout of the search, in case the detected members keep changing. */
 const SEARCH_TIMEOUT_MS = 300_000;
 
-/** Calls `onFound` when a store has been detected and the wait for its health begins. */
+/**
+ * Calls `onFound` when a store has been detected and the wait for its health begins. The result's `health` has a
+ * `problem` if the store did not become healthy.
+ */
 export async function findStore(
   { session, signal }: FailoverHost,
-  { service, login }: { service: string | undefined; login: Login },
+  { service, login }: { service: string | undefined; login: GivenLogins },
   onFound: () => void,
-): Promise<{ store: ReplicatedStore; health: Health & { leader: string } }> {
+): Promise<{ store: ReplicatedStore; health: Health; detection: Detection }> {
   const choice: StoreChoice = {
     project: session.project.name,
     service: service === undefined ? null : { name: service, nodes: nodesNamed(session, service) },
-    hasGivenPassword: login.password !== undefined,
+    hasGivenPassword: (login.password ?? login.sentinel?.password) !== undefined,
   };
   const startedAtMs = Date.now();
   /** The store that the previous pass detected, with its health at the end of the wait. */
@@ -45,23 +49,20 @@ export async function findStore(
   for (;;) {
     signal.throwIfAborted();
     const detection = await session.stores.detect({ login, includeSingle: true });
-    const store = chooseStore(detection, choice);
+    const store = chooseStore(detection, { ...choice, expectsPatroni: await expectsPatroni(session, detection) });
     // The project's age is the time since its newest container started, but at least the time spent searching. Without
     // that minimum, a container that keeps restarting could extend the grace period forever.
     const searchedMs = Date.now() - startedAtMs;
     const containerAgesMs = session.containers.map(({ container }) => Date.now() - container.startedAtMs);
     const projectAgeMs = Math.max(searchedMs, Math.min(...containerAgesMs));
-    if (projectAgeMs < startupGraceMs(detection, store)) {
+    if (projectAgeMs < startupGraceMs(detection, store, service === undefined ? session.containers.length : 0)) {
       await delay(RETRY_MS, undefined, { signal });
       continue;
     }
     if (store instanceof OrreryError) throw store;
     // Members may have joined during the wait, so accept the store only if a new detection finds it unchanged.
-    if (candidate !== null && JSON.stringify(store) === JSON.stringify(candidate.store)) {
-      const { leader, problem } = candidate.health;
-      if (problem !== null || leader === null) throw new OrreryError('store-not-ready', { reason: problem ?? '' });
-      return { store, health: { ...candidate.health, leader } };
-    }
+    if (candidate !== null && JSON.stringify(store) === JSON.stringify(candidate.store))
+      return { ...candidate, detection };
     if (Date.now() - startedAtMs > SEARCH_TIMEOUT_MS)
       throw new OrreryError('store-not-ready', { reason: 'its members keep changing' });
     onFound();
@@ -69,19 +70,31 @@ export async function findStore(
   }
 }
 
+/** Whether any container, running or not, is meant for Patroni. This matters only if there is an etcd to mistake for it. */
+async function expectsPatroni({ containers, stores }: ProjectSession, detection: Detection): Promise<boolean> {
+  if (![...detection.stores, ...detection.skipped].some(({ product }) => product === 'etcd')) return false;
+  const matches = containers.map(
+    async ({ node }) =>
+      postgresManagerIn(await stores.processesOf(node)) === 'Patroni' ||
+      (await stores.launchOf(node).then(mentionsPatroni, () => false)),
+  );
+  return (await Promise.all(matches)).includes(true);
+}
+
 /**
  * Returns how long after the project's start to keep retrying, given this detection result. During that time, servers
- * may be missing only because they are still starting.
+ * may be missing only because they are still starting. `containers` is the number that the choice depends on.
  */
-function startupGraceMs({ skipped }: Detection, chosen: ReplicatedStore | OrreryError): number {
+function startupGraceMs({ skipped }: Detection, chosen: ReplicatedStore | OrreryError, containers: number): number {
   if (chosen instanceof OrreryError) {
     // Waiting cannot fix these errors.
     if (chosen.code === 'bad-usage' || chosen.code === 'store-unsupported') return 0;
     if (chosen.code === 'store-not-ready') return UNRESPONSIVE_GRACE_MS;
     return skipped.length === 0 ? NO_DATABASE_GRACE_MS : STARTUP_GRACE_MS;
   }
-  // `skipped` lists the servers that were found but are not part of a usable store.
-  const mayGrow = skipped.some(({ cause, product }) => cause === 'starting' && isSameFamily(product, chosen.product));
+  // An etcd is ready early, and may only hold the leader lock of a database whose start script is still waiting for it.
+  const mayServeAnother = chosen.system === 'etcd' && containers > nodesOfStore(chosen).length;
+  const mayGrow = mayServeAnother || skipped.some(({ cause }) => cause === 'starting');
   // The `monitors` of a Redis store are its Sentinels. With fewer than the usual three, more may still be starting.
   const lacksSentinels = chosen.system === 'redis' && chosen.monitors.length < 3;
   // A store's `manager`, such as Sentinel, elects its leaders. A missing manager may still be starting.

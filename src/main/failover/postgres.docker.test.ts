@@ -1,10 +1,10 @@
 /** `orrery failover` on a real PostgreSQL primary with a standby, which nothing promotes. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { POSTGRES_WITH_STANDBY, StoreProject } from './store-project.testing.ts';
+import { POSTGRES_WITH_TLS, StoreProject } from './store-project.testing.ts';
 
-describe('PostgreSQL without a failover manager', { tags: ['postgres', 'docker'] }, () => {
+describe('PostgreSQL that requires TLS, without a failover manager', { tags: ['postgres', 'docker'] }, () => {
   const project = new StoreProject();
-  beforeAll(() => project.start(POSTGRES_WITH_STANDBY));
+  beforeAll(() => project.start(POSTGRES_WITH_TLS));
   afterAll(() => project.remove());
 
   test('has no failover, and its primary is restarted', async () => {

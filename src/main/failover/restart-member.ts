@@ -3,9 +3,9 @@
  * replica that still follows it then discards its own data.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Login } from '#protocol/store-client.ts';
 import { nodeNames, withoutReplaced } from '#core/compose/container.ts';
 import { followersOf, leadersIn } from '#core/failover/health.ts';
+import type { GivenLogins } from '#core/failover/launch.ts';
 import type { ReplicatedStore } from '#core/failover/store.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { ProjectStores } from '../store-client/project-stores.ts';
@@ -90,7 +90,10 @@ export async function restartAbandoned(engine: ContainerEngine, killed: KilledMe
     });
     try {
       // Run detection to recover the credentials, which are not stored in the lease.
-      await stores.detect({ includeSingle: true, login: JSON.parse(process.env[LOGIN_VARIABLE] ?? '{}') as Login });
+      await stores.detect({
+        includeSingle: true,
+        login: JSON.parse(process.env[LOGIN_VARIABLE] ?? '{}') as GivenLogins,
+      });
       if ((await detachFollowers(stores, store, node)).length > 0) return;
     } finally {
       await stores.close();

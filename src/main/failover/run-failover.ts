@@ -3,19 +3,21 @@
  * the test data.
  */
 import { messageOf, OrreryError } from '#protocol/errors.ts';
-import { TEST_NAMESPACE, type ClientOptions, type StoreSettings } from '#protocol/store-client.ts';
+import { TEST_NAMESPACE } from '#protocol/store-client.ts';
 import type { FailoverStart } from '#contract/failover-schema.ts';
 import { nodesOfStore } from '#core/failover/choose-store.ts';
+import { faultNotes, missingMembers, scopeNotes } from '#core/failover/coverage.ts';
 import { outcomeOf, trialNotRun } from '#core/failover/evaluate-trial.ts';
 import { leadersIn } from '#core/failover/health.ts';
-import { flagsOf } from '#core/failover/launch.ts';
-import type { FailoverProgress, FailoverReport } from '#core/failover/report.ts';
+import type { GivenLogins } from '#core/failover/launch.ts';
+import type { FailoverProgress, FailoverReport, SettingAdvice } from '#core/failover/report.ts';
 import type { ReplicatedStore } from '#core/failover/store.ts';
 import type { ProjectStores } from '../store-client/project-stores.ts';
 import type { StoreClient } from '../store-client/store-client.ts';
 import { lockForRun } from '../store/project-lock.ts';
 import { checkHealth, type Health } from './cluster-health.ts';
 import { findStore } from './find-store.ts';
+import { describeContainers, readSettings } from './leader-settings.ts';
 import { runTrial, STOPPED } from './run-trial.ts';
 import type { FailoverHost, StoreUnderTest } from './store-under-test.ts';
 
@@ -35,8 +37,8 @@ export async function runFailover(
   listener: FailoverListener,
 ): Promise<FailoverReport> {
   const { stores } = host.session;
-  const { faults, service, user, password, clientOptions: options } = start;
-  const login = { ...(user !== undefined && { user }), ...(password !== undefined && { password }) };
+  const { faults, service, clientOptions: options } = start;
+  const login = loginsOf(start);
   const startedAtMs = Date.now();
   const announce = (step: FailoverProgress['step']) =>
     listener({ step, fault: null, leader: null, done: 0, of: faults.length }, null);
@@ -44,28 +46,40 @@ export async function runFailover(
   const clients: StoreClient[] = [];
   try {
     announce('detecting');
-    const { store, health } = await findStore(host, { service, login }, () => announce('waiting'));
-    await checkPermitted(stores, store, health.leader, start);
-    const { values } = await readSettings(stores, store, health.leader, options);
+    const { store, health, detection } = await findStore(host, { service, login }, () => announce('waiting'));
+    const { leader, problem } = health;
+    const notReady = (reason: string | null) => new OrreryError('store-not-ready', { reason: reason ?? '' });
+    if (leader === null) throw notReady(problem);
+    const settings = await readSettings(stores, store, leader, options).catch((error: unknown) =>
+      Promise.reject(problem === null ? error : notReady(problem)),
+    );
+    const { loginError, downPeers = [] } = settings;
+    const scope = { store, detection, downPeers, containers: await describeContainers(host.session) };
     const report: FailoverReport = {
+      ...emptyReport(store, health, settings.values),
       project: host.session.project.name,
-      system: store.system,
-      product: store.product,
-      version: store.version,
-      manager: store.manager,
-      members: health.members.map(({ node, role }) => ({ node, role })),
-      sentinels: store.system === 'redis' ? store.monitors.map(({ node }) => node) : [],
-      settings: Object.fromEntries(
-        Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
-      ),
       clientOptions: options,
       startedAtMs,
-      durationMs: 0,
-      trials: [],
-      leaderNow: null,
-      warnings: [],
-      outcome: 'inconclusive',
+      notes: scopeNotes(scope),
     };
+    const finished = (): FailoverReport => ({
+      ...report,
+      durationMs: Date.now() - startedAtMs,
+      outcome: outcomeOf(report),
+    });
+    if (loginError !== null) {
+      const reason = 'Not run: a member could not rejoin afterwards.';
+      report.trials = faults.map((fault) => ({
+        ...trialNotRun(fault, reason),
+        verdict: 'misconfigured',
+        advice: loginError,
+      }));
+      addFindings(report, loginError, settings.crashRisk);
+      return finished();
+    }
+    const obstacle = problem ?? missingMembers(scope, service !== undefined);
+    if (obstacle !== null) throw notReady(obstacle);
+    await checkPermitted(stores, store, leader, start);
     const startWriter = async () => {
       const client = await stores.startClient(nodesOfStore(store));
       clients.push(client);
@@ -74,11 +88,54 @@ export async function runFailover(
     const writers = { 'client-1': await startWriter(), 'client-2': await startWriter() };
     host.signal.throwIfAborted();
     await runTrials({ ...host, store, writers, options, login }, start, health, report, listener);
-    return { ...report, durationMs: Date.now() - startedAtMs, outcome: outcomeOf(report.trials, report.warnings) };
+    return finished();
   } finally {
     await Promise.all(clients.map((client) => client.close()));
     releaseLock();
   }
+}
+
+function loginsOf({ user, password, sentinelUser, sentinelPassword }: FailoverStart): GivenLogins {
+  const sentinel = {
+    ...(sentinelUser && { user: sentinelUser }),
+    ...(sentinelPassword && { password: sentinelPassword }),
+  };
+  return {
+    ...(user && { user }),
+    ...(password && { password }),
+    ...(Object.keys(sentinel).length > 0 && { sentinel }),
+  };
+}
+
+function emptyReport(
+  store: ReplicatedStore,
+  { members, leader }: Health,
+  values: Record<string, string | undefined>,
+): Omit<FailoverReport, 'project' | 'clientOptions' | 'startedAtMs' | 'notes'> {
+  return {
+    system: store.system,
+    product: store.product,
+    version: store.version,
+    manager: store.manager,
+    members: members.map(({ node, role }) => ({ node, role })),
+    sentinels: store.system === 'redis' ? store.monitors.map(({ node }) => node) : [],
+    settings: Object.fromEntries(
+      Object.entries(values).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+    ),
+    durationMs: 0,
+    trials: [],
+    leaderNow: leader,
+    findings: [],
+    warnings: [],
+    outcome: 'inconclusive',
+  };
+}
+
+/** Adds each finding once, although every trial reads the settings of its own leader. */
+function addFindings(report: FailoverReport, ...findings: (SettingAdvice | null)[]): void {
+  for (const finding of findings)
+    if (finding !== null && !report.findings.some(({ setting }) => setting === finding.setting))
+      report.findings.push(finding);
 }
 
 /** Throws `bad-usage` for invalid client options, and `consent-required` if the user's data would be at risk. */
@@ -102,19 +159,6 @@ async function checkPermitted(
       nodes: store.members.map(({ node }) => node).join(', '),
       data,
     });
-}
-
-async function readSettings(
-  stores: ProjectStores,
-  store: ReplicatedStore,
-  leader: string,
-  options: ClientOptions,
-): Promise<StoreSettings> {
-  const launch = await stores.launchOf(leader);
-  const input = { target: stores.target(store), leader, options, flags: flagsOf(launch) };
-  const settings = await (await stores.observer(store)).call('settings', input);
-  // Redis on a tmpfs also restarts empty, because its append-only file is lost when the container stops.
-  return { ...settings, restartsEmpty: settings.restartsEmpty || (store.system === 'redis' && launch.hasTmpfs) };
 }
 
 /**
@@ -148,6 +192,7 @@ async function runTrials(
       await checkPermitted(stores, store, leader, start);
       await (await stores.observer(store)).call('prepare', { target: stores.target(store), leader });
       const settings = await readSettings(stores, store, leader, options);
+      addFindings(report, settings.crashRisk);
       const result = await runTrial(test, {
         fault,
         leader,
@@ -155,6 +200,8 @@ async function runTrials(
         onStep: (step) => announce({ step, fault, leader }),
       });
       report.trials.push(result.trial);
+      if (fault === 'kill' && result.trial.verdict === 'safe')
+        report.notes = [...new Set([...report.notes, ...faultNotes(settings)])];
       if (result.warning !== null) report.warnings.push(result.warning);
       health = result.health;
     } catch (error) {

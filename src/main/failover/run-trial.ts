@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { messageOf } from '#protocol/errors.ts';
-import type { StoreSettings } from '#protocol/store-client.ts';
+import type { StoreSetup } from '#core/failover/advice.ts';
 import { nodesOfStore } from '#core/failover/choose-store.ts';
 import {
   evaluateTrial,
@@ -21,9 +21,11 @@ import {
   type FailoverFault,
   type FailoverProgress,
   type FailoverTrial,
+  type SettingAdvice,
 } from '#core/failover/report.ts';
 import { checkHealth, readRoles, waitUntilHealthy, type Health } from './cluster-health.ts';
 import { LEADER_FAULTS, type LeaderFault } from './leader-faults.ts';
+import { readSettings, type LeaderSettings } from './leader-settings.ts';
 import type { StoreUnderTest } from './store-under-test.ts';
 import { TrialRecorder } from './trial-recorder.ts';
 
@@ -45,7 +47,7 @@ export const STOPPED = 'The run was stopped.';
 export type FailoverTrialOptions = {
   fault: FailoverFault;
   leader: string;
-  settings: StoreSettings;
+  settings: LeaderSettings;
   onStep(step: FailoverProgress['step']): void;
 };
 
@@ -91,7 +93,7 @@ export async function runTrial(test: StoreUnderTest, options: FailoverTrialOptio
     const wasCutShort = test.signal.aborted && health.problem !== null;
     const trial = evaluateTrial({
       ...observed,
-      system: store.system,
+      setup: setupOf(test, options, injected),
       fault,
       startedAtMs: recorder.startedAtMs,
       durationMs: recorder.nowMs,
@@ -100,13 +102,34 @@ export async function runTrial(test: StoreUnderTest, options: FailoverTrialOptio
       disturbance: recorder.failure?.message ?? disturbance ?? (wasCutShort ? STOPPED : null),
       unhealthy: health.problem,
       finalRead,
-      advice: settings.advice,
+      crashRisk: settings.crashRisk,
+      rejoinError: await findRejoinError(test, health),
     });
     return { trial, health, warning };
   } finally {
     await recorder.stopWrites();
     recorder.close();
   }
+}
+
+function setupOf(
+  test: StoreUnderTest,
+  { fault, leader, settings }: FailoverTrialOptions,
+  { affected }: LeaderFault,
+): StoreSetup {
+  const { system, manager, members, monitors } = test.store;
+  // A killed container takes its network with it, which cuts off the containers that share it.
+  const isCutOff = (node: string) =>
+    affected.includes(node) || (fault === 'kill' && test.session.stores.networkOwner(node) === leader);
+  return {
+    system,
+    manager,
+    members: members.length,
+    monitors: monitors.length,
+    monitorsLeft: monitors.filter(({ node }) => !isCutOff(node)).length,
+    values: settings.values,
+    options: test.options,
+  };
 }
 
 /**
@@ -178,6 +201,18 @@ async function hold(
     (node) => ownerOf(node) !== ownerOf(leader) && session.find(node)?.state !== 'running',
   );
   return down === undefined ? null : `${down} also stopped during the trial.`;
+}
+
+/** Reads the settings again if a member did not rejoin, because a restart undoes those that were set at run time. */
+async function findRejoinError(
+  { session, store, options }: StoreUnderTest,
+  { leader, problem }: Health,
+): Promise<SettingAdvice | null> {
+  if (problem === null || leader === null) return null;
+  return readSettings(session.stores, store, leader, options).then(
+    ({ loginError }) => loginError,
+    () => null,
+  );
 }
 
 /** Waits until the cluster is healthy. If the fault could not be healed, only checks the health once. */

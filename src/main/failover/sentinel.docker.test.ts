@@ -1,5 +1,6 @@
 /** `orrery failover` on real Redis Sentinel clusters, checked with redis-cli. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { docker } from '../tap/tapped-project.testing.ts';
 import { StoreProject } from './store-project.testing.ts';
 
 describe('examples/redis-sentinel', { tags: ['redis', 'docker'] }, () => {
@@ -27,6 +28,15 @@ describe('examples/redis-sentinel', { tags: ['redis', 'docker'] }, () => {
     const { code, report } = await project.report('--faults', 'partition', '--client-option', 'wait=1');
     expect(report.trials).toMatchObject([{ verdict: 'safe', lost: 0 }]);
     expect(code).toBe(0);
+  });
+
+  test('the cluster is not tested without a stopped replica', async () => {
+    const isReplica = async (node: string) => (await project.exec(node, 'redis-cli', 'ROLE')).startsWith('slave');
+    const replica = (await isReplica('redis-b')) ? 'redis-b' : 'redis-c';
+    await docker('stop', `${project.name}-${replica}-1`);
+    const { code, stderr } = await project.failover().ended;
+    expect(stderr).toContain(`${replica} is stopped or paused`);
+    expect(code).toBe(3);
   });
 });
 
@@ -72,6 +82,20 @@ describe('a primary with a password, the user’s data and no persistence', { ta
     expect(refused).toMatchObject({ code: 2, stderr: expect.stringMatching(/consent-required: .*\(1 key\)/) });
     expect(wrong.stderr + refused.stderr).not.toMatch(/guess|s3cret/);
     expect(await redis('a', 'KEYS', '*')).toBe('order');
+  });
+
+  test('fails without a fault if its primary could not rejoin, or would be restarted empty', async () => {
+    await redis('a', 'CONFIG', 'SET', 'masterauth', '');
+    await docker('update', '--restart', 'on-failure', `${project.name}-a-1`);
+    const { code, report } = await project.report('--faults', 'pause').finally(async () => {
+      await docker('update', '--restart', 'no', `${project.name}-a-1`);
+      await redis('a', 'CONFIG', 'SET', 'masterauth', 's3cret');
+    });
+    expect(report).toMatchObject({
+      trials: [{ verdict: 'misconfigured', history: null }],
+      findings: [{ setting: 'masterauth', value: 'missing' }, { setting: 'appendonly' }],
+    });
+    expect(code).toBe(1);
   });
 
   test('does not wipe its replica when Orrery is killed during the kill trial', async () => {

@@ -9,6 +9,7 @@ import type { FailoverReport } from '#core/failover/report.ts';
 import { localClient } from '../command-line/panel-client.ts';
 import { STORE_CLIENT_LABEL } from '../engine/docker/docker-engine-store-clients.ts';
 import { shareCache } from '../engine/shared-cache.testing.ts';
+import { SELF_SIGNED } from '../load/self-signed.testing.ts';
 import { createPanel } from '../panel.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 
@@ -29,6 +30,18 @@ const postgres = (setUp: string) => ({
 export const POSTGRES_WITH_STANDBY = {
   primary: { ...postgres(INITIALISE), environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 's3cret' } },
   standby: postgres(COPY),
+};
+
+const REQUIRE_TLS = `echo "$$TLS_KEY" >/tmp/data/server.key; chmod 600 /tmp/data/server.key; echo "$$TLS_CERT" >/tmp/data/server.crt
+  echo 'ssl = on' >>/tmp/data/postgresql.conf; sed -i 's/^host all all samenet/hostssl all all samenet/' /tmp/data/pg_hba.conf`;
+
+/** The same, but clients must use TLS. */
+export const POSTGRES_WITH_TLS = {
+  ...POSTGRES_WITH_STANDBY,
+  primary: {
+    ...postgres(`${INITIALISE}; ${REQUIRE_TLS}`),
+    environment: { ...POSTGRES_WITH_STANDBY.primary.environment, TLS_KEY: SELF_SIGNED.key, TLS_CERT: SELF_SIGNED.cert },
+  },
 };
 
 type Services = Record<string, { volumes?: string[]; environment?: object; [key: string]: unknown }>;

@@ -1,6 +1,7 @@
 /** State shared by the steps of a failover run. */
-import type { ClientOptions, Login } from '#protocol/store-client.ts';
+import type { ClientOptions } from '#protocol/store-client.ts';
 import type { Client } from '#contract/contract.ts';
+import type { GivenLogins } from '#core/failover/launch.ts';
 import type { FailoverClient } from '#core/failover/report.ts';
 import type { ReplicatedStore } from '#core/failover/store.ts';
 import type { ProjectSession } from '../compose/project-session.ts';
@@ -22,6 +23,5 @@ export type StoreUnderTest = FailoverHost & {
   store: ReplicatedStore;
   writers: Record<FailoverClient, StoreClient>;
   options: ClientOptions;
-  /** The credentials that the user gave, if any. */
-  login: Login;
+  login: GivenLogins;
 };

@@ -6,9 +6,16 @@
 import { isIPv4 } from 'node:net';
 import { STORE_SYSTEMS, type Login, type StoreSystem } from '#protocol/store-client.ts';
 import { groupServers, type IdentifiedServer } from '#core/failover/group-servers.ts';
-import { loginsFor, type ContainerLaunch } from '#core/failover/launch.ts';
-import { postgresManagerIn, runsSystem, STORE_PROGRAMS, unsupportedProductIn } from '#core/failover/programs.ts';
-import type { Detection, SkippedServers } from '#core/failover/store.ts';
+import { loginsFor, type ContainerLaunch, type GivenLogins } from '#core/failover/launch.ts';
+import {
+  isSentinelPort,
+  postgresManagerIn,
+  preparesSystem,
+  runsSystem,
+  STORE_PROGRAMS,
+  unsupportedProductIn,
+} from '#core/failover/programs.ts';
+import { SENTINEL, type Detection, type SkippedServers } from '#core/failover/store.ts';
 import type { StoreClient } from './store-client.ts';
 
 /**
@@ -34,9 +41,12 @@ export type DetectionSource = {
  * By default, a database program is probed only if at least two containers run it. With `includeSingle`, one is enough.
  * `login` overrides the credentials found in the containers.
  */
-export type DetectOptions = { login?: Login; includeSingle?: boolean };
+export type DetectOptions = { login?: GivenLogins; includeSingle?: boolean };
 
 type ServerWithLogin = IdentifiedServer & { login: Login };
+type Probed = { servers: ServerWithLogin[]; skipped: SkippedServers[] };
+
+const PATRONI_PORT = 8008;
 
 export async function detectStores(
   source: DetectionSource,
@@ -45,7 +55,9 @@ export async function detectStores(
   const servers: ServerWithLogin[] = [];
   const skipped = unsupportedClusters(source.candidates);
   for (const system of STORE_SYSTEMS) {
-    const candidates = source.candidates.filter(({ processes }) => runsSystem(processes, system));
+    const candidates = source.candidates.filter(
+      ({ processes }) => runsSystem(processes, system) || preparesSystem(processes, system),
+    );
     if (candidates.length < (options.includeSingle ? 1 : 2)) continue;
     const launches = await Promise.all(candidates.map(({ node }) => source.launchOf(node)));
     const results = candidates.map((candidate, index) => {
@@ -53,10 +65,16 @@ export async function detectStores(
       const logins = loginsFor(system, [...launches.slice(index, index + 1), ...launches], options.login);
       return probeContainer(source, system, candidate, logins);
     });
-    for (const result of await Promise.all(results)) {
-      servers.push(...result.servers);
-      skipped.push(...result.skipped);
+    const probed = await Promise.all(results);
+    const found = probed.flatMap((result) => result.servers);
+    // A given password that fits no server is a mistake, even if the containers' own passwords were accepted.
+    const { password } = options.login ?? {};
+    const isWrong = password !== undefined && !found.some(({ login }) => login.password === password);
+    for (const server of found) {
+      if (!isWrong || server.login.password === undefined) servers.push(server);
+      else skipped.push({ nodes: [server.node], product: STORE_PROGRAMS[system].product, cause: 'denied' });
     }
+    skipped.push(...probed.flatMap((result) => result.skipped));
   }
   const grouped = groupServers(servers);
   return { stores: grouped.stores, skipped: [...mergeSkipped(skipped), ...grouped.skipped], servers };
@@ -67,9 +85,10 @@ async function probeContainer(
   system: StoreSystem,
   candidate: Candidate,
   logins: Login[],
-): Promise<{ servers: ServerWithLogin[]; skipped: SkippedServers[] }> {
+): Promise<Probed> {
   const { node, addresses, processes } = candidate;
   const subject = { nodes: [node], product: STORE_PROGRAMS[system].product };
+  if (!runsSystem(processes, system)) return { servers: [], skipped: [{ ...subject, cause: 'starting' }] };
   const address = addresses.find((candidateAddress) => isIPv4(candidateAddress));
   if (address === undefined)
     return {
@@ -82,11 +101,13 @@ async function probeContainer(
   const problems: SkippedServers[] = [];
   for (const port of ports) {
     // Patroni, a failover manager for PostgreSQL, has a REST API on one of the container's other ports.
-    const otherPorts = processes.some((line) => line.includes('patroni'))
-      ? ports.filter((other) => other !== port)
-      : [];
+    const otherPorts =
+      postgresManagerIn(processes) === 'Patroni'
+        ? [...new Set([...ports, PATRONI_PORT])].filter((other) => other !== port)
+        : [];
     const result = await client.call('identify', { system, address, port, otherPorts, logins });
-    if (result.status === 'denied') problems.push({ ...subject, cause: 'denied' });
+    const product = system === 'redis' && isSentinelPort(processes, port) ? SENTINEL : subject.product;
+    if (result.status === 'denied') problems.push({ ...subject, product, cause: 'denied' });
     if (result.status === 'unsupported') problems.push({ ...subject, cause: 'unsupported', reason: result.reason });
     if (result.status === 'identified') {
       const manager = result.identity.manager ?? postgresManagerIn(processes);

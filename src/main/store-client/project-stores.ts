@@ -64,17 +64,15 @@ export class ProjectStores {
    * same database program.
    */
   async detect(options: DetectOptions = {}): Promise<Detection> {
-    const host = this.#session.engine.storeClients;
-    if (host === undefined) return { stores: [], skipped: [] };
+    if (this.#session.engine.storeClients === undefined) return { stores: [], skipped: [] };
     const running = this.#session.containers.filter(
       ({ container }) => container.state === 'running' && !container.oneOff,
     );
-    const candidates = running.map(async ({ node, container }): Promise<Candidate> => ({
+    const candidates = running.map(async ({ node }): Promise<Candidate> => ({
       node,
       addresses: this.#addressesOf(node),
       ports: this.#session.taps.listeningPorts(this.networkOwner(node)),
-      // Treat a failure as an empty process list; the container may have exited since it was listed.
-      processes: await host.processes(container.id).catch(() => []),
+      processes: await this.processesOf(node),
     }));
     const { servers, ...detection } = await detectStores(
       {
@@ -217,6 +215,12 @@ export class ProjectStores {
     }
     for (const node of nodes) this.#shared.nodes.add(node);
     return this.#connect(await this.#shared.client, nodes);
+  }
+
+  /** The command lines of a node's processes. Empty if they cannot be read, as when the container has just gone. */
+  async processesOf(node: string): Promise<string[]> {
+    const container = this.#find(node);
+    return container === undefined ? [] : this.#host.processes(container.id).catch(() => []);
   }
 
   launchOf(node: string): Promise<ContainerLaunch> {

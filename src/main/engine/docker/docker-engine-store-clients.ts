@@ -83,7 +83,8 @@ export class DockerStoreClients {
     const container = docker.getContainer(id);
     const listing = await call<{ Processes: string[][] | null }>(container.top()).catch(() => null);
     if (listing?.Processes) return listing.Processes.map((columns) => columns.at(-1) ?? '');
-    return (await call(container.inspect(), { node: id })).Config.Cmd ?? [];
+    const { Path, Args } = await call(container.inspect(), { node: id });
+    return [[Path, ...Args].join(' ')];
   }
 
   /**
@@ -109,8 +110,9 @@ export class DockerStoreClients {
       if (variable === name || !isSecret(variable) || env[variable]) continue;
       env[variable] = await this.#readSecret(id, file).catch(() => '');
     }
-    const hasTmpfs = Object.keys(host.Tmpfs ?? {}).length > 0 || Mounts.some(({ Type }) => Type === 'tmpfs');
-    return { command: [Path, ...Args], env, hasTmpfs };
+    const mounted = Mounts.flatMap(({ Type, Destination }) => (Type === 'tmpfs' ? Destination : []));
+    const tmpfs = [...Object.keys(host.Tmpfs ?? {}), ...mounted];
+    return { command: [Path, ...Args], env, tmpfs, restart: host.RestartPolicy?.Name || 'no' };
   }
 
   /** Reads a file from a container, without its final newline. Returns '' if it exceeds SECRET_BYTES_MAX. */

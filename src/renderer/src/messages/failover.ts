@@ -92,6 +92,7 @@ export const failover = {
   'failover.trials': ['Trials', 'Essais', 'Ensayos'],
   'failover.diagram': ['Diagram', 'Diagramme', 'Diagrama'],
   'failover.findings': ['Findings', 'Constats', 'Hallazgos'],
+  'failover.notes': ['Not covered', 'Non couvert', 'No cubierto'],
   'failover.settings': ['Settings', 'Réglages', 'Ajustes'],
   'failover.leader-now': [
     'After the test, {node} was the {role}',
@@ -147,6 +148,7 @@ export const failover = {
   'failover.verdict.safe': ['Safe', 'Sûr', 'Seguro'],
   'failover.verdict.lost-writes': ['Lost writes', 'Écritures perdues', 'Escrituras perdidas'],
   'failover.verdict.no-failover': ['No failover', 'Pas de basculement', 'Sin conmutación'],
+  'failover.verdict.misconfigured': ['Misconfigured', 'Mal configuré', 'Mal configurado'],
   'failover.verdict.inconclusive': ['Inconclusive', 'Non concluant', 'No concluyente'],
   'failover.summary': [
     '{completed} of {count, plural, one {# trial} other {# trials}} completed; {safe} failed over without losing a write.',

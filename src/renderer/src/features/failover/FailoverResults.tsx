@@ -3,6 +3,7 @@
  * them, and each trial's sequence diagram.
  */
 import { useMemo, useState } from 'react';
+import { completedCount, otherFindings } from '#core/failover/report-text.ts';
 import { leaderTerm, type FailoverReport, type FailoverTrial, type FailoverVerdict } from '#core/failover/report.ts';
 import { trialSequence } from '#core/failover/sequence.ts';
 import { formatCount, formatMs } from '#core/format.ts';
@@ -18,6 +19,7 @@ const OUTCOMES: Record<FailoverVerdict, string> = {
   safe: 'pass',
   'lost-writes': 'fail',
   'no-failover': 'fail',
+  misconfigured: 'fail',
   inconclusive: 'inconclusive',
 };
 
@@ -107,18 +109,24 @@ function columnsOf(term: string, open: (trial: FailoverTrial) => void): Column<F
   ];
 }
 
-const VERDICTS_WORST_FIRST: readonly FailoverVerdict[] = ['lost-writes', 'no-failover', 'inconclusive', 'safe'];
+const VERDICTS_WORST_FIRST: readonly FailoverVerdict[] = [
+  'lost-writes',
+  'no-failover',
+  'misconfigured',
+  'inconclusive',
+  'safe',
+];
 
 /**
  * Shows a summary of what was tested, then the findings, worst first. Trials with the same explanation are merged into
  * one finding.
  */
-function Findings({ report: { trials }, isRunning }: { report: FailoverReport; isRunning: boolean }) {
-  const countOf = (counted: FailoverVerdict): number => trials.filter(({ verdict }) => verdict === counted).length;
+function Findings({ report, isRunning }: { report: FailoverReport; isRunning: boolean }) {
+  const { trials, notes } = report;
   const summary = t('failover.summary', {
-    completed: trials.length - countOf('inconclusive'),
+    completed: completedCount(trials),
     count: trials.length,
-    safe: countOf('safe'),
+    safe: trials.filter(({ verdict }) => verdict === 'safe').length,
   });
   const explained = trials
     .filter(({ reason, advice }) => reason !== null || advice !== null)
@@ -128,27 +136,40 @@ function Findings({ report: { trials }, isRunning }: { report: FailoverReport; i
     <Section title={t('failover.findings')}>
       <div className="stack pad">
         {!isRunning && <p role="status">{summary}</p>}
-        {[...findings].map(([key, group]) => (
-          <Finding key={key} trials={group} />
+        {otherFindings(report).map((advice) => (
+          <Finding key={advice.setting} faults={[]} verdict="misconfigured" reason={null} advice={advice} />
         ))}
+        {[...findings].map(
+          ([key, [first, ...others]]) =>
+            first && <Finding key={key} {...first} faults={[first, ...others].map(({ fault }) => fault)} />,
+        )}
+        {notes.length > 0 && (
+          <div>
+            <strong>{t('failover.notes')}</strong>
+            {notes.map((note) => (
+              <p key={note}>{note}</p>
+            ))}
+          </div>
+        )}
       </div>
     </Section>
   );
 }
 
+type FindingProps = Pick<FailoverTrial, 'verdict' | 'reason' | 'advice'> & {
+  faults: readonly FailoverTrial['fault'][];
+};
+
 /**
- * Shows a finding from one or more trials. If their verdict is `safe`, it names the setting that determines how long
- * the outage lasts.
+ * Shows a finding from the trials of `faults`, or from the configuration alone. If the verdict is `safe`, it names the
+ * setting that determines how long the outage lasts.
  */
-function Finding({ trials }: { trials: readonly FailoverTrial[] }) {
-  const [first] = trials;
-  if (first === undefined) return null;
-  const { verdict, reason, advice } = first;
-  const faults = [...new Set(trials.map(({ fault }) => t(`failover.fault.${fault}`)))].join(', ');
+function Finding({ faults, verdict, reason, advice }: FindingProps) {
+  const names = [...new Set(faults)].map((fault) => t(`failover.fault.${fault}`)).join(', ');
   return (
     <div>
       <div className="row">
-        <strong>{faults}</strong>
+        {names !== '' && <strong>{names}</strong>}
         <Outcome status={OUTCOMES[verdict]}>{t(`failover.verdict.${verdict}`)}</Outcome>
         {advice !== null && <code className="mono dim push">{`${advice.setting}: ${advice.value}`}</code>}
       </div>

@@ -3,6 +3,7 @@ import { Button, Group, PasswordInput } from '@mantine/core';
 import { useState } from 'react';
 import type { FailoverStart } from '#contract/failover-schema.ts';
 import type { ErrorBody } from '#protocol/errors.ts';
+import { SENTINEL } from '#core/failover/store.ts';
 import { fireAndForget, onFormSubmit, onSingleClick } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { TextBox } from '../../ui/fields.tsx';
@@ -16,7 +17,9 @@ export function StartQuestion({ failure }: { failure: ErrorBody }) {
   if (failure.code === 'consent-required')
     return request === null ? null : <ConsentDialog request={request} warning={failure.error} />;
   if (failure.code === 'store-login-failed' && request !== null)
-    return <LoginDialog request={request} error={failure.error} />;
+    return (
+      <LoginDialog request={request} error={failure.error} isSentinel={failure.details?.['product'] === SENTINEL} />
+    );
   return (
     <div className="alert" role="alert">
       <strong>{failure.error}</strong> {failure.todo}
@@ -46,10 +49,13 @@ function ConsentDialog({ request, warning }: { request: FailoverStart; warning: 
   );
 }
 
-function LoginDialog({ request, error }: { request: FailoverStart; error: string }) {
-  const [user, setUser] = useState(request.user ?? '');
+/** Asks for the login of the servers that `error` names, and keeps the other login that the request already has. */
+function LoginDialog({ request, error, isSentinel }: { request: FailoverStart; error: string; isSentinel: boolean }) {
+  const [user, setUser] = useState((isSentinel ? request.sentinelUser : request.user) ?? '');
   const [password, setPassword] = useState('');
-  const retry = (): void => fireAndForget(startFailover({ ...request, user: user.trim() || undefined, password }));
+  const name = user.trim() || undefined;
+  const login = isSentinel ? { sentinelUser: name, sentinelPassword: password } : { user: name, password };
+  const retry = (): void => fireAndForget(startFailover({ ...request, ...login }));
   return (
     <Dialog opened onClose={dismissQuestion} title={t('failover.login.title')} size={460}>
       <form className="stack" onSubmit={onFormSubmit(retry)}>
