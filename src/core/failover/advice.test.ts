@@ -45,6 +45,7 @@ const NOT_STRICT = { synchronous_mode: 'on', synchronous_mode_strict: 'off' };
 
 test.each<[setting: string, text: string, Symptom, StoreSetup]>([
   ['min-replicas-to-write', 'Set them to 1 and 2', ISOLATED, redis()],
+  ['min-replicas-to-write', 'Set it to 1 to', ISOLATED, redis({ 'min-replicas-max-lag': '2' })],
   ['min-replicas-max-lag', 'Set them to 1 and 2', ISOLATED, redis({ 'min-replicas-to-write': '1' })],
   ['min-replicas-max-lag', 'Each write then waits for a replica', ISOLATED, redis(LIMITED)],
   ['min-replicas-to-write', 'Add a third data member first', ISOLATED, redis({}, { members: 2 })],

@@ -109,7 +109,11 @@ function redisLoss(wasIsolated: boolean, setup: StoreSetup): SettingAdvice {
       lag,
       `min-replicas-max-lag already limits the loss to about ${lag} s of writes. ${sendWait}`,
     );
-  const text = `min-replicas-to-write is ${replicas} and min-replicas-max-lag is ${lag}. Set them to ${isEnabled ? replicas : 1} and ${SHORTEST_LAG_S} to limit the loss to about ${SHORTEST_LAG_S} s of writes. ${costOfReplica(setup, 'A primary then rejects writes while no replica keeps up.')}`;
+  const change = isLagShort
+    ? `. Set it to 1 to limit the loss to about min-replicas-max-lag (${lag} s).`
+    : ` and min-replicas-max-lag is ${lag}. Set them to ${isEnabled ? replicas : 1} and ${SHORTEST_LAG_S} to limit the loss to about ${SHORTEST_LAG_S} s of writes.`;
+  const cost = costOfReplica(setup, 'A primary then rejects writes while no replica keeps up.');
+  const text = `min-replicas-to-write is ${replicas}${change} ${cost}`;
   return isEnabled ? advice('min-replicas-max-lag', lag, text) : advice('min-replicas-to-write', replicas, text);
 }
 

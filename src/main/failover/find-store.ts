@@ -76,7 +76,7 @@ async function expectsPatroni({ containers, stores }: ProjectSession, detection:
   const matches = containers.map(
     async ({ node }) =>
       postgresManagerIn(await stores.processesOf(node)) === 'Patroni' ||
-      (await stores.launchOf(node).then(mentionsPatroni, () => false)),
+      (await stores.launchOf(node, { readsSecrets: false }).then(mentionsPatroni, () => false)),
   );
   return (await Promise.all(matches)).includes(true);
 }

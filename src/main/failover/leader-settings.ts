@@ -43,7 +43,7 @@ export function describeContainers({ containers, stores }: ProjectSession): Prom
       service,
       state,
       image: facts.image,
-      command: (await stores.launchOf(node)).command,
+      command: (await stores.launchOf(node, { readsSecrets: false })).command,
       proxy: state === 'running' ? proxyIn(await stores.processesOf(node)) : null,
     }));
   return Promise.all(described);

@@ -223,10 +223,11 @@ export class ProjectStores {
     return container === undefined ? [] : this.#host.processes(container.id).catch(() => []);
   }
 
-  launchOf(node: string): Promise<ContainerLaunch> {
+  /** With `readsSecrets`, the environment includes the credentials that are passed as files. */
+  launchOf(node: string, { readsSecrets = true } = {}): Promise<ContainerLaunch> {
     const container = this.#find(node);
     if (container === undefined) throw new OrreryError('unknown-node', { node });
-    return this.#host.launchOf(container.id, isLoginVariable);
+    return this.#host.launchOf(container.id, (name) => readsSecrets && isLoginVariable(name));
   }
 
   /**
