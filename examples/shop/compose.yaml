@@ -5,7 +5,6 @@ x-service: &service # `orrery open` names the image that it has made already, so
   image: ${ORRERY_IMAGE:-node:24-slim}
   entrypoint: ['/usr/local/bin/node']
   volumes: ['.:/shop:ro']
-  stop_signal: SIGKILL
 
 services:
   web:

@@ -1,17 +1,26 @@
 /** A minimal HTTP server: the result of `answer(method, path, body)` is sent as JSON; an exception becomes a 502. */
 import { createServer } from 'node:http';
 
+let server = null;
+
+// A server finishes its requests before it exits.
+process.on('SIGTERM', () => (server === null ? process.exit() : server.close(() => process.exit())));
+
 export function serve(answer) {
-  createServer(async (request, response) => {
+  server = createServer(async (request, response) => {
     let body = '';
     for await (const chunk of request) body += chunk;
+    const send = (status, value) => {
+      // A connection that is kept alive would keep a stopping server running.
+      if (!server.listening) response.setHeader('Connection', 'close');
+      response.writeHead(status, { 'Content-Type': 'application/json' }).end(JSON.stringify(value));
+    };
     try {
       const value = await answer(request.method, request.url, body === '' ? null : JSON.parse(body));
-      response.writeHead(value === undefined ? 404 : 200, { 'Content-Type': 'application/json' });
-      response.end(JSON.stringify(value ?? { error: 'not found' }));
+      send(value === undefined ? 404 : 200, value ?? { error: 'not found' });
     } catch (error) {
       console.log(`${request.method} ${request.url} failed: ${error.message}`);
-      response.writeHead(502).end(JSON.stringify({ error: error.message }));
+      send(502, { error: error.message });
     }
   }).listen(8000, () => console.log('listens on port 8000'));
 }
