@@ -21,10 +21,13 @@ export type SettingTopic =
 
 export type Setting = {
   topics: readonly SettingTopic[];
+  /** Empty for a setting of the whole program, which no connection's protocol decides. */
   protocols: readonly string[];
+  /** Limits the setting to one variant of the program, by what identified it. */
+  evidence?: RegExp;
   /**
    * The setting as it is written in configuration or code. `{to}` and `{port}` are placeholders for the callee's name
-   * and port.
+   * and port. `{5 s}` and `{5000 ms}` are timeouts in that unit, which are lowered to fit the callers upstream.
    */
   code: string;
   note?: Text;

@@ -12,7 +12,7 @@ const IN_JDBC_URL: Text = [
 ];
 
 const PYTHON = /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|celery|flask)$/;
-const NODE = /^(?:node|nodejs|bun)$/;
+const NODE = /^(?:node|nodejs|bun|next-server)$/;
 const JAVA = /^java$/;
 
 const DATABASE_DRIVERS: KnownCaller[] = [
@@ -21,7 +21,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     name: 'libpq (psycopg, pdo_pgsql, Ruby pg)',
     library: { file: /^libpq[.-]/ },
     settings: [
-      timeout(['postgres'], 'connect_timeout=5', 'https://www.postgresql.org/docs/current/libpq-connect.html', [
+      timeout(['postgres'], 'connect_timeout={5 s}', 'https://www.postgresql.org/docs/current/libpq-connect.html', [
         'limits only connecting: libpq has no response timeout, so use a proxy that has one, such as PgBouncer',
         'ne limite que la connexion : libpq n’a pas de timeout de réponse, utilisez un proxy qui en a un, comme PgBouncer',
         'solo limita la conexión: libpq no tiene timeout de respuesta; use un proxy que lo tenga, como PgBouncer',
@@ -34,7 +34,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     process: PYTHON,
     library: { file: /^pgproto\./ },
     settings: [
-      timeout(['postgres'], 'command_timeout=5', 'https://magicstack.github.io/asyncpg/current/api/', IN_OPTIONS),
+      timeout(['postgres'], 'command_timeout={5 s}', 'https://magicstack.github.io/asyncpg/current/api/', IN_OPTIONS),
     ],
   },
   {
@@ -45,7 +45,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['postgres'],
-        'context.WithTimeout(ctx, 5*time.Second)',
+        'context.WithTimeout(ctx, {5 s}*time.Second)',
         'https://pkg.go.dev/github.com/jackc/pgx/v5/pgconn',
         IN_EACH_CALL,
       ),
@@ -57,7 +57,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     process: JAVA,
     library: { file: /^(?:org\.postgresql\.)?postgresql(?:-[\d.]+)?\.jar$/, client: /^PostgreSQL JDBC/ },
     rival: /r2dbc-postgresql|vertx-pg-client/,
-    settings: [timeout(['postgres'], 'socketTimeout=5', 'https://jdbc.postgresql.org/documentation/use/', IN_JDBC_URL)],
+    settings: [timeout(['postgres'], 'socketTimeout={5 s}', 'https://jdbc.postgresql.org/documentation/use/', IN_JDBC_URL)],
   },
   {
     id: 'node-postgres',
@@ -68,7 +68,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['postgres'],
-        'query_timeout: 5000, connectionTimeoutMillis: 5000',
+        'query_timeout: {5000 ms}, connectionTimeoutMillis: {5000 ms}',
         'https://node-postgres.com/apis/client',
         IN_OPTIONS,
       ),
@@ -89,7 +89,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['mysql'],
-        'socketTimeout=5000&connectTimeout=5000',
+        'socketTimeout={5000 ms}&connectTimeout={5000 ms}',
         'https://dev.mysql.com/doc/connector-j/en/connector-j-connp-props-networking.html',
         IN_JDBC_URL,
       ),
@@ -99,7 +99,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     id: 'go-mysql',
     name: 'go-sql-driver/mysql',
     library: { file: /^github\.com\/go-sql-driver\/mysql$/, client: /^Go-MySQL-Driver/ },
-    settings: [timeout(['mysql'], 'readTimeout=5s', 'https://github.com/go-sql-driver/mysql#readtimeout', IN_URL)],
+    settings: [timeout(['mysql'], 'readTimeout={5 s}s', 'https://github.com/go-sql-driver/mysql#readtimeout', IN_URL)],
   },
   {
     id: 'redis-py',
@@ -109,7 +109,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['redis'],
-        'socket_timeout=5&socket_connect_timeout=5',
+        'socket_timeout={5 s}&socket_connect_timeout={5 s}',
         'https://redis.readthedocs.io/en/stable/connections.html',
         IN_URL,
       ),
@@ -124,7 +124,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['redis'],
-        'commandTimeout: 5000',
+        'commandTimeout: {5000 ms}',
         'https://github.com/redis/ioredis/blob/main/lib/redis/RedisOptions.ts',
         IN_OPTIONS,
       ),
@@ -135,6 +135,17 @@ const DATABASE_DRIVERS: KnownCaller[] = [
         note: IN_OPTIONS,
         docs: 'https://github.com/redis/ioredis#auto-reconnect',
       },
+      {
+        topics: ['repeated-write'],
+        protocols: ['redis'],
+        code: 'autoResendUnfulfilledCommands: false',
+        note: [
+          'with commandTimeout, because the command then gets no response',
+          'avec commandTimeout, car la commande ne reçoit alors aucune réponse',
+          'con commandTimeout, porque el comando no recibe entonces respuesta',
+        ],
+        docs: 'https://github.com/redis/ioredis#auto-reconnect',
+      },
     ],
   },
   {
@@ -143,7 +154,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     library: { file: /^github\.com\/(?:redis\/go-redis|go-redis\/redis)\b/, client: /^go-redis/ },
     rival: /\/(?:redigo|rueidis|valkey-go)$/,
     settings: [
-      timeout(['redis'], 'read_timeout=3s', 'https://pkg.go.dev/github.com/redis/go-redis/v9#ParseURL', IN_URL),
+      timeout(['redis'], 'read_timeout={3 s}s', 'https://pkg.go.dev/github.com/redis/go-redis/v9#ParseURL', IN_URL),
     ],
   },
   // All official MongoDB drivers use the same URL options, so the protocol alone identifies the setting.
@@ -153,7 +164,7 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     settings: [
       timeout(
         ['mongodb'],
-        'socketTimeoutMS=5000',
+        'socketTimeoutMS={5000 ms}',
         'https://github.com/mongodb/specifications/blob/master/source/uri-options/uri-options.md',
         [
           'in the connection URL; newer drivers replace it with timeoutMS',
@@ -178,7 +189,7 @@ const HTTP_CLIENTS: KnownCaller[] = [
     process: PYTHON,
     library: { client: /^python-requests\b/ },
     settings: [
-      timeout(['http'], 'timeout=5', 'https://requests.readthedocs.io/en/latest/user/advanced/#timeouts', IN_EACH_CALL),
+      timeout(['http'], 'timeout={5 s}', 'https://requests.readthedocs.io/en/latest/user/advanced/#timeouts', IN_EACH_CALL),
     ],
   },
   {
@@ -190,7 +201,7 @@ const HTTP_CLIENTS: KnownCaller[] = [
     settings: [
       timeout(
         ['http'],
-        'timeout=aiohttp.ClientTimeout(total=5)',
+        'timeout=aiohttp.ClientTimeout(total={5 s})',
         'https://docs.aiohttp.org/en/stable/client_quickstart.html#timeouts',
         IN_OPTIONS,
       ),
@@ -201,7 +212,19 @@ const HTTP_CLIENTS: KnownCaller[] = [
     name: 'Axios',
     process: NODE,
     library: { client: /^axios\b/ },
-    settings: [timeout(['http'], 'timeout: 5000', 'https://github.com/axios/axios#request-config', IN_OPTIONS)],
+    settings: [timeout(['http'], 'timeout: {5000 ms}', 'https://github.com/axios/axios#request-config', IN_OPTIONS),
+      {
+        topics: ['repeated-write'],
+        protocols: ['http'],
+        code: 'retryCondition: axiosRetry.isIdempotentRequestError',
+        note: [
+          'if axios-retry is used: by default it also repeats a POST after a network error',
+          'si axios-retry est utilisé : par défaut, il répète aussi un POST après une erreur réseau',
+          'si se usa axios-retry: por defecto también repite un POST tras un error de red',
+        ],
+        docs: 'https://github.com/softonic/axios-retry#options',
+      },
+    ],
   },
   {
     id: 'node-fetch',
@@ -211,7 +234,7 @@ const HTTP_CLIENTS: KnownCaller[] = [
     settings: [
       timeout(
         ['http'],
-        'signal: AbortSignal.timeout(5000)',
+        'signal: AbortSignal.timeout({5000 ms})',
         'https://nodejs.org/api/globals.html#static-method-abortsignaltimeoutdelay',
         IN_EACH_CALL,
       ),
@@ -221,7 +244,7 @@ const HTTP_CLIENTS: KnownCaller[] = [
     id: 'go-http',
     name: 'Go net/http',
     library: { client: /^Go-http-client\b/ },
-    settings: [timeout(['http'], 'http.Client{Timeout: 5 * time.Second}', 'https://pkg.go.dev/net/http#Client')],
+    settings: [timeout(['http'], 'http.Client{Timeout: {5 s} * time.Second}', 'https://pkg.go.dev/net/http#Client')],
   },
 ];
 

@@ -3,7 +3,7 @@ import type { Text } from '../../texts.ts';
 import { timeout, type KnownCaller, type Setting } from './settings-entry.ts';
 
 /**
- * Returns nginx's timeout and DNS settings for one kind of upstream. The directives differ only in their `module`
+ * Returns nginx's settings for one kind of upstream. The directives differ only in their `module`
  * prefix.
  */
 function nginxSettings(protocol: string, module: string, address: string): Setting[] {
@@ -15,15 +15,33 @@ function nginxSettings(protocol: string, module: string, address: string): Setti
   ];
   const code = `resolver 127.0.0.11 valid=5s; set $backend {to}:{port}; ${module}_pass ${address};`;
   return [
-    timeout([protocol], `${module}_read_timeout 10s;`, `${page}#${module}_read_timeout`),
-    { topics: ['address'], protocols: [protocol], code, note, docs: `${page}#${module}_pass` },
+    timeout([protocol], `${module}_read_timeout {10 s}s;`, `${page}#${module}_read_timeout`),
+    { topics: ['address', 'fails-at-start'], protocols: [protocol], code, note, docs: `${page}#${module}_pass` },
+    {
+      topics: ['repeated-write'],
+      protocols: [protocol],
+      code: `${module}_next_upstream error timeout;`,
+      note: ['without non_idempotent', 'sans non_idempotent', 'sin non_idempotent'],
+      docs: `${page}#${module}_next_upstream`,
+    },
   ];
 }
 
 const HAPROXY_DOCS = 'https://docs.haproxy.org/3.0/configuration.html';
 const CADDY_DOCS = 'https://caddyserver.com/docs/caddyfile/directives/reverse_proxy';
 const CELERY_DOCS = 'https://docs.celeryq.dev/en/stable/userguide/configuration.html';
-const ANY_TCP = ['http', 'http2', 'fastcgi', 'postgres', 'mysql', 'redis', 'amqp', 'mongodb', 'tls', 'tcp'];
+const WEB = ['http', 'http2', 'fastcgi'];
+/** Clients keep these connections open while they are idle. */
+const POOLED = ['postgres', 'mysql', 'redis', 'amqp', 'mongodb', 'tls', 'tcp'];
+
+const stopsOnSigquit = (docs: string): Setting => ({
+  topics: ['drops-requests'],
+  protocols: [],
+  code: 'stop_signal: SIGQUIT',
+  note: ['in the Compose file', 'dans le fichier Compose', 'en el archivo de Compose'],
+  docs,
+});
+const FPM_DOCS = 'https://www.php.net/manual/en/install.fpm.configuration.php';
 
 export const PROGRAMS: readonly KnownCaller[] = [
   {
@@ -34,6 +52,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
       ...nginxSettings('http', 'proxy', 'http://$backend'),
       ...nginxSettings('fastcgi', 'fastcgi', '$backend'),
       ...nginxSettings('http2', 'grpc', 'grpc://$backend'),
+      stopsOnSigquit('https://nginx.org/en/docs/control.html'),
     ],
   },
   {
@@ -43,8 +62,13 @@ export const PROGRAMS: readonly KnownCaller[] = [
     settings: [
       timeout(
         ['http'],
-        '--serversTransport.forwardingTimeouts.responseHeaderTimeout=10s',
+        '--serversTransport.forwardingTimeouts.responseHeaderTimeout={10 s}s',
         'https://doc.traefik.io/traefik/reference/install-configuration/configuration-options/',
+        [
+          'if Traefik has a traefik.yml or traefik.toml, set it there: flags are then ignored',
+          'si Traefik a un traefik.yml ou traefik.toml, définissez-le là : les options sont alors ignorées',
+          'si Traefik tiene un traefik.yml o traefik.toml, defínalo allí: las opciones se ignoran entonces',
+        ],
       ),
     ],
   },
@@ -53,10 +77,15 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'HAProxy',
     process: /^haproxy$/,
     settings: [
-      timeout(ANY_TCP, 'timeout server 10s', HAPROXY_DOCS),
+      timeout(WEB, 'timeout server {10 s}s', HAPROXY_DOCS),
+      timeout(POOLED, 'server {to} {to}:{port} check on-marked-down shutdown-sessions', HAPROXY_DOCS, [
+        'with a check that awaits a response; a short timeout server would also close idle connections',
+        'avec un check qui attend une réponse ; un timeout server court fermerait aussi les connexions inactives',
+        'con un check que espere una respuesta; un timeout server corto cerraría también las conexiones inactivas',
+      ]),
       {
         topics: ['address'],
-        protocols: ANY_TCP,
+        protocols: [...WEB, ...POOLED],
         code: 'server {to} {to}:{port} check resolvers docker',
         note: [
           'with a section “resolvers docker” that contains parse-resolv-conf',
@@ -72,8 +101,16 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'Caddy',
     process: /^caddy$/,
     settings: [
-      timeout(['http'], 'transport http { response_header_timeout 10s }', CADDY_DOCS),
-      timeout(['fastcgi'], 'transport fastcgi { read_timeout 10s }', CADDY_DOCS),
+      timeout(['http'], 'response_header_timeout {10 s}s', CADDY_DOCS, [
+        'on its own line, in the “transport http” block of reverse_proxy',
+        'sur sa propre ligne, dans le bloc « transport http » de reverse_proxy',
+        'en su propia línea, en el bloque «transport http» de reverse_proxy',
+      ]),
+      timeout(['fastcgi'], 'read_timeout {10 s}s', 'https://caddyserver.com/docs/caddyfile/directives/php_fastcgi', [
+        'on its own line, in the block of php_fastcgi or “transport fastcgi”',
+        'sur sa propre ligne, dans le bloc de php_fastcgi ou « transport fastcgi »',
+        'en su propia línea, en el bloque de php_fastcgi o «transport fastcgi»',
+      ]),
     ],
   },
   {
@@ -81,7 +118,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'PgBouncer',
     process: /^pgbouncer$/,
     settings: [
-      timeout(['postgres'], 'query_timeout = 10', 'https://www.pgbouncer.org/config.html#query_timeout', [
+      timeout(['postgres'], 'query_timeout = {10 s}', 'https://www.pgbouncer.org/config.html#query_timeout', [
         'with a slightly lower statement_timeout on the server',
         'avec un statement_timeout un peu plus court sur le serveur',
         'con un statement_timeout algo menor en el servidor',
@@ -107,10 +144,23 @@ export const PROGRAMS: readonly KnownCaller[] = [
     settings: [
       timeout(
         ['mysql'],
-        'mysqlnd.net_read_timeout = 5',
+        'mysqlnd.net_read_timeout = {5 s}',
         'https://www.php.net/manual/en/mysqlnd.config.php#ini.mysqlnd.net-read-timeout',
         ['in php.ini', 'dans php.ini', 'en php.ini'],
       ),
+      {
+        topics: ['drops-requests'],
+        protocols: [],
+        evidence: /php-fpm/,
+        code: 'process_control_timeout = 8s',
+        note: [
+          'in the [global] section of php-fpm.conf, below stop_grace_period',
+          'dans la section [global] de php-fpm.conf, en dessous de stop_grace_period',
+          'en la sección [global] de php-fpm.conf, por debajo de stop_grace_period',
+        ],
+        docs: FPM_DOCS,
+      },
+      { ...stopsOnSigquit(FPM_DOCS), evidence: /php-fpm/ },
     ],
   },
   {
@@ -118,7 +168,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'Celery',
     process: /^celeryd?$/,
     settings: [
-      timeout(['redis'], 'redis_socket_timeout = 5', `${CELERY_DOCS}#redis-socket-timeout`, [
+      timeout(['redis'], 'redis_socket_timeout = {5 s}', `${CELERY_DOCS}#redis-socket-timeout`, [
         'applies to the result backend, not to a Redis broker',
         'concerne le backend de résultats, pas un broker Redis',
         'se aplica al backend de resultados, no a un broker Redis',
@@ -133,6 +183,12 @@ export const PROGRAMS: readonly KnownCaller[] = [
         protocols: ['amqp'],
         code: 'broker_connection_max_retries = None',
         docs: `${CELERY_DOCS}#broker-connection-max-retries`,
+      },
+      {
+        topics: ['fails-at-start'],
+        protocols: ['amqp', 'redis'],
+        code: 'broker_connection_retry_on_startup = True',
+        docs: `${CELERY_DOCS}#broker-connection-retry-on-startup`,
       },
     ],
   },

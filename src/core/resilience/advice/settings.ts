@@ -3,10 +3,11 @@
  * setting is named only if exactly one known program or library matches. Pure.
  */
 import { inEnglish, type Text } from '../../texts.ts';
-import type { ServiceEdge } from '../edge.ts';
+import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import type { KnownCaller, SettingTopic } from './settings-entry.ts';
 import { LIBRARIES } from './settings-libraries.ts';
 import { PROGRAMS } from './settings-programs.ts';
+import { timeoutLimitMs, withTimeouts, type TimedCell } from './timeout-value.ts';
 
 /** What runs in a container. `libraries` holds shared objects, JAR files, Go modules and `node_modules/NAME`. */
 export type ContainerPrograms = { processes: string[]; libraries: string[] };
@@ -25,7 +26,7 @@ export type Identification = { program: string; evidence: string };
 export type IdentifiedCaller = ServiceEdge & Identification;
 
 /** Matches language runtimes and application servers, which can make calls of any protocol. */
-const RUNTIME = /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|node|bun|deno|java|dotnet|ruby|puma|php(?:-fpm)?[\d.]*)$/;
+const RUNTIME = /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|node|next-server|bun|deno|java|dotnet|ruby|puma|php(?:-fpm)?[\d.]*)$/;
 
 const speaks = (protocol: string) => (caller: KnownCaller) =>
   caller.settings.some(({ protocols }) => protocols.includes(protocol));
@@ -79,24 +80,31 @@ const onlyOne = (matches: readonly Identification[]): Identification | null =>
 /** A setting for one weak spot. `program` is the program's display name. */
 export type SettingAdvice = { program: string; evidence: string; setting: string; note: Text | null; docs: string };
 
-type Report = { rows: readonly (ServiceEdge & { protocol: string })[]; callers?: readonly IdentifiedCaller[] };
-type Finding = { edge: ServiceEdge; topic?: SettingTopic };
+type Row = ServiceEdge & { protocol: string; cells: readonly TimedCell[] };
+type Report = { rows: readonly Row[]; callers?: readonly IdentifiedCaller[] };
+type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: string };
 
-export function adviceFor({ rows, callers = [] }: Report, finding: Finding): SettingAdvice[] {
-  const { from, to, port } = finding.edge;
-  const isSameEdge = (edge: ServiceEdge): boolean => edge.from === from && edge.to === to && edge.port === port;
-  const [caller, row, topic] = [callers.find(isSameEdge), rows.find(isSameEdge), finding.topic];
-  const known = [...PROGRAMS, ...LIBRARIES].find(({ id }) => id === caller?.program);
-  if (caller === undefined || known === undefined || row === undefined || topic === undefined) return [];
-  return known.settings
-    .filter(({ topics, protocols }) => topics.includes(topic) && protocols.includes(row.protocol))
-    .map(({ code, note = null, docs }) => ({
-      program: known.name,
-      evidence: caller.evidence,
-      setting: code.replaceAll('{to}', to).replaceAll('{port}', String(port)),
-      note,
-      docs,
-    }));
+/** A service's finding gets the settings of the programs behind all of its connections. */
+export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }: Finding): SettingAdvice[] {
+  const concerned = rows.filter((row) => (isService(edge) ? row.from === edge.from : isOnEdge(row, edge)));
+  const advice = concerned.flatMap((row) => {
+    const caller = callers.find((one) => isOnEdge(one, row));
+    const known = [...PROGRAMS, ...LIBRARIES].find(({ id }) => id === caller?.program);
+    if (caller === undefined || known === undefined || topic === undefined) return [];
+    // A timeout that is already too short must not be lowered.
+    const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
+    return known.settings
+      .filter(({ topics, evidence }) => topics.includes(topic) && (evidence?.test(caller.evidence) ?? true))
+      .filter(({ protocols }) => protocols.length === 0 || protocols.includes(row.protocol))
+      .map(({ code, note = null, docs }) => ({
+        program: known.name,
+        evidence: caller.evidence,
+        setting: withTimeouts(code, limitMs).replaceAll('{to}', row.to).replaceAll('{port}', String(row.port)),
+        note,
+        docs,
+      }));
+  });
+  return [...new Map(advice.map((one) => [one.setting, one])).values()];
 }
 
 /** The advice in English, for the terminal and for JSON. */
