@@ -13,6 +13,7 @@ import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { lockForRun } from '../store/project-lock.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
+import { findRequests } from './find-requests.ts';
 import { identifyCallers } from './identify-callers.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
@@ -27,6 +28,8 @@ export type ResilienceOptions = RunnerOptions & {
   faults: readonly FaultName[];
   /** Requests to repeat throughout the run, such as `GET web:8000/orders`. */
   requests: readonly (string | RequestSpec)[];
+  /** Whether to look for requests if none is named. The default is true. */
+  findsRequests?: boolean | undefined;
   /** The connections to test, such as `api -> store`. An empty list selects all. */
   only: readonly string[];
   onProgress(progress: ResilienceProgress): void;
@@ -55,7 +58,9 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
   try {
     options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
     await awaitReady(client, signal);
-    return await drive(options, [began], closing.signal);
+    const finds = options.requests.length === 0 && options.findsRequests !== false;
+    const requests = finds ? await findRequests(client, signal) : options.requests;
+    return await drive({ ...options, requests }, [began], closing.signal);
   } catch (error) {
     await client.call('faults.heal', { fault: 'all' }).catch(() => undefined);
     // When the user stops the run, calls in flight fail. Report the stop instead of their errors.
