@@ -57,7 +57,9 @@ const DATABASE_DRIVERS: KnownCaller[] = [
     process: JAVA,
     library: { file: /^(?:org\.postgresql\.)?postgresql(?:-[\d.]+)?\.jar$/, client: /^PostgreSQL JDBC/ },
     rival: /r2dbc-postgresql|vertx-pg-client/,
-    settings: [timeout(['postgres'], 'socketTimeout={5 s}', 'https://jdbc.postgresql.org/documentation/use/', IN_JDBC_URL)],
+    settings: [
+      timeout(['postgres'], 'socketTimeout={5 s}', 'https://jdbc.postgresql.org/documentation/use/', IN_JDBC_URL),
+    ],
   },
   {
     id: 'node-postgres',
@@ -189,7 +191,12 @@ const HTTP_CLIENTS: KnownCaller[] = [
     process: PYTHON,
     library: { client: /^python-requests\b/ },
     settings: [
-      timeout(['http'], 'timeout={5 s}', 'https://requests.readthedocs.io/en/latest/user/advanced/#timeouts', IN_EACH_CALL),
+      timeout(
+        ['http'],
+        'timeout={5 s}',
+        'https://requests.readthedocs.io/en/latest/user/advanced/#timeouts',
+        IN_EACH_CALL,
+      ),
     ],
   },
   {
@@ -212,7 +219,8 @@ const HTTP_CLIENTS: KnownCaller[] = [
     name: 'Axios',
     process: NODE,
     library: { client: /^axios\b/ },
-    settings: [timeout(['http'], 'timeout: {5000 ms}', 'https://github.com/axios/axios#request-config', IN_OPTIONS),
+    settings: [
+      timeout(['http'], 'timeout: {5000 ms}', 'https://github.com/axios/axios#request-config', IN_OPTIONS),
       {
         topics: ['repeated-write'],
         protocols: ['http'],

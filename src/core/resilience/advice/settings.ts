@@ -26,7 +26,8 @@ export type Identification = { program: string; evidence: string };
 export type IdentifiedCaller = ServiceEdge & Identification;
 
 /** Matches language runtimes and application servers, which can make calls of any protocol. */
-const RUNTIME = /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|node|next-server|bun|deno|java|dotnet|ruby|puma|php(?:-fpm)?[\d.]*)$/;
+const RUNTIME =
+  /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|node|next-server|bun|deno|java|dotnet|ruby|puma|php(?:-fpm)?[\d.]*)$/;
 
 const speaks = (protocol: string) => (caller: KnownCaller) =>
   caller.settings.some(({ protocols }) => protocols.includes(protocol));
