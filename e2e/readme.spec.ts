@@ -1,6 +1,6 @@
-/** The README's "things to try", in order. The commands are read from the README and run as written. */
+/** The README's example and its "things to try". The commands are read from the README and run as written. */
 import { exec } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { STAGE_TIMEOUT_MS } from '../scripts/test/timeouts.ts';
@@ -78,18 +78,40 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   ).toBeVisible();
 }
 
-test("the README's things to try work in order @docker @slow", async ({ own, openWindow }) => {
-  // The resilience run alone takes several minutes.
+test("the README's weak spot is found, fixed and retested as printed @docker @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
-  expect(STEPS).toHaveLength(4);
+  const sessions = [...README.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
+  const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(README) ?? [];
+  expect(sessions).toHaveLength(2);
+  // The fix is made in a copy. Compose names the project after its folder.
+  const project = path.basename(own.home).toLowerCase();
+  const folder = path.join(own.home, project);
+  cpSync(path.join(ROOT, 'examples/tickets'), folder, { recursive: true });
+  const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
+    const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
+    const { stdout } = await promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
+    // Measured times differ from run to run. The README writes … for the lines that it leaves out.
+    const comparable = (text: string): string => text.replaceAll(/[\d.]+ m?s\b/g, 'N s').replaceAll(/\s+/g, ' ');
+    for (const passage of output.split('…')) expect(comparable(stdout)).toContain(comparable(passage).trim());
+  };
+  try {
+    await run(sessions[0]);
+    const file = path.join(folder, 'api.mjs');
+    const source = readFileSync(file, 'utf8');
+    expect(source).toContain(before);
+    writeFileSync(file, source.replace(before, after));
+    await run(sessions[1]);
+  } finally {
+    await docker('compose', '--project-name', project, 'down');
+  }
+});
+
+test("the README's things to try work in order @docker @slow", async ({ own, openWindow }) => {
+  test.setTimeout(STAGE_TIMEOUT_MS);
+  expect(STEPS).toHaveLength(3);
   // Use a unique project name, so that the test does not affect a shop that the developer is running.
   const project = path.basename(own.home).toLowerCase();
   const env = { ORRERY_HOME: own.home, COMPOSE_PROJECT_NAME: project };
-  const ofProject = ['--filter', `label=com.docker.compose.project=${project}`];
-  const storeStartedAt = async () => {
-    const id = await docker('ps', '--quiet', ...ofProject, '--filter', 'label=com.docker.compose.service=store');
-    return docker('inspect', '--format', '{{.State.StartedAt}}', id);
-  };
   const { panel } = await own.start({ args: ['--workers', '2', '--datanodes', '4'], env });
   try {
     const window = await openWindow(panel);
@@ -106,19 +128,8 @@ test("the README's things to try work in order @docker @slow", async ({ own, ope
       return name;
     });
 
-    await test.step('3. the resilience run injects every fault', async () => {
-      const before = await storeStartedAt();
-      const { stdout } = await runCommandOf(3, env);
-      await test.info().attach('resilience report', { body: stdout });
-      // Each fault shows its own effect on the connection of step 2: slow, hung, refused, restarted.
-      const cells = /^api → store +(.+)$/m.exec(stdout)?.[1]?.split(/ {2,}/);
-      const effects = [/^~ .*\+\d+/, /^[✓✗] times out/, /^✗ fails/, /^✓ recovers/];
-      expect(cells).toEqual(effects.map((effect) => expect.stringMatching(effect)));
-      expect(await storeStartedAt(), 'start of the store, according to Docker').not.toBe(before);
-    });
-
-    await test.step('4. return to the cluster, read the record of step 1, and load it', async () => {
-      await page.getByRole('button', { name: control(4, 'Close project') }).click();
+    await test.step('3. return to the cluster, read the record of step 1, and load it', async () => {
+      await page.getByRole('button', { name: control(3, 'Close project') }).click();
       await page.getByRole('dialog').getByRole('button', { name: 'Take it down' }).click();
       await page.getByRole('button', { name: `Start ${keptAs} again, with its data` }).click();
       await window.expectRunning(8);
