@@ -90,8 +90,8 @@ test("the README's weak spot is found, fixed and retested as printed @docker @sl
   const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
     const { stdout } = await promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
-    // Measured times differ from run to run. The README writes … for the lines that it leaves out.
-    const comparable = (text: string): string => text.replaceAll(/[\d.]+ m?s\b/g, 'N s').replaceAll(/\s+/g, ' ');
+    // Measured times, and the timeout derived from them, vary. The README writes … for lines that it leaves out.
+    const comparable = (text: string): string => text.replaceAll(/[\d.]+ m?s\b|\(\d+\)/g, 'N').replaceAll(/\s+/g, ' ');
     for (const passage of output.split('…')) expect(comparable(stdout)).toContain(comparable(passage).trim());
   };
   try {

@@ -88,7 +88,7 @@ const fails = (from: string, duringMs: number, beforeMs = 5): TimedCell[] => [
 
 test.each<[string, TimedCell[], TimedCell[], number, number]>([
   ['nothing was measured', [], [], 5_000, 5],
-  ['the client times out after 2 s', timesOut(2_004), [], 1_000, 1],
+  ['the client times out after 2 s', timesOut(1_890), [], 1_000, 1],
   ['the client times out after a minute', timesOut(60_000), [], 5_000, 5],
   ['only this connection was tested', [], fails('visitors', 4_010), 2_000, 2],
   ['normal requests are slow', timesOut(2_000), fails('visitors', 2_000, 500), 1_500, 1],

@@ -37,6 +37,8 @@ export function timeoutLimitMs(rows: readonly Row[], row: Row): number {
 /** Fills in a setting's timeouts. Many settings accept only whole seconds, so those are at least 1. */
 export const withTimeouts = (code: string, limitMs: number): string =>
   code.replaceAll(/\{(\d+) (m?s)\}/g, (_, example: string, unit: string) => {
-    const roundedMs = Math.max(100, Math.round(limitMs / 100) * 100);
+    // Coarse steps keep the advice the same from run to run.
+    const stepMs = limitMs < 500 ? 50 : 250;
+    const roundedMs = Math.max(1, Math.round(limitMs / stepMs)) * stepMs;
     return String(Math.min(Number(example), unit === 'ms' ? roundedMs : Math.max(1, Math.floor(roundedMs / 1_000))));
   });
