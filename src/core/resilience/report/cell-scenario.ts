@@ -1,66 +1,131 @@
 /**
- * Exports one check (a fault on a connection) as a scenario file. The scenario injects the same fault, and sends load
- * to an operation that the fault affected. Pure.
+ * Exports a check as a scenario file that expects what the check tested: it fails while the weak spot exists, and passes
+ * once it is fixed. A scenario sees only the responses to its own load, so it cannot express every claim. Pure.
  */
 import { stringify } from 'yaml';
 import { formatDuration } from '../../format.ts';
 import { faultStep } from '../../scenario/record-scenario.ts';
 import type { ClusterSnapshot } from '../../state/cluster-snapshot.ts';
+import { OVERDUE_MS } from '../claims/exposure.ts';
+import { RECOVERY_MS } from '../claims/no-recovery.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
-import type { OperationResult } from '../facts/operations.ts';
+import { isFailing, type OperationResult } from '../facts/operations.ts';
 import type { FaultName } from '../recording/events.ts';
-import { describeCell, type Cell } from './cell.ts';
-import { englishText, joinMessages } from './texts.ts';
+import { isInconclusive, type Cell, type Weakness } from './cell.ts';
 
-const FAULT_AT_MS = 5_000;
-const FAULT_MS = 10_000;
-const LOAD_MS = 25_000;
-const PER_S = 20;
-/**
- * The scenario's expectations for each fault: what the caller should achieve once its weak spot is fixed. During a
- * restart, some requests may fail. During a hang, requests must end with a timeout.
- */
-const EXPECTED: Partial<Record<FaultName, (normalMs: number) => object>> = {
-  slow: (normalMs) => ({ p95: `under ${Math.ceil(normalMs) + 100}ms` }),
-  hung: () => ({ errors: 'under 10%', p95: 'under 3s' }),
-  refused: () => ({ errors: 'under 10%' }),
-  restarted: () => ({ errors: 'under 25%' }),
+const PER_S = 10;
+const FAULT_AT_MS = 3_000;
+/** The duration of a fault, and of each period whose requests are judged. */
+const PERIOD_MS = 10_000;
+/** The check accepts a timeout that exceeds that of the caller's own clients by less than this. */
+const OUTLAST_MS = 5_000;
+/** An error response ends a request as well as a page does. */
+const RESPONSES = [200, 204, 301, 302, 303, 304, 307, 408, 429, 500, 502, 503, 504];
+
+const EFFECTS: Partial<Record<FaultName, object>> = {
+  slow: { delayMs: DELAY_MS, delayOn: 'requests' },
+  hung: { hangShare: 1 },
+  refused: { refusalShare: 1 },
 };
 
-/** Returns the scenario as YAML, or null if no affected operation is a GET request to a published port. */
+/** How a scenario tests one claim. Any of `operations` would show its violation. */
+type Test = {
+  about: string;
+  operations: OperationResult[];
+  faultMs: number;
+  loadMs: number;
+  load?: object;
+  expect: object;
+};
+
+const wholeSeconds = (ms: number): number => Math.ceil(ms / 1_000) * 1_000;
+
+/** The load goes to the caller itself, because the timeout of a service upstream would hide a missing one. */
+function requestsEnd({ from }: ServiceEdge, cell: Cell, weakness?: Weakness): Test | null {
+  if (weakness?.said.text === 'resilience.weak.no-timeout.job') return null;
+  const request = weakness?.evidence?.steps.filter((step) => step.type === 'call').find(({ to }) => to === from);
+  // Another code path may have a timeout, so the operation must be the one that was seen to wait.
+  const isCertain = weakness === undefined || cell.operations.length === 1;
+  const patienceMs = request?.outcome === 'gave-up' ? (request.endMs ?? 0) - request.atMs : Infinity;
+  const limitMs = Math.min(OVERDUE_MS, Math.floor((patienceMs + OUTLAST_MS) / 1_000) * 1_000);
+  const faultMs = limitMs + PERIOD_MS;
+  return {
+    about: `Every request gets a response within ${formatDuration(limitMs)}, if only an error.`,
+    operations: cell.operations.filter(({ to, name }) => to === from && (isCertain || name === request?.name)),
+    faultMs,
+    loadMs: FAULT_AT_MS + faultMs,
+    load: { timeout: formatDuration(limitMs), good: RESPONSES },
+    expect: { errors: 0 },
+  };
+}
+
+const requestsSucceed = (operations: OperationResult[]): Test => ({
+  about: 'No request fails.',
+  operations,
+  faultMs: PERIOD_MS,
+  loadMs: FAULT_AT_MS + PERIOD_MS,
+  expect: { errors: 0 },
+});
+
+/** Only an operation that fails without the connection can show that the connection works again. */
+function requestsRecover(cell: Cell, weakness?: Weakness): Test {
+  const faultMs = Math.max(PERIOD_MS, wholeSeconds(weakness?.evidence?.faultMs ?? 0));
+  const fromMs = FAULT_AT_MS + faultMs + RECOVERY_MS;
+  const loadMs = fromMs + PERIOD_MS;
+  return {
+    about: `Requests may fail during the fault, and succeed again within ${formatDuration(RECOVERY_MS)}.`,
+    operations: cell.operations.filter(isFailing),
+    faultMs,
+    loadMs,
+    expect: { during: [{ from: formatDuration(fromMs), to: formatDuration(loadMs), errors: 0 }] },
+  };
+}
+
+function testOfWeakness(edge: ServiceEdge, cell: Cell, weakness: Weakness): Test | null {
+  const { kind, topic } = weakness;
+  if (kind === 'no-timeout') return requestsEnd(edge, cell, weakness);
+  if (kind === 'fails-when-slow' || kind === 'cache-needed') return requestsSucceed(cell.operations.filter(isFailing));
+  // A scenario's restart keeps the service's address.
+  if (kind === 'caller-ends' || (kind === 'no-recovery' && topic !== 'address')) return requestsRecover(cell, weakness);
+  return null;
+}
+
+/** For a check that passed, the scenario guards the claim that its fault is mainly about. */
+function testsOf(edge: ServiceEdge, cell: Cell): (Test | null)[] {
+  const { fault, weaknesses, operations } = cell;
+  if (weaknesses.length > 0) return weaknesses.map((weakness) => testOfWeakness(edge, cell, weakness));
+  if (fault === 'hung') return [requestsEnd(edge, cell)];
+  const unharmed = requestsSucceed(operations.filter(({ state }) => state === 'same' || state === 'slower'));
+  return fault === 'slow' ? [unharmed] : [requestsRecover(cell), fault === 'refused' ? unharmed : null];
+}
+
+/** Returns the scenario as YAML, or null if no GET request to a published port would show the claim's violation. */
 export function cellScenario(snapshot: ClusterSnapshot, edge: ServiceEdge, cell: Cell): string | null {
-  const load = cell.operations.flatMap((operation) => {
-    const target = targetOf(snapshot, operation);
-    return target === null ? [] : { target, normalMs: operation.beforeMs ?? 0 };
-  })[0];
-  const expected = EXPECTED[cell.fault];
-  if (load === undefined || expected === undefined || snapshot.project === null) return null;
-  const nodesOf = (service: string): string[] =>
-    snapshot.nodes.flatMap((node) => ((node.service?.service || node.node) === service ? node.node : []));
-  const link = {
-    kind: 'link',
-    from: nodesOf(edge.from),
-    to: nodesOf(edge.to),
-    port: edge.port,
-    bothWays: false,
-    forMs: FAULT_MS,
-  } as const;
-  const effect =
-    cell.fault === 'slow'
-      ? ({ delayMs: DELAY_MS, delayOn: 'requests' } as const)
-      : cell.fault === 'hung'
-        ? { hangShare: 1 }
-        : { refusalShare: 1 };
-  const nodeSpec =
-    cell.fault === 'restarted' ? ({ kind: 'restart', nodes: nodesOf(edge.to) } as const) : { ...link, ...effect };
+  const { project, nodes } = snapshot;
+  const [from = [], to = []] = [edge.from, edge.to].map((service) =>
+    nodes.flatMap((node) => ((node.service?.service || node.node) === service ? node.node : [])),
+  );
+  const effect = EFFECTS[cell.fault];
+  if (project === null || isInconclusive(cell) || from.length === 0 || to.length === 0) return null;
+  if (effect === undefined && cell.fault !== 'restarted') return null;
+  const [found] = testsOf(edge, cell).flatMap(
+    (test) =>
+      test?.operations.flatMap((operation) => {
+        const target = targetOf(snapshot, operation);
+        return target === null ? [] : { ...test, target };
+      }) ?? [],
+  );
+  if (found === undefined) return null;
+  const { about, target, faultMs, loadMs, load, expect } = found;
+  const link = { kind: 'link', from, to, port: edge.port, bothWays: false, forMs: faultMs, ...effect } as const;
   return stringify({
     name: `${edge.from} → ${edge.to}, ${cell.fault}`,
-    about: [joinMessages(describeCell(cell)), ...cell.weaknesses.map(({ said }) => englishText(said))].join('. '),
-    open: { project: snapshot.project.folder === null ? snapshot.project.name : '.' },
-    load: { target: load.target, rate: PER_S, duration: formatDuration(LOAD_MS) },
-    steps: [{ at: formatDuration(FAULT_AT_MS), ...faultStep(nodeSpec) }],
-    expect: expected(load.normalMs),
+    about,
+    open: { project: project.folder === null ? project.name : '.' },
+    load: { target, rate: PER_S, duration: formatDuration(loadMs), ...load },
+    steps: [{ at: formatDuration(FAULT_AT_MS), ...faultStep(effect ? link : { kind: 'restart', nodes: to }) }],
+    expect,
   });
 }
 
