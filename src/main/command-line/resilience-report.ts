@@ -12,6 +12,7 @@ import {
 } from '#core/resilience/report/baseline.ts';
 import { coverageOf } from '#core/resilience/report/coverage.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
+import { reportHtml } from '#core/resilience/report/report-html.ts';
 import { reportJson } from '#core/resilience/report/report-json.ts';
 import { fixLine, reportText } from '#core/resilience/report/report-text.ts';
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
@@ -20,15 +21,16 @@ import { EXIT, type ExitCode } from './exit.ts';
 import type { CommandPorts } from './ports.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
-export type OutputOptions = { baseline?: string; verbose?: true; json?: true };
+export type OutputOptions = { baseline?: string; report?: string; verbose?: true; json?: true };
 /** Returns the exit code. `outputs` holds the last output of each service that exited. */
 export type PrintReport = (report: ResilienceReport, outputs?: Record<string, string>) => ExitCode;
 
 const WIDTH = 110;
 
-/** Reads the baseline at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
+/** Checks the files at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
 export function reportPrinter(ports: CommandPorts, options: OutputOptions, command: string): PrintReport {
-  const { baseline: file = '', json, verbose: isVerbose = false } = options;
+  const { baseline: file = '', report: page, json, verbose: isVerbose = false } = options;
+  checkOutput(page);
   const baseline = options.baseline === undefined ? null : loadBaseline(file);
   return (report, outputs = {}) => {
     const comparison = baseline && compareWithBaseline(baseline, report);
@@ -43,6 +45,13 @@ export function reportPrinter(ports: CommandPorts, options: OutputOptions, comma
     const text = json
       ? ''
       : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, command, outputs });
+    const compared = [
+      ...fixed.filter((line) => !text.includes(line)),
+      ...worse.map((line) => `worse than ${file}: ${line}`),
+      ...notCompared.map((line) => `not compared: ${line}`),
+      ...added,
+      ...(summary === null ? [] : [`${summary}.`]),
+    ];
     const lines = json
       ? [
           JSON.stringify({
@@ -52,16 +61,11 @@ export function reportPrinter(ports: CommandPorts, options: OutputOptions, comma
             baseline: comparison && { ...comparison, summary, worse, notCompared, added, fixed },
           }),
         ]
-      : [
-          text,
-          ...fixed.filter((line) => !text.includes(line)),
-          ...worse.map((line) => `worse than ${file}: ${line}`),
-          ...notCompared.map((line) => `not compared: ${line}`),
-          ...added,
-          ...(summary === null ? [] : [`${summary}.`]),
-        ];
+      : [text, ...compared];
     ports.stdout(`${lines.join('\n')}\n`);
     if (file !== '' && baseline === null) saveBaseline(ports, file, report, outcome === 'done');
+    if (page !== undefined)
+      withFile(page, () => writeFileSync(page, reportHtml(report, command, [...fixed, ...compared])));
     return EXIT[outcome];
   };
 }

@@ -64,6 +64,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
     .option('--save <file>', 'keep the recording of the run in this file')
     .option('--replay <file>', 'judge a recording again, without a project or Docker')
+    .option('--report <file>', 'also write the findings and every check as one HTML page')
     .option('--verbose', 'also list every check')
     .option('--json', 'print the report as JSON')
     .addHelpText('after', HELP)

@@ -1,0 +1,159 @@
+/** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
+import { edgeText, isService } from '../resilience/edge.ts';
+import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
+import type { EvidenceStep } from '../resilience/report/cell.ts';
+import type { ReportedWeakness } from '../resilience/report/report.ts';
+import type { Text } from '../texts.ts';
+import { lanesOf, type Lane, type Sequence, type Span, type Step } from './sequence.ts';
+import type { TranslateSequence } from './texts.ts';
+
+type Call = Extract<EvidenceStep, { type: 'call' }>;
+
+const FAULT_STARTS: Record<ReportedWeakness['fault'], Text> = {
+  slow: ['Calls to {to} are delayed', 'Les appels vers {to} sont retardés', 'Las llamadas a {to} se retrasan'],
+  hung: ['{to} stops responding', '{to} cesse de répondre', '{to} deja de responder'],
+  refused: ['{to} refuses connections', '{to} refuse les connexions', '{to} rechaza las conexiones'],
+  cut: ['Responses of {to} are cut', 'Les réponses de {to} sont coupées', 'Las respuestas de {to} se cortan'],
+  restarted: ['{to} is restarted', '{to} est redémarré', '{to} se reinicia'],
+  stop: ['{to} is about to be stopped', '{to} va être arrêté', '{to} va a detenerse'],
+  start: [
+    '{to} is restarted while its dependencies refuse connections',
+    '{to} redémarre pendant que ses dépendances refusent les connexions',
+    '{to} se reinicia mientras sus dependencias rechazan las conexiones',
+  ],
+};
+
+const TEXTS = {
+  fault: ['fault', 'panne', 'fallo'],
+  end: ['fault ends', 'fin de panne', 'fin del fallo'],
+  ended: ['The fault ended', 'La panne a pris fin', 'El fallo terminó'],
+  call: ['{from} sent {name} to {to}', '{from} a envoyé {name} à {to}', '{from} envió {name} a {to}'],
+  response: ['{to} responded after {time}', '{to} a répondu après {time}', '{to} respondió tras {time}'],
+  cut: [
+    '{to} served the call, but its response was dropped',
+    '{to} a traité l’appel, mais sa réponse a été perdue',
+    '{to} atendió la llamada, pero su respuesta se perdió',
+  ],
+  reset: ['reset', 'coupé', 'cortada'],
+  refused: ['refused', 'refusé', 'rechazada'],
+  failed: ['The call failed after {time}', 'L’appel a échoué après {time}', 'La llamada falló tras {time}'],
+  gaveUp: ['gave up', 'abandon', 'desistió'],
+  closed: ['{from} gave up after {time}', '{from} a abandonné après {time}', '{from} desistió tras {time}'],
+  waiting: ['still waiting', 'attend encore', 'sigue esperando'],
+  waits: [
+    '{from} has had no response for {time}',
+    '{from} est sans réponse depuis {time}',
+    '{from} lleva {time} sin respuesta',
+  ],
+  stop: ['stop', 'arrêt', 'parada'],
+  signal: [
+    '{service} was asked to stop',
+    'L’arrêt de {service} a été demandé',
+    'Se pidió a {service} que se detuviera',
+  ],
+  exit: ['exit {code}', 'sortie {code}', 'salida {code}'],
+  exited: ['{service} exited', '{service} s’est arrêté', '{service} terminó'],
+  weak: ['weak spot', 'point faible', 'punto débil'],
+  failure: ['failure', 'échec', 'error'],
+} satisfies Record<string, Text>;
+
+/** Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. */
+export function weaknessSequence(
+  { edge, fault, said, evidence }: ReportedWeakness,
+  t: TranslateSequence,
+  translate: (said: ResilienceMessage) => string,
+): Sequence | null {
+  if (evidence === undefined) return null;
+  const { faultMs, watchedMs } = evidence;
+  const calls = evidence.steps.filter((step) => step.type === 'call');
+  // The evidence shows a call that the fault held back as it was when the fault ended.
+  const lastSeenMs = ({ atMs, endMs }: Call): number =>
+    endMs ?? (fault === 'hung' && atMs < faultMs ? faultMs : watchedMs);
+  const exchanges = calls.map((call) => callSteps(call, lastSeenMs(call), t));
+  // Within one millisecond, a call ends before the request that waits for it.
+  const seen = [
+    ...exchanges.flatMap((steps) => steps.slice(0, 1)),
+    ...exchanges.toReversed().flatMap((steps) => steps.slice(1)),
+    ...evidence.steps.flatMap((step) => (step.type === 'call' ? [] : processStep(step, t))),
+  ];
+  const lastMs = Math.max(...seen.map(({ atMs }) => atMs));
+  // Without steps, the evidence is that nothing happened until the check ended.
+  const verdictMs = seen.length === 0 ? watchedMs : Math.max(0, lastMs);
+  const hasEnded = faultMs < verdictMs && fault !== 'stop';
+  const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
+  const steps: Step[] = [
+    { ...onFault, atMs: 0, label: t(TEXTS.fault), title: t(FAULT_STARTS[fault], { to: edge.to }) },
+    ...(hasEnded ? [{ ...onFault, atMs: faultMs, label: t(TEXTS.end), title: t(TEXTS.ended) }] : []),
+    ...seen,
+    { kind: 'note', lane: edge.from, tone: 'error', atMs: verdictMs, label: t(TEXTS.weak), title: translate(said) },
+  ];
+  const clients = calls.flatMap(({ from, to }) => (to === edge.to && !isService(edge) ? [] : from));
+  const ids = new Set([...clients.filter((id) => id !== edge.from), ...calls.map(({ from }) => from)]);
+  for (const id of [edge.from, edge.to, ...steps.flatMap(lanesOf)]) ids.add(id);
+  const spans: Span[] = [
+    { kind: 'fault', lanes: [edge.to], fromMs: 0, toMs: hasEnded ? faultMs : null },
+    ...calls.map(({ from, atMs, endMs }): Span => ({ kind: 'busy', lanes: [from], fromMs: atMs, toMs: endMs })),
+  ];
+  return {
+    title: `${edgeText(edge)}: ${translate(said)}`,
+    zeroMs: 0,
+    lanes: [...ids].map((id): Lane => ({ id, title: id, kind: id.startsWith('(') ? 'client' : 'node' })),
+    steps,
+    spans,
+    legend: {
+      success: t('sequence.operation.response'),
+      failure: t(TEXTS.failure),
+      fault: t('sequence.legend.fault'),
+      busy: t('sequence.legend.busy'),
+    },
+  };
+}
+
+/** The request, and how it ended or that it had not ended by `atMs`. */
+function callSteps(call: Call, atMs: number, t: TranslateSequence): Step[] {
+  const { from, to, name, outcome, status, isCut } = call;
+  const values = { from, to, name, time: formatRoundedMs(atMs - call.atMs) };
+  const request: Step = {
+    kind: 'arrow',
+    from,
+    to,
+    style: 'plain',
+    atMs: call.atMs,
+    label: name,
+    title: t(TEXTS.call, values),
+  };
+  const reply = (style: 'success' | 'failure', label: string, title: Text): Step[] => [
+    request,
+    { kind: 'arrow', from: to, to: from, style, atMs, label, title: t(title, values) },
+  ];
+  const wait = (label: Text, title: Text): Step[] => [
+    request,
+    { kind: 'wait', lane: from, atMs, label: t(label), title: t(title, values) },
+  ];
+  if (isCut) return reply('failure', t(TEXTS.reset), TEXTS.cut);
+  switch (outcome) {
+    case 'sent':
+      return [request];
+    case 'answered':
+      return reply('success', String(status ?? t('sequence.operation.response')), TEXTS.response);
+    case 'error':
+      return reply('failure', String(status ?? t(TEXTS.failure)), TEXTS.response);
+    case 'reset':
+    case 'refused':
+      return reply('failure', t(TEXTS[outcome]), TEXTS.failed);
+    case 'gave-up':
+      return wait(TEXTS.gaveUp, TEXTS.closed);
+    case 'unanswered':
+    case 'waiting':
+      return wait(TEXTS.waiting, TEXTS.waits);
+  }
+}
+
+function processStep(step: Exclude<EvidenceStep, Call>, t: TranslateSequence): Step {
+  const { service, atMs } = step;
+  const [label, title] =
+    step.type === 'signal'
+      ? [t(TEXTS.stop), TEXTS.signal]
+      : [t(TEXTS.exit, { code: step.exitCode ?? '' }), TEXTS.exited];
+  return { kind: 'note', lane: service, tone: 'plain', atMs, label: label.trim(), title: t(title, { service }) };
+}
