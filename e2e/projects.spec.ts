@@ -90,6 +90,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
 
   await test.step('start and stop a resilience run', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
+    await page.getByText('Requests and checks').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
     await requests.fill('GTE web:8000/shop');
     await requests.blur();
@@ -98,8 +99,8 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await page.getByRole('button', { name: 'Test all connections' }).click();
     const preflight = page.getByRole('table', { name: 'Responses without a fault' });
     await expect(preflight.getByRole('cell')).toHaveText(['GET web:8000/shop', '200', 'web, store']);
-    await expect(page.getByText('web → store')).toBeVisible();
-    await page.getByRole('main').getByRole('button', { name: 'Stop' }).click();
+    await expect(page.getByRole('rowheader', { name: 'web → store' })).toBeVisible();
+    await page.getByRole('main').getByRole('button', { name: 'Stop', exact: true }).click();
     await expect(page.getByRole('button', { name: 'Test all connections' })).toBeVisible();
   });
 

@@ -1,13 +1,10 @@
-/**
- * Details of one cell of the resilience report, which is one fault on one connection. Shows the caller's timeout and
- * retry behaviour and the effect on each operation.
- */
+/** Details of one check: what was observed, the caller's timeout and retries, and the effect on each operation. */
 import { Button } from '@mantine/core';
 import { cellScenario } from '#core/resilience/report/cell-scenario.ts';
-import type { Cell } from '#core/resilience/report/cell.ts';
+import { describeCell, type Cell } from '#core/resilience/report/cell.ts';
 import { isFromRedactedRequest } from '#core/resilience/facts/preflight.ts';
-import { edgeText } from '#core/resilience/edge.ts';
-import { type ConnectionRow } from '#core/resilience/report/report.ts';
+import { edgeText, type ServiceEdge } from '#core/resilience/edge.ts';
+import { joinMessages } from '#core/resilience/report/texts.ts';
 import { formatChange } from '#core/format.ts';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
@@ -15,26 +12,32 @@ import { openPage } from '../../stores/navigation-store.ts';
 import { clusterStore } from '../../stores/cluster-store.ts';
 import { Table } from '../../ui/Table.tsx';
 import { saveNewScenario } from '../scenarios/scenarios-store.ts';
+import { Age } from './Age.tsx';
 import { useResilience } from './resilience-store.ts';
-import { callerBehaviourOf } from './resilience-view.ts';
+import { callerBehaviourOf, translate } from './resilience-view.ts';
 import styles from './resilience.module.css';
 
-export function CellEvidence({ cell, row }: { cell: Cell; row: ConnectionRow }) {
+export function CellEvidence({ cell, edge }: { cell: Cell; edge: ServiceEdge }) {
   const { fault, operations } = cell;
   const properties = callerBehaviourOf(cell);
   const checks = useResilience(({ state }) => (state?.progress ?? state?.report)?.requests) ?? [];
   // Leave out operations whose requests had their credentials redacted. Without the original cookies, the saved
   // scenario would test the login redirect instead of the page, and could pass by mistake.
   const reproducible = operations.filter((operation) => !isFromRedactedRequest(operation, checks));
-  const scenario = cellScenario(clusterStore.getState().snapshot, row, { ...cell, operations: reproducible });
+  const scenario = cellScenario(clusterStore.getState().snapshot, edge, { ...cell, operations: reproducible });
   return (
-    <section aria-label={`${edgeText(row)}, ${t(`resilience.fault.${fault}`)}`}>
+    <section aria-label={`${edgeText(edge)}, ${t(`resilience.fault.${fault}`)}`}>
       <div className="row between">
-        <p className="dim">{t(`resilience.hint.${fault}`)}</p>
+        <div>
+          <p className="dim">
+            {t(`resilience.hint.${fault}`)} <Age atMs={cell.atMs} />
+          </p>
+          <p>{joinMessages(describeCell(cell), translate)}</p>
+        </div>
         {scenario !== null && (
           <Button
             title={t('resilience.save-hint')}
-            onClick={() => fireAndForget(save(`${row.from}-${row.to}-${fault}`, scenario))}
+            onClick={() => fireAndForget(save(`${edge.from}-${edge.to}-${fault}`, scenario))}
           >
             {t('scenario.record')}
           </Button>

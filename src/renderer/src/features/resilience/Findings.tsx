@@ -1,64 +1,145 @@
-/**
- * Summary of a resilience report: the weak spots found, what was not tested, and the changes since a saved baseline
- * report.
- */
-import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
-import { describeUntested, headlineOf } from '#core/resilience/report/coverage.ts';
-import { edgeText } from '#core/resilience/edge.ts';
-import { findingsOf, type ResilienceReport } from '#core/resilience/report/report.ts';
-import { joinMessages } from '#core/resilience/report/texts.ts';
+/** The findings of a resilience report: what was fixed, and each weak spot with its fix, evidence and retest. */
+import { Button } from '@mantine/core';
+import { useMemo, useState } from 'react';
+import { IconCircleCheck } from 'virtual:icons';
+import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.ts';
+import { edgeText, isOnEdge } from '#core/resilience/edge.ts';
+import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
+import { describeUntested, edgeLabel, headlineOf } from '#core/resilience/report/coverage.ts';
+import { checksOf, findingsOf, type ReportedWeakness, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { joinMessages } from '#core/resilience/report/texts.ts';
+import { weaknessSequence } from '#core/sequence/weakness-sequence.ts';
+import { onSingleClick } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../ui/layout.tsx';
-import { useResilience } from './resilience-store.ts';
+import { SequenceDiagram } from '../sequence/SequenceDiagram.tsx';
+import { Age } from './Age.tsx';
+import { retest, useResilience } from './resilience-store.ts';
 import { isAboutRequests, translate } from './resilience-view.ts';
+import { describeChanges, describeRetest, fixedIn, keyOf, type FixedSpot } from './retest.ts';
 import styles from './resilience.module.css';
 
-export function Findings({ report }: { report: ResilienceReport }) {
-  const baseline = useResilience((resilience) => resilience.baseline);
-  const gaps = describeUntested(report, translate);
+/** During a run, the last finished report stays, because a pass can still be withdrawn until the run ends. */
+export function Findings({ state }: { state: ResilienceState }) {
+  const { baseline, retested } = useResilience((resilience) => resilience);
+  const report = state.report ?? state.progress?.report;
+  if (report === undefined) return null;
+  const [groups, isFinished] = [findingsOf(report), state.report !== null];
+  if (!isFinished && groups.length === 0) return null;
+  const gaps = isFinished ? describeUntested(report, translate) : null;
+  const notes = state.progress === null ? report.notes.filter((note) => !isAboutRequests(note)) : [];
+  const isSingle = groups.flatMap(({ weaknesses }) => weaknesses).length === 1;
   return (
     <>
-      {baseline !== null && <Changes file={baseline.file} comparison={compareWithBaseline(baseline.content, report)} />}
-      <Section title={headlineOf(report, translate)}>
-        <WeakSpots report={report} />
-        {gaps !== null && <p className={`dim ${styles['note']}`}>{gaps}.</p>}
-        {report.notes
-          .filter((note) => !isAboutRequests(note))
-          .map((note) => (
-            <p key={translate(note)} className={note.text === 'resilience.note.left-broken' ? 'alert' : styles['note']}>
-              {translate(note)}.
-            </p>
+      <Section title={isFinished ? headlineOf(report, translate) : t('resilience.found')}>
+        <div role="status">
+          {fixedIn(report).map((spot) => (
+            <Fixed
+              key={spot.key}
+              spot={spot}
+              changes={spot.key === retested ? describeChanges(state.run?.changes) : ''}
+            />
           ))}
+        </div>
+        {groups.map(({ kind, title, remedy, weaknesses }, index) => (
+          <section key={kind} className={styles['finding']} aria-label={translate(title)}>
+            <h3>
+              {index + 1}. {translate(title)}
+            </h3>
+            <p className="dim">{translate(remedy)}</p>
+            {weaknesses.map((weakness) => (
+              <WeakSpot key={keyOf(weakness)} {...{ report, state, weakness, isSingle }} />
+            ))}
+          </section>
+        ))}
+        {gaps !== null && <p className={`dim ${styles['note']}`}>{gaps}.</p>}
+        {notes.map((note) => (
+          <p key={translate(note)} className={note.text === 'resilience.note.left-broken' ? 'alert' : styles['note']}>
+            {translate(note)}.
+          </p>
+        ))}
       </Section>
+      {baseline !== null && isFinished && (
+        <Changes file={baseline.file} comparison={compareWithBaseline(baseline.content, report)} />
+      )}
     </>
   );
 }
 
-/** Weak spots by kind, the most harmful first, each with the setting that fixes it. */
-function WeakSpots({ report }: { report: ResilienceReport }) {
-  const groups = findingsOf(report);
-  if (groups.length === 0) return null;
+function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; changes: string }) {
   return (
-    <ol className={styles['weak']}>
-      {groups.map(({ kind, title, remedy, weaknesses }) => (
-        <li key={kind}>
-          <p>
-            <strong>{translate(title)}.</strong> <span className="dim">{translate(remedy)}</span>
+    <div className={`row ${styles['fixed']}`}>
+      <span className="outcome" data-tone="ok">
+        <IconCircleCheck size={16} />
+      </span>
+      <strong>{sentence}</strong>
+      <span className="dim">
+        {edgeText(edge)}, {t(`resilience.fault.${cell.fault}`).toLowerCase()}, <Age atMs={cell.atMs} />. {changes}
+      </span>
+    </div>
+  );
+}
+
+type WeakSpotProps = {
+  report: ResilienceReport;
+  state: ResilienceState;
+  weakness: ReportedWeakness;
+  isSingle: boolean;
+};
+
+function WeakSpot({ report, state: { progress, run }, weakness, isSingle }: WeakSpotProps) {
+  const { edge, fault, said, topic } = weakness;
+  const isRetested = useResilience(({ retested }) => retested === keyOf(weakness));
+  const [showsEvidence, setShowsEvidence] = useState(isSingle);
+  const sequence = useMemo(() => weaknessSequence(weakness, t, translate), [weakness]);
+  const cell = checksOf(report).find((check) => isOnEdge(check.edge, edge) && check.cell.fault === fault)?.cell;
+  const output = topic === 'caller-ends' ? run?.outputs[edge.from] : undefined;
+  return (
+    <article className={styles['spot']} aria-label={translate(said)}>
+      <div>
+        <p>
+          {translate(said)}.{' '}
+          <span className="dim">
+            {edgeLabel(report, edge)}, {t(`resilience.fault.${fault}`).toLowerCase()},{' '}
+            <Age atMs={cell?.atMs ?? report.startedAtMs} />
+          </span>
+        </p>
+        {output !== undefined && (
+          <p className={styles['setting']}>
+            {t('resilience.output')} <code>{output}</code>
           </p>
-          <ul className={styles['spots']}>
-            {weaknesses.map((weakness) => (
-              <li key={`${edgeText(weakness.edge)}:${weakness.edge.port}`}>
-                {translate(weakness.said)}.
-                {adviceFor(report, weakness).map((advice) => (
-                  <Setting key={advice.setting} {...advice} />
-                ))}
-              </li>
-            ))}
-          </ul>
-        </li>
-      ))}
-    </ol>
+        )}
+        {adviceFor(report, weakness).map((advice) => (
+          <Setting key={advice.setting} {...advice} />
+        ))}
+        <div role="status">
+          {isRetested && (
+            <p className="dotted" data-tone={progress === null ? 'error' : 'asked'}>
+              <strong>
+                {progress === null ? describeRetest(report, run, weakness) : t('resilience.retest.running')}
+              </strong>{' '}
+              {describeChanges(run?.changes)}
+            </p>
+          )}
+        </div>
+      </div>
+      <div className="row">
+        {sequence !== null && (
+          <Button variant="subtle" aria-expanded={showsEvidence} onClick={() => setShowsEvidence(!showsEvidence)}>
+            {t('resilience.evidence')}
+          </Button>
+        )}
+        <Button
+          title={t('resilience.retest-hint')}
+          disabled={progress !== null}
+          onClick={onSingleClick(() => retest(report, weakness))}
+        >
+          {t('resilience.retest')}
+        </Button>
+      </div>
+      {showsEvidence && sequence !== null && <SequenceDiagram sequence={sequence} layoutWidthMax={2_000} />}
+    </article>
   );
 }
 

@@ -3,31 +3,30 @@
  * fault was injected.
  */
 import { Button, FileButton, Textarea } from '@mantine/core';
-import { useRef } from 'react';
-import type { ResilienceMessage } from '#core/resilience/message.ts';
+import { useEffect, useRef, useState } from 'react';
 import { describeReach, describeSkipped, statusText, type RequestCheck } from '#core/resilience/facts/preflight.ts';
 import { withErrorNotice } from '../../actions.ts';
+import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
+import { clusterStore } from '../../stores/cluster-store.ts';
+import { keepReading } from '../../stores/feeds.ts';
 import { Section } from '../../ui/layout.tsx';
 import { Table } from '../../ui/Table.tsx';
-import { checkRequests, closeHar, openHar, setRequests, useResilience } from './resilience-store.ts';
-import { translate } from './resilience-view.ts';
+import { checkRequests, closeHar, openHar, requestsText, setRequests, useResilience } from './resilience-store.ts';
+import { repeatableIn, translate } from './resilience-view.ts';
 import styles from './resilience.module.css';
 
-type Props = { checks: readonly RequestCheck[]; warnings: readonly ResilienceMessage[]; isRunning: boolean };
+const SEEN_MAX = 20;
 
-export function Requests({ checks, warnings, isRunning }: Props) {
+type Props = { checks: readonly RequestCheck[]; isRunning: boolean };
+
+export function Requests({ checks, isRunning }: Props) {
   if (isRunning && checks.length === 0) return null;
   return (
     <Section title={t('resilience.requests')} aside={!isRunning && <HarButton />}>
       {!isRunning && <RequestInput />}
       {checks.length > 0 && <Results checks={checks} />}
-      {warnings.map((warning) => (
-        <p key={translate(warning)} className={`dotted ${styles['note']}`} data-tone="retry">
-          {translate(warning)}.
-        </p>
-      ))}
     </Section>
   );
 }
@@ -51,11 +50,18 @@ function HarButton() {
 }
 
 function RequestInput() {
-  const { requests, requestsError, har } = useResilience((resilience) => resilience);
+  const { requestsError, har } = useResilience((resilience) => resilience);
+  const requests = useResilience(requestsText);
+  const input = useRef<HTMLTextAreaElement>(null);
+  // The button that caused the error may be far above.
+  useEffect(() => {
+    if (requestsError !== null) input.current?.scrollIntoView({ block: 'center' });
+  }, [requestsError]);
   const skipped = har && describeSkipped(har.skipped, translate);
   return (
     <div className="pad">
       <Textarea
+        ref={input}
         classNames={{ input: styles['requests'] ?? '', error: styles['error'] ?? '' }}
         autosize
         maxRows={4}
@@ -68,6 +74,7 @@ function RequestInput() {
         onChange={(event) => setRequests(event.currentTarget.value)}
         onBlur={checkRequests}
       />
+      <SeenRequests text={requests} />
       {har !== null && (
         <div className={`row ${styles['har']}`}>
           <span>{t('resilience.har-file', { file: har.file, count: har.requests.length })}</span>
@@ -77,6 +84,43 @@ function RequestInput() {
           </Button>
         </div>
       )}
+    </div>
+  );
+}
+
+/** Offers the GET requests that reach the project while this is shown. Capturing them has a cost, so it stops then. */
+function SeenRequests({ text }: { text: string }) {
+  const [seen, setSeen] = useState<readonly string[]>([]);
+  useEffect(() => {
+    const stop = new AbortController();
+    const add = (found: string[]): void => {
+      if (found.length > 0) setSeen((known) => [...new Set([...known, ...found])].slice(0, SEEN_MAX));
+    };
+    fireAndForget(
+      keepReading(
+        getClient(),
+        'projects.requests',
+        () => undefined,
+        (requests) => add(repeatableIn(requests, clusterStore.getState().snapshot.nodes)),
+        stop.signal,
+      ),
+    );
+    return () => stop.abort();
+  }, []);
+  const lines = text.split('\n').map((line) => line.trim());
+  return (
+    <div className={`row ${styles['har']}`}>
+      <span className="dim">{t(seen.length === 0 ? 'resilience.seen-none' : 'resilience.seen')}</span>
+      {seen.map((request) => (
+        <Button
+          key={request}
+          variant="subtle"
+          disabled={lines.includes(request)}
+          onClick={() => setRequests(`${text.trimEnd()}\n${request}`.trimStart())}
+        >
+          <span className="mono">{request}</span>
+        </Button>
+      ))}
     </div>
   );
 }

@@ -1,32 +1,38 @@
 /**
- * Resilience page of the open project: starts a test, shows its progress and then its report. A second tab tests
- * failover, if the project has a replicated store.
+ * Resilience page of the open project: its findings first, then every check. A second tab tests failover, if the
+ * project has a replicated store.
  */
-import { Button, FileButton, Progress, SegmentedControl } from '@mantine/core';
+import { Button, Menu, Progress, SegmentedControl } from '@mantine/core';
+import { useFileDialog } from '@mantine/hooks';
 import { useEffect } from 'react';
 import { baselineText } from '#core/resilience/report/baseline.ts';
+import { mergeReports } from '#core/resilience/report/comparison.ts';
+import { coverageOf } from '#core/resilience/report/coverage.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
-import type { ResilienceReport } from '#core/resilience/report/report.ts';
+import { checksOf, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { formatElapsed } from '#core/format.ts';
 import { withErrorNotice } from '../../actions.ts';
 import { t } from '../../messages/i18n.ts';
 import { onSingleClick, fireAndForget } from '../../event-handlers.ts';
 import { saveFile } from '../../save-file.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
-import { allEdges, useSamplesTick } from '../../stores/samples-store.ts';
+import { allConnections, useSamplesTick } from '../../stores/samples-store.ts';
 import { EmptyState, Page } from '../../ui/layout.tsx';
 import { FailoverTab, useHasFailover } from '../failover/FailoverTab.tsx';
-import { ConnectionTable } from './ConnectionTable.tsx';
+import { ChoiceOfChecks, useChoice, type Choice } from './Choice.tsx';
 import { Findings } from './Findings.tsx';
+import { Matrix } from './Matrix.tsx';
 import { Requests } from './Requests.tsx';
-import { connectionsOf, isAboutRequests, reportMinutes, shownRows, translate } from './resilience-view.ts';
+import { connectionsOf, isAboutRequests, reportMinutes, thirdPartiesOf, translate } from './resilience-view.ts';
 import {
   compareWith,
   followResilience,
+  setOptionsOpen,
   setTab,
   startResilience,
   stopResilience,
+  useProjectState,
   useResilience,
 } from './resilience-store.ts';
 import styles from './resilience.module.css';
@@ -55,29 +61,13 @@ export function ResiliencePage() {
 
 function ConnectionsTab() {
   useEffect(followResilience, []);
-  useSamplesTick();
   const project = useCluster((snapshot) => snapshot.project?.name ?? '');
-  const nodes = useCluster((snapshot) => snapshot.nodes);
-  const state = useResilience((resilience) => (resilience.state?.project === project ? resilience.state : null));
-  const lastProgress = useResilience((resilience) => resilience.lastProgress);
+  const state = useProjectState();
   const { progress = null, report = null, failure = null } = state ?? {};
-  const isRunning = progress !== null;
-  // During a run, the table shows the partial report that comes with each progress update.
-  const tableReport = progress === null ? report : (progress.report ?? null);
-  const rows = shownRows(tableReport, connectionsOf(allEdges(), nodes));
-  // A run that is in progress or has failed has no final report, so its request checks and warnings come from its
-  // latest progress update.
-  const failedProgress = failure === null ? null : lastProgress;
-  const unfinishedRun = progress ?? failedProgress;
-  const notes = (unfinishedRun === null ? report?.notes : unfinishedRun.warnings) ?? [];
-  const generalNotes = notes.filter((note) => !isAboutRequests(note));
+  const checked = progress?.report ? mergeReports(report, progress.report) : report;
   return (
     <>
-      {progress === null ? (
-        <Toolbar connections={[...new Set(rows.map(({ edge }) => edge))]} report={report} />
-      ) : (
-        <Running progress={progress} />
-      )}
+      <Controls key={project} project={project} />
       {failure !== null && (
         <div className="alert" role="alert">
           {failure.code === 'no-traffic' ? (
@@ -89,86 +79,107 @@ function ConnectionsTab() {
           )}
         </div>
       )}
-      <Requests
-        checks={(unfinishedRun ?? report)?.requests ?? []}
-        warnings={notes.filter(isAboutRequests)}
-        isRunning={isRunning}
-      />
-      {rows.length > 0 && <ConnectionTable rows={rows} progress={progress} />}
-      {isRunning &&
-        generalNotes.map((note) => (
-          <p key={translate(note)} className={`dim ${styles['warning']}`}>
-            {translate(note)}.
-          </p>
-        ))}
-      {!isRunning && report !== null && <Findings report={report} />}
-      {!isRunning && report === null && (
+      {state !== null && <Findings state={state} />}
+      {checked !== null && <Matrix report={checked} progress={progress} />}
+      {progress === null && report === null && (
         <EmptyState title={t('resilience.none')} text={t('resilience.none-text', { project })} />
       )}
     </>
   );
 }
 
-function Toolbar({ connections, report }: { connections: readonly string[]; report: ResilienceReport | null }) {
-  const { faults, skipped } = useResilience((resilience) => resilience);
-  const count = connections.filter((edge) => !skipped.has(edge)).length;
-  // Also true if no connection has been observed yet, so that the user can still start a run.
-  const areAllChosen = count === connections.length;
-  const areAllUnchecked = count === 0 && connections.length > 0;
+/** Starts or stops a run. Its requests and its choice of checks are folded away. */
+function Controls({ project }: { project: string }) {
+  useSamplesTick();
+  const nodes = useCluster((snapshot) => snapshot.nodes);
+  const { lastProgress, areOptionsOpen } = useResilience((resilience) => resilience);
+  const { progress = null, report = null, failure = null } = useProjectState() ?? {};
+  const known = [...allConnections(), ...(report?.rows ?? []), ...(report?.untested ?? [])];
+  const choice = useChoice(project, connectionsOf(known, nodes), thirdPartiesOf(known, nodes));
+  // A run that is in progress or has failed has no final report, so its request checks and warnings come from its
+  // latest progress update.
+  const unfinished = progress ?? (failure === null ? null : lastProgress);
+  const warnings = (unfinished === null ? report?.notes.filter(isAboutRequests) : unfinished.warnings) ?? [];
+  return (
+    <>
+      {progress === null ? <Toolbar choice={choice} report={report} /> : <Running progress={progress} />}
+      <details open={areOptionsOpen} onToggle={({ currentTarget }) => setOptionsOpen(currentTarget.open)}>
+        <summary>{t('resilience.options')}</summary>
+        {areOptionsOpen && (
+          <div className={`stack ${styles['options']}`}>
+            <Requests checks={(unfinished ?? report)?.requests ?? []} isRunning={progress !== null} />
+            {progress === null && <ChoiceOfChecks choice={choice} />}
+          </div>
+        )}
+      </details>
+      {warnings.map((warning) => (
+        <p
+          key={translate(warning)}
+          className={`dotted ${styles['warning']}`}
+          data-tone={isAboutRequests(warning) ? 'retry' : 'dim'}
+        >
+          {translate(warning)}.
+        </p>
+      ))}
+    </>
+  );
+}
+
+function Toolbar({ choice: { checks, count, isDefault, connections }, report }: ToolbarProps) {
+  // Before any connection has been seen, a run can still start, and finds them.
+  const isEmpty = checks.faults.length === 0 || (count === 0 && connections.length > 0);
   return (
     <div className="row">
-      <Button
-        variant="filled"
-        disabled={faults.length === 0 || areAllUnchecked}
-        onClick={onSingleClick(() => startResilience(connections))}
-      >
-        {t(areAllChosen ? 'resilience.start' : 'resilience.start-chosen')}
+      <Button variant="filled" disabled={isEmpty} onClick={onSingleClick(() => startResilience(checks))}>
+        {t(isDefault ? 'resilience.start' : 'resilience.start-chosen')}
       </Button>
-      {count > 0 && (
-        <span className="dim">{t('resilience.takes', { minutes: reportMinutes(count, faults), count })}</span>
+      {count > 0 && !isEmpty && (
+        <span className="dim">{t('resilience.takes', { minutes: reportMinutes(count, checks.faults), count })}</span>
       )}
-      {report !== null && (
-        <div className="row push">
-          <BaselineButtons report={report} />
-        </div>
-      )}
+      {report !== null && <BaselineMenu report={report} />}
     </div>
   );
 }
 
-function BaselineButtons({ report }: { report: ResilienceReport }) {
+type ToolbarProps = { choice: Choice; report: ResilienceReport | null };
+
+function BaselineMenu({ report }: { report: ResilienceReport }) {
   // Checks that are missing from a baseline could later get worse unnoticed.
   const isComplete = outcomeOf(report, null) === 'done';
   const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
+  const dialog = useFileDialog({
+    accept: '.json,application/json',
+    multiple: false,
+    resetOnOpen: true,
+    onChange: (files) => fireAndForget(withErrorNotice(() => compareWith(files?.[0] ?? null))),
+  });
   return (
-    <>
-      <Button
-        variant="subtle"
-        title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
-        disabled={!isComplete}
-        onClick={save}
-      >
-        {t('resilience.save-baseline')}
-      </Button>
-      <FileButton
-        accept=".json,application/json"
-        onChange={(file) => fireAndForget(withErrorNotice(() => compareWith(file)))}
-      >
-        {(props) => (
-          <Button {...props} variant="subtle">
-            {t('resilience.compare')}
-          </Button>
-        )}
-      </FileButton>
-    </>
+    <Menu position="bottom-end">
+      <Menu.Target>
+        <Button variant="subtle" className="push">
+          {t('resilience.baseline')}
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        <Menu.Item
+          title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
+          disabled={!isComplete}
+          onClick={save}
+        >
+          {t('resilience.save-baseline')}
+        </Menu.Item>
+        <Menu.Item onClick={dialog.open}>{t('resilience.compare')}</Menu.Item>
+      </Menu.Dropdown>
+    </Menu>
   );
 }
 
 /** Progress bar and Stop button. */
 function Running({ progress: { step, report, leftMs } }: { progress: ResilienceProgress }) {
-  // Count the table's cells. `progress.done` counts trials, and one trial can fill several cells.
-  const done = report?.rows.flatMap(({ cells }) => cells).length ?? 0;
-  const of = report === undefined ? 0 : report.rows.length * report.faults.length;
+  // `progress.done` counts trials, and one trial can make several checks.
+  const done = report === undefined ? 0 : checksOf(report).length;
+  const { judged = 0, inconclusive = 0 } = report === undefined ? {} : coverageOf(report);
+  const of = judged + inconclusive;
   return (
     <div className="row">
       <Button variant="default" onClick={onSingleClick(stopResilience)}>

@@ -8,11 +8,15 @@ import { parseRequests } from '#core/input/parse-requests.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
 import { decodeText, detectEncoding } from '#core/records/file-encoding.ts';
 import { checkBaselineSize, readBaseline, type Baseline } from '#core/resilience/report/baseline.ts';
-import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
+import type { ReportedWeakness, ResilienceReport } from '#core/resilience/report/report.ts';
 import { callPanel } from '../../actions.ts';
 import { describeFailure } from '../../messages/describe-error.ts';
+import { t } from '../../messages/i18n.ts';
+import { clusterStore, useCluster } from '../../stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
+import { requestsOf } from './resilience-view.ts';
+import { keyOf, retestOf, type Checks } from './retest.ts';
 
 type Resilience = {
   tab: 'connections' | 'failover';
@@ -23,14 +27,15 @@ type Resilience = {
    */
   lastProgress: ResilienceProgress | null;
   /**
-   * Raw text of the requests input. This text and the HAR file below can hold secrets, so both are kept in memory only.
+   * Raw text of the requests input; null until the user edits it. This text and the HAR file below can hold secrets, so
+   * both are kept in memory only.
    */
-  requests: string;
+  requests: string | null;
   requestsError: string | null;
   har: (HarRequests & { file: string }) | null;
-  faults: readonly FaultName[];
-  /** Connections that are not to be tested. */
-  skipped: ReadonlySet<string>;
+  areOptionsOpen: boolean;
+  /** The key of the weak spot that the last run retested. */
+  retested: string | null;
   /** A previously saved report that the current report is compared with. */
   baseline: { file: string; content: Baseline } | null;
 };
@@ -39,25 +44,44 @@ const store = createStore<Resilience>(() => ({
   tab: 'connections',
   state: null,
   lastProgress: null,
-  requests: '',
+  requests: null,
   requestsError: null,
   har: null,
-  faults: FAULT_NAMES,
-  skipped: new Set(),
+  areOptionsOpen: false,
+  retested: null,
   baseline: null,
 }));
 export const useResilience = <T>(select: (state: Resilience) => T): T => useStore(store, select);
 
 let following = false;
 
-/** Subscribes to report updates when the page is first opened. The subscription lasts until the window closes. */
+/** Subscribes to report updates when they are first needed. The subscription lasts until the window closes. */
 export function followResilience(): void {
   if (following) return;
   following = true;
   const onState = (state: ResilienceState | null) =>
-    store.setState(({ lastProgress }) => ({ state, lastProgress: state?.progress ?? lastProgress }));
+    store.setState(({ lastProgress, areOptionsOpen, state: before }) => ({
+      state,
+      lastProgress: state?.progress ?? lastProgress,
+      // The remedy for this failure is to enter a request.
+      areOptionsOpen: areOptionsOpen || (state?.failure?.code === 'no-traffic' && !before?.failure),
+    }));
   addFeed((client, signal) => keepReading(client, 'resilience.follow', () => undefined, onState, signal));
 }
+
+/** The state of the open project's tests; null if it has none. */
+export function useProjectState(): ResilienceState | null {
+  const project = useCluster((snapshot) => snapshot.project?.name);
+  return useResilience(({ state }) => (state?.project === project ? state : null));
+}
+
+/** The text of the requests input. Until the user edits it, it holds the requests of the project's last run. */
+export function requestsText({ requests, har, state }: Resilience): string {
+  const isOpen = state?.project === clusterStore.getState().snapshot.project?.name;
+  return requests ?? (isOpen && har === null ? requestsOf(state?.report ?? null) : null) ?? '';
+}
+
+export const setOptionsOpen = (areOptionsOpen: boolean): void => store.setState({ areOptionsOpen });
 
 export const setTab = (tab: Resilience['tab']): void => store.setState({ tab });
 
@@ -66,9 +90,9 @@ export const setRequests = (requests: string): void => store.setState({ requests
 /** Parses the requests input. If the text is invalid, shows the error below the input and returns null. */
 export function checkRequests(): RequestSpec[] | null {
   try {
-    return parseRequests(store.getState().requests);
+    return parseRequests(requestsText(store.getState()));
   } catch (error) {
-    store.setState({ requestsError: describeFailure(toOrreryError(error, 'Orrery')).what });
+    store.setState({ requestsError: describeFailure(toOrreryError(error, 'Orrery')).what, areOptionsOpen: true });
     return null;
   }
 }
@@ -84,31 +108,23 @@ export async function openHar(file: File | null): Promise<void> {
 
 export const closeHar = (): void => store.setState({ har: null });
 
-export const toggleFault = (fault: FaultName): void =>
-  store.setState(({ faults }) => ({
-    faults: FAULT_NAMES.filter((name) => faults.includes(name) !== (name === fault)),
-  }));
+/** Starts a run with the user's requests. `retested` is the key of the weak spot whose fix it is to confirm. */
+export async function startResilience(checks: Checks, retested: string | null = null): Promise<void> {
+  const typed = checkRequests();
+  if (typed === null) return;
+  const requests = [...typed, ...(store.getState().har?.requests ?? [])];
+  store.setState({ retested: null });
+  const started = await callPanel('resilience.start', { ...checks, requests, update: retested !== null });
+  if (started !== undefined) store.setState({ retested });
+}
 
-export const toggleConnection = (edge: string): void =>
-  store.setState(({ skipped }) => ({
-    skipped: skipped.has(edge) ? skipped.difference(new Set([edge])) : new Set([...skipped, edge]),
-  }));
-
-/**
- * Starts a resilience test with the selected faults, connections and requests. `connections` lists all known
- * connections, including those that the user unchecked.
- */
-export async function startResilience(connections: readonly string[]): Promise<void> {
-  const { faults, skipped, har } = store.getState();
-  const requests = checkRequests();
-  if (requests === null) return;
-  const chosen = connections.filter((edge) => !skipped.has(edge));
-  await callPanel('resilience.start', {
-    faults: [...faults],
-    // An empty list tests every connection.
-    only: chosen.length < connections.length ? chosen : [],
-    requests: [...requests, ...(har?.requests ?? [])],
-  });
+/** Applies the user's changes, and repeats the checks that showed the weak spot. */
+export async function retest(report: ResilienceReport, weakness: ReportedWeakness): Promise<void> {
+  const { requests, har } = store.getState();
+  // Without the requests that showed the weak spot, other traffic could make it look fixed.
+  if (requestsOf(report) === null && !requests?.trim() && har === null)
+    return store.setState({ requestsError: t('resilience.requests-again'), areOptionsOpen: true });
+  await startResilience(retestOf(report, weakness), keyOf(weakness));
 }
 
 export async function compareWith(file: File | null): Promise<void> {

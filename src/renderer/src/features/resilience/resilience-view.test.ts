@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Cell } from '#core/resilience/report/cell.ts';
-import type { ConnectionRow } from '#core/resilience/report/report.ts';
+import type { ObservedRequest } from '#core/compose/requests.ts';
+import type { RequestCheck } from '#core/resilience/facts/preflight.ts';
 import { message } from '#core/resilience/message.ts';
-import { connectionsOf, callerBehaviourOf, shownRows } from './resilience-view.ts';
+import { connectionsOf, callerBehaviourOf, repeatableIn, requestsOf, thirdPartiesOf } from './resilience-view.ts';
 
 const patience = { requests: 4, givesUpAfterMs: 5_000, longestWaitMs: 5_100, attempts: 3, pauseMs: 20, perS: 1 };
 const cell = (change: Partial<Cell>): Cell => ({
@@ -29,14 +30,31 @@ test('lists connections between services, excluding traffic to and from outside 
   expect(connectionsOf(edges, nodes)).toEqual(['web → store']);
 });
 
-test('connections without a result follow those of the report', () => {
-  const row = { from: 'web', to: 'store' } as ConnectionRow;
-  const untested = { from: 'web', to: 'feed', port: 80, reason: 'one-way' } as const;
-  expect(shownRows({ rows: [row], untested: [untested] }, ['api → store', 'web → feed', 'web → store'])).toEqual([
-    { edge: 'web → store', row, untested: null },
-    { edge: 'web → feed', row: null, untested },
-    { edge: 'api → store', row: null, untested: null },
-  ]);
+const NODES = [{ node: 'web-1', service: { service: 'web' } }] as never[];
+
+test('offers a third party by its port, but not the port of a client', () => {
+  const leaving = [443, 51_000].map((port) => ({ from: 'web-1', to: '(outside)', port }));
+  expect(thirdPartiesOf([...leaving, { from: 'web-1', to: 'db', port: 80 }], NODES)).toEqual(['web → (outside):443']);
+});
+
+test('offers only the successful GET requests from outside that can be repeated as they are', () => {
+  const page = { from: '(outside)', to: 'web-1', port: 80, protocol: 'http', command: 'GET /orders', status: 200 };
+  const others = [
+    { command: 'POST /orders' },
+    { command: 'GET /orders/:id' },
+    { command: 'GET /app.css' },
+    { status: 404 },
+    { from: 'proxy' },
+  ];
+  const requests = [page, ...others.map((change) => ({ ...page, ...change }))] as ObservedRequest[];
+  expect(repeatableIn(requests, NODES)).toEqual(['GET web:80/orders']);
+});
+
+test('restores the requests of a report only if it holds all of their parts', () => {
+  const check = { request: 'GET web:80/', isRedacted: false } as RequestCheck;
+  expect(requestsOf({ requests: [check] })).toBe('GET web:80/');
+  expect(requestsOf({ requests: [check, { ...check, isRedacted: true }] })).toBeNull();
+  expect(requestsOf({ requests: [check, { ...check, request: 'POST web:80/' }] })).toBeNull();
 });
 
 test('caller behaviour lists only what the fault can reveal, including a missing timeout or recovery', () => {

@@ -1,23 +1,27 @@
 /** Pure functions that derive the content of the Resilience page from a report and the running project. */
-import type { EdgeCount } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
+import type { ObservedRequest } from '#core/compose/requests.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import type { Cell } from '#core/resilience/report/cell.ts';
 import type { FaultName } from '#core/resilience/recording/events.ts';
 import type { ResilienceMessage } from '#core/resilience/message.ts';
 import { FAULTS } from '#core/resilience/planning/faults.ts';
 import { OBSERVED_MS } from '#core/resilience/planning/progress.ts';
-import { edgeText } from '#core/resilience/edge.ts';
-import { type ResilienceReport, type ConnectionRow, type Untested } from '#core/resilience/report/report.ts';
+import { connectionKey, edgeText, type ServiceEdge } from '#core/resilience/edge.ts';
+import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { fixed, formatMs } from '#core/format.ts';
 import { t, type MessageKey } from '../../messages/i18n.ts';
+
+/** A port from here up is a client's: the capture missed the start of an inbound connection. */
+const FIRST_EPHEMERAL_PORT = 32_768;
+const STATIC_FILE = /\.(?:css|m?js|map|ico|png|jpe?g|gif|svg|webp|woff2?|ttf)$/i;
 
 /**
  * Returns the connections between services that a resilience run would test, such as `web → store`. All replicas of a
  * service count as one service.
  */
 export function connectionsOf(
-  edges: readonly Pick<EdgeCount, 'from' | 'to'>[],
+  edges: readonly Pick<ServiceEdge, 'from' | 'to'>[],
   nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
 ): string[] {
   const services = new Map(nodes.map(({ node, service }) => [node, service?.service || node]));
@@ -28,27 +32,35 @@ export function connectionsOf(
   return [...new Set(pairs)].toSorted();
 }
 
-/**
- * A row of the connection table. `row` holds the results, and `untested` the reason why the report skipped the
- * connection. Both are null if the connection is not in the report.
- */
-export type ShownRow = { edge: string; row: ConnectionRow | null; untested: Untested | null };
+/** The connections that leave the project, such as `api → (outside):443`. A run tests only those that are named. */
+export function thirdPartiesOf(
+  connections: readonly ServiceEdge[],
+  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
+): string[] {
+  const serviceOf = (name: string): string => nodes.find(({ node }) => node === name)?.service?.service || name;
+  const leaving = connections.filter(({ to, port }) => to === OUTSIDE && port < FIRST_EPHEMERAL_PORT);
+  return [...new Set(leaving.map((edge) => connectionKey({ ...edge, from: serviceOf(edge.from) })))].toSorted();
+}
 
-/**
- * Returns the table's rows, tested connections first. Untested connections to hosts outside the project are omitted,
- * because the user cannot select them. The report's summary lists them instead.
- */
-export function shownRows(
-  report: Pick<ResilienceReport, 'rows' | 'untested'> | null,
-  connections: readonly string[],
-): ShownRow[] {
-  const { rows = [], untested = [] } = report ?? {};
-  const listed = new Set([...rows, ...untested].map(edgeText));
-  return [
-    ...rows.map((row) => ({ edge: edgeText(row), row, untested: null })),
-    ...untested.flatMap((entry) => (entry.to === OUTSIDE ? [] : { edge: edgeText(entry), row: null, untested: entry })),
-    ...connections.flatMap((edge) => (listed.has(edge) ? [] : { edge, row: null, untested: null })),
-  ];
+/** The GET requests from outside that succeeded and can be repeated as they are, such as `GET web:8000/orders`. */
+export function repeatableIn(
+  requests: readonly ObservedRequest[],
+  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
+): string[] {
+  return requests.flatMap(({ from, to, port, protocol, command, status = Infinity }) => {
+    // A path with a masked segment does not match.
+    const [, path] = /^GET (\/[\w\-./~]*)$/.exec(command ?? '') ?? [];
+    const service = nodes.find(({ node }) => node === to)?.service?.service;
+    const isPage = path !== undefined && protocol === 'http' && status < 300 && !STATIC_FILE.test(path);
+    return from === OUTSIDE && isPage && service ? `GET ${service}:${port}${path}` : [];
+  });
+}
+
+/** The requests of a report as text for the input; null if one has parts that a report does not store. */
+export function requestsOf(report: Pick<ResilienceReport, 'requests'> | null): string | null {
+  const checks = report?.requests ?? [];
+  const isWhole = checks.every(({ request, isRedacted }) => !isRedacted && request.startsWith('GET '));
+  return isWhole ? checks.map(({ request }) => request).join('\n') : null;
 }
 
 /** Estimated duration of a resilience run, in minutes. */
@@ -61,10 +73,7 @@ export const reportMinutes = (connections: number, faults: readonly FaultName[])
 /** The catalogue has every key of a report, but claims add theirs at run time, so the type checker cannot know that. */
 export const translate = ({ text, values }: ResilienceMessage): string => t(text as MessageKey, values);
 
-/**
- * Whether a report note concerns one of the requests that the user entered. The page shows these notes in the Requests
- * section.
- */
+/** Whether a report note concerns one of the requests that the user entered. */
 export const isAboutRequests = ({ text }: ResilienceMessage): boolean =>
   text.startsWith('resilience.preflight.') || text === 'resilience.note.unreached';
 

@@ -18,6 +18,7 @@ import { useNowMs } from '../../stores/clock-store.ts';
 import { useCluster, useNode, useRequest } from '../../stores/cluster-store.ts';
 import { useSamplesTick } from '../../stores/samples-store.ts';
 import { selectionStore, useIsSelected } from '../../stores/selection-store.ts';
+import { WeakSpotBadge } from '../resilience/WeakSpotBadge.tsx';
 import { hasFailureToExplain, showWhatHappened } from '../sequence/what-happened.ts';
 import type { FaultBadge } from './fault-overlay.ts';
 import { statusOf, type StatusNote } from './node-status.ts';
@@ -88,6 +89,7 @@ function Card({ node, badges, callers }: Required<NodeData> & { node: NodeSnapsh
         {(canRespawn || canExplain) && <Actions node={name} canRespawn={canRespawn} canExplain={canExplain} />}
       </div>
       <Badge id={`${descriptionId}-badge`} badges={badges} />
+      {node.service && <WeakSpotBadge service={node.service.service || name} />}
     </>
   );
 }

@@ -1,0 +1,78 @@
+/** What a retest runs, and what it showed. Pure. */
+import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
+import { connectionKey, edgeText, isService, type ServiceEdge } from '#core/resilience/edge.ts';
+import { isInconclusive, type Cell } from '#core/resilience/report/cell.ts';
+import { fixOf } from '#core/resilience/report/comparison.ts';
+import { checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { joinMessages } from '#core/resilience/report/texts.ts';
+import { t } from '../../messages/i18n.ts';
+import { translate } from './resilience-view.ts';
+
+export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
+type WeakSpot = { edge: ServiceEdge; kind: string };
+
+/** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
+export const keyOf = ({ edge, kind }: WeakSpot): string =>
+  `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
+
+const checksShowing = (report: ResilienceReport, weakSpot: WeakSpot) =>
+  checksOf(report).filter(({ edge, cell }) =>
+    cell.weaknesses.some(({ kind }) => keyOf({ edge, kind }) === keyOf(weakSpot)),
+  );
+
+/** Selects every check that showed the weak spot, because it is fixed only when none of them does. */
+export function retestOf(report: ResilienceReport, weakSpot: WeakSpot): Checks {
+  const checks = checksShowing(report, weakSpot);
+  return {
+    faults: [...new Set(checks.map(({ cell }) => cell.fault))],
+    only: [...new Set(checks.map(({ edge }) => (isService(edge) ? edge.from : connectionKey(edge))))],
+  };
+}
+
+export const describeChanges = (changes: ProjectChanges | undefined): string =>
+  (changes === undefined ? [] : reportLines(changes))
+    .map(({ kind, ...values }) => t(`projects.updated.${kind}`, values))
+    .join(' ');
+
+/** Why a weak spot is still in `report` after `run` has retested it. */
+export function describeRetest(report: ResilienceReport, run: ResilienceRun | undefined, weakSpot: WeakSpot): string {
+  if (!run?.report) return t('resilience.retest.missed');
+  if (checksShowing(run.report, weakSpot).length > 0) return t('resilience.retest.fails');
+  const remaining = new Set(checksShowing(report, weakSpot).map(({ edge, cell }) => connectionKey(edge) + cell.fault));
+  const unclear = checksOf(run.report).find(
+    ({ edge, cell }) => isInconclusive(cell) && remaining.has(connectionKey(edge) + cell.fault),
+  );
+  return unclear === undefined
+    ? t('resilience.retest.missed')
+    : t('resilience.retest.unclear', { reason: joinMessages(unclear.cell.said, translate) });
+}
+
+/** For each kind of weak spot, the observations about the caller that say best what replaced it. */
+const PROOFS: Record<string, string[]> = {
+  'no-timeout': ['resilience.said.gives-up', 'resilience.said.lets-go'],
+  'no-recovery': ['resilience.said.back'],
+  'caller-ends': ['resilience.said.back'],
+};
+
+export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: string };
+
+/** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
+export function fixedIn(report: ResilienceReport): FixedSpot[] {
+  const listed = new Set(weaknessesOf(report).map(keyOf));
+  const fixed = checksOf(report).flatMap(({ edge, cell }) =>
+    (cell.fixed ?? []).flatMap(({ kind }) => {
+      const key = keyOf({ edge, kind });
+      if (listed.has(key)) return [];
+      listed.add(key);
+      const was = translate(fixOf(edge, cell, kind).was);
+      const now = cell.said.find(({ text }) => PROOFS[kind]?.includes(text));
+      const sentence =
+        now === undefined
+          ? t('resilience.fixed-plain', { edge: edgeText(edge), was })
+          : t('resilience.fixed', { from: edge.from, now: translate(now), was });
+      return { key, edge, cell, sentence };
+    }),
+  );
+  return fixed.toSorted((a, b) => (b.cell.atMs ?? 0) - (a.cell.atMs ?? 0));
+}
