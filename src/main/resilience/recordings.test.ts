@@ -31,6 +31,11 @@ const EXPECTED: Record<string, string[]> = {
   'minority-tight-timeout': ['web → store fails-when-slow'],
   // Prometheus with Alertmanager and two exporters, unmodified.
   prometheus: ['db-exporter → db no-timeout', 'db-exporter start?'],
+  // The defaults of common Node clients of PostgreSQL, Redis and HTTP; `ushers` and `website` have timeouts.
+  'cinema-hung': ['box-office → seats no-timeout'],
+  'cinema-refused': ['poster → films retry-storm', 'programme → cache cache-needed'],
+  // The timeout of `stall` is too short, and `auditor` exits on an error.
+  market: ['auditor → prices caller-ends', 'stall → prices fails-when-slow'],
   // `ferry` gives up and `barge` exits when they lose their connection a second time; `pilot` recovers.
   ferry: ['barge → dock caller-ends', 'ferry → dock no-recovery'],
   // The tap of `pilot`, which has no timeout, is killed during the first attempt.

@@ -1,6 +1,5 @@
 /** Opens a copy of a project from e2e/weak-projects in its own panel. */
-import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
@@ -48,8 +47,6 @@ export async function openWeakProject(project: string): Promise<WeakProject> {
   const name = path.basename(home).toLowerCase();
   const folder = path.join(home, name);
   cpSync(path.join(PROJECTS, project), folder, { recursive: true });
-  if (existsSync(path.join(folder, 'package-lock.json')))
-    execFileSync('npm', ['ci', '--ignore-scripts', '--prefer-offline', '--no-audit'], { cwd: folder });
   shareCache(path.join(home, 'panel'));
   const panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
   const client = localClient(panel.handlers);
