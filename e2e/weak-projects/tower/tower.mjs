@@ -27,8 +27,12 @@ const roles = {
         get(`http://${cached.address}:8000/`, options, (response) => response.resume()).on('error', ignore);
     }, 500);
   },
+  /** Without its timeout, an attempt to connect just as the old address disappears would block it for minutes. */
   screen() {
-    get('http://radar:8001/events', { agent: false }, (events) => events.on('error', ignore).resume())
+    const request = get('http://radar:8001/events', { agent: false, timeout: 3_000 });
+    request
+      .on('response', (events) => events.on('error', ignore).resume())
+      .on('timeout', () => request.destroy())
       .on('error', ignore)
       .on('close', () => setTimeout(roles.screen, 500));
   },
