@@ -83,6 +83,12 @@ function loadBaseline(file: string): Baseline | null {
   return readBaseline(bytes, file);
 }
 
+/** Whether the file is a baseline of a release that did not find requests, and so saw only the project's own traffic. */
+export function isEarlierBaseline(file: string | undefined): boolean {
+  const baseline = file === undefined ? null : loadBaseline(file);
+  return baseline !== null && baseline.services === undefined;
+}
+
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {
   return differences.map(({ edge, fault, said }) => `${edge}, ${fault}: ${englishText(said)}`);
 }

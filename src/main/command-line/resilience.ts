@@ -19,7 +19,7 @@ import { collectValues, describeChanges, parseProjectArgument, withProject } fro
 import { withPanelOr } from './panel-client.ts';
 import type { CommandPorts, RunAction } from './ports.ts';
 import { progressPrinter } from './resilience-progress.ts';
-import { reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
+import { isEarlierBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
@@ -130,6 +130,7 @@ async function resilience(
       faults,
       only,
       requests,
+      findsRequests: !isEarlierBaseline(options.baseline),
       isTemporary,
       update: update && !isTemporary,
     });

@@ -122,11 +122,13 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
     if (by !== null) record({ type: 'interrupt', by });
     try {
       step();
-    } finally {
-      // Also when planning fails: the warnings about the user's requests explain why.
-      if (runner.version !== shown) onProgress(runner.progress());
-      shown = runner.version;
+    } catch (error) {
+      // When planning fails, the results of the user's requests explain why.
+      onProgress(runner.progress());
+      throw error;
     }
+    if (runner.version !== shown) onProgress(runner.progress());
+    shown = runner.version;
   }
   // Clients send their library's name when they reconnect, so they are identified last.
   record({
