@@ -11,7 +11,7 @@ export const resilienceStart = z.strictObject({
   faults: z.array(z.enum(FAULT_NAMES)).min(1),
   /** The connections to test, such as `api → store`. An empty list selects all. */
   only: z.array(z.string().min(1).max(500)).max(500).default([]),
-  /** Synthetic traffic, such as `GET web:8000/orders`. If empty, the project's own traffic is observed. */
+  /** Synthetic traffic, such as `GET web:8000/orders`. If empty, Orrery looks for requests. */
   requests: requestInputs,
   /** First rebuilds or restarts the services that have changed, as a retest needs. */
   update: z.boolean().optional(),

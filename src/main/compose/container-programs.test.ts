@@ -8,6 +8,7 @@ test.each([
   ['/rosetta/rosetta /usr/sbin/haproxy -f /etc/haproxy.cfg', ['haproxy']],
   ['/usr/bin/qemu-x86_64 /usr/bin/python3 python3 /usr/bin/celery worker', ['python3', 'celery']],
   ['qemu-system-x86_64 -m 512', ['qemu-system-x86_64']],
+  ['python3 /usr/bin/celery worker -c 2', ['python3', 'celery']],
   ['python -m celery worker', ['python', 'celery']],
   ['[celeryd: celery@host:MainProcess] -active-', ['celeryd']],
   ['python3 -c connect("s3cret")', ['python3']],

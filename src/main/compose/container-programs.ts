@@ -61,7 +61,8 @@ export async function describePrograms(reader: ContainerReader, node: string, id
 export function programNames(commandLine: string): string[] {
   const [executable = '', ...args] = withoutEmulator(commandLine.trim()).split(/\s+/);
   const name = path.posix.basename(executable).replaceAll(/^\[|[\]:]+$/g, '');
-  const script =
-    /^python[\d.]*$/.test(name) && !args.includes('-c') ? args.find((word) => !word.startsWith('-')) : undefined;
+  // Options after the script are its own, so only an earlier `-c` is Python's.
+  const first = args.find((word) => word === '-c' || !word.startsWith('-'));
+  const script = /^python[\d.]*$/.test(name) && first !== '-c' ? first : undefined;
   return script === undefined ? [name] : [name, path.posix.basename(script)];
 }

@@ -8,7 +8,9 @@ import { expect, test } from 'vitest';
 import { edgeText } from '#core/resilience/edge.ts';
 import { baselineText, compareWithBaseline, readBaseline } from '#core/resilience/report/baseline.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
+import { fixesOf, withFixes } from '#core/resilience/report/comparison.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
+import { fixLine } from '#core/resilience/report/report-text.ts';
 import { checksOf, weaknessesOf } from '#core/resilience/report/report.ts';
 import { readRecording } from './recording-file.ts';
 
@@ -22,11 +24,14 @@ const EXPECTED: Record<string, string[]> = {
   'orders-crash': ['api → db crashes'],
   'orders-drops-on-stop': ['api drops-requests'],
   'orders-false-200': ['api → db false-success'],
+  'orders-ignores-stop': ['api ignores-stop'],
   'orders-needs-db-at-start': ['api fails-at-start'],
   'orders-no-timeout': ['api → db no-timeout'],
   'orders-pool-leak': ['api → db pool-leak'],
   'orders-write-twice': ['api → db repeated-write'],
+  'orders-on-host': [],
   'minority-none': [],
+  'minority-storm': ['web → store retry-storm'],
   'minority-stuck-job': ['web → store no-timeout'],
   'minority-tight-timeout': ['web → store fails-when-slow'],
   // Prometheus with Alertmanager and two exporters, unmodified.
@@ -62,6 +67,16 @@ test('a check during which a tap died is inconclusive', () => {
   expect(replay(firstAttempt).rows[0]?.cells).toMatchObject([
     { state: 'unclear', weaknesses: [], said: [{ text: 'resilience.said.gap' }] },
   ]);
+});
+
+test.each([
+  ['write-twice', 'Fixed: api → db, cut: 0 of 22 writes repeated (was: writes twice).'],
+  ['no-timeout', 'Fixed: api → db, hung: times out after 2.0 s (was: no timeout).'],
+  ['drops-on-stop', 'Fixed: api, stop: finishes 24 requests (was: drops requests).'],
+])('the fix of %s is described by the observation that rules it out', (defect, line) => {
+  const fixed = reportOf('orders-none');
+  const broken = { ...reportOf(`orders-${defect}`), project: fixed.project };
+  expect(fixesOf(withFixes(broken, fixed)).map(fixLine)).toEqual([line]);
 });
 
 test('a baseline fails on a new kind of weak spot only if it was saved by a release that knew the kind', () => {

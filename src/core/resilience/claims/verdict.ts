@@ -99,6 +99,11 @@ export function verdictOf(facts: CheckFacts): Attempt {
     operations: facts.operations.map(({ result }) => result),
     patience: patience && { ...patience, ...(lacksTimeout && { givesUpAfterMs: null }) },
     recoveredMs: facts.recovery?.recoveredMs ?? null,
+    ruledOut: Object.fromEntries(
+      outcomes.flatMap(({ claim, result }) =>
+        claim && result.is === 'holds' ? result.basis.slice(0, 1).map((first) => [claim.kind, first]) : [],
+      ),
+    ),
     atMs: facts.nowMs,
   };
   const needsRestart = violations.some(({ claim }) => claim.needsRestart);

@@ -51,6 +51,8 @@ export type Cell = Verdict & {
   operations: OperationResult[];
   patience: CallerTiming | null;
   recoveredMs: number | null;
+  /** By kind of weak spot, the observation that rules it out. */
+  ruledOut?: Record<string, ResilienceMessage>;
   /** When the check ended. */
   atMs?: number;
   /** The other attempt, if the check was repeated. */

@@ -20,7 +20,7 @@ export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
   edge,
   fault: cell.fault,
   was: message(`resilience.kind.${kind}`),
-  now: cell.said[0] ?? message('resilience.said.copes'),
+  now: cell.ruledOut?.[kind] ?? cell.said[0] ?? message('resilience.said.copes'),
 });
 
 export const fixesOf = (report: ResilienceReport): Fix[] =>
