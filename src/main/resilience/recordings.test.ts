@@ -8,7 +8,8 @@ import { expect, test } from 'vitest';
 import { edgeText } from '#core/resilience/edge.ts';
 import { baselineText, compareWithBaseline, readBaseline } from '#core/resilience/report/baseline.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
-import { fixesOf, withFixes } from '#core/resilience/report/comparison.ts';
+import { fixesOf, mergeReports, withFixes } from '#core/resilience/report/comparison.ts';
+import { coverageOf } from '#core/resilience/report/coverage.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
 import { fixLine } from '#core/resilience/report/report-text.ts';
 import { checksOf, weaknessesOf } from '#core/resilience/report/report.ts';
@@ -34,6 +35,22 @@ const EXPECTED: Record<string, string[]> = {
   'minority-storm': ['web → store retry-storm'],
   'minority-stuck-job': ['web → store no-timeout'],
   'minority-tight-timeout': ['web → store fails-when-slow'],
+  // Ten services on PostgreSQL, MongoDB, Redis and HTTP, each with one model-written defect. `checkout` also leaks a
+  // connection whose BEGIN hangs, and `leaderboard` crashed just before its `start`.
+  ten: [
+    'catalog fails-at-start',
+    'checkout → postgres no-timeout',
+    'checkout → postgres pool-leak',
+    'flags → redis no-recovery',
+    'leaderboard → redis crashes',
+    'quotes → partner no-timeout',
+    'reports ignores-stop',
+    'shipping drops-requests',
+    'signup → partner false-success',
+    'stock → partner retry-storm',
+    'wallet → mongo repeated-write',
+    'leaderboard start?',
+  ],
   // Prometheus with Alertmanager and two exporters, unmodified.
   prometheus: ['db-exporter → db no-timeout', 'db-exporter start?'],
   // The defaults of common Node clients of PostgreSQL, Redis and HTTP; `ushers` and `website` have timeouts.
@@ -77,6 +94,20 @@ test.each([
   const fixed = reportOf('orders-none');
   const broken = { ...reportOf(`orders-${defect}`), project: fixed.project };
   expect(fixesOf(withFixes(broken, fixed)).map(fixLine)).toEqual([line]);
+});
+
+test('a weak spot is not fixed while another fault still shows it', () => {
+  const [crash, control] = [reportOf('orders-crash'), reportOf('orders-none')];
+  const previous = { ...crash, project: control.project };
+  expect(fixesOf(withFixes(previous, control))).toHaveLength(1);
+  const [row] = control.rows;
+  const cells = row.cells.map((cell) => (cell.fault === 'cut' ? { ...crash.rows[0].cells[0], fault: 'cut' } : cell));
+  expect(fixesOf(withFixes(previous, { ...control, rows: [{ ...row, cells }] }))).toEqual([]);
+});
+
+test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
+  const merged = mergeReports(reportOf('cinema-hung'), reportOf('cinema-refused'));
+  expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });
 });
 
 test('a baseline fails on a new kind of weak spot only if it was saved by a release that knew the kind', () => {

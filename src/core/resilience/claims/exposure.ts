@@ -59,7 +59,9 @@ export function messagesFlow({ timeline, edge, usage: { traffic }, during }: Che
 export function exposure(facts: CheckFacts): Result {
   const { fault, edge, timeline, trial, usage } = facts;
   if (fault === 'restarted' || fault === 'stop' || fault === 'start') {
-    const hasRestarted = timeline.startedMs(edge.to) >= trial.atMs;
+    // A service may crash and be restarted before its signal, which is not the restart under test.
+    const sinceMs = isService(edge) ? (trial.phases.signalled ?? Infinity) : trial.atMs;
+    const hasRestarted = timeline.startedMs(edge.to) >= sinceMs;
     return hasRestarted
       ? holds()
       : inconclusive(message('resilience.said.not-restarted'), isService(edge) ? { awaits: 'fault' } : {});

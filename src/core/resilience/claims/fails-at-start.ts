@@ -20,7 +20,7 @@ export const failsAtStart: Claim = {
     const start = timeline.starts.find(
       (one) => one.service === service && one.atMs >= (trial.phases.signalled ?? Infinity),
     );
-    if (start === undefined) return null;
+    if (start === undefined) return inconclusive(message('resilience.said.not-restarted'), { awaits: 'fault' });
     // The callee's tap sees the first attempts, which come before the service has a new tap of its own.
     const starting = { startMs: start.atMs, endMs: during.endMs };
     const refused = normal.usages

@@ -13,7 +13,7 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import type { Cell, CellState } from './cell.ts';
-import { fixOf, isFixed, type Fix } from './comparison.ts';
+import { fixOf, isFixed, isShown, type Fix } from './comparison.ts';
 import { FIRST_FAULTS, isStoreLink } from './coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from './report.ts';
 
@@ -146,7 +146,9 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const said = findRegression(before ?? NO_ENTRY, known, toEntry(report, edge, known));
     result.isOutdated ||= baseline.services === undefined && (unknown.length > 0 || !FIRST_FAULTS.includes(cell.fault));
     result.fixed.push(
-      ...(before?.weaknesses ?? []).flatMap((kind) => (isFixed(cell, kind) ? fixOf(edge, cell, kind) : [])),
+      ...(before?.weaknesses ?? []).flatMap((kind) =>
+        isFixed(cell, kind) && !isShown(report, edge, kind) ? fixOf(edge, cell, kind) : [],
+      ),
     );
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });

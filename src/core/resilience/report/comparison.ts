@@ -3,7 +3,7 @@ import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../ed
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Weakness } from './cell.ts';
-import { checksOf, type ResilienceReport } from './report.ts';
+import { checksOf, weaknessesOf, type ResilienceReport } from './report.ts';
 
 /** A weak spot that is gone. `now` is what the check says instead. */
 export type Fix = { edge: ServiceEdge; fault: FaultName; was: ResilienceMessage; now: ResilienceMessage };
@@ -23,8 +23,14 @@ export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
   now: cell.ruledOut?.[kind] ?? cell.said[0] ?? message('resilience.said.copes'),
 });
 
+/** Whether any fault shows this kind of weak spot on the connection or service. */
+export const isShown = (report: ResilienceReport, edge: ServiceEdge, kind: string): boolean =>
+  weaknessesOf(report).some((weakness) => weakness.kind === kind && isOnEdge(weakness.edge, edge));
+
 export const fixesOf = (report: ResilienceReport): Fix[] =>
-  checksOf(report).flatMap(({ edge, cell }) => (cell.fixed ?? []).map(({ kind }) => fixOf(edge, cell, kind)));
+  checksOf(report).flatMap(({ edge, cell }) =>
+    (cell.fixed ?? []).flatMap(({ kind }) => (isShown(report, edge, kind) ? [] : fixOf(edge, cell, kind))),
+  );
 
 /** Marks the cells of `next` whose weak spots in `previous` are gone. */
 export function withFixes(previous: ResilienceReport | null, next: ResilienceReport): ResilienceReport {
@@ -68,6 +74,7 @@ export function mergeReports(previous: ResilienceReport | null, next: Resilience
   const earlierReason = (edge: ServiceEdge) => previous.untested?.find((one) => isOnEdge(one, edge));
   return {
     ...next,
+    isMerged: true,
     faults: FAULT_NAMES.filter((fault) => previous.faults.includes(fault) || next.faults.includes(fault)),
     only:
       (previous.only ?? []).length === 0 || (next.only ?? []).length === 0

@@ -44,11 +44,12 @@ export function coverageOf(report: ResilienceReport): Coverage {
     whole.flatMap((row) => row.faults ?? perConnection).length +
     gaps.length * perConnection.length +
     new Set(callers).size * SERVICE_FAULTS.length;
-  // Planned checks that never ran count as inconclusive.
-  const planned = [
+  // Planned checks that never ran count as inconclusive. Merged runs did not plan every combination of their choices.
+  const combinations = [
     ...rows.flatMap((row) => row.faults ?? perConnection),
     ...(services ?? []).flatMap(() => SERVICE_FAULTS),
   ].filter((fault) => faults.includes(fault)).length;
+  const planned = report.isMerged ? checksOf(report).length : combinations;
   const judged = checksOf(report).filter(({ cell }) => !isInconclusive(cell)).length;
   const skippedFaults = known.filter((fault) => !faults.includes(fault));
   return { checks, judged, inconclusive: planned - judged, skipped: checks - planned, skippedFaults };

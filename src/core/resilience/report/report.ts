@@ -63,6 +63,8 @@ export type ResilienceReport = {
   /** The connections that the user selected. An empty list selects all. */
   only?: string[];
   untested?: Untested[];
+  /** Whether the report also holds results of earlier runs. */
+  isMerged?: true;
   /** The running services on which no connection was seen. */
   silent?: string[];
   /** The services whose traffic could not be captured, each with the reason. */
