@@ -85,7 +85,8 @@ test('detects a task that was delivered twice', async () => {
 
 test('detects a counter that loses its last increment', async () => {
   const url = await serve(BROKEN_SERVICES['forgets a write']('counter'));
-  const [violation] = await untilBroken(GUARANTEES.counter, url);
+  // If reads overlap the lost increment, only the total shows the loss, and its evidence omits old increments.
+  const [violation] = await untilBroken({ ...GUARANTEES.counter, clients: 1 }, url);
   const [, last, first, increments] =
     /read (\d+) after client \d had read (\d+) and (\d+) increments?/.exec(violation.sentence) ?? [];
   expect(Number(first) + Number(increments)).toBe(Number(last) + 1);

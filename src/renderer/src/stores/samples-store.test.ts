@@ -2,9 +2,9 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Beat, EdgeCount } from '#protocol/stream.ts';
 import type { SamplePush } from '#contract/contract.ts';
 import {
-  allEdges,
   beatsOf,
   edgeOf,
+  forEachEdge,
   resetSamples,
   currentBeatOf,
   lastBeatOf,
@@ -40,7 +40,9 @@ test('edge counters from before a monitor restart are dropped', () => {
   expect(edgeOf('client', 'master')?.sent).toBe(0);
   expect(edgeOf('master', 'worker-1')).toBeUndefined();
   expect(edgeOf('client', 'headnode')?.sent).toBe(3);
-  expect(allEdges()).toHaveLength(2);
+  const callees: string[] = [];
+  forEachEdge(({ to }) => callees.push(to));
+  expect(callees.toSorted()).toEqual(['headnode', 'master']);
 });
 
 test('the first sample only sets the baseline, but the first request on a new edge counts', () => {

@@ -233,12 +233,6 @@ export const protocolsServedBy = (node: string): Connection['protocol'][] =>
 /** Requests per second along an edge. */
 export const rateOf = (from: string, to: string): number => findEdge(from, to)?.rate ?? 0;
 
-export function allEdges(): EdgeCount[] {
-  const counts: EdgeCount[] = [];
-  forEachEdge((count) => counts.push(count));
-  return counts;
-}
-
 /** Calls `visit` with the counters and the rate (requests per second) of every edge. */
 export function forEachEdge(visit: (count: EdgeCount, rate: number) => void): void {
   for (const edges of buffers.edges.values())
