@@ -52,10 +52,10 @@ async function run(client: Client, start: InputOf<'resilience.start'>): Promise<
   await client.call('resilience.start', start);
   for await (const state of client.stream('resilience.follow', undefined, new AbortController().signal)) {
     if (state?.failure) throw new Error(state.failure.error);
-    if (state?.progress !== null || state.report === null) continue;
+    if (state?.progress !== null || !state.run?.report) continue;
     // The report is published before it is stored. This call waits until the run has ended completely.
     await client.call('resilience.stop', undefined);
-    return state.report;
+    return state.run.report;
   }
   throw new Error('the run ended without a report');
 }
