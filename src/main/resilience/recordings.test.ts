@@ -100,9 +100,12 @@ test('a weak spot is not fixed while another fault still shows it', () => {
   const [crash, control] = [reportOf('orders-crash'), reportOf('orders-none')];
   const previous = { ...crash, project: control.project };
   expect(fixesOf(withFixes(previous, control))).toHaveLength(1);
-  const [row] = control.rows;
-  const cells = row.cells.map((cell) => (cell.fault === 'cut' ? { ...crash.rows[0].cells[0], fault: 'cut' } : cell));
-  expect(fixesOf(withFixes(previous, { ...control, rows: [{ ...row, cells }] }))).toEqual([]);
+  const crashes = checksOf(crash).map(({ cell }) => ({ ...cell, fault: 'cut' as const }));
+  const rows = control.rows.map((row) => ({
+    ...row,
+    cells: row.cells.flatMap((cell) => (cell.fault === 'cut' ? crashes : cell)),
+  }));
+  expect(fixesOf(withFixes(previous, { ...control, rows }))).toEqual([]);
 });
 
 test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
