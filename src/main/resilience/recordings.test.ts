@@ -108,6 +108,15 @@ test('a weak spot is not fixed while another fault still shows it', () => {
   expect(fixesOf(withFixes(previous, { ...control, rows }))).toEqual([]);
 });
 
+test('a weak spot stays if the next run did not send the request that showed it', () => {
+  const renamed = JSON.stringify(eventsOf('orders-none')).replaceAll('POST /', 'GET /other');
+  const next = replay(JSON.parse(renamed));
+  const previous = { ...reportOf('orders-write-twice'), project: next.project };
+  expect(fixesOf(withFixes(previous, next))).toEqual([]);
+  const merged = mergeReports(previous, { ...next, only: ['api -> db'] });
+  expect(weaknessesOf(merged).map(({ kind }) => kind)).toEqual(['repeated-write']);
+});
+
 test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
   const merged = mergeReports(reportOf('cinema-hung'), reportOf('cinema-refused'));
   expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });

@@ -1,5 +1,7 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
+import { OUTSIDE } from '../../compose/traffic.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
+import { operationKey } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Weakness } from './cell.ts';
@@ -15,6 +17,13 @@ export const isFixed = (cell: Cell, kind: string): boolean =>
 const hides = ({ kind }: Weakness, other: string): boolean =>
   ['caller-ends', 'crashes', 'pool-leak', 'no-recovery'].includes(kind) ||
   (kind === 'no-timeout' && other !== 'no-recovery');
+
+/** Whether `now` has a verdict on all requests from outside that `before` had. Runs may send different ones. */
+const repeats = (before: Cell, now: Cell): boolean =>
+  !isInconclusive(now) &&
+  before.operations.every(
+    (one) => one.from !== OUTSIDE || now.operations.some((other) => operationKey(other) === operationKey(one)),
+  );
 
 export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
   edge,
@@ -38,7 +47,7 @@ export function withFixes(previous: ResilienceReport | null, next: ResilienceRep
   const mark = (edge: ServiceEdge, cells: Cell[]): Cell[] =>
     cells.map((cell) => {
       const before = earlier.find((one) => isOnEdge(one.edge, edge) && one.cell.fault === cell.fault)?.cell;
-      const fixed = before?.weaknesses.filter(({ kind }) => isFixed(cell, kind)) ?? [];
+      const fixed = before?.weaknesses.filter(({ kind }) => repeats(before, cell) && isFixed(cell, kind)) ?? [];
       return fixed.length === 0 ? cell : { ...cell, fixed };
     });
   return {
@@ -49,8 +58,8 @@ export function withFixes(previous: ResilienceReport | null, next: ResilienceRep
 }
 
 /**
- * Adds the results of `previous` that `next` did not renew; each cell has its own time. A weak spot stays until a check
- * with a verdict replaces it. A run of everything starts afresh.
+ * Adds the results of `previous` that `next` did not renew; each cell has its own time. A weak spot stays until its
+ * check is repeated. A run of everything starts afresh.
  */
 export function mergeReports(previous: ResilienceReport | null, next: ResilienceReport): ResilienceReport {
   const isComplete =
@@ -61,7 +70,9 @@ export function mergeReports(previous: ResilienceReport | null, next: Resilience
   const mergeCells = (old: Cell[] = [], fresh: Cell[] = []): Cell[] =>
     FAULT_NAMES.flatMap((fault) => {
       const [before, now] = [old, fresh].map((cells) => cells.find((cell) => cell.fault === fault));
-      const isKept = before !== undefined && (now === undefined || (isInconclusive(now) && before.state === 'weak'));
+      const isKept =
+        before !== undefined &&
+        (now === undefined || (before.state === 'weak' && now.state !== 'weak' && !repeats(before, now)));
       return isKept ? { atMs: previous.startedAtMs, ...before } : (now ?? []);
     });
   const merge = <Row extends { cells: Cell[] }>(old: Row[], fresh: Row[], keyOf: (row: Row) => string): Row[] =>
