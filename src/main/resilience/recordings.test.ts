@@ -117,6 +117,19 @@ test('a weak spot stays if the next run did not send the request that showed it'
   expect(weaknessesOf(merged).map(({ kind }) => kind)).toEqual(['repeated-write']);
 });
 
+test('a service that is killed with a request still in flight does not pass its stop', () => {
+  const events = eventsOf('orders-ignores-stop');
+  const signalMs = events.find((event) => event.type === 'phase' && event.phase === 'signalled')?.atMs ?? NaN;
+  const exitMs = events.find(({ type }) => type === 'exited')?.atMs ?? NaN;
+  const calls = events.flatMap((event) => (event.type === 'calls' ? event.calls : []));
+  const held = calls.findLast(({ to, startMs }) => to === 'api' && startMs < signalMs);
+  // One request lasts until the kill, and no call to the database is open then.
+  for (const call of calls)
+    if (call.id === held?.id) Object.assign(call, { endMs: exitMs, outcome: 'reset', status: undefined });
+    else if (call.to === 'db' && call.outcome === 'gave-up') call.outcome = 'answered';
+  expect(replay(events).services?.[0]?.cells).toMatchObject([{ fault: 'stop', state: 'unclear' }]);
+});
+
 test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
   const merged = mergeReports(reportOf('cinema-hung'), reportOf('cinema-refused'));
   expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });

@@ -30,9 +30,10 @@ export const ignoresStop: Claim = {
     const isKilled = tookMs >= service.graceMs && (stop.exitCode ?? KILLED) === KILLED;
     if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
       return holds(timed('resilience.said.stops', tookMs));
-    // A service that was still busy needs a longer grace period, which `drops-requests` reports.
+    // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
     const atSignal = facts.requests.filter(({ startMs }) => startMs <= stop.signalMs);
-    if (atSignal.some((request) => isInFlightAt(request, stop.exitMs - TIMING_MS))) return null;
+    if (atSignal.some((request) => isInFlightAt(request, stop.exitMs - TIMING_MS)))
+      return inconclusive(timed('resilience.said.killed-busy', service.graceMs), { isContrary: true });
     const description = timed('resilience.weak.ignores-stop', service.graceMs, {
       from: service.service,
       signal: service.stopSignal,
@@ -55,6 +56,11 @@ export const ignoresStop: Claim = {
       'Handle the signal, or name the right one in `stop_signal`. Process 1 ignores a signal that it does not handle: set `init: true`, and start the program with `exec` if a shell is process 1.',
       'Traitez le signal, ou indiquez le bon dans `stop_signal`. Le processus 1 ignore un signal qu’il ne traite pas : définissez `init: true`, et lancez le programme avec `exec` si un shell est le processus 1.',
       'Maneje la señal, o indique la correcta en `stop_signal`. El proceso 1 ignora una señal que no maneja: defina `init: true`, e inicie el programa con `exec` si el proceso 1 es un shell.',
+    ],
+    'resilience.said.killed-busy': [
+      'killed after {time} with a request still in flight',
+      'tué après {time} avec une requête encore en cours',
+      'matado tras {time} con una petición aún en curso',
     ],
     'resilience.said.stops': ['stops in {time}', 's’arrête en {time}', 'se detiene en {time}'],
   },
