@@ -5,7 +5,7 @@ import { operationKey } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Weakness } from './cell.ts';
-import { checksOf, weaknessesOf, type ResilienceReport } from './report.ts';
+import { checksOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './report.ts';
 
 /** A weak spot that is gone. `now` is what the check says instead. */
 export type Fix = { edge: ServiceEdge; fault: FaultName; was: ResilienceMessage; now: ResilienceMessage };
@@ -34,7 +34,7 @@ export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
 
 /** Whether any fault shows this kind of weak spot on the connection or service. */
 export const isShown = (report: ResilienceReport, edge: ServiceEdge, kind: string): boolean =>
-  weaknessesOf(report).some((weakness) => weakness.kind === kind && isOnEdge(weakness.edge, edge));
+  weaknessesOf(report).some((weakness) => weakSpotKey(weakness) === weakSpotKey({ edge, kind }));
 
 export const fixesOf = (report: ResilienceReport): Fix[] =>
   checksOf(report).flatMap(({ edge, cell }) =>

@@ -2,7 +2,7 @@
 import type { TapProtocol } from '#protocol/tap.ts';
 import type { IdentifiedCaller } from '../advice/settings.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
-import { edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
+import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isFailing, namesOf } from '../facts/operations.ts';
 import type { RequestCheck } from '../facts/preflight.ts';
 import type { TrafficPattern } from '../facts/traffic-pattern.ts';
@@ -129,6 +129,10 @@ export const remedyFor = (kind: string): ResilienceMessage => message(`resilienc
 
 export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName; remedy: ResilienceMessage };
 
+/** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
+export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: string }): string =>
+  `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
+
 /**
  * Lists the weak spots, the most harmful kind first. Each is listed once, although several faults can reveal it. A
  * misleading health check is listed once per service.
@@ -138,8 +142,7 @@ export function weaknessesOf(report: Checked): ReportedWeakness[] {
   for (const { edge, cell } of checksOf(report))
     for (const weakness of cell.weaknesses) {
       const { kind } = weakness;
-      const key =
-        kind === 'health-check-lies' ? `${edge.from} ${kind}` : `${edge.from} ${edge.to} ${edge.port} ${kind}`;
+      const key = weakSpotKey({ edge, kind });
       if (!byKey.has(key)) byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: remedyFor(kind) });
     }
   return [...byKey.values()].toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));

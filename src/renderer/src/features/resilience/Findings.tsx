@@ -7,7 +7,13 @@ import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.
 import { edgeText, isOnEdge } from '#core/resilience/edge.ts';
 import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
 import { describeUntested, edgeLabel, headlineOf } from '#core/resilience/report/coverage.ts';
-import { checksOf, findingsOf, type ReportedWeakness, type ResilienceReport } from '#core/resilience/report/report.ts';
+import {
+  weakSpotKey,
+  checksOf,
+  findingsOf,
+  type ReportedWeakness,
+  type ResilienceReport,
+} from '#core/resilience/report/report.ts';
 import { joinMessages } from '#core/resilience/report/texts.ts';
 import { weaknessSequence } from '#core/sequence/weakness-sequence.ts';
 import { onSingleClick } from '../../event-handlers.ts';
@@ -17,7 +23,7 @@ import { SequenceDiagram } from '../sequence/SequenceDiagram.tsx';
 import { Age } from './Age.tsx';
 import { retest, useResilience } from './resilience-store.ts';
 import { isAboutRequests, translate } from './resilience-view.ts';
-import { describeChanges, describeRetest, fixedIn, keyOf, type FixedSpot } from './retest.ts';
+import { describeChanges, describeRetest, fixedIn, type FixedSpot } from './retest.ts';
 import styles from './resilience.module.css';
 
 /** During a run, the last finished report stays, because a pass can still be withdrawn until the run ends. */
@@ -49,7 +55,7 @@ export function Findings({ state }: { state: ResilienceState }) {
             </h3>
             <p className="dim">{translate(remedy)}</p>
             {weaknesses.map((weakness) => (
-              <WeakSpot key={keyOf(weakness)} {...{ report, state, weakness, isSingle }} />
+              <WeakSpot key={weakSpotKey(weakness)} {...{ report, state, weakness, isSingle }} />
             ))}
           </section>
         ))}
@@ -90,7 +96,7 @@ type WeakSpotProps = {
 
 function WeakSpot({ report, state: { progress, run }, weakness, isSingle }: WeakSpotProps) {
   const { edge, fault, said, topic } = weakness;
-  const isRetested = useResilience(({ retested }) => retested === keyOf(weakness));
+  const isRetested = useResilience(({ retested }) => retested === weakSpotKey(weakness));
   const [showsEvidence, setShowsEvidence] = useState(isSingle);
   const sequence = useMemo(() => weaknessSequence(weakness, t, translate), [weakness]);
   const cell = checksOf(report).find((check) => isOnEdge(check.edge, edge) && check.cell.fault === fault)?.cell;

@@ -9,14 +9,14 @@ import type { RequestSpec } from '#core/input/request-spec.ts';
 import { decodeText, detectEncoding } from '#core/records/file-encoding.ts';
 import { checkBaselineSize, readBaseline, type Baseline } from '#core/resilience/report/baseline.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
-import type { ReportedWeakness, ResilienceReport } from '#core/resilience/report/report.ts';
+import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { callPanel } from '../../actions.ts';
 import { describeFailure } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { requestsOf } from './resilience-view.ts';
-import { keyOf, retestOf, type Checks } from './retest.ts';
+import { retestOf, type Checks } from './retest.ts';
 
 type Resilience = {
   tab: 'connections' | 'failover';
@@ -124,7 +124,7 @@ export async function retest(report: ResilienceReport, weakness: ReportedWeaknes
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
   if (requestsOf(report) === null && !requests?.trim() && har === null)
     return store.setState({ requestsError: t('resilience.requests-again'), areOptionsOpen: true });
-  await startResilience(retestOf(report, weakness), keyOf(weakness));
+  await startResilience(retestOf(report, weakness), weakSpotKey(weakness));
 }
 
 export async function compareWith(file: File | null): Promise<void> {

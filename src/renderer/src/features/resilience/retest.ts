@@ -4,7 +4,7 @@ import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '#core/resilience/edge.ts';
 import { isInconclusive, type Cell } from '#core/resilience/report/cell.ts';
 import { fixOf } from '#core/resilience/report/comparison.ts';
-import { checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { joinMessages } from '#core/resilience/report/texts.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
@@ -12,13 +12,9 @@ import { translate } from './resilience-view.ts';
 export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
 type WeakSpot = { edge: ServiceEdge; kind: string };
 
-/** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
-export const keyOf = ({ edge, kind }: WeakSpot): string =>
-  `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
-
 const checksShowing = (report: ResilienceReport, weakSpot: WeakSpot) =>
   checksOf(report).filter(({ edge, cell }) =>
-    cell.weaknesses.some(({ kind }) => keyOf({ edge, kind }) === keyOf(weakSpot)),
+    cell.weaknesses.some(({ kind }) => weakSpotKey({ edge, kind }) === weakSpotKey(weakSpot)),
   );
 
 /** Selects every check that showed the weak spot, because it is fixed only when none of them does. */
@@ -59,10 +55,10 @@ export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: 
 
 /** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
 export function fixedIn(report: ResilienceReport): FixedSpot[] {
-  const listed = new Set(weaknessesOf(report).map(keyOf));
+  const listed = new Set(weaknessesOf(report).map(weakSpotKey));
   const fixed = checksOf(report).flatMap(({ edge, cell }) =>
     (cell.fixed ?? []).flatMap(({ kind }) => {
-      const key = keyOf({ edge, kind });
+      const key = weakSpotKey({ edge, kind });
       if (listed.has(key)) return [];
       listed.add(key);
       const was = translate(fixOf(edge, cell, kind).was);
