@@ -27,11 +27,15 @@ export type PrintReport = (report: ResilienceReport, outputs?: Record<string, st
 
 const WIDTH = 110;
 
-/** Checks the files at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
-export function reportPrinter(ports: CommandPorts, options: OutputOptions, command: string): PrintReport {
+/** Checks the page's file at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
+export function reportPrinter(
+  ports: CommandPorts,
+  options: OutputOptions,
+  baseline: Baseline | null,
+  command: string,
+): PrintReport {
   const { baseline: file = '', report: page, json, verbose: isVerbose = false } = options;
   checkOutput(page);
-  const baseline = options.baseline === undefined ? null : loadBaseline(file);
   return (report, outputs = {}) => {
     const comparison = baseline && compareWithBaseline(baseline, report);
     const outcome = outcomeOf(report, comparison);
@@ -70,8 +74,8 @@ export function reportPrinter(ports: CommandPorts, options: OutputOptions, comma
   };
 }
 
-/** Returns null if the file does not exist yet but can be created. */
-function loadBaseline(file: string): Baseline | null {
+/** Returns null if the file does not exist yet but can be created. Throws `bad-usage`. */
+export function loadBaseline(file: string): Baseline | null {
   const stats = withFile(file, () => statSync(file, { throwIfNoEntry: false }));
   if (stats === undefined || stats.isDirectory()) {
     // Throws if the path is a folder or cannot be written.
@@ -81,12 +85,6 @@ function loadBaseline(file: string): Baseline | null {
   const bytes = withFile(file, () => readAtMost(file, BASELINE_BYTES_MAX + 1));
   checkBaselineSize(bytes.length, file);
   return readBaseline(bytes, file);
-}
-
-/** Whether the file is a baseline of a release that did not find requests, and so saw only the project's own traffic. */
-export function isEarlierBaseline(file: string | undefined): boolean {
-  const baseline = file === undefined ? null : loadBaseline(file);
-  return baseline !== null && baseline.services === undefined;
 }
 
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {

@@ -19,7 +19,7 @@ import { collectValues, describeChanges, parseProjectArgument, withProject } fro
 import { withPanelOr } from './panel-client.ts';
 import type { CommandPorts, RunAction } from './ports.ts';
 import { progressPrinter } from './resilience-progress.ts';
-import { isEarlierBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
+import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
@@ -73,8 +73,12 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
         const { replay: file } = options;
         if ((file === undefined) === (project === undefined))
           throwUsageError('name either a project, or a recording with --replay');
-        const print = reportPrinter(ports, options, commandFor(project ?? '.', options));
-        if (file === undefined) return resilience(ports, parseProjectArgument(project ?? ''), options, print);
+        const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
+        // A baseline without `services` is of a release that saw only the project's own traffic.
+        const findsRequests = baseline === null || baseline.services !== undefined;
+        const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
+        if (file === undefined)
+          return resilience(ports, parseProjectArgument(project ?? ''), { ...options, findsRequests }, print);
         if (
           options.only.length + options.request.length > 0 ||
           options.faults.length < FAULT_NAMES.length ||
@@ -116,10 +120,10 @@ const NO_REQUEST_REACHES = 'None of the requests made one service call another, 
 async function resilience(
   ports: CommandPorts,
   project: OpenProjectInput,
-  options: ResilienceArguments,
+  options: ResilienceArguments & { findsRequests: boolean },
   print: PrintReport,
 ): Promise<ExitCode> {
-  const { faults, only, save, update = false } = options;
+  const { faults, only, findsRequests, save, update = false } = options;
   checkOutput(save);
   const { requests, notes } = readRequestOptions(options.request, options.header);
   for (const note of notes) ports.stderr(`${note}\n`);
@@ -130,7 +134,7 @@ async function resilience(
       faults,
       only,
       requests,
-      findsRequests: !isEarlierBaseline(options.baseline),
+      findsRequests,
       isTemporary,
       update: update && !isTemporary,
     });

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
 import { mayBeStore, webPortsOf, type WebPort } from '#core/input/found-requests.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
+import { REPORTED_WITHIN_MS } from '#core/resilience/facts/calls.ts';
 import type { RequestCheck } from '#core/resilience/facts/preflight.ts';
 import type { RecordedEvent } from '#core/resilience/recording/events.ts';
 import { Recorder } from '#core/resilience/recording/recorder.ts';
@@ -20,8 +21,6 @@ const MAX_CANDIDATES = 10;
 /** Each candidate is tried this often, unless that takes longer than `TRIAL_MS`. */
 const TRIAL_RESPONSES = 8;
 const TRIAL_MS = 15_000;
-/** Taps report a call up to a second after its end. */
-const REPORTED_MS = 1_500;
 /** Beyond this count, a request is kept only if it reaches a service that the others do not. */
 const ENOUGH_REQUESTS = 3;
 
@@ -116,7 +115,7 @@ async function preflight(
       await delay(POLL_MS, undefined, { signal });
     const atMs = Date.now();
     sending.abort();
-    await delay(REPORTED_MS, undefined, { signal });
+    await delay(REPORTED_WITHIN_MS, undefined, { signal });
     events.push({ type: 'workload', atMs, requests: evidence(), warnings: [] }, { type: 'observed', atMs, startMs });
     return replay(events).requests ?? [];
   } finally {

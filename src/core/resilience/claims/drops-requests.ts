@@ -1,5 +1,5 @@
 /** Claim: a service that is told to stop finishes every request that it has accepted. */
-import { elapsedMs, hasResponse, isInFlightAt, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { elapsedMs, hasResponse, isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
@@ -22,9 +22,9 @@ export const dropsRequests: Claim = {
     const noneMet = message('resilience.said.none-in-flight');
     if (nowMs - stop.exitMs < REPORTED_WITHIN_MS) return inconclusive(noneMet, { awaits: 'recovery' });
     const { signalMs, exitMs } = stop;
-    const [before, met] = [true, false].map((isEarly) =>
-      facts.requests.filter((request) => request.startMs < exitMs && isInFlightAt(request, signalMs) !== isEarly),
-    ) as [Call[], Call[]];
+    const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
+    const met = begun.filter((request) => isInFlightAt(request, signalMs));
+    const before = begun.filter((request) => !isInFlightAt(request, signalMs));
     if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
 
     // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
@@ -34,7 +34,7 @@ export const dropsRequests: Claim = {
         served.flatMap((usage) =>
           timeline
             .seen(usage, { ...facts.during, endMs: exitMs }, end)
-            .filter((call) => usage.roles.get(call.command ?? call.protocol) !== 'background'),
+            .filter((call) => usage.roles.get(nameOf(call)) !== 'background'),
         ),
       )
       .find((call) => call.outcome === 'gave-up' && (call.endMs ?? 0) >= signalMs);
