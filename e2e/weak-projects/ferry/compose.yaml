@@ -1,4 +1,4 @@
-# Callers that reconnect only once, and then give up (ferry) or crash (barge), beside one that always does (pilot).
+# A caller without a timeout that always reconnects (pilot), and its server.
 x-service: &service
   image: ${ORRERY_IMAGE:-node:24-slim}
   entrypoint: ['/usr/local/bin/node', '/ferry/ferry.mjs']
@@ -7,6 +7,4 @@ x-service: &service
 
 services:
   dock: { <<: *service, command: [dock] }
-  ferry: { <<: *service, command: [ferry] }
-  barge: { <<: *service, command: [barge] }
   pilot: { <<: *service, command: [pilot] }
