@@ -46,9 +46,19 @@ export class OrreryError extends Error {
 /** An error restored from only its code and formatted message, as stored in the journal. */
 export class ReportedError extends OrreryError {
   constructor(code: string, message: string) {
-    super(isErrorCode(code) ? code : 'internal');
+    const known = isErrorCode(code) ? code : 'internal';
+    // Only the code and the details reach the window, which translates them.
+    super(known, detailsIn(ERRORS[known].what, message) ?? { reason: message });
     this.message = message;
   }
+}
+
+/** The inverse of `fill`; null if the message was not made from the template. */
+function detailsIn(template: string, message: string): ErrorDetails | null {
+  const parts = template.split(/\{(\w+)\}/);
+  const pattern = parts.map((part, index) => (index % 2 === 1 ? '(.*?)' : part.replace(/\W/g, '\\$&')));
+  const match = new RegExp(`${pattern.join('')}$`, 's').exec(message);
+  return match && Object.fromEntries(match.slice(1).map((value, index) => [parts[2 * index + 1] ?? '', value]));
 }
 
 /** Formats the message for a code with its details. */

@@ -27,7 +27,7 @@ export function endInjector(
 
   async function endAll(): Promise<void> {
     const failed = (await end()).find(({ ok }) => !ok);
-    if (failed !== undefined) throw new ReportedError('engine-failed', failed.error ?? failed.node);
+    if (failed !== undefined) throw new ReportedError(failed.code ?? 'engine-failed', failed.error ?? failed.node);
   }
 
   return {
