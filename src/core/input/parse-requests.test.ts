@@ -140,3 +140,9 @@ test.each([
   expect(() => parseRequests(text)).toThrow(cause);
   expect(() => parseRequests(text)).not.toThrow('s3cret');
 });
+
+test('lines that end in a bare carriage return are read like others', () => {
+  const text = "curl 'web:80/a' \\\n  -H 'A: 1'\nGET web:80/b\n";
+  expect(parse(text.replaceAll('\n', '\r'))).toEqual(parse(text));
+  expect(parse(text)).toHaveLength(2);
+});

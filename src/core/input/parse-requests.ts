@@ -33,7 +33,8 @@ const refuseFile: ReadFile = () => throwUsageError('files can be read only on th
  */
 export function parseRequests(text: string, readFile: ReadFile = refuseFile): RequestSpec[] {
   const requests: RequestSpec[] = [];
-  let rest = toByteString(text).replace(BLANK, '');
+  // A carriage return ends a line only in a text without line feeds. Elsewhere it may be part of a body.
+  let rest = toByteString(text.includes('\n') ? text : text.replaceAll('\r', '\n')).replace(BLANK, '');
   while (rest !== '') {
     if (requests.length === REQUEST_LIMITS.count) refuseCount();
     const next = parseFirst(rest, readFile);
