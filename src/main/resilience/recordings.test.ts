@@ -115,6 +115,9 @@ test('a weak spot stays if the next run did not send the request that showed it'
   expect(fixesOf(withFixes(previous, next))).toEqual([]);
   const merged = mergeReports(previous, { ...next, only: ['api -> db'] });
   expect(weaknessesOf(merged).map(({ kind }) => kind)).toEqual(['repeated-write']);
+  const baseline = readBaseline(Buffer.from(baselineText(previous)), 'base.json');
+  expect(compareWithBaseline(baseline, next).fixed).toEqual([]);
+  expect(compareWithBaseline(baseline, reportOf('orders-none')).fixed).toHaveLength(1);
 });
 
 test('a service that is killed with a request still in flight does not pass its stop', () => {

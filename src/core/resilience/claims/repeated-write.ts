@@ -2,14 +2,13 @@
 import { edgeOf } from '../edge.ts';
 import { isOpaque, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import { isRare } from '../facts/traffic-pattern.ts';
 import { commitsOf } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
 
-/** Fewer writes than this in normal operation are too rare to wait for, among frequent calls. */
-const MIN_WRITES = 3;
+/** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
+const MIN_SURPLUS = 3;
 /** A job's retry is expected within this time. */
 const RETRY_MS = 3_000;
 
@@ -19,7 +18,7 @@ export const repeatedWrite: Claim = {
   evaluate(facts) {
     const { usage, timeline, edge, during, after, nowMs } = facts;
     const usual = commitsOf(usage.calls);
-    if (usual.size < (isRare(usage.traffic) ? 1 : MIN_WRITES)) {
+    if (usual.size === 0) {
       const mayWrite =
         isOpaque(usage.protocol) && [...usage.parents.keys()].some((name) => /^(?:POST|PATCH) /.test(name));
       return mayWrite ? inconclusive(message('resilience.said.writes-hidden')) : null;
@@ -111,7 +110,7 @@ function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: Rea
     const isSurplus = surplus > 0;
     if (isSurplus)
       doubt =
-        surplus >= MIN_WRITES
+        surplus >= MIN_SURPLUS
           ? twice(facts, sameName.slice(0, 2))
           : inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
     for (const [parent, calls] of Map.groupBy(sameName, (write) => links.get(write)?.parent)) {

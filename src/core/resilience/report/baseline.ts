@@ -13,7 +13,7 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import type { Cell, CellState } from './cell.ts';
-import { fixOf, isFixed, isShown, type Fix } from './comparison.ts';
+import { covers, fixOf, isFixed, isShown, requestsOf, type Fix } from './comparison.ts';
 import { FIRST_FAULTS, isStoreLink } from './coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from './report.ts';
 
@@ -28,6 +28,8 @@ const entrySchema = z.object({
   recoveredMs: z.number().nullable().default(null),
   /** For a check in which some requests failed or that found a weak spot: the operations that still worked. */
   unaffected: z.array(z.string()).optional(),
+  /** For a weak spot: the requests that showed it. Only a run that sends them again can call it fixed. */
+  requests: z.array(z.string()).optional(),
 });
 type BaselineEntry = z.infer<typeof entrySchema>;
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
@@ -145,11 +147,12 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const known = { ...cell, weaknesses: cell.weaknesses.filter((weakness) => !unknown.includes(weakness)) };
     const said = findRegression(before ?? NO_ENTRY, known, toEntry(report, edge, known));
     result.isOutdated ||= baseline.services === undefined && (unknown.length > 0 || !FIRST_FAULTS.includes(cell.fault));
-    result.fixed.push(
-      ...(before?.weaknesses ?? []).flatMap((kind) =>
-        isFixed(cell, kind) && !isShown(report, edge, kind) ? fixOf(edge, cell, kind) : [],
-      ),
-    );
+    if (before?.requests !== undefined && covers(cell, before.requests))
+      result.fixed.push(
+        ...before.weaknesses.flatMap((kind) =>
+          isFixed(cell, kind) && !isShown(report, edge, kind) ? fixOf(edge, cell, kind) : [],
+        ),
+      );
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
     else if (unknown.length > 0)
@@ -252,5 +255,6 @@ function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): Bas
     // Omit the recovery time for rare traffic. It is mostly the wait for the next request, and differs from run to run.
     recoveredMs: isService(edge) || (traffic !== undefined && isRare(traffic)) ? null : rounded(recoveredMs),
     ...(unaffected.length > 0 && { unaffected }),
+    ...(state === 'weak' && { requests: requestsOf(cell) }),
   };
 }

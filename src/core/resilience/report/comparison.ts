@@ -1,7 +1,6 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
-import { operationKey } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Weakness } from './cell.ts';
@@ -18,12 +17,15 @@ const hides = ({ kind }: Weakness, other: string): boolean =>
   ['caller-ends', 'crashes', 'pool-leak', 'no-recovery'].includes(kind) ||
   (kind === 'no-timeout' && other !== 'no-recovery');
 
-/** Whether `now` has a verdict on all requests from outside that `before` had. Runs may send different ones. */
-const repeats = (before: Cell, now: Cell): boolean =>
-  !isInconclusive(now) &&
-  before.operations.every(
-    (one) => one.from !== OUTSIDE || now.operations.some((other) => operationKey(other) === operationKey(one)),
-  );
+/** The requests from outside that met the check's fault. Runs may send different ones. */
+export const requestsOf = ({ operations }: Cell): string[] =>
+  operations.flatMap((one) => (one.from === OUTSIDE ? `${one.to} ${one.name}` : [])).toSorted();
+
+/** Whether the check has a verdict on all of these requests. */
+export const covers = (cell: Cell, requests: readonly string[]): boolean =>
+  !isInconclusive(cell) && requests.every((request) => requestsOf(cell).includes(request));
+
+const repeats = (before: Cell, now: Cell): boolean => covers(now, requestsOf(before));
 
 export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
   edge,

@@ -8,7 +8,9 @@ import { describeRetest, fixedIn, retestOf } from './retest.ts';
 const WEAK_SPOT = { edge: EDGE, kind: 'no-timeout' };
 const weak = { weaknesses: [missingTimeout()] };
 const BEFORE = reportOf(cellOf('slow'), cellOf('hung', weak), cellOf('refused', weak));
-const timesOut = cellOf('hung', { said: [message('resilience.said.gives-up', { time: '1.5 s' })] });
+const timesOut = cellOf('hung', {
+  ruledOut: { 'no-timeout': message('resilience.said.gives-up', { time: '1.5 s' }) },
+});
 
 function afterRetest(result: ResilienceReport): { fixed: string[]; outcome: string } {
   const run = { report: withFixes(BEFORE, result), recording: null, outputs: {} };

@@ -44,13 +44,6 @@ export function describeRetest(report: ResilienceReport, run: ResilienceRun | un
     : t('resilience.retest.unclear', { reason: joinMessages(unclear.cell.said, translate) });
 }
 
-/** For each kind of weak spot, the observations about the caller that say best what replaced it. */
-const PROOFS: Record<string, string[]> = {
-  'no-timeout': ['resilience.said.gives-up', 'resilience.said.lets-go'],
-  'no-recovery': ['resilience.said.back'],
-  'caller-ends': ['resilience.said.back'],
-};
-
 export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: string };
 
 /** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
@@ -61,12 +54,13 @@ export function fixedIn(report: ResilienceReport): FixedSpot[] {
       const key = weakSpotKey({ edge, kind });
       if (listed.has(key)) return [];
       listed.add(key);
-      const was = translate(fixOf(edge, cell, kind).was);
-      const now = cell.said.find(({ text }) => PROOFS[kind]?.includes(text));
+      const fix = fixOf(edge, cell, kind);
+      const values = { was: translate(fix.was), now: translate(fix.now) };
+      // A timeout reads as a sentence about the caller.
       const sentence =
-        now === undefined
-          ? t('resilience.fixed-plain', { edge: edgeText(edge), was })
-          : t('resilience.fixed', { from: edge.from, now: translate(now), was });
+        fix.now.text === 'resilience.said.gives-up'
+          ? t('resilience.fixed', { from: edge.from, ...values })
+          : t('resilience.fixed-edge', { edge: edgeText(edge), ...values });
       return { key, edge, cell, sentence };
     }),
   );
