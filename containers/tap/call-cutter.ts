@@ -2,7 +2,8 @@
  * Chooses the responses that a `cut` fault drops. It decodes the queued packets itself, because the capture is read too
  * late to hold a response back. Pure.
  */
-import type { TapDirection, TapProtocol } from '../protocol/tap.ts';
+import { isSetupCommand } from '../protocol/setup-commands.ts';
+import type { TapDirection } from '../protocol/tap.ts';
 import type { DecodedRequests } from './decoders/decoder.ts';
 import { FlowCounts } from './flow-counts.ts';
 import { isKeepAlive } from './keep-alives.ts';
@@ -15,23 +16,8 @@ const STREAMS_MAX = 1_000;
 /** Round trips of a database login (SCRAM, or MySQL's authentication switch), which TLS hides from the decoder. */
 const ENCRYPTED_LOGIN_CALLS = 3;
 
-const SQL_SETUP = /^(?:SET|SHOW|USE|PING|RESET|DISCARD|DEALLOCATE|LISTEN|BEGIN|START|SAVEPOINT|ROLLBACK)\b/;
 /** Queries with which drivers inspect the server after connecting. */
 const SQL_INTROSPECTION = /^SELECT\b.*(?:@@|\bpg_catalog\b|\bpg_type\b|\b(?:version|current_schema|database)\(\))/i;
-/**
- * Commands that prepare a connection or a transaction. They are never cut, or a retry could not get as far as its call.
- * Logins are missing here, because the decoders do not report them.
- */
-const SETUP: Partial<Record<TapProtocol, RegExp>> = {
-  postgres: SQL_SETUP,
-  mysql: SQL_SETUP,
-  redis: /^(?:HELLO|CLIENT|AUTH|SELECT|INFO|PING|COMMAND|CLUSTER|READONLY|ROLE|SENTINEL|SCRIPT|MULTI|WATCH|QUIT)$/,
-  mongodb: /^(?:ping|buildInfo)$/i,
-  memcached: /^(?:version|noop)$/,
-  amqp: /^(?!publish |get$|commit$)/,
-  kafka: /^(?:ApiVersions|Metadata|Sasl\w+|FindCoordinator|InitProducerId|Heartbeat|GetTelemetrySubscriptions)$/,
-  mqtt: /SUBSCRIBE$/,
-};
 
 /** `cut`: this packet starts a dropped response. `stale`: the callee sent it on a connection that was already cut. */
 export type CutVerdict = 'pass' | 'cut' | 'stale';
@@ -136,6 +122,6 @@ class CallTracker {
     const query = queries?.[index];
     // An empty query is a driver's ping.
     if (query?.name === '?' || SQL_INTROSPECTION.test(query?.statement ?? '')) return false;
-    return SETUP[this.#flow.protocol]?.test(commands?.[index] ?? '') !== true;
+    return !isSetupCommand(this.#flow.protocol, commands?.[index]);
   }
 }

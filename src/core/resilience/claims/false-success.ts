@@ -4,10 +4,11 @@ import { edgeOf, isOnEdge } from '../edge.ts';
 import { isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { typicalCount } from '../facts/usage.ts';
+import { commitsOf } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
 import { RECOVERY_MS } from './no-recovery.ts';
 
 /** A kind of request writes if this fraction of its requests do. */
@@ -21,8 +22,9 @@ const isWrite = ({ write }: Call): boolean => write !== undefined;
 
 export const falseSuccess: Claim = {
   kind: 'false-success',
-  faults: ['refused'],
+  faults: ['refused', 'cut'],
   evaluate(facts) {
+    if (facts.fault === 'cut') return ignoredCommits(facts);
     const { usage, during, after, edge, timeline, normal } = facts;
     const acknowledged = facts.requests.filter(
       (request) =>
@@ -78,6 +80,11 @@ export const falseSuccess: Claim = {
       '{from} a répondu {status} à {count} × {names}, mais {to} n’a jamais reçu leurs écritures',
       '{from} respondió {status} a {count} × {names}, pero {to} nunca recibió sus escrituras',
     ],
+    'resilience.weak.false-success.commit': [
+      '{from} responded with {status} to {count} × {names}, although the connection to {to} broke at their COMMIT',
+      '{from} a répondu {status} à {count} × {names}, bien que la connexion à {to} ait été coupée à leur COMMIT',
+      '{from} respondió {status} a {count} × {names}, aunque la conexión con {to} se cortó en su COMMIT',
+    ],
     'resilience.remedy.false-success': [
       'Pass the error on to the client, or keep the write and repeat it later.',
       'Transmettez l’erreur au client, ou conservez l’écriture pour la répéter plus tard.',
@@ -101,6 +108,41 @@ export const falseSuccess: Claim = {
     ],
   },
 };
+
+/**
+ * `refused` fails a transaction at its first statement, so only `cut` shows what follows a failed COMMIT. The caller cannot
+ * know that this one arrived. If it reports success without another call, it does so for a COMMIT that was lost, too.
+ */
+function ignoredCommits(facts: CheckFacts): Result | null {
+  const { timeline, edge, during, after, nowMs } = facts;
+  if (after === null) return null;
+  const range = { ...during, endMs: nowMs };
+  const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
+  const links = facts.link(timeline.outbound(edge.from, range));
+  const ignored = [...Map.groupBy(links, ([, { parent }]) => parent)].flatMap(([request, linked]) => {
+    const calls = linked.map(([call]) => call).filter((call) => !/^ROLLBACK/i.test(nameOf(call)));
+    const last = calls.at(-1);
+    const isIgnored =
+      last !== undefined &&
+      hasFailed(last) &&
+      calls.find((call) => commits.has(call)) === last &&
+      !linked.some(([, { isDoubtful }]) => isDoubtful) &&
+      (request.status ?? 500) < 300 &&
+      !isSideEffect(facts, nameOf(request));
+    return isIgnored ? { request, last } : [];
+  });
+  const [first] = ignored;
+  if (first === undefined) return null;
+  // One alone may be a wrong link.
+  if (ignored.length === 1) return inconclusive(message('resilience.said.writes-unsure'));
+  const description = message('resilience.weak.false-success.commit', {
+    ...edgeOf(edge),
+    names: [...new Set(ignored.map(({ request }) => nameOf(request)))].join(', '),
+    count: ignored.length,
+    status: first.request.status ?? 200,
+  });
+  return violated(description, 'connection', [first.request, first.last]);
+}
 
 /** Whether the request's writes on this connection are beside its main work: a cache, a session, a rate limit, a metric. */
 function isSideEffect({ usage, normal }: CheckFacts, request: string): boolean {

@@ -1,4 +1,5 @@
 /** Finds the writes that must not be repeated, and the call that makes each of them permanent. Pure. */
+import { isSetupCommand } from '#protocol/setup-commands.ts';
 import { median } from '../../statistics.ts';
 import type { Call } from '../recording/events.ts';
 import { nameOf } from './calls.ts';
@@ -22,9 +23,10 @@ export function commitsOf(calls: readonly Call[]): Map<Call, Call | null> {
 /** The number of the call, in a typical request that has such a write, whose loss leaves the caller unsure. */
 export function decisiveCallNumber({ parents }: Usage): number {
   const numbers = [...parents.values()].flatMap(({ samples }) =>
-    samples.flatMap((calls) =>
-      [...commitsOf(calls)].slice(0, 1).map(([write, commit]) => calls.indexOf(commit ?? write) + 1),
-    ),
+    samples.flatMap((calls) => {
+      const counted = calls.filter(({ protocol, command }) => !isSetupCommand(protocol, command));
+      return [...commitsOf(calls)].slice(0, 1).map(([write, commit]) => counted.indexOf(commit ?? write) + 1);
+    }),
   );
-  return median(numbers) ?? 1;
+  return Math.max(1, Math.round(median(numbers) ?? 1));
 }
