@@ -1,5 +1,5 @@
 /** Claim: a write whose response is lost is not sent again, unless repeating it is harmless. */
-import { edgeOf } from '../edge.ts';
+import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isOpaque, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commitsOf } from '../facts/writes.ts';
@@ -9,6 +9,8 @@ import { holds, inconclusive, violated, type Claim, type Result } from './claim.
 
 /** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
 const MIN_SURPLUS = 3;
+/** One, with a margin for wrong links. */
+const MAX_RATIO_SUM = 1.2;
 /** A job's retry is expected within this time. */
 const RETRY_MS = 3_000;
 
@@ -25,13 +27,13 @@ export const repeatedWrite: Claim = {
     }
     // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
     const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
-    const accepted = [...commitsOf(timeline.seen(edge, { ...during, endMs: nowMs }, 'callee'))].flatMap(
-      ([write, commit]) => {
+    const accepted = [edge, ...alternativesOf(facts)].flatMap((one) =>
+      [...commitsOf(timeline.seen(one, { ...during, endMs: nowMs }, 'callee'))].flatMap(([write, commit]) => {
         const decisive = inTransaction.has(nameOf(write)) ? commit : write;
         return decisive?.outcome === 'answered' && write.outcome === 'answered'
           ? { write, isCut: decisive.isCut === true }
           : [];
-      },
+      }),
     );
     const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
     const count = cut.size;
@@ -39,7 +41,10 @@ export const repeatedWrite: Claim = {
     const once = message('resilience.said.written-once', { count });
     if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS)
       return inconclusive(once, { awaits: 'recovery' });
-    const writes = accepted.map(({ write }) => write);
+    const names = new Set([...cut].map(nameOf));
+    const writes = accepted
+      .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
+      .toSorted((a, b) => a.startMs - b.startMs);
     return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut) ?? holds(once);
   },
   texts: {
@@ -77,6 +82,22 @@ export const repeatedWrite: Claim = {
     ],
   },
 };
+
+/**
+ * The other callees to which a retry may go, such as a load balancer's second upstream. Normally a request writes to
+ * either, not to both.
+ */
+const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceEdge[] =>
+  timeline.edges.filter(
+    (other) =>
+      other.from === edge.from &&
+      other.to !== edge.to &&
+      usage.parents.size > 0 &&
+      [...usage.parents].every(
+        ([name, { writeRatio }]) =>
+          writeRatio + (normal.usage(other)?.parents.get(name)?.writeRatio ?? 0) <= MAX_RATIO_SUM,
+      ),
+  );
 
 const twice = ({ edge }: CheckFacts, calls: Call[]): Result =>
   violated(
