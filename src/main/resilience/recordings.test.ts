@@ -35,11 +35,10 @@ const EXPECTED: Record<string, string[]> = {
   'minority-storm': ['web → store retry-storm'],
   'minority-stuck-job': ['web → store no-timeout'],
   'minority-tight-timeout': ['web → store fails-when-slow'],
-  // Ten services on PostgreSQL, MongoDB, Redis and HTTP, each with one model-written defect. `checkout` also leaks a
-  // connection whose BEGIN hangs, and `leaderboard` crashed just before its `start`.
+  // Ten services on PostgreSQL, MongoDB, Redis and HTTP, each with one model-written defect. `checkout` has timeouts, but
+  // leaves a socket open after one. `leaderboard` crashed just before its `start`.
   ten: [
     'catalog fails-at-start',
-    'checkout → postgres no-timeout',
     'checkout → postgres pool-leak',
     'flags → redis no-recovery',
     'leaderboard → redis crashes',

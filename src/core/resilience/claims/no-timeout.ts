@@ -125,12 +125,14 @@ function everyCallEnds(facts: CheckFacts): Result | null {
   const isBlocking = ({ startMs }: Call): boolean => clientsEndMs(startMs) === Infinity || gaveUpMs(startMs) > startMs;
   const openByName = Map.groupBy(open, nameOf);
   const movedOnAfter = jobsMovedOn(facts, calls);
+  // A connect timeout always closes its socket, so a login says nothing about other calls.
+  const closesCalls = closed.some((call) => usage.roles.has(nameOf(call)));
   const stateOf = (call: Call): 'blocking' | 'stuck' | 'abandoned' | 'unknown' => {
     const role = facts.roleOf(call);
     if (role === 'background') return movedOnAfter(call) ? 'abandoned' : 'stuck';
     if (isBlocking(call)) return 'blocking';
     // A client that closes the calls that time out has no timeout on one that stays open, unless it leaves many so.
-    const isTypical = closed.length === 0 || (openByName.get(nameOf(call))?.length ?? 0) > 2;
+    const isTypical = !closesCalls || (openByName.get(nameOf(call))?.length ?? 0) > 2;
     if (role === 'request' && isTypical && clientsEndMs(call.startMs) > call.startMs) return 'abandoned';
     return closed.length > 0 ? 'stuck' : 'unknown';
   };

@@ -7,6 +7,7 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { typicalCount, widthOf } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
+import { indexAt } from '../recording/timeline.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
 
 /** Clients with a retry limit usually make at most this many attempts. */
@@ -63,6 +64,17 @@ export const retryStorm: Claim = {
   },
 };
 
+/**
+ * The attempts that the caller's jobs may make while these calls last: a few for each call that they normally begin in
+ * such a time. Ten queues that are polled together fail together.
+ */
+function allowedForJobs({ usage, normal }: CheckFacts, calls: readonly Call[]): number {
+  const spanMs = (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) + 1;
+  const usual = usage.calls.filter((call) => usage.roles.get(nameOf(call)) === 'background');
+  const most = maxOf(usual.map(({ startMs }, index) => indexAt(usual, startMs + spanMs) - index));
+  return MAX_ATTEMPTS * most * Math.max(1, spanMs / (normal.range.endMs - normal.range.startMs));
+}
+
 function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const { requests, usage, normal } = facts;
   const allowedFor = (request: Call): number => {
@@ -88,8 +100,9 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
     const sumMs = (some: readonly Call[]): number => some.reduce((sum, one) => sum + overlapMs(one), 0);
     const allowances = requests.filter((request) => overlapMs(request) > 0).map(allowedFor);
     const concurrent = allowances.length;
-    const isSurplus = attempts.length > allowances.reduce((sum, count) => sum + count, 0);
-    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent)
+    const ofJobs = allowedForJobs(facts, calls);
+    const isSurplus = attempts.length > allowances.reduce((sum, count) => sum + count, ofJobs);
+    if (!isSurplus && calls.length <= maxOf(allowances) + MAX_ATTEMPTS * concurrent + ofJobs)
       return [{ parent, calls, backoffMs: Infinity }];
     return [
       { parent, calls, backoffMs: (sumMs(requests) - sumMs(attempts)) / Math.max(1, attempts.length - concurrent) },
@@ -119,6 +132,8 @@ function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   return (isFaster ? loops : []).flatMap((calls) => {
     const gapsMs = backoffsMs(calls, during.endMs);
     const isTight = gapsMs.some((ms) => ms < LOOP_SHORTEST_GAP_MS);
-    return gapsMs.length > MAX_ATTEMPTS ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS } : [];
+    return gapsMs.length > MAX_ATTEMPTS && calls.length > allowedForJobs(facts, calls)
+      ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS }
+      : [];
   });
 }
