@@ -28,7 +28,8 @@ export const dropsRequests: Claim = {
     if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
 
     // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
-    // connection. That the service had accepted one shows in a call that it left unfinished.
+    // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
+    // response. A connection that it had served before, and that was busy at the signal, is no queue either.
     const unfinished = (['caller', 'callee'] as const)
       .flatMap((end) =>
         served.flatMap((usage) =>
@@ -38,12 +39,16 @@ export const dropsRequests: Claim = {
         ),
       )
       .find((call) => call.outcome === 'gave-up' && (call.endMs ?? 0) >= signalMs);
+    const wasAccepted = ({ status, startMs, from, callerPort }: Call): boolean =>
+      status !== undefined ||
+      (startMs < signalMs - SIGNAL_MS && before.some((one) => one.from === from && one.callerPort === callerPort));
     const isDropped = (request: Call): boolean =>
       hasResponse(request)
         ? normal.fails(request) && (request.startMs <= signalMs || elapsedMs(request) > REJECTION_MS)
-        : unfinished !== undefined &&
-          request.startMs <= unfinished.startMs &&
-          isInFlightAt(request, unfinished.startMs);
+        : (request.outcome === 'reset' && wasAccepted(request)) ||
+          (unfinished !== undefined &&
+            request.startMs <= unfinished.startMs &&
+            isInFlightAt(request, unfinished.startMs));
     const dropped = met.filter(isDropped);
     if (dropped.length > 0) {
       const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
