@@ -54,7 +54,7 @@ describe('a project with shared namespaces', { tags: ['slow'], timeout: RUN_LIMI
     ['aborted', 'failed'],
   ] as const)('a run that is %s during its fault gives no verdict', async (end, outcome) => {
     const stop = new AbortController();
-    const running = harbour.report(['site → gate'], ['hung'], stop.signal);
+    const running = harbour.report(['site → gate'], ['hung'], { signal: stop.signal });
     await Promise.race([running, expect.poll(async () => (await picture()).faults).toHaveLength(1)]);
     if (end === 'stopped') stop.abort();
     else {

@@ -10,7 +10,7 @@ import { localClient } from '../command-line/panel-client.ts';
 import { shareCache } from '../engine/shared-cache.testing.ts';
 import { createPanel } from '../panel.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
-import { runResilience } from './run-resilience.ts';
+import { runResilience, type ResilienceOptions } from './run-resilience.ts';
 
 const PROJECTS = path.resolve(import.meta.dirname, '../../../e2e/weak-projects');
 
@@ -24,7 +24,7 @@ export type WeakProject = {
   name: string;
   client: Client;
   /** Runs a resilience test of the given faults on the given connections. */
-  report(edges: string[], faults: FaultName[], signal?: AbortSignal): Promise<ResilienceReport>;
+  report(edges: string[], faults: FaultName[], options?: Partial<ResilienceOptions>): Promise<ResilienceReport>;
   containers(): Promise<string>;
   close(): Promise<void>;
 };
@@ -54,14 +54,15 @@ export async function openWeakProject(project: string): Promise<WeakProject> {
   return {
     name,
     client,
-    report: (edges, faults, signal = new AbortController().signal) =>
+    report: (edges, faults, options) =>
       runResilience({
         client,
-        signal,
+        signal: new AbortController().signal,
         faults,
         requests: [],
         only: edges,
         onProgress: () => undefined,
+        ...options,
       }),
     containers: () => docker('ps', '--quiet', '--no-trunc', '--filter', `label=com.docker.compose.project=${name}`),
     async close() {

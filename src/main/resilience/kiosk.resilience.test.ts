@@ -1,0 +1,39 @@
+/** An application on the host. By default, ioredis sends a command again when its connection breaks. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Redis } from 'ioredis';
+import { expect, onTestFinished, test } from 'vitest';
+import { docker } from '../tap/tapped-project.testing.ts';
+import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots } from './weak-project.testing.ts';
+
+test.each([
+  [true, { '(host)': ['repeated-write'] }],
+  [false, {}],
+])(
+  'a counter on the host with autoResendUnfulfilledCommands: %s',
+  { tags: ['redis', 'slow'], timeout: RUN_LIMIT_MS },
+  async (autoResendUnfulfilledCommands, expected) => {
+    const kiosk = await openWeakProject('kiosk');
+    onTestFinished(() => kiosk.close(), RUN_LIMIT_MS);
+    const address = (await docker('port', `${kiosk.name}-till-1`, '6379')).trim();
+    const redis = new Redis(`redis://${address}`, { autoResendUnfulfilledCommands, commandTimeout: 2_000 });
+    redis.on('error', () => undefined);
+    const server = createServer((_, response) => {
+      void redis
+        .incr('sales')
+        .catch(() => (response.statusCode = 503))
+        .then(() => response.end());
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => {
+      redis.disconnect();
+      server.close();
+    });
+    await once(server, 'listening');
+
+    const request = `POST 127.0.0.1:${(server.address() as AddressInfo).port}/sales`;
+    const report = await kiosk.report([], ['cut'], { requests: [request] });
+    expect(weakSpots(report)).toEqual(expected);
+    expect(statesOf(report, '(host)')).toEqual({ cut: autoResendUnfulfilledCommands ? 'weak' : 'broken' });
+  },
+);
