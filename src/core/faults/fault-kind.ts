@@ -76,8 +76,12 @@ export type FaultCommand = {
  * The operations for injecting faults. There is one implementation for built-in clusters and one for Compose projects.
  */
 export type FaultSite = {
-  /** Kills, stops or restarts nodes. With `newAddress`, a restarted node gets a different IP address. */
-  end(nodes: readonly string[], how: 'kill' | 'stop' | 'restart', newAddress?: boolean): FaultInjector;
+  /** Kills, stops or restarts nodes. The `restart` fault describes the options. */
+  end(
+    nodes: readonly string[],
+    how: 'kill' | 'stop' | 'restart',
+    options?: { newAddress?: boolean; without?: readonly string[]; probesHealth?: boolean },
+  ): FaultInjector;
   freeze(nodes: readonly string[], forMs: number): FaultInjector;
   injectNetworkFault(spec: MessageFault): FaultInjector;
   injectDiskFault(nodes: readonly string[], fault: DiskFault): FaultInjector;

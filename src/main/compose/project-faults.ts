@@ -5,6 +5,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import type { NodeOutcome } from '#contract/contract.ts';
 import { tapRulesOf, evaluateTapRules, type Direction, type TapRule } from '#core/compose/tap-faults.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import { nodesOf } from '#core/faults/fault-kinds.ts';
@@ -20,7 +21,7 @@ import type { LeaseHolder } from '../faults/pause-lease.ts';
 import { measurePauseState } from '../faults/verify-cleanup.ts';
 import type { Journal } from '../store/journal.ts';
 import type { ProjectSession } from './project-session.ts';
-import { restartWithNewAddress } from './restart-elsewhere.ts';
+import { restartWithNewAddress, restartWithout } from './staged-restart.ts';
 
 export type ProjectFaultContext = {
   project: ProjectSession;
@@ -43,24 +44,44 @@ const PACKETS_MIN = 5;
  * value would do.
  */
 const PLACEHOLDER_DURATION_MS = 1_000;
+/** Longer than any usual `stop_grace_period`. */
+const START_LEASE_MS = 600_000;
 
 export function projectFaultSite(fault: string, context: ProjectFaultContext): FaultSite {
   const { project, actor } = context;
   return {
-    end: (nodes, how, newAddress = false) =>
-      endInjector(nodes, how, {
-        ...context,
-        end: () =>
-          newAddress
-            ? project.each(nodes, (node) => restartWithNewAddress(project, node, actor))
-            : project.act(nodes, how, actor),
-      }),
+    end(nodes, how, { newAddress, without, probesHealth } = {}) {
+      function end(): Promise<NodeOutcome[]> {
+        if (without)
+          return withStartLease(fault, without, context, () => restartWithout(project, nodes, without, actor));
+        if (!newAddress) return project.act(nodes, how, actor);
+        return withStartLease(fault, nodes, context, () =>
+          project.each(nodes, (node) => restartWithNewAddress(project, node, actor)),
+        );
+      }
+      const probe = async (node: string): Promise<boolean> =>
+        (await project.docker.checkHealth(node, project.container(node).id).catch(() => false)) === true;
+      return endInjector(nodes, how, { ...context, end, ...(probesHealth && { probe }) });
+    },
     freeze: (nodes) => pauseInjector(fault, nodes, context),
     injectNetworkFault: (spec) => new ConnectionInjector(fault, spec, context),
     injectDiskFault() {
       throw new OrreryError('bad-fault', { reason: 'disk faults are not supported for Compose projects' });
     },
   };
+}
+
+/** Runs `work`, which stops the nodes and starts them again. A watchdog starts them if Orrery is killed meanwhile. */
+async function withStartLease(
+  fault: string,
+  nodes: readonly string[],
+  { project, home, leases, clock }: ProjectFaultContext,
+  work: () => Promise<NodeOutcome[]>,
+): Promise<NodeOutcome[]> {
+  const stopped = { panelPid: process.pid, containers: nodes.map((node) => project.container(node).id) };
+  await leases.hold(fault, { engine: 'docker', home, nodes: [], stopped });
+  leases.setEnd(fault, clock.nowMs() + START_LEASE_MS);
+  return work().finally(() => leases.release(fault));
 }
 
 function pauseInjector(fault: string, nodes: readonly string[], context: ProjectFaultContext): FaultInjector {

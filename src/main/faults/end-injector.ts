@@ -2,6 +2,7 @@
  * Injects the instantaneous faults (kill, stop, restart) through the engine and the supervisor. Uses journal events to
  * measure how long each node takes to exit. For a restart, also measures how long it takes to be ready again.
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import { ReportedError } from '#protocol/errors.ts';
 import type { FaultInjector } from '#core/faults/fault-kind.ts';
 import type { Measure } from '#core/faults/fault.ts';
@@ -10,16 +11,19 @@ import type { NodeOutcome } from '#contract/contract.ts';
 import type { FaultContext } from './cluster-fault-site.ts';
 
 const UP_AGAIN_LIMIT_MS = 60_000;
+const PROBE_MS = 400;
 
 type EndContext = Pick<FaultContext, 'journal' | 'clock'> & {
   /** Performs the kill, stop or restart on the nodes. */
   end(): Promise<NodeOutcome[]>;
+  /** Whether a restarted node is ready, before the engine reports it. */
+  probe?: (node: string) => Promise<boolean>;
 };
 
 export function endInjector(
   nodes: readonly string[],
   action: 'kill' | 'stop' | 'restart',
-  { journal, clock, end }: EndContext,
+  { journal, clock, end, probe }: EndContext,
 ): FaultInjector {
   const exits = new Map<string, { tookMs: number; exitCode: number }>();
   const upAgainMs = new Map<string, number>();
@@ -28,6 +32,14 @@ export function endInjector(
   async function endAll(): Promise<void> {
     const failed = (await end()).find(({ ok }) => !ok);
     if (failed !== undefined) throw new ReportedError(failed.code ?? 'engine-failed', failed.error ?? failed.node);
+  }
+
+  async function probeUntil(up: Promise<void>, isReady: (node: string) => Promise<boolean>): Promise<void> {
+    while (await Promise.race([up.then(() => false), delay(PROBE_MS, true)])) {
+      for (const node of nodes.filter((one) => !upAgainMs.has(one)))
+        if (await isReady(node)) upAgainMs.set(node, clock.monotonicMs() - requestedMs);
+      if (nodes.every((node) => upAgainMs.has(node))) return;
+    }
   }
 
   return {
@@ -44,7 +56,7 @@ export function endInjector(
       const timer = setTimeout(() => up.resolve(), UP_AGAIN_LIMIT_MS);
       try {
         await endAll();
-        if (action === 'restart') await up.promise;
+        if (action === 'restart') await (probe ? probeUntil(up.promise, probe) : up.promise);
       } finally {
         clearTimeout(timer);
         unsubscribe();

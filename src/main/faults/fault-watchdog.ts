@@ -1,7 +1,7 @@
 /**
  * Entry point of the watchdog process for one pause fault. The last argument is the lease file. When the lease expires,
  * the watchdog resumes the nodes and exits. If the panel resumes them first, it deletes the file, and the watchdog just
- * exits. Failover trials also use a watchdog, to restart a killed member if the panel dies.
+ * exits. Failover trials and staged restarts also use a watchdog, to start a container if the panel dies.
  */
 import { existsSync, rmSync, writeSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -25,7 +25,7 @@ const lease = readLease(file);
 if (lease !== null) await hold(lease);
 
 async function hold(lease: PauseLease): Promise<void> {
-  const { engine: kind, home, killed } = lease;
+  const { engine: kind, home, killed, stopped } = lease;
   // The panel pauses the nodes once it reads HELD. Connect to the engine first, so that nodes are paused only if the
   // watchdog can resume them. With `onWaiting`, the search waits for a busy engine instead of skipping it.
   const engine = await findEngine(kind, { home, bundlesFolder: findBundlesFolder(), onWaiting: () => undefined });
@@ -38,15 +38,19 @@ async function hold(lease: PauseLease): Promise<void> {
   const readEnd = (): number | null => (endsAtMs ??= readLease(file)?.endsAtMs ?? null);
   const unusedAtMs = Date.now() + UNUSED_LEASE_MS;
   const hasExpired = (): boolean => Date.now() >= (readEnd() ?? unusedAtMs) + PANEL_GRACE_MS;
-  // A killed member is restarted as soon as the panel has exited. Paused nodes stay paused until the lease expires.
-  const isKillAbandoned = (): boolean => killed !== undefined && !isRunning(killed.panelPid);
-  while (!isTerminated && !isReleased() && !hasExpired() && !isKillAbandoned()) await delay(POLL_MS);
+  // A container that is down is started as soon as the panel has exited. Paused nodes wait until the lease expires.
+  const panelPid = (killed ?? stopped)?.panelPid;
+  const isAbandoned = (): boolean => panelPid !== undefined && !isRunning(panelPid);
+  while (!isTerminated && !isReleased() && !hasExpired() && !isAbandoned()) await delay(POLL_MS);
   // The fault was never applied, so there is nothing to undo. Its nodes may be paused by another fault.
   if (readEnd() === null) rmSync(file, { force: true });
   if (killed !== undefined && !isReleased()) {
     const { restartAbandoned } = await import('../failover/restart-member.ts');
     await restartAbandoned(engine, killed).catch(() => undefined);
   }
+  // A restart also outlasts a stop that is still in progress, which a start would not.
+  if (!isReleased())
+    for (const id of stopped?.containers ?? []) await engine.projects?.act(id, id, 'restart').catch(() => undefined);
   const giveUpAtMs = Date.now() + GIVE_UP_MS;
   while (!isReleased()) {
     const isNothingPaused = await resumeLeasedNodes(engine, lease);

@@ -8,6 +8,7 @@ import type { RecordedEvent } from '#core/resilience/recording/events.ts';
 import type { Recorder } from '#core/resilience/recording/recorder.ts';
 import { isDown, type ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { awaitReady } from './await-ready.ts';
+import { identifyCallers } from './identify-callers.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = {
@@ -66,7 +67,19 @@ export class Effects {
         return Promise.all(faults.map((fault) => client.call('faults.heal', { fault })));
       }
       case 'restart':
-        return this.#restart(nodesOf(action.service), action.newAddress);
+        return this.#restart({
+          kind: 'restart',
+          nodes: nodesOf(action.service),
+          probesHealth: true,
+          ...(action.newAddress && { newAddress: true }),
+          ...(action.without && { without: nodesOf(action.without) }),
+        });
+      case 'identify':
+        return record({
+          type: 'callers',
+          atMs: Date.now(),
+          callers: await identifyCallers(client, action.connections),
+        });
       case 'check-health': {
         const checked = await client.call('projects.check-health', undefined, { signal }).catch(() => null);
         // A service is healthy if any of its replicas is, so those come last.
@@ -92,14 +105,14 @@ export class Effects {
     }
   }
 
-  /** One call to the engine stops and starts a container, so that it comes back even if Orrery is killed meanwhile. */
-  async #restart(nodes: string[], newAddress?: true): Promise<void> {
+  /** A `restart` fault, unlike a stop and a start, brings the container back even if Orrery is killed meanwhile. */
+  async #restart(spec: Extract<FaultSpec, { kind: 'restart' }>): Promise<void> {
     const { client } = this.#context;
     const snapshot = await client.call('cluster.picture', undefined);
-    const down = snapshot.nodes.flatMap((node) => (nodes.includes(node.node) && isDown(node) ? node.node : []));
+    const down = snapshot.nodes.flatMap((node) => (spec.nodes.includes(node.node) && isDown(node) ? node.node : []));
     if (down.length > 0) await client.call('nodes.respawn', { nodes: down });
     else
-      await this.#inject({ kind: 'restart', nodes, ...(newAddress && { newAddress }) }).catch((error: unknown) => {
+      await this.#inject(spec).catch((error: unknown) => {
         // The service is not ready yet. The claims decide how long to wait for it.
         if (toOrreryError(error).code !== 'fault-not-seen') throw error;
       });

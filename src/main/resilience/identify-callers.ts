@@ -4,17 +4,19 @@ import { identifyCaller, type IdentifiedCaller } from '#core/resilience/advice/s
 import type { ConnectionRow, ResilienceReport } from '#core/resilience/report/report.ts';
 import { isDown } from '#core/state/cluster-snapshot.ts';
 
-/** Identifies the program behind each connection that has a weak spot, or whose caller has one. Never rejects. */
-export function identifyCallers(
-  client: Client,
-  { rows, services = [] }: ResilienceReport,
-): Promise<IdentifiedCaller[]> {
+type Connection = Pick<ConnectionRow, 'from' | 'to' | 'port' | 'protocol'>;
+
+/** The connections that have a weak spot, or whose caller has one. */
+export function weakConnections({ rows, services = [] }: ResilienceReport): Connection[] {
   const isWeak = ({ cells }: Pick<ConnectionRow, 'cells'>): boolean => cells.some(({ state }) => state === 'weak');
-  const weakRows = rows.filter((row) => isWeak(row) || services.some((one) => one.service === row.from && isWeak(one)));
-  return weakRows.length === 0 ? Promise.resolve([]) : identify(client, weakRows).catch(() => []);
+  return rows.filter((row) => isWeak(row) || services.some((one) => one.service === row.from && isWeak(one)));
 }
 
-async function identify(client: Client, rows: readonly ConnectionRow[]): Promise<IdentifiedCaller[]> {
+/** Identifies the program behind each connection. Never rejects. */
+export const identifyCallers = (client: Client, rows: readonly Connection[]): Promise<IdentifiedCaller[]> =>
+  rows.length === 0 ? Promise.resolve([]) : identify(client, rows).catch(() => []);
+
+async function identify(client: Client, rows: readonly Connection[]): Promise<IdentifiedCaller[]> {
   const { nodes } = await client.call('cluster.picture', undefined);
   const replicasOf = (name: string) => nodes.filter(({ node, service }) => (service?.service || node) === name);
   const connections = await client.call('projects.connections', undefined);

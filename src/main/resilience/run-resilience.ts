@@ -14,7 +14,7 @@ import { lockForRun } from '../store/project-lock.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
 import { findRequests } from './find-requests.ts';
-import { identifyCallers } from './identify-callers.ts';
+import { identifyCallers, weakConnections } from './identify-callers.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
 const STEP_MS = 250;
@@ -134,7 +134,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   record({
     type: 'callers',
     atMs: Date.now(),
-    callers: await identifyCallers(client, buildReport(runner.assessment, Date.now())),
+    callers: await identifyCallers(client, weakConnections(buildReport(runner.assessment, Date.now()))),
   });
   inbox.splice(0, inbox.length - 1);
   step();

@@ -43,9 +43,9 @@ export class RepeatedRequest {
   readonly target: OwnTarget;
   /** While set, it is sent in quick succession. */
   isHurried = false;
+  inFlight = 0;
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
   #error: string | null = null;
-  #inFlight = 0;
   #fixedPauseMs: number | null = null;
 
   /** `report` receives each repetition that no tap can read, when it begins and when it ends. */
@@ -107,14 +107,14 @@ export class RepeatedRequest {
   async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
     const hostPort = hostPortOf(this.#target, nodes);
     if (hostPort === null) this.#error = `${this.#target.service} is down`;
-    if (hostPort === null || this.#inFlight >= MAX_IN_FLIGHT) return;
+    if (hostPort === null || this.inFlight >= MAX_IN_FLIGHT) return;
     const sentMs = performance.now();
     const disconnect = new AbortController();
     let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
     const traceId = this.target.tracePrefix + randomHex(12);
     const end = this.#begin(traceId);
     let [isRefused, isStream] = [false, false];
-    this.#inFlight += 1;
+    this.inFlight += 1;
     try {
       const { url, hostHeader } = destinationOf(this.#spec, this.#target, hostPort);
       const { outcome, status } = await sendRequest(url, this.#spec, {
@@ -145,7 +145,7 @@ export class RepeatedRequest {
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
     } finally {
       clearTimeout(timer);
-      this.#inFlight -= 1;
+      this.inFlight -= 1;
     }
   }
 

@@ -17,6 +17,8 @@ const MAX_ROUND_MS = 800;
 const MIN_GAP_MS = 40;
 /** Pauses vary by this fraction, so that the requests cannot fall into step with a job of the project. */
 const JITTER = 0.2;
+/** Hurried requests wait for each other above this number, so that no queue grows in the service. */
+const HURRIED_IN_FLIGHT = 6;
 
 export type SyntheticTraffic = { requests: RepeatedRequest[]; warnings: PreflightMessage[] };
 type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
@@ -79,7 +81,7 @@ function selectRequests(
 async function repeat(project: Project, requests: readonly RepeatedRequest[], initial: readonly NodeSnapshot[]) {
   const { closed: signal } = project;
   const gapMs = Math.max(MIN_GAP_MS, ROUND_MS / requests.length);
-  let nodes = initial;
+  let [nodes, turn] = [initial, 0];
   while (!signal.aborted) {
     // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
     // by time.
@@ -89,7 +91,9 @@ async function repeat(project: Project, requests: readonly RepeatedRequest[], in
       const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
       for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
         await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
-        for (const other of requests) if (other.isHurried) other.send(nodes, signal).catch(() => undefined);
+        const hurried = requests.filter(({ isHurried }) => isHurried);
+        if (hurried.reduce((sum, { inFlight }) => sum + inFlight, 0) < HURRIED_IN_FLIGHT)
+          hurried[(turn += 1) % hurried.length]?.send(nodes, signal).catch(() => undefined);
       }
     }
     // Read the nodes again, because a restarted service may be published on a different port.

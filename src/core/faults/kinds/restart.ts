@@ -9,6 +9,10 @@ const schema = z.strictObject({
   nodes,
   /** Gives containers of a Compose project new IP addresses, as a redeployment does. */
   newAddress: z.boolean().exactOptional(),
+  /** Containers of a Compose project that are stopped meanwhile, so that their names do not resolve. */
+  without: nodes.exactOptional(),
+  /** Runs a container's health check until it passes. Docker runs it only once per interval, by default 30 s. */
+  probesHealth: z.boolean().exactOptional(),
 });
 type RestartSpec = z.infer<typeof schema>;
 
@@ -28,7 +32,7 @@ const common = instantFault('restart', {
     ],
     isFor: () => true,
   },
-  inject: (site, spec: RestartSpec) => site.end(spec.nodes, 'restart', spec.newAddress),
+  inject: (site, spec: RestartSpec) => site.end(spec.nodes, 'restart', spec),
 });
 
 export const restart: FaultKind<RestartSpec> = {
@@ -37,6 +41,8 @@ export const restart: FaultKind<RestartSpec> = {
   validate(spec, targets) {
     const builtInNode = targets.find(({ node, role }) => spec.nodes.includes(node) && role !== 'service');
     if (spec.newAddress !== undefined && builtInNode !== undefined) return `${builtInNode.node} keeps its address`;
+    if (spec.without !== undefined && builtInNode !== undefined)
+      return `${builtInNode.node} is not in a Compose project`;
     return common.validate(spec);
   },
 };

@@ -50,6 +50,8 @@ export type KnownCaller = {
    * could be making the calls, so a match of `library.file` proves nothing.
    */
   rival?: RegExp;
+  /** Set if it can be configured to resolve its upstreams' names when it starts, before it connects to any. */
+  resolvesAtStart?: true;
   settings: readonly Setting[];
 };
 

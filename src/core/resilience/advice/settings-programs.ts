@@ -48,6 +48,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
     id: 'nginx',
     name: 'nginx',
     process: /^(?:nginx|nginx-unprivileged|openresty)$/,
+    resolvesAtStart: true,
     settings: [
       ...nginxSettings('http', 'proxy', 'http://$backend'),
       ...nginxSettings('fastcgi', 'fastcgi', '$backend'),
@@ -76,6 +77,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
     id: 'haproxy',
     name: 'HAProxy',
     process: /^haproxy$/,
+    resolvesAtStart: true,
     settings: [
       timeout(WEB, 'timeout server {10 s}s', HAPROXY_DOCS),
       timeout(POOLED, 'server {to} {to}:{port} check on-marked-down shutdown-sessions', HAPROXY_DOCS, [
@@ -84,9 +86,9 @@ export const PROGRAMS: readonly KnownCaller[] = [
         'con un check que espere una respuesta; un timeout server corto cerraría también las conexiones inactivas',
       ]),
       {
-        topics: ['address'],
+        topics: ['address', 'fails-at-start'],
         protocols: [...WEB, ...POOLED],
-        code: 'server {to} {to}:{port} check resolvers docker',
+        code: 'server {to} {to}:{port} check resolvers docker init-addr libc,none',
         note: [
           'with a section “resolvers docker” that contains parse-resolv-conf',
           'avec une section « resolvers docker » contenant parse-resolv-conf',

@@ -39,12 +39,14 @@ export const failsAtStart: Claim = {
       const awaited = timeline.services.get(service)?.awaited ?? [];
       const needed = refused.length > 0 ? refused : facts.usages;
       if (needed.every(({ to }) => awaited.includes(to))) return holds(message('resilience.said.awaits-health'));
-      const description = message('resilience.weak.fails-at-start.exit', {
+      const description = message(`resilience.weak.fails-at-start.${trial.isFollowUp ? 'name' : 'exit'}`, {
         from: service,
         code: exit?.exitCode ?? '?',
       });
       return violated(description, 'connection', refused.slice(0, 2), { topic: 'fails-at-start' });
     }
+    // The trial without names only asks whether the service exits. Its dependencies may be slow to return.
+    if (trial.isFollowUp) return null;
     if (recovery.missing.length === 0) {
       if (triedMs === Infinity) return inconclusive(untried);
       return holds(
@@ -81,6 +83,11 @@ export const failsAtStart: Claim = {
       'Started before its dependencies, {from} exits with code {code} and stays down',
       'Démarré avant ses dépendances, {from} s’arrête avec le code {code} et reste arrêté',
       'Arrancado antes que sus dependencias, {from} termina con el código {code} y no vuelve',
+    ],
+    'resilience.weak.fails-at-start.name': [
+      'While the name of a dependency does not resolve yet, {from} exits with code {code} and stays down; it is not in `depends_on`',
+      'Tant que le nom d’une dépendance ne se résout pas, {from} s’arrête avec le code {code} et reste arrêté ; elle manque dans `depends_on`',
+      'Mientras el nombre de una dependencia no se resuelve, {from} termina con el código {code} y no vuelve; falta en `depends_on`',
     ],
     'resilience.remedy.fails-at-start': [
       'Retry the first connection with backoff. Or exit, and set `restart: on-failure` or `condition: service_healthy` in `depends_on`.',

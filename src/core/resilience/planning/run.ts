@@ -3,6 +3,7 @@
  * whenever it has to wait. It reads no clock and does no I/O: it looks at the recording, and asks for effects. Pure.
  */
 import type { FaultSpec } from '../../faults/fault.ts';
+import type { Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { Assessment } from '../report/assessment.ts';
@@ -13,8 +14,13 @@ export type Action =
   | { type: 'inject'; trial: number; spec: FaultSpec }
   /** Heals the faults of one trial, or all. */
   | { type: 'heal'; trial: number | null }
-  /** Stops the service as Compose would, and starts it. Ends when it is ready. Also starts a service that is down. */
-  | { type: 'restart'; service: string; newAddress?: true }
+  /**
+   * Stops the service as Compose would, and starts it. Ends when it is ready. Also starts a service that is down. The
+   * services in `without` are stopped meanwhile.
+   */
+  | { type: 'restart'; service: string; newAddress?: true; without?: string[] }
+  /** Records which programs make the calls. */
+  | { type: 'identify'; connections: readonly Usage[] }
   | { type: 'check-health'; trial: number }
   /** Sends these of the user's requests in quick succession, until an empty list follows. */
   | { type: 'hurry'; requests: number[] }

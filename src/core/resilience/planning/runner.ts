@@ -16,6 +16,7 @@ import type { ResilienceProgress } from './progress.ts';
 import { abnormalIn, downIn, exclusively, repair, restore, settle, type Scope } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 import { areInConflict, expectedMs, jobOf, jobsOf, nextJob, remainingMs, type Job } from './schedule.ts';
+import { startWithoutNames } from './start-order.ts';
 import { TrialRun } from './trial.ts';
 
 /** `interrupt`: the user stopped the run, or injected a fault of their own. */
@@ -181,6 +182,7 @@ export class Runner {
       ? []
       : job.subjects.filter((subject) => run.assessment.deservesRepeat(subject, job.fault));
     if (doubtful.length > 0) this.#waiting.push({ ...jobOf(normal, job.fault, doubtful), isAlone: true });
+    if (job.fault === 'start' && !job.isAlone) this.#waiting.push(...(yield* startWithoutNames(run, normal, job)));
   }
 
   /** Runs the job's trial, and returns its id. A service that has moved is then restarted again, which is a trial too. */

@@ -25,6 +25,8 @@ export type Job = {
   restarts: string | null;
   /** Set on a repeat, which shares no service with another job. */
   isAlone?: true;
+  /** For `start`: dependencies that are stopped, instead of refusing connections. */
+  without?: string[];
 };
 
 /** More faults at once would slow a small machine, and distort the measurements. Rare traffic costs nothing. */
@@ -72,12 +74,14 @@ function importance({ usages, restarts, fault }: Job): number {
 }
 
 export function jobsOf(normal: Normal, { rows, services }: Plan, faults: readonly FaultName[]): Job[] {
+  // The drivers of data stores are the clients that most often lack a timeout.
+  const deepestFirst = rows.toReversed();
   return (Object.keys(FAULTS) as FaultName[])
     .filter((fault) => faults.includes(fault))
     .flatMap((fault) => {
       const subjects = SERVICE_FAULTS.some((one) => one === fault)
         ? services.map(serviceSubject)
-        : rows.flatMap(({ usage: { from, to, port }, faults: applying }) =>
+        : deepestFirst.flatMap(({ usage: { from, to, port }, faults: applying }) =>
             applying.includes(fault) ? { from, to, port } : [],
           );
       const groups =

@@ -16,6 +16,8 @@ import type { Job } from './schedule.ts';
 const HEALTH_CHECK_AFTER_MS = 23_000;
 /** How much longer a request should take, so that it is in flight when its service is stopped. */
 const STRETCH_MS = 800;
+/** Maximum wait for the requests that show whether the service tolerates that. */
+const CONTROL_MS = 5_000;
 /** Covers a `stop_grace_period` far above the default. */
 const STOP_MS = 120_000;
 
@@ -25,7 +27,7 @@ export class TrialRun {
   readonly #subjects: ServiceEdge[];
   readonly id: number;
 
-  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = false) {
+  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.without !== undefined) {
     [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
     run.record({ type: 'trial', trial: this.id, fault: job.fault, subjects, ...(isFollowUp && { isFollowUp }) });
   }
@@ -61,17 +63,22 @@ export class TrialRun {
     const run = this.#run;
     const { usages, normal } = this.#facts();
     const busy = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
-    const delays = busy
-      .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy) }))
-      .filter(({ delayMs }) => delayMs > 0);
     const own = busy.flatMap(({ origins }) =>
       origins.flatMap((origin) => normal.kind(operationKey(origin))?.requests[0]?.own ?? []),
     );
+    const delays = busy
+      .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy, own.length > 0) }))
+      .filter(({ delayMs }) => delayMs > 0);
     yield* this.#inject(
       delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
     );
     run.start({ type: 'hurry', requests: [...new Set(own)] });
-    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS / 2);
+    // The first requests are the control: if they fail, the cause is the delay and not the stop.
+    const controlEndMs = run.nowMs + STRETCH_MS / 2;
+    const hasControlEnded = (): boolean =>
+      this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
+    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS);
+    yield* run.until(hasControlEnded, CONTROL_MS);
     const signalMs = run.nowMs;
     this.#enter('signalled');
     const restart = run.start({ type: 'restart', service });
@@ -85,12 +92,16 @@ export class TrialRun {
     yield* run.until(() => run.outcomes.has(restart));
   }
 
-  /** The delay must stay well below the caller's timeout, or requests would fail because of it. */
-  #tolerableDelayMs(usage: Usage, all: readonly Usage[]): number {
+  /**
+   * The delay must stay well below the caller's timeouts, also for a login of several round trips. Hurried requests are
+   * always in flight, so they need less. A repeat is gentler still.
+   */
+  #tolerableDelayMs(usage: Usage, all: readonly Usage[], isHurried: boolean): number {
     const { assessment } = this.#run;
     if (assessment.known(usage).has('fails-when-slow')) return 0;
-    const hung = assessment.cell(usage, 'hung')?.patience ?? null;
-    const limitMs = hung === null ? DELAY_MS : Math.max(DELAY_MS, (hung.givesUpAfterMs ?? hung.longestWaitMs) / 4);
+    const hung = isHurried ? null : (assessment.cell(usage, 'hung')?.patience ?? null);
+    const safeMs = Math.max(DELAY_MS, (hung?.givesUpAfterMs ?? hung?.longestWaitMs ?? 0) / 5);
+    const limitMs = this.#job.isAlone ? Math.min(safeMs, STRETCH_MS) / 2 : safeMs;
     const callsOf = (name: string): number =>
       all.reduce((sum, { parents }) => sum + typicalCount(parents.get(name)), 0);
     return Math.ceil(Math.min(limitMs, STRETCH_MS / Math.max(1, ...[...usage.parents.keys()].map(callsOf))));
@@ -98,6 +109,17 @@ export class TrialRun {
 
   *#start(service: string): Procedure {
     const run = this.#run;
+    const { without } = this.#job;
+    if (without !== undefined) {
+      this.#enter('signalled');
+      const sinceMs = run.nowMs;
+      const restart = run.start({ type: 'restart', service, without });
+      // The restart goes on waiting for a service that has exited.
+      yield* run.until(
+        () => run.outcomes.has(restart) || without.every((one) => run.timeline.startedMs(one) > sinceMs),
+      );
+      return this.#enter('healing');
+    }
     const dependencies = this.#job.usages.filter(
       ({ from, to }) => from === service && to !== service && to !== OUTSIDE,
     );

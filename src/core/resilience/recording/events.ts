@@ -60,6 +60,8 @@ const service = z.object({
   isThrottled: z.boolean(),
   /** The dependencies whose health check Compose waits for before it starts the service. */
   awaited: z.array(text),
+  /** All services in its `depends_on`. */
+  dependsOn: z.array(text).exactOptional(),
   /** All of its IP addresses as one string, for comparison; empty while it is down. */
   addresses: text,
   isUp: z.boolean(),
@@ -112,7 +114,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('workload', { requests: z.array(ownRequest), warnings: z.array(note) }),
   /** The period of normal operation, from `startMs` until now, has ended. */
   event('observed', { startMs: ms }),
-  /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it undoes the trial before it. */
+  /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it only adds to another trial. */
   event('trial', { trial, fault: z.enum(FAULT_NAMES), subjects: z.array(z.object(edge)), isFollowUp: flag }),
   event('phase', { trial, phase: z.enum(['injected', 'signalled', 'healing', 'healed']) }),
   event('trial-failed', { trial, reason: note }),

@@ -239,6 +239,7 @@ function describeService(service: string, replicas: readonly NodeSnapshot[]): Se
     hasHealthCheck: lifecycle?.hasHealthCheck ?? false,
     isThrottled: (lifecycle?.cpuLimit ?? Infinity) < MIN_CORES,
     awaited: dependsOn.flatMap((dependency) => (dependency.until === 'healthy' ? dependency.service : [])),
+    dependsOn: dependsOn.map((dependency) => dependency.service),
     addresses: replicas
       .flatMap((node) => (isDown(node) ? [] : (node.service?.addresses ?? [])))
       .toSorted()

@@ -19,7 +19,7 @@ export const notARecording = (file: string, reason: string): OrreryError =>
 
 /** Throws `bad-usage` unless the text is a whole recording of a known version. */
 export function parseRecording(text: string, file: string): RecordedEvent[] {
-  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  const lines = text.split(/[\r\n]/).filter((line) => line.trim() !== '');
   const version = header.safeParse(parseLine(lines[0])).data?.version;
   if (version === undefined) throw notARecording(file, 'it lacks the header; --save writes a recording');
   if (version !== RECORDING_VERSION)

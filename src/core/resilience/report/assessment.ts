@@ -200,7 +200,7 @@ export class Assessment {
       this.timeline.startedMs(service) < last.atMs;
     const cause = active.find(({ subjects }) => !subjects.some(({ from }) => from === service));
     if (isItsCheck && cause === undefined) last.attempt = verdictOf(this.facts(last.trial, last.subject, last.atMs));
-    else if (cause !== undefined) {
+    else if (cause?.subjects.every((subject) => this.known({ ...subject, from: service }).size === 0)) {
       const values = { names: service, fault: cause.fault, edges: cause.subjects.map(edgeText).join(', ') };
       if (!this.notes.some((note) => JSON.stringify(note.values) === JSON.stringify(values)))
         this.notes.push(message('resilience.note.exited', values));

@@ -1,0 +1,67 @@
+/**
+ * Restarts that take several calls to the engine. Docker reassigns the address of a stopped container, so a placeholder
+ * container occupies it meanwhile.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { OrreryError } from '#protocol/errors.ts';
+import type { NodeOutcome } from '#contract/contract.ts';
+import type { Actor } from '#core/state/journal.ts';
+import type { ProjectSession } from './project-session.ts';
+
+/** Long enough for a program to read its configuration. */
+const ABSENCE_MS = 3_000;
+
+type Address = { network: string; address: string };
+
+/**
+ * Restarts the container so that it gets a new address in every network where its address is not fixed, as a
+ * redeployment does. Throws `engine-failed` if it restarted but kept one of those addresses.
+ */
+export async function restartWithNewAddress(project: ProjectSession, node: string, by: Actor): Promise<void> {
+  const dynamic = await dynamicAddresses(project, node);
+  await project.do(node, 'stop', by);
+  const release = await occupy(project, dynamic);
+  await project.do(node, 'start', by).finally(release);
+  const reused = (await dynamicAddresses(project, node)).find(({ network, address }) =>
+    dynamic.some((old) => old.network === network && old.address === address),
+  );
+  if (reused !== undefined)
+    throw new OrreryError('engine-failed', { reason: `${node} was restarted, but kept its address ${reused.address}` });
+}
+
+/** Restarts the containers while the `absent` ones are stopped, so that their names do not resolve. */
+export async function restartWithout(
+  project: ProjectSession,
+  nodes: readonly string[],
+  absent: readonly string[],
+  by: Actor,
+): Promise<NodeOutcome[]> {
+  await using undo = new AsyncDisposableStack();
+  const own = await Promise.all(nodes.map((node) => dynamicAddresses(project, node)));
+  const exited = undo.use(new AsyncDisposableStack());
+  for (const node of absent) {
+    const addresses = await dynamicAddresses(project, node);
+    undo.defer(() => project.do(node, 'start', by));
+    await project.do(node, 'stop', by);
+    undo.defer(await occupy(project, addresses));
+  }
+  const outcomes = await project.act(nodes, 'restart', by);
+  await delay(ABSENCE_MS);
+  await project.refresh();
+  for (const [index, node] of nodes.entries())
+    if (project.find(node)?.state === 'exited') exited.defer(await occupy(project, own[index] ?? []));
+  return outcomes;
+}
+
+async function dynamicAddresses(project: ProjectSession, node: string): Promise<Address[]> {
+  return (await project.docker.networks(node, project.container(node).id)).filter(({ isFixed }) => !isFixed);
+}
+
+/** Returns the function that releases the addresses. Neither rejects: a placeholder that is closed removes itself. */
+async function occupy(project: ProjectSession, addresses: readonly Address[]): Promise<() => Promise<void>> {
+  const holders = await Promise.allSettled(
+    addresses.map(async ({ network, address }) => project.engine.taps?.takeAddress(network, address)),
+  );
+  return async () =>
+    void (await Promise.allSettled(holders.map(async (one) => (one.status === 'fulfilled' ? one.value?.() : null))));
+}
