@@ -30,6 +30,14 @@ export const dropsRequests: Claim = {
     // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
     // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
     // response. A connection that it had served before, and that was busy at the signal, is no queue either.
+    const outlivesItsRequest = (call: Call): boolean =>
+      normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
+      !facts.inbound.some(
+        (request) =>
+          request.outcome !== 'reset' &&
+          request.startMs <= call.startMs &&
+          isInFlightAt(request, call.endMs ?? Infinity),
+      );
     const unfinished = (['caller', 'callee'] as const)
       .flatMap((end) =>
         served.flatMap((usage) =>
@@ -38,7 +46,7 @@ export const dropsRequests: Claim = {
             .filter((call) => usage.roles.get(nameOf(call)) !== 'background'),
         ),
       )
-      .find((call) => call.outcome === 'gave-up' && (call.endMs ?? 0) >= signalMs);
+      .find((call) => isInFlightAt(call, signalMs) && (call.outcome === 'gave-up' || outlivesItsRequest(call)));
     const wasAccepted = ({ status, startMs, from, callerPort }: Call): boolean =>
       status !== undefined ||
       (startMs < signalMs - SIGNAL_MS && before.some((one) => one.from === from && one.callerPort === callerPort));
@@ -49,7 +57,9 @@ export const dropsRequests: Claim = {
           (unfinished !== undefined &&
             request.startMs <= unfinished.startMs &&
             isInFlightAt(request, unfinished.startMs));
-    const dropped = met.filter(isDropped);
+    // A service that is still accepting requests this late ignores the signal, which is a weak spot of its own.
+    const lateMs = signalMs + (timeline.services.get(edge.from)?.graceMs ?? Infinity) / 2;
+    const dropped = met.filter((request) => request.startMs <= lateMs && isDropped(request));
     if (dropped.length > 0) {
       const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
       return violated(description, 'connection', [...dropped.slice(0, 1), ...(unfinished ? [unfinished] : [])], {

@@ -84,8 +84,8 @@ function callExposure(facts: CheckFacts, sample: { uses: number; ms: number }): 
   const bypassing = facts.calls.filter((call) => call.startMs >= during.startMs && facts.bypassesFault(call));
   if (bypassing.length > affected.length) return inconclusive(message('resilience.said.not-in-force'));
   // A client that knows its connection to be down, or a pool that waits, fails requests without any call.
-  const failsWithoutCalls = upstream.some(({ result }) => isFailing(result)) && fault !== 'cut';
-  const firstMs = firstUseMs(facts) ?? (failsWithoutCalls ? during.startMs : null);
+  const failing = fault === 'cut' ? undefined : upstream.find(({ result }) => isFailing(result));
+  const firstMs = firstUseMs(facts) ?? failing?.begun[0]?.startMs ?? null;
   if (firstMs === null) return usage.calls.some(isBlockingRead) ? blockingReadExposure(facts) : unused(facts);
 
   const sampledMs = during.endMs - firstMs - REPORTED_WITHIN_MS;

@@ -1,5 +1,5 @@
 /** Claim: a service exits by itself once it is told to stop and has finished its work. */
-import { isInFlightAt } from '../facts/calls.ts';
+import { isInFlightAt, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
@@ -31,9 +31,14 @@ export const ignoresStop: Claim = {
     if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
       return holds(timed('resilience.said.stops', tookMs));
     // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
-    const atSignal = facts.requests.filter(({ startMs }) => startMs <= stop.signalMs);
-    if (atSignal.some((request) => isInFlightAt(request, stop.exitMs - TIMING_MS)))
-      return inconclusive(timed('resilience.said.killed-busy', service.graceMs), { isContrary: true });
+    const busy = facts.timeline
+      .inbound(service.service, { startMs: -Infinity, endMs: stop.signalMs })
+      .filter((request) => facts.usages.some(({ parents }) => parents.has(nameOf(request))))
+      .filter((request) => isInFlightAt(request, stop.exitMs - TIMING_MS));
+    // A request that an earlier fault left waiting is gone in a repeat.
+    const isOwn = busy.some(({ startMs }) => startMs >= facts.trial.atMs);
+    if (busy.length > 0)
+      return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
     const description = timed('resilience.weak.ignores-stop', service.graceMs, {
       from: service.service,
       signal: service.stopSignal,
