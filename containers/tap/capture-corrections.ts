@@ -6,7 +6,7 @@ import { Packet, RST } from './packet.ts';
 import type { Traffic } from './traffic-core.ts';
 
 /** Longest time from a packet's capture until the tap can read it, with a margin. */
-const CAPTURE_LAG_US = 200_000;
+export const CAPTURE_LAG_US = 200_000;
 /** How long a correction waits for its packet. A busy tap may be seconds behind the capture. */
 const REPLACEMENT_US = 5_000_000;
 

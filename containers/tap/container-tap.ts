@@ -2,7 +2,7 @@
  * Runs a tap, a sidecar in one container's network namespace that reports the container's traffic and injects faults.
  */
 import { TAP_REPORT_INTERVAL_MS, type TapCommand, type TapListener, type TapRuleCounts } from '../protocol/tap.ts';
-import { CaptureCorrections } from './capture-corrections.ts';
+import { CAPTURE_LAG_US, CaptureCorrections } from './capture-corrections.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
 import { serveCommands, send } from './panel-channel.ts';
@@ -54,8 +54,12 @@ class ContainerTap {
     return undefined;
   }
 
-  close(): void {
+  async close(): Promise<void> {
     this.#injector.close();
+    if (!this.#traffic.log.isOn) return;
+    // The last requests of a container show whether it finished them.
+    await new Promise((resolve) => setTimeout(resolve, CAPTURE_LAG_US / 1_000));
+    this.#report();
   }
 
   #msUntilReport(): number {
@@ -64,7 +68,10 @@ class ContainerTap {
 
   #checkSockets(): void {
     // The network device disappears when the observed container stops.
-    if (this.#hadNetwork && !hasNetwork()) send({ type: 'end' }, () => process.exit(0));
+    if (this.#hadNetwork && !hasNetwork()) {
+      this.#report();
+      send({ type: 'end' }, () => process.exit(0));
+    }
     if (!this.#sockets.isDue(socketCounts(), performance.now())) return;
     const cpuBefore = process.cpuUsage();
     const rows = readSockets();

@@ -11,7 +11,10 @@ export function send(message: TapMessage, sent?: () => void): void {
  * Executes commands from stdin and acknowledges each, with the error message if it throws. Exits when stdin closes,
  * which means that the panel is gone.
  */
-export function serveCommands(execute: (command: TapCommand) => TapRuleCounts | void, onEnd: () => void): void {
+export function serveCommands(
+  execute: (command: TapCommand) => TapRuleCounts | void,
+  onEnd: () => Promise<void> | void,
+): void {
   createInterface({ input: process.stdin })
     .on('line', (line) => {
       const command = JSON.parse(line) as TapCommand;
@@ -24,9 +27,6 @@ export function serveCommands(execute: (command: TapCommand) => TapRuleCounts | 
       }
       send({ type: 'done', command: command.command, refusal, ...(rules && { rules }) });
     })
-    .once('close', () => {
-      onEnd();
-      process.exit(0);
-    });
+    .once('close', () => void Promise.resolve(onEnd()).finally(() => process.exit(0)));
   send({ type: 'ready' });
 }

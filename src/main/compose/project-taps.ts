@@ -278,7 +278,12 @@ export class ProjectTaps {
     this.#options.onMeasuring(node, { state: 'on' });
     this.#requests.add(tap);
     try {
-      for await (const report of tap.reports(signal)) {
+      for await (const report of tap.reports(new AbortController().signal)) {
+        // A detached tap still reports the last requests of its container.
+        if (signal.aborted) {
+          this.#requests.publish(node, report, { nodeAt: (address) => this.#nodeAt(address), isFormer: () => false });
+          continue;
+        }
         this.#faults.set(node, report.faults);
         this.#reportUnreachable(node, report);
         this.#applyReport(node, report);

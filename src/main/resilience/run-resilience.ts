@@ -20,6 +20,7 @@ import { startTraffic } from './synthetic-traffic.ts';
 const STEP_MS = 250;
 /** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
 const MAX_LOAD_PER_CORE = 4;
+const MAX_STALL_MS = 5_000;
 const LOAD_SAMPLE_MS = 2_000;
 
 export type ResilienceOptions = RunnerOptions & {
@@ -104,7 +105,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
         () => undefined,
       );
   };
-  let [shown, loadSampledMs] = ['', 0];
+  let [shown, loadSampledMs, steppedMs] = ['', 0, Infinity];
   for (; !runner.isDone; await delay(STEP_MS)) {
     if (streamError !== null) throw streamError;
     const [snapshot, connections] = await Promise.all([
@@ -113,6 +114,10 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
     ]);
     const nowMs = Date.now();
     record(...recorder.snapshot(snapshot, nowMs), ...recorder.connections(connections, snapshot, nowMs));
+    // While this process stalls or the machine sleeps, no request is sent, and the project seems to have stopped calling.
+    if (nowMs - steppedMs > MAX_STALL_MS)
+      for (const service of runner.assessment.timeline.services.keys()) record({ type: 'gap', atMs: nowMs, service });
+    steppedMs = nowMs;
     const [load = 0, cores] = [loadavg()[0], availableParallelism()];
     if (load > MAX_LOAD_PER_CORE * cores && nowMs - loadSampledMs >= LOAD_SAMPLE_MS)
       record({ type: 'pressure', atMs: (loadSampledMs = nowMs), load: Math.round(load), cores });

@@ -18,7 +18,7 @@ const MIN_GAP_MS = 40;
 /** Pauses vary by this fraction, so that the requests cannot fall into step with a job of the project. */
 const JITTER = 0.2;
 /** Hurried requests wait for each other above this number, so that no queue grows in the service. */
-const HURRIED_IN_FLIGHT = 6;
+const HURRIED_IN_FLIGHT = 8;
 
 export type SyntheticTraffic = { requests: RepeatedRequest[]; warnings: PreflightMessage[] };
 type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };

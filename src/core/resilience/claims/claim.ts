@@ -56,8 +56,8 @@ export type Claim = {
   needsRestart?: true;
   /** Set if it rests on container events alone, so that a gap in the capture does not matter. */
   needsNoCapture?: true;
-  /** Set if it never waits for anything. The runner then skips it, and it is evaluated only once. */
-  neverWaits?: true;
+  /** The faults under which it never waits for anything. The runner then skips it, and it is evaluated only once. */
+  neverWaits?: readonly FaultName[];
   /** `resilience.title.KIND`, `resilience.kind.KIND`, `resilience.remedy.KIND`, and its other messages. */
   texts: Record<string, Text>;
   /** Null if the claim does not apply, or not yet. */

@@ -27,17 +27,17 @@ export const dropsRequests: Claim = {
     const before = begun.filter((request) => !isInFlightAt(request, signalMs));
     if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
 
-    // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
-    // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
-    // response. A connection that it had served before, and that was busy at the signal, is no queue either.
+    // A request whose end no tap reported is recorded as reset at the exit.
+    const mayHaveFinished = ({ outcome, endMs }: Call): boolean => outcome !== 'reset' || endMs === exitMs;
     const outlivesItsRequest = (call: Call): boolean =>
       normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
       !facts.inbound.some(
         (request) =>
-          request.outcome !== 'reset' &&
-          request.startMs <= call.startMs &&
-          isInFlightAt(request, call.endMs ?? Infinity),
+          mayHaveFinished(request) && request.startMs <= call.startMs && isInFlightAt(request, call.endMs ?? Infinity),
       );
+    // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
+    // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
+    // response. A connection that it had served before, and that was busy at the signal, is no queue either.
     const unfinished = (['caller', 'callee'] as const)
       .flatMap((end) =>
         served.flatMap((usage) =>

@@ -6,6 +6,7 @@ import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { TRANSITION_MS } from '../facts/recovery.ts';
 import { hasCalls, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { operationKey } from '../facts/usage.ts';
+import { servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, type Result } from './claim.ts';
@@ -38,7 +39,7 @@ export const patienceMs = ({ known, fault }: CheckFacts): number =>
 /** The calls that the fault affected. */
 export const affectedCalls = (facts: CheckFacts): Call[] =>
   facts.fault === 'cut'
-    ? facts.timeline.seen(facts.edge, facts.during, 'callee').filter(({ isCut }) => isCut)
+    ? servedCalls(facts.timeline, facts.edge, facts.during).filter(({ isCut }) => isCut)
     : facts.calls.filter((call) => !facts.bypassesFault(call));
 
 export function firstUseMs(facts: CheckFacts): number | null {

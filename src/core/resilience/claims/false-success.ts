@@ -1,7 +1,7 @@
 /** Claim: a request that normally writes gets a success only if its write is accepted, at once or after the fault. */
 import { hasFailed } from '../../compose/requests.ts';
 import { edgeOf, isOnEdge } from '../edge.ts';
-import { isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { typicalCount } from '../facts/usage.ts';
 import { commitsOf } from '../facts/writes.ts';
@@ -23,6 +23,7 @@ const isWrite = ({ write }: Call): boolean => write !== undefined;
 export const falseSuccess: Claim = {
   kind: 'false-success',
   faults: ['refused', 'cut'],
+  neverWaits: ['cut'],
   evaluate(facts) {
     if (facts.fault === 'cut') return ignoredCommits(facts);
     const { usage, during, after, edge, timeline, normal } = facts;
@@ -118,7 +119,19 @@ function ignoredCommits(facts: CheckFacts): Result | null {
   if (after === null) return null;
   const range = { ...during, endMs: nowMs };
   const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
-  const links = facts.link(timeline.outbound(edge.from, range));
+  const failedMs = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit.startMs : []));
+  // Linking is costly, so it is limited to the successful requests that were in flight at a failed COMMIT.
+  const suspects = facts.requests.filter(
+    (request) =>
+      (request.status ?? 500) < 300 && failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
+  );
+  if (suspects.length === 0) return null;
+  const links = facts.link(
+    timeline.outbound(edge.from, {
+      startMs: suspects[0]?.startMs ?? 0,
+      endMs: maxOf(suspects.map(({ endMs }) => endMs ?? 0)),
+    }),
+  );
   const ignored = [...Map.groupBy(links, ([, { parent }]) => parent)].flatMap(([request, linked]) => {
     const calls = linked.map(([call]) => call).filter((call) => !/^ROLLBACK/i.test(nameOf(call)));
     const last = calls.at(-1);

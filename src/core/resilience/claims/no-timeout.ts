@@ -141,7 +141,8 @@ function everyCallEnds(facts: CheckFacts): Result | null {
   const guilty = overdue.find((call) => stateOf(call) !== 'unknown');
   if (guilty !== undefined) return stillWaits(facts, stateOf(guilty) === 'stuck' ? '.job' : '', guilty);
   const longestMs = maxOf(undecided.map(waitMs));
-  if (overdue.length > 0) return inconclusive(timed('resilience.said.waits', longestMs));
+  if (overdue.length > 0 && undecided.every((call) => stateOf(call) === 'unknown'))
+    return inconclusive(timed('resilience.said.waits', longestMs));
 
   const sampleEndMs = (firstUseMs(facts) ?? during.startMs) + SAMPLES.hung.ms;
   const pending = new Set(undecided);

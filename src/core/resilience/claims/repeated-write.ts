@@ -2,7 +2,7 @@
 import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isOpaque, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import { commitsOf } from '../facts/writes.ts';
+import { commitsOf, servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
@@ -28,7 +28,7 @@ export const repeatedWrite: Claim = {
     // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
     const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
     const accepted = [edge, ...alternativesOf(facts)].flatMap((one) =>
-      [...commitsOf(timeline.seen(one, { ...during, endMs: nowMs }, 'callee'))].flatMap(([write, commit]) => {
+      [...commitsOf(servedCalls(timeline, one, { ...during, endMs: nowMs }))].flatMap(([write, commit]) => {
         const decisive = inTransaction.has(nameOf(write)) ? commit : write;
         return decisive?.outcome === 'answered' && write.outcome === 'answered'
           ? { write, isCut: decisive.isCut === true }

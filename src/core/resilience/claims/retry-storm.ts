@@ -25,7 +25,7 @@ type Series = { parent?: Call; calls: Call[]; backoffMs: number };
 export const retryStorm: Claim = {
   kind: 'retry-storm',
   faults: ['hung', 'refused'],
-  neverWaits: true,
+  neverWaits: ['hung', 'refused'],
   evaluate(facts) {
     const { edge, during } = facts;
     const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));

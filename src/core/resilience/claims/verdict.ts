@@ -34,12 +34,15 @@ function outcomesOf(facts: CheckFacts, claims = CLAIMS): Outcome[] {
   ];
 }
 
-const WAITING_CLAIMS = CLAIMS.filter(({ neverWaits }) => !neverWaits);
+const waitingClaims = ({ fault }: CheckFacts): Claim[] =>
+  CLAIMS.filter(({ neverWaits }) => !neverWaits?.includes(fault));
 
 /** What the check's undecided claims are waiting for. The runner goes on until that is nothing. */
 export const awaitedBy = (facts: CheckFacts): Set<Inconclusive['awaits']> =>
   new Set(
-    outcomesOf(facts, WAITING_CLAIMS).map(({ result }) => (result.is === 'inconclusive' ? result.awaits : undefined)),
+    outcomesOf(facts, waitingClaims(facts)).map(({ result }) =>
+      result.is === 'inconclusive' ? result.awaits : undefined,
+    ),
   );
 
 /** Why the evidence of this check cannot be trusted. `spares` says which violations stand nevertheless. */

@@ -2,6 +2,7 @@
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { awaitedBy } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
+import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { operationKey, typicalCount, type Usage } from '../facts/usage.ts';
@@ -74,10 +75,10 @@ export class TrialRun {
     );
     run.start({ type: 'hurry', requests: [...new Set(own)] });
     // The first requests are the control: if they fail, the cause is the delay and not the stop.
-    const controlEndMs = run.nowMs + STRETCH_MS / 2;
+    const controlEndMs = run.nowMs + STRETCH_MS;
     const hasControlEnded = (): boolean =>
       this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
-    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS);
+    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS + REPORTED_WITHIN_MS);
     yield* run.until(hasControlEnded, CONTROL_MS);
     const signalMs = run.nowMs;
     this.#enter('signalled');

@@ -26,6 +26,9 @@ const SHARED_NETWORK = 'it shares the network of';
 const MIN_CORES = 0.5;
 
 export const serviceOf = ({ node, service }: NodeSnapshot): string => service?.service || node;
+/** The tap of a container that has exited sends its last report within this time. */
+const LAST_REPORT_MS = 1_000;
+
 const rounded = (us: number): number => Math.round(us) / 1_000;
 
 export class Recorder {
@@ -38,6 +41,7 @@ export class Recorder {
   readonly #totals = new Map<string, Record<'pushed' | 'sent', number>>();
   readonly #withResponses = new Set<string>();
   readonly #recorded = new Map<string, string>();
+  readonly #exitedMs = new Map<string, number>();
   readonly #stopping = new Set<string>();
   #lastId = 0;
   #isHostDown = false;
@@ -63,7 +67,7 @@ export class Recorder {
       const isNews = !failure.startsWith(SHARED_NETWORK) && this.#isNews(`gap ${node.node}`, Math.floor(atMs / 1_000));
       return isNews ? [{ type: 'gap', atMs, service: serviceOf(node), failure }] : [];
     });
-    return [...changes, ...gaps];
+    return [...changes, ...gaps, ...this.#closedByExits(atMs)];
   }
 
   journal(body: JournalBody): RecordedEvent[] {
@@ -72,17 +76,22 @@ export class Recorder {
     if (body.type === 'node-started') return [{ type: 'started', atMs: body.atMs, service: this.serviceOf(body.node) }];
     if (body.type !== 'node-exited') return [];
     const { node, atMs, exitCode } = body;
-    // The container's tap ends with it, and cannot report that its sockets were closed.
-    const closed = [...this.#inFlight].flatMap(([key, { call, node: seenAt }]): Call[] => {
-      if (seenAt !== node || call.startMs > atMs) return [];
-      this.#inFlight.delete(key);
-      return [{ ...call, endMs: atMs, outcome: call.seenBy === 'caller' ? 'gave-up' : 'reset' }];
-    });
+    this.#exitedMs.set(node, atMs);
     const exit = { service: this.serviceOf(node), exitCode: exitCode === UNKNOWN_EXIT_CODE ? null : exitCode };
-    return [
-      { type: 'calls', atMs, calls: closed, lost: [] },
-      { type: 'exited', atMs, ...exit, isRequested: this.#stopping.delete(node) },
-    ];
+    return [{ type: 'exited', atMs, ...exit, isRequested: this.#stopping.delete(node) }];
+  }
+
+  /** Ends the requests that an exited container had in flight, and whose end its tap's last report lacked. */
+  #closedByExits(atMs: number): RecordedEvent[] {
+    const due = new Map([...this.#exitedMs].filter(([, exitMs]) => atMs - exitMs >= LAST_REPORT_MS));
+    for (const node of due.keys()) this.#exitedMs.delete(node);
+    const calls = (due.size === 0 ? [] : [...this.#inFlight]).flatMap(([key, { call, node }]): Call[] => {
+      const endMs = due.get(node) ?? -Infinity;
+      if (call.startMs > endMs) return [];
+      this.#inFlight.delete(key);
+      return [{ ...call, endMs, outcome: call.seenBy === 'caller' ? 'gave-up' : 'reset' }];
+    });
+    return calls.length === 0 ? [] : [{ type: 'calls', atMs, calls, lost: [] }];
   }
 
   /** One report of the tap at `node`. */
@@ -98,7 +107,12 @@ export class Recorder {
       );
     const calls = requests.flatMap((request) => (isReplaced(request) ? [] : this.#callOf(request, node, atMs)));
     const lost = [...this.#inFlight].flatMap(([key, one]) =>
-      one.node === node && atMs - one.reportedMs > REPEATED_WITHIN_MS && this.#inFlight.delete(key) ? one.call.id : [],
+      one.node === node &&
+      !this.#exitedMs.has(node) &&
+      atMs - one.reportedMs > REPEATED_WITHIN_MS &&
+      this.#inFlight.delete(key)
+        ? one.call.id
+        : [],
     );
     return [
       ...(calls.length + lost.length > 0 ? [{ type: 'calls', atMs, calls, lost } as const] : []),
