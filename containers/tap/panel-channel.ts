@@ -27,6 +27,9 @@ export function serveCommands(
       }
       send({ type: 'done', command: command.command, refusal, ...(rules && { rules }) });
     })
-    .once('close', () => void Promise.resolve(onEnd()).finally(() => process.exit(0)));
+    .once('close', () => {
+      const exit = (): never => process.exit(0);
+      Promise.resolve(onEnd()).then(exit, exit);
+    });
   send({ type: 'ready' });
 }

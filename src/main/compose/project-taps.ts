@@ -277,13 +277,12 @@ export class ProjectTaps {
     this.#tappedNodes.add(node);
     this.#options.onMeasuring(node, { state: 'on' });
     this.#requests.add(tap);
+    const addresses = { nodeAt: this.#nodeAt.bind(this), isFormer: this.#isStaleAddress.bind(this) };
     try {
       for await (const report of tap.reports(new AbortController().signal)) {
         // A detached tap still reports the last requests of its container.
-        if (signal.aborted) {
-          this.#requests.publish(node, report, { nodeAt: (address) => this.#nodeAt(address), isFormer: () => false });
-          continue;
-        }
+        this.#requests.publish(node, withoutInboundFrom(report, this.ignoredAddresses), addresses);
+        if (signal.aborted) continue;
         this.#faults.set(node, report.faults);
         this.#reportUnreachable(node, report);
         this.#applyReport(node, report);
@@ -314,7 +313,7 @@ export class ProjectTaps {
     return target !== undefined && target.id !== address && !target.addresses.includes(address);
   }
 
-  /** Merges a report into the traffic state, publishes its requests, and buffers its latencies for the next sample. */
+  /** Merges a report into the traffic state, and buffers its latencies for the next sample. */
   #applyReport(node: string, unfiltered: TapReport): void {
     const report = withoutInboundFrom(unfiltered, this.ignoredAddresses);
     this.#listeningPorts.set(node, reachablePortsIn(report));
@@ -332,7 +331,6 @@ export class ProjectTaps {
     const knownNodes = { nodeAt, publishedAt, isTapped, hasReusedAddress, hasChangedOwner, isFormer };
     const { traffic, fresh } = withReport(this.#traffic, { node, report, nowMs }, knownNodes);
     this.#traffic = traffic;
-    this.#requests.publish(node, report, { nodeAt, isFormer });
     this.#failedHosts.push(...report.failedHosts.map((host) => ({ node, host })));
     // `fresh` holds the latency histograms that this report added, one per connection.
     for (const { from, to, buckets } of fresh)

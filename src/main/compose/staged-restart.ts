@@ -62,6 +62,7 @@ async function occupy(project: ProjectSession, addresses: readonly Address[]): P
   const holders = await Promise.allSettled(
     addresses.map(async ({ network, address }) => project.engine.taps?.takeAddress(network, address)),
   );
-  return async () =>
-    void (await Promise.allSettled(holders.map(async (one) => (one.status === 'fulfilled' ? one.value?.() : null))));
+  return async () => {
+    await Promise.allSettled(holders.map(async (one) => (one.status === 'fulfilled' ? one.value?.() : null)));
+  };
 }

@@ -20,10 +20,10 @@ test.each([
     const redis = new Redis(`redis://${address}`, { autoResendUnfulfilledCommands, commandTimeout: 2_000 });
     redis.on('error', () => undefined);
     const server = createServer((_, response) => {
-      void redis
-        .incr('sales')
-        .catch(() => (response.statusCode = 503))
-        .then(() => response.end());
+      redis.incr('sales').then(
+        () => response.end(),
+        () => response.writeHead(503).end(),
+      );
     }).listen(0, '127.0.0.1');
     onTestFinished(() => {
       redis.disconnect();

@@ -51,7 +51,50 @@ const EXPECTED: Record<string, string[]> = {
     'leaderboard start?',
   ],
   // Prometheus with Alertmanager and two exporters, unmodified.
-  prometheus: ['db-exporter → db no-timeout', 'db-exporter start?'],
+  prometheus: ['db-exporter → db no-timeout'],
+  // Ten queues poll Redis together, each with four attempts, which is no retry storm. SIGTERM resets the requests.
+  gitea: ['gitea drops-requests', 'gitea → db no-timeout', 'traefik → gitea no-timeout'],
+  // If its queries fail after the login, WordPress redirects to its installer.
+  wordpress: [
+    'nginx → wordpress no-recovery',
+    'nginx → wordpress no-timeout',
+    'wordpress drops-requests',
+    'wordpress → db misleading-status',
+    'wordpress → db no-timeout',
+  ],
+  celery: ['worker → redis no-timeout'],
+  // PHP-FPM with SIGQUIT, without and with `process_control_timeout`.
+  'php-fpm': ['php drops-requests'],
+  'php-fpm-fixed': [],
+  // Bugs from public reports, rebuilt with pg, knex, ioredis and axios-retry.
+  'public-bugs': [
+    'commit → db3 false-success',
+    'counter → redis repeated-write',
+    'crash → db1 crashes',
+    'late fails-at-start',
+    'leak → db1 pool-leak',
+    'listener → db2 no-recovery',
+    'retrier → ledger repeated-write',
+    'stopper drops-requests',
+    'swallow → db3 false-success',
+  ],
+  'public-bugs-fixed': [],
+  // Caddy, HAProxy and nginx. `two` is nginx with `non_idempotent`, and `name` has a fixed upstream name.
+  proxies: [
+    'caddy → c no-timeout',
+    'fcgi → php no-timeout',
+    'haproxy fails-at-start',
+    'haproxy → d no-timeout',
+    'name fails-at-start',
+    'rc → tcp no-timeout',
+    'tcp → redis no-timeout',
+    'two → b1 repeated-write',
+    'two → b2 repeated-write',
+  ],
+  // TLS on both sides of nginx. At its stop, it still waits for a request of the fault before.
+  tls: ['nginx → api no-timeout', 'nginx stop?'],
+  'third-party': ['web → (outside) no-timeout'],
+  'two-ports': ['web → api no-timeout'],
   // The defaults of common Node clients of PostgreSQL, Redis and HTTP; `ushers` and `website` have timeouts.
   'cinema-hung': ['box-office → seats no-timeout'],
   'cinema-refused': ['poster → films retry-storm', 'programme → cache cache-needed'],
@@ -75,6 +118,17 @@ test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('
   expect(checksOf(report).length).toBeGreaterThan(0);
   const baseline = readBaseline(Buffer.from(baselineText(report)), name);
   expect(compareWithBaseline(baseline, report)).toMatchObject({ worse: [], notCompared: [] });
+});
+
+test('a fault on one port affects only the requests that use it', () => {
+  const hung = reportOf('two-ports').rows.map(({ port, cells }) => {
+    const cell = cells.find(({ fault }) => fault === 'hung');
+    return [port, cell?.state, cell?.operations.map(({ name }) => name)];
+  });
+  expect(hung).toEqual([
+    [8000, 'broken', ['GET /price']],
+    [9000, 'weak', ['GET /report']],
+  ]);
 });
 
 test('a check during which a tap died is inconclusive', () => {
@@ -128,7 +182,8 @@ test('a service that is killed with a request still in flight does not pass its 
   // One request lasts until the kill, and no call to the database is open then.
   for (const call of calls)
     if (call.id === held?.id) Object.assign(call, { endMs: exitMs, outcome: 'reset', status: undefined });
-    else if (call.to === 'db' && call.outcome === 'gave-up') call.outcome = 'answered';
+    else if (call.to === 'db' && call.startMs < exitMs && (call.endMs ?? 0) > exitMs - 1_000)
+      Object.assign(call, { endMs: call.startMs, outcome: 'answered' });
   expect(replay(events).services?.[0]?.cells).toMatchObject([{ fault: 'stop', state: 'unclear' }]);
 });
 

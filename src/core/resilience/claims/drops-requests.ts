@@ -33,7 +33,9 @@ export const dropsRequests: Claim = {
       normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
       !facts.inbound.some(
         (request) =>
-          mayHaveFinished(request) && request.startMs <= call.startMs && isInFlightAt(request, call.endMs ?? Infinity),
+          mayHaveFinished(request) &&
+          request.startMs <= call.startMs &&
+          (request.endMs ?? Infinity) >= (call.endMs ?? Infinity),
       );
     // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
     // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
@@ -46,25 +48,23 @@ export const dropsRequests: Claim = {
             .filter((call) => usage.roles.get(nameOf(call)) !== 'background'),
         ),
       )
-      .find((call) => isInFlightAt(call, signalMs) && (call.outcome === 'gave-up' || outlivesItsRequest(call)));
+      .filter((call) => isInFlightAt(call, signalMs) && (call.outcome === 'gave-up' || outlivesItsRequest(call)));
+    const unfinishedOf = (request: Call): Call[] =>
+      unfinished.filter(({ startMs }) => request.startMs <= startMs && isInFlightAt(request, startMs));
     const wasAccepted = ({ status, startMs, from, callerPort }: Call): boolean =>
       status !== undefined ||
       (startMs < signalMs - SIGNAL_MS && before.some((one) => one.from === from && one.callerPort === callerPort));
     const isDropped = (request: Call): boolean =>
       hasResponse(request)
         ? normal.fails(request) && (request.startMs <= signalMs || elapsedMs(request) > REJECTION_MS)
-        : (request.outcome === 'reset' && wasAccepted(request)) ||
-          (unfinished !== undefined &&
-            request.startMs <= unfinished.startMs &&
-            isInFlightAt(request, unfinished.startMs));
+        : (request.outcome === 'reset' && wasAccepted(request)) || unfinishedOf(request).length > 0;
     // A service that is still accepting requests this late ignores the signal, which is a weak spot of its own.
     const lateMs = signalMs + (timeline.services.get(edge.from)?.graceMs ?? Infinity) / 2;
     const dropped = met.filter((request) => request.startMs <= lateMs && isDropped(request));
     if (dropped.length > 0) {
       const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
-      return violated(description, 'connection', [...dropped.slice(0, 1), ...(unfinished ? [unfinished] : [])], {
-        topic: 'drops-requests',
-      });
+      const example = dropped.slice(0, 1).flatMap((request) => [request, ...unfinishedOf(request).slice(0, 1)]);
+      return violated(description, 'connection', example, { topic: 'drops-requests' });
     }
     const count = met.filter(
       (request) => request.outcome === 'answered' && (request.endMs ?? 0) > signalMs + SIGNAL_MS,

@@ -102,7 +102,7 @@ export class TrialRun {
     if (assessment.known(usage).has('fails-when-slow')) return 0;
     const hung = isHurried ? null : (assessment.cell(usage, 'hung')?.patience ?? null);
     const safeMs = Math.max(DELAY_MS, (hung?.givesUpAfterMs ?? hung?.longestWaitMs ?? 0) / 5);
-    const limitMs = this.#job.isAlone ? Math.min(safeMs, STRETCH_MS) / 2 : safeMs;
+    const limitMs = this.#job.isAlone ? Math.min(safeMs, (isHurried ? DELAY_MS : STRETCH_MS) / 2) : safeMs;
     const callsOf = (name: string): number =>
       all.reduce((sum, { parents }) => sum + typicalCount(parents.get(name)), 0);
     return Math.ceil(Math.min(limitMs, STRETCH_MS / Math.max(1, ...[...usage.parents.keys()].map(callsOf))));

@@ -63,10 +63,10 @@ export const resilience = {
     'Corrigé : {from}, {now} (avant : {was})',
     'Corregido: {from}, {now} (antes: {was})',
   ],
-  'resilience.fixed-edge': [
-    'Fixed: {edge}: {now} (was: {was})',
-    'Corrigé : {edge} : {now} (avant : {was})',
-    'Corregido: {edge}: {now} (antes: {was})',
+  'resilience.fixed-plain': [
+    'Fixed: {now} (was: {was})',
+    'Corrigé : {now} (avant : {was})',
+    'Corregido: {now} (antes: {was})',
   ],
   'resilience.just-now': ['just now', 'à l’instant', 'ahora mismo'],
   'resilience.options': ['Requests and checks', 'Requêtes et vérifications', 'Peticiones y comprobaciones'],

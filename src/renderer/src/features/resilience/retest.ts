@@ -1,7 +1,7 @@
 /** What a retest runs, and what it showed. Pure. */
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
-import { connectionKey, edgeText, isService, type ServiceEdge } from '#core/resilience/edge.ts';
+import { connectionKey, isService, type ServiceEdge } from '#core/resilience/edge.ts';
 import { isInconclusive, type Cell } from '#core/resilience/report/cell.ts';
 import { fixOf } from '#core/resilience/report/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
@@ -60,7 +60,7 @@ export function fixedIn(report: ResilienceReport): FixedSpot[] {
       const sentence =
         fix.now.text === 'resilience.said.gives-up'
           ? t('resilience.fixed', { from: edge.from, ...values })
-          : t('resilience.fixed-edge', { edge: edgeText(edge), ...values });
+          : t('resilience.fixed-plain', values);
       return { key, edge, cell, sentence };
     }),
   );
