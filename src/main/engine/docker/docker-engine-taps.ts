@@ -11,7 +11,7 @@ import type { TapHost, TapProcess } from '../../tap/tap.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { dockerError, nullIfUnknown } from './docker-errors.ts';
 
-/** Memory limit of a tap. On a busy gRPC service, a tap has needed more than 64 MiB. */
+/** Memory limit of a tap. At 150,000 gRPC messages a second, V8 lets garbage grow to about 90 MB before it collects it. */
 const MEMORY_BYTES = 192 * 1024 * 1024;
 const PIDS = 32;
 /**
