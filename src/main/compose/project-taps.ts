@@ -279,12 +279,13 @@ export class ProjectTaps {
     this.#requests.add(tap);
     const addresses = { nodeAt: this.#nodeAt.bind(this), isFormer: this.#isStaleAddress.bind(this) };
     try {
-      for await (const report of tap.reports(new AbortController().signal)) {
+      for await (const unfiltered of tap.reports(new AbortController().signal)) {
+        const report = withoutInboundFrom(unfiltered, this.ignoredAddresses);
         // A detached tap still reports the last requests of its container.
-        this.#requests.publish(node, withoutInboundFrom(report, this.ignoredAddresses), addresses);
+        this.#requests.publish(node, report, addresses);
         if (signal.aborted) continue;
         this.#faults.set(node, report.faults);
-        this.#reportUnreachable(node, report);
+        this.#reportUnreachable(node, unfiltered);
         this.#applyReport(node, report);
       }
     } finally {
@@ -314,8 +315,7 @@ export class ProjectTaps {
   }
 
   /** Merges a report into the traffic state, and buffers its latencies for the next sample. */
-  #applyReport(node: string, unfiltered: TapReport): void {
-    const report = withoutInboundFrom(unfiltered, this.ignoredAddresses);
+  #applyReport(node: string, report: TapReport): void {
     this.#listeningPorts.set(node, reachablePortsIn(report));
     // A node counts as tapped only once its tap is running. Until then, requests to the node are counted by its
     // callers' taps.
