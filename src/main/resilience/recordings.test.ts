@@ -187,6 +187,26 @@ test('a service that is killed with a request still in flight does not pass its 
   expect(replay(events).services?.[0]?.cells).toMatchObject([{ fault: 'stop', state: 'unclear' }]);
 });
 
+test('a service that keeps accepting requests, and exits on them before its grace period ends, drops them', () => {
+  const events = eventsOf('orders-ignores-stop');
+  for (const event of events) if (event.type === 'service') event.service.graceMs = 15_000;
+  expect(weaknessesOf(replay(events)).map(({ kind }) => kind)).toEqual(['drops-requests']);
+});
+
+test('a proxy does not pass its start if the restart without its upstream did not happen', () => {
+  const events = eventsOf('proxies');
+  const from = events.findIndex(
+    (event) => event.type === 'trial' && event.isFollowUp && event.subjects[0]?.from === 'name',
+  );
+  const unmoved = events.filter(
+    (event, index) =>
+      index < from || !((event.type === 'started' || event.type === 'exited') && event.service === 'name'),
+  );
+  expect(replay(unmoved).services?.find(({ service }) => service === 'name')?.cells).toMatchObject([
+    { fault: 'start', state: 'unclear' },
+  ]);
+});
+
 test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
   const merged = mergeReports(reportOf('cinema-hung'), reportOf('cinema-refused'));
   expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });

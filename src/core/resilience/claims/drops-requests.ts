@@ -58,8 +58,9 @@ export const dropsRequests: Claim = {
       hasResponse(request)
         ? normal.fails(request) && (request.startMs <= signalMs || elapsedMs(request) > REJECTION_MS)
         : (request.outcome === 'reset' && wasAccepted(request)) || unfinishedOf(request).length > 0;
-    // A service that is still accepting requests this late ignores the signal, which is a weak spot of its own.
-    const lateMs = signalMs + (timeline.services.get(edge.from)?.graceMs ?? Infinity) / 2;
+    // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
+    const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
+    const lateMs = exitMs - signalMs >= graceMs ? signalMs + graceMs / 2 : Infinity;
     const dropped = met.filter((request) => request.startMs <= lateMs && isDropped(request));
     if (dropped.length > 0) {
       const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });

@@ -20,7 +20,12 @@ export const failsAtStart: Claim = {
     const start = timeline.starts.find(
       (one) => one.service === service && one.atMs >= (trial.phases.signalled ?? Infinity),
     );
-    if (start === undefined) return inconclusive(message('resilience.said.not-restarted'), { awaits: 'fault' });
+    // The first trial's pass must not stand for a follow-up that did not take place.
+    if (start === undefined)
+      return inconclusive(message('resilience.said.not-restarted'), {
+        awaits: 'fault',
+        ...(trial.isFollowUp && { isContrary: true }),
+      });
     // The callee's tap sees the first attempts, which come before the service has a new tap of its own.
     const starting = { startMs: start.atMs, endMs: during.endMs };
     const refused = normal.usages
