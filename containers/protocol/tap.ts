@@ -151,6 +151,8 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   write?: TapWrite;
   /** Set at the callee if its tap cut the response. `outcome` is the callee's; the caller saw a reset. */
   isCut?: true;
+  /** Set at the callee if its tap reset the connection in place of delivering the request. `outcome` is `reset`. */
+  isUnserved?: true;
   each: TapRequestLine[];
 };
 

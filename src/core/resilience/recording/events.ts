@@ -43,6 +43,8 @@ const call = z.object({
   isAstray: flag,
   /** Served, but the `cut` fault dropped the response. */
   isCut: flag,
+  /** The `cut` fault reset the connection before the callee got the request. */
+  isUnserved: flag,
   /** `once`: repeating the write changes its result. */
   write: z.enum(['once', 'idempotent']).exactOptional(),
   /** A salted hash of a `once` write. The salt is not recorded. */

@@ -198,6 +198,7 @@ export class Recorder {
       isW3cTrace,
       isAstray,
       isCut,
+      isUnserved,
       write,
       hash,
       endedUs,
@@ -219,6 +220,7 @@ export class Recorder {
       ...(own >= 0 && { own }),
       ...(isAstray && { isAstray }),
       ...(isCut && { isCut }),
+      ...(isUnserved && { isUnserved }),
       ...(write && { write }),
       ...(hash && { hash }),
     };

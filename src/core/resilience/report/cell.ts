@@ -4,6 +4,7 @@
  */
 import type { TapOutcome } from '#protocol/tap.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';
+import type { Proof } from '../audit/proof.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, type ResilienceMessage } from '../message.ts';
@@ -34,6 +35,8 @@ export type Weakness = {
   topic?: SettingTopic;
   /** The counterexample. The fault ended at `faultMs`, and the check at `watchedMs`. */
   evidence?: { steps: EvidenceStep[]; faultMs: number; watchedMs: number };
+  /** The writes that were counted, if the audit found it. */
+  proof?: Proof;
 };
 
 /**

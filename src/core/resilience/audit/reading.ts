@@ -1,0 +1,42 @@
+/**
+ * What the audit reads from a project's stores. Each copy of a write request carries a *mark*: the run's prefix and a
+ * serial number. A reading has names and counts, and no stored text.
+ */
+
+export const MARK_PLACEHOLDER = '{value}';
+/** Serial numbers have a fixed width, so that no mark is the beginning of another. */
+export const SERIAL_DIGITS = 5;
+
+/** `prefix` consists of lower-case letters and digits. */
+export const markOf = (prefix: string, serial: number): string => prefix + String(serial).padStart(SERIAL_DIGITS, '0');
+
+/** Somewhere that data is stored. */
+export type Place = {
+  /** The service that stores it, or that responds to a `--read` request. */
+  store: string;
+  /** A table or collection, a pattern of keys such as `order:*`, or a request such as `GET /orders`. */
+  name: string;
+  kind: 'table' | 'collection' | 'keys' | 'request';
+};
+
+export const placeKey = ({ store, name }: Pick<Place, 'store' | 'name'>): string => `${store}: ${name}`;
+
+/** A store, or a part of one, that could not be read. `cause` is an English phrase without credentials. */
+export type Unread = { store: string; name: string | null; cause: string };
+
+export type Reading = {
+  /** The stores that were read, whether or not they hold a mark. */
+  stores: string[];
+  /** The places that hold marks. A serial number occurs once for each row, document, key or element that has it. */
+  marks: (Place & { serials: number[]; expires: boolean })[];
+  /**
+   * Numbers that may count writes. A null `field` is the number of rows, documents, keys or elements. Any other is the sum
+   * of a numeric column or field, or `value` for Redis strings. Data that expires is left out.
+   */
+  numbers: (Place & { field: string | null; value: number })[];
+  /** The absence of a mark or a number means nothing in these. */
+  unread: Unread[];
+};
+
+/** What to read: `all`, or only the marks of some places and some numbers, which is much quicker. */
+export type ReadingScope = 'all' | { marks: Place[]; numbers: (Place & { field: string | null })[] };
