@@ -6,15 +6,18 @@ import type { Text } from '../../texts.ts';
 
 /**
  * The kind of problem that a setting fixes. `timeout` is a timeout that is missing or too short. `address` is a stale
- * IP address after a restart.
+ * IP address after a restart. `subscription` is a subscriber that reconnects without subscribing again. `lost-work` is a
+ * job that is lost when its worker is stopped or killed.
  */
 export type SettingTopic =
   | 'timeout'
   | 'address'
   | 'no-recovery'
+  | 'subscription'
   | 'caller-ends'
   | 'retry-storm'
   | 'repeated-write'
+  | 'lost-work'
   | 'ignores-stop'
   | 'drops-requests'
   | 'fails-at-start';
