@@ -50,18 +50,20 @@ const START_LEASE_MS = 600_000;
 export function projectFaultSite(fault: string, context: ProjectFaultContext): FaultSite {
   const { project, actor } = context;
   return {
-    end(nodes, how, { newAddress, without, probesHealth } = {}) {
+    end(nodes, how, { newAddress, without, kills = false, probesHealth } = {}) {
       function end(): Promise<NodeOutcome[]> {
         if (without)
-          return withStartLease(fault, without, context, () => restartWithout(project, nodes, without, actor));
-        if (!newAddress) return project.act(nodes, how, actor);
+          return withStartLease(fault, without, context, () =>
+            restartWithout(project, nodes, without, actor, { kills }),
+          );
+        if (!newAddress) return project.act(nodes, how, actor, { kills });
         return withStartLease(fault, nodes, context, () =>
-          project.each(nodes, (node) => restartWithNewAddress(project, node, actor)),
+          project.each(nodes, (node) => restartWithNewAddress(project, node, actor, { kills })),
         );
       }
       const probe = async (node: string): Promise<boolean> =>
         (await project.docker.checkHealth(node, project.container(node).id).catch(() => false)) === true;
-      return endInjector(nodes, how, { ...context, end, ...(probesHealth && { probe }) });
+      return endInjector(nodes, how, { ...context, end, kills, ...(probesHealth && { probe }) });
     },
     freeze: (nodes) => pauseInjector(fault, nodes, context),
     injectNetworkFault: (spec) => new ConnectionInjector(fault, spec, context),

@@ -11,7 +11,7 @@ import { UNKNOWN_EXIT_CODE } from '#core/state/exit-cause.ts';
 import type { Actor } from '#core/state/journal.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
 import type { SampleHub } from '../cluster/samples.ts';
-import type { ContainerAction, DockerProjects } from '../engine/docker/docker-engine-projects.ts';
+import type { ActionOptions, ContainerAction, DockerProjects } from '../engine/docker/docker-engine-projects.ts';
 import type { ContainerEngine, LogOptions } from '../engine/engine.ts';
 import { Latest } from '../latest.ts';
 import type { ContainerStatsSource } from '../nodes/usage.ts';
@@ -148,8 +148,8 @@ export class ProjectSession {
   }
 
   /** Applies an action to containers. Resolves with one outcome per node once all are done. */
-  act(nodes: readonly string[], action: ContainerAction, by: Actor): Promise<NodeOutcome[]> {
-    return this.each(nodes, (node) => this.do(node, action, by), isStart(action));
+  act(nodes: readonly string[], action: ContainerAction, by: Actor, options?: ActionOptions): Promise<NodeOutcome[]> {
+    return this.each(nodes, (node) => this.do(node, action, by, options), isStart(action));
   }
 
   /**
@@ -185,14 +185,14 @@ export class ProjectSession {
   }
 
   /** Applies an action to one container. Rejects with `unknown-node`, `engine-failed`, `engine-unavailable`. */
-  async do(node: string, action: ContainerAction, by: Actor): Promise<void> {
+  async do(node: string, action: ContainerAction, by: Actor, options?: ActionOptions): Promise<void> {
     const { journal } = this.#options;
     const { id } = this.container(node);
     const requestEvent = requestEventFor(node, action, by);
     if (requestEvent !== null) journal.record(requestEvent);
     if (action === 'kill' || action === 'stop') this.#requestedExits.set(node, action);
     try {
-      await this.docker.act(node, id, action);
+      await this.docker.act(node, id, action, options);
     } catch (error) {
       this.#requestedExits.delete(node);
       throw error;

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
 import type { Actor } from '#core/state/journal.ts';
+import type { ActionOptions } from '../engine/docker/docker-engine-projects.ts';
 import type { ProjectSession } from './project-session.ts';
 
 /** Long enough for a program to read its configuration. */
@@ -17,9 +18,14 @@ type Address = { network: string; address: string };
  * Restarts the container so that it gets a new address in every network where its address is not fixed, as a
  * redeployment does. Throws `engine-failed` if it restarted but kept one of those addresses.
  */
-export async function restartWithNewAddress(project: ProjectSession, node: string, by: Actor): Promise<void> {
+export async function restartWithNewAddress(
+  project: ProjectSession,
+  node: string,
+  by: Actor,
+  options: ActionOptions,
+): Promise<void> {
   const dynamic = await dynamicAddresses(project, node);
-  await project.do(node, 'stop', by);
+  await project.do(node, 'stop', by, options);
   const release = await occupy(project, dynamic);
   await project.do(node, 'start', by).finally(release);
   const reused = (await dynamicAddresses(project, node)).find(({ network, address }) =>
@@ -35,6 +41,7 @@ export async function restartWithout(
   nodes: readonly string[],
   absent: readonly string[],
   by: Actor,
+  options: ActionOptions,
 ): Promise<NodeOutcome[]> {
   await using undo = new AsyncDisposableStack();
   const own = await Promise.all(nodes.map((node) => dynamicAddresses(project, node)));
@@ -45,7 +52,7 @@ export async function restartWithout(
     await project.do(node, 'stop', by);
     undo.defer(await occupy(project, addresses));
   }
-  const outcomes = await project.act(nodes, 'restart', by);
+  const outcomes = await project.act(nodes, 'restart', by, options);
   await delay(ABSENCE_MS);
   await project.refresh();
   for (const [index, node] of nodes.entries())

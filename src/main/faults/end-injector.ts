@@ -16,6 +16,8 @@ const PROBE_MS = 400;
 type EndContext = Pick<FaultContext, 'journal' | 'clock'> & {
   /** Performs the kill, stop or restart on the nodes. */
   end(): Promise<NodeOutcome[]>;
+  /** Whether a restart begins with SIGKILL. */
+  kills?: boolean;
   /** Whether a restarted node is ready, before the engine reports it. */
   probe?: (node: string) => Promise<boolean>;
 };
@@ -23,7 +25,7 @@ type EndContext = Pick<FaultContext, 'journal' | 'clock'> & {
 export function endInjector(
   nodes: readonly string[],
   action: 'kill' | 'stop' | 'restart',
-  { journal, clock, end, probe }: EndContext,
+  { journal, clock, end, kills, probe }: EndContext,
 ): FaultInjector {
   const exits = new Map<string, { tookMs: number; exitCode: number }>();
   const upAgainMs = new Map<string, number>();
@@ -72,7 +74,7 @@ export function endInjector(
           found: ms ?? null,
           ok: ms !== undefined,
         });
-        const asked = action === 'kill' ? 137 : 0;
+        const asked = action === 'kill' || kills ? 137 : 0;
         return [
           durationMeasure('down-ms', exit?.tookMs),
           { subject: node, quantity: 'exit', asked, found: exit?.exitCode ?? null, ok: null },

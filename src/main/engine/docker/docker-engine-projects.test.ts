@@ -2,15 +2,18 @@ import { expect, test } from 'vitest';
 import type { DockerClient } from './docker-engine-client.ts';
 import { DockerProjects } from './docker-engine-projects.ts';
 
-test("stop and restart do not override the project's grace period", async () => {
+test.each([
+  ["do not override the project's grace period", false, []],
+  ['that kill skip the stop signal and the grace period', true, [{ signal: 'SIGKILL', t: 0 }]],
+])('a stop and a restart %s', async (_, kills, parameters) => {
   const asked: unknown[][] = [];
   const take = (...options: unknown[]) => Promise.resolve(void asked.push(options));
   const docker = { getContainer: () => ({ stop: take, restart: take }) };
   const client = { docker, call: (response: Promise<unknown>) => response } as unknown as DockerClient;
   const projects = new DockerProjects(client, () => Promise.resolve(true));
-  await projects.act('db', 'id', 'stop');
-  await projects.act('db', 'id', 'restart');
-  expect(asked).toEqual([[], []]);
+  await projects.act('db', 'id', 'stop', { kills });
+  await projects.act('db', 'id', 'restart', { kills });
+  expect(asked).toEqual([parameters, parameters]);
 });
 
 const [BUILD, PULL] = [{ Build: [{ Ref: 'r1' }] }, { Pull: [{ Repository: 'docker.io/team/app' }] }];

@@ -28,6 +28,12 @@ const imageOrigin = z.object({ Identity: z.object({ Pull: origins, Build: origin
 
 export type ContainerAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'unpause';
 
+/** `kills`: a stop or restart sends SIGKILL at once. */
+export type ActionOptions = { kills?: boolean };
+
+/** Runtimes without the `signal` parameter (Podman, Docker before API 1.42) kill at the timeout `t`, in seconds. */
+const KILL_AT_ONCE = { signal: 'SIGKILL', t: 0 };
+
 export const CANNOT_PAUSE = 'this Docker has no cgroups, so it cannot pause containers';
 
 /** Maximum attempts to pause a container. On a busy machine, runc may give up before all processes are frozen. */
@@ -187,15 +193,16 @@ export class DockerProjects {
    * Kills, stops, starts, restarts, pauses or unpauses a container. HTTP 304 (already in that state) counts as success.
    * Throws `unknown-node`, `engine-failed`, `engine-unavailable`.
    */
-  async act(node: string, id: string, action: ContainerAction): Promise<void> {
+  async act(node: string, id: string, action: ContainerAction, { kills }: ActionOptions = {}): Promise<void> {
     const container = this.#client.docker.getContainer(id);
     if (action === 'pause' && !(await this.#hasControlGroups()))
       throw new OrreryError('engine-failed', { reason: CANNOT_PAUSE });
     const acts: Record<ContainerAction, () => Promise<unknown>> = {
       kill: () => container.kill({ signal: 'SIGKILL' }),
-      stop: () => container.stop(),
+      stop: () => (kills ? container.stop(KILL_AT_ONCE) : container.stop()),
       start: () => container.start(),
-      restart: () => container.restart(),
+      // One call, so the runtime completes it even if Orrery dies, and suspends the restart policy meanwhile.
+      restart: () => (kills ? container.restart(KILL_AT_ONCE) : container.restart()),
       pause: () => pauseWithRetries(container),
       unpause: () => container.unpause(),
     };
