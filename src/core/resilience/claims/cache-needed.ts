@@ -4,7 +4,7 @@ import { isDatabase, isHousekeeping, nameOf } from '../facts/calls.ts';
 import { isFailing, namesOf } from '../facts/operations.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
-import { violated, type Claim } from './claim.ts';
+import { holds, notApplicable, violated, type Claim } from './claim.ts';
 
 /** Redis commands typical of a cache. Queues and counters use others. */
 const CACHE_COMMANDS = /^(?:GET|MGET|SET|SETEX|PSETEX|SETNX|GETEX|DEL|UNLINK|EXISTS|EXPIRE|PEXPIRE|TTL|PTTL)\b/;
@@ -24,12 +24,15 @@ export const cacheNeeded: Claim = {
   kind: 'cache-needed',
   faults: ['refused'],
   evaluate({ edge, usage, upstream, normal, calls }) {
+    if (!isCache(usage)) return notApplicable('the callee is not used like a cache');
     // Without a source there is nothing to fall back to: the callee is then the primary store.
     const hasSource = normal.usages.some(
       (other) => other.from === edge.from && other.to !== edge.to && isSource(other),
     );
+    if (!hasSource) return notApplicable('the caller has no other source of data');
+    if (upstream.length === 0) return notApplicable('no request uses the cache');
     const failing = upstream.filter(({ result }) => isFailing(result));
-    if (!isCache(usage) || !hasSource || failing.length === 0) return null;
+    if (failing.length === 0) return holds(upstream.flatMap(({ ended }) => ended));
     const names = namesOf(failing.map(({ result }) => result));
     const examples = [...(failing[0]?.begun.slice(0, 1) ?? []), ...calls.slice(0, 1)];
     return violated(message('resilience.weak.cache-needed', { ...edgeOf(edge), names }), 'operations', examples);

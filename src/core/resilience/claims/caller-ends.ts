@@ -2,16 +2,18 @@
 import { edgeOf, HOST } from '../edge.ts';
 import { message } from '../message.ts';
 import { CONNECTION_FAULTS } from '../recording/events.ts';
-import { violated, type Claim } from './claim.ts';
+import { holds, violated, type Claim } from './claim.ts';
+import { faultWitnesses } from './exposure.ts';
 
 export const callerEnds: Claim = {
   kind: 'caller-ends',
   faults: CONNECTION_FAULTS,
   supersedes: ['no-recovery', 'pool-leak'],
   needsNoCapture: true,
-  evaluate({ edge, exits, calls, timeline }) {
+  evaluate(facts) {
+    const { edge, exits, calls, timeline } = facts;
     const exit = exits.findLast(({ willRestart }) => !willRestart);
-    if (exit === undefined || (edge.from === HOST && !timeline.staysDown(HOST))) return null;
+    if (exit === undefined || (edge.from === HOST && !timeline.staysDown(HOST))) return holds(faultWitnesses(facts));
     const key = exit.exitCode === null ? 'resilience.weak.caller-ends.no-code' : 'resilience.weak.caller-ends';
     const description = message(key, { ...edgeOf(edge), code: exit.exitCode ?? '' });
     return violated(description, 'caller', calls.slice(-2), { topic: 'caller-ends' });

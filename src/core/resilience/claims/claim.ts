@@ -5,14 +5,19 @@
 import type { Text } from '../../texts.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import type { ResilienceMessage } from '../message.ts';
-import type { Call, FaultName } from '../recording/events.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { Call, EventOf, FaultName } from '../recording/events.ts';
+import type { MessageBatch } from '../recording/timeline.ts';
 
 /** The faults on a connection's packets. */
 export const NETWORK_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'cut'];
 
+/** Something that was observed, and that could have refuted a claim. */
+export type Witness = Call | MessageBatch | EventOf<'started' | 'exited'>;
+
 type Holds = {
   is: 'holds';
+  witnesses: readonly [Witness, ...Witness[]];
   /** What the pass rests on, or what else the user should know. */
   basis: ResilienceMessage[];
 };
@@ -42,9 +47,20 @@ export type Inconclusive = {
   isContrary?: true;
   /** Set if nothing used the connection. */
   isUnused?: true;
+  /** Set if a repeat would not help, so that there is none. */
+  isFinal?: true;
 };
 
-export type Result = Holds | Violated | Inconclusive;
+/** The check holds nothing that the claim is about. `reason` is for readers of the code and of tests. */
+type NotApplicable = { is: 'not-applicable'; reason: string };
+
+/**
+ * The claim applies, but Orrery has no means to see whether it holds. The check gets its verdict from the other claims,
+ * and the report prints `reason`, whose text begins with "not seen:".
+ */
+type Unobservable = { is: 'unobservable'; reason: ResilienceMessage };
+
+export type Result = Holds | Violated | NotApplicable | Inconclusive | Unobservable;
 
 export type Claim = {
   /** The name of its weak spot. Scripts use it. */
@@ -60,11 +76,28 @@ export type Claim = {
   neverWaits?: readonly FaultName[];
   /** `resilience.title.KIND`, `resilience.kind.KIND`, `resilience.remedy.KIND`, and its other messages. */
   texts: Record<string, Text>;
-  /** Null if the claim does not apply, or not yet. */
-  evaluate(facts: CheckFacts): Result | null;
+  evaluate(facts: CheckFacts): Result;
 };
 
-export const holds = (...basis: ResilienceMessage[]): Holds => ({ is: 'holds', basis });
+/** A pass. `describe` gets the number of witnesses. Without any witness, the result is inconclusive instead. */
+export function holds(
+  witnesses: readonly Witness[],
+  describe: (count: number) => ResilienceMessage | ResilienceMessage[] = () => [],
+): Holds | Inconclusive {
+  return isNonEmpty(witnesses)
+    ? { is: 'holds', witnesses, basis: [describe(witnesses.length)].flat() }
+    : inconclusive(message('resilience.said.few'));
+}
+
+const isNonEmpty = <Item>(items: readonly Item[]): items is readonly [Item, ...Item[]] => items.length > 0;
+
+export const notApplicable = (reason: string): NotApplicable => ({ is: 'not-applicable', reason });
+
+export const unobservable = (reason: ResilienceMessage): Unobservable => ({ is: 'unobservable', reason });
+
+/** For a claim that only the time after the fault can decide. */
+export const awaitsRecovery = (): Inconclusive =>
+  inconclusive(message('resilience.said.recovery-unseen'), { awaits: 'recovery' });
 
 export const violated = (
   description: ResilienceMessage,

@@ -2,18 +2,21 @@
 import { edgeOf } from '../edge.ts';
 import { message } from '../message.ts';
 import { CONNECTION_FAULTS } from '../recording/events.ts';
-import { holds, violated, type Claim } from './claim.ts';
+import { holds, notApplicable, violated, type Claim } from './claim.ts';
+import { faultWitnesses } from './exposure.ts';
 
 export const crashes: Claim = {
   kind: 'crashes',
   faults: CONNECTION_FAULTS,
   supersedes: ['no-recovery', 'pool-leak'],
   needsNoCapture: true,
-  evaluate({ edge, exits, calls, timeline, normal }) {
+  evaluate(facts) {
+    const { edge, exits, calls, timeline, normal } = facts;
     const [exit] = exits;
-    if (exit === undefined || timeline.staysDown(edge.from)) return null;
+    if (exit === undefined) return holds(faultWitnesses(facts));
+    if (timeline.staysDown(edge.from)) return notApplicable('the caller is not restarted, which `caller-ends` reports');
     // Exiting is a sound way for a pure worker to reconnect. `no-recovery` checks that it resumes.
-    if (!normal.serves(edge.from)) return holds(message('resilience.said.revived'));
+    if (!normal.serves(edge.from)) return holds(exits, () => message('resilience.said.revived'));
     const key = exit.exitCode === null ? 'resilience.weak.crashes.no-code' : 'resilience.weak.crashes';
     const description = message(key, { ...edgeOf(edge), code: exit.exitCode ?? '' });
     const last = calls.filter(({ startMs }) => startMs <= exit.atMs).slice(-2);

@@ -3,7 +3,7 @@ import { elapsedMs, hasResponse, isInFlightAt, nameOf, REPORTED_WITHIN_MS } from
 import { isRare } from '../facts/traffic-pattern.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, unobservable, violated, type Claim } from './claim.ts';
 import { stopOf } from './ignores-stop.ts';
 
 /** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
@@ -18,7 +18,9 @@ export const dropsRequests: Claim = {
     const { timeline, normal, edge, usages, nowMs } = facts;
     const stop = stopOf(facts);
     const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
-    if (stop === null || served.length === 0) return null;
+    if (stop === null) return inconclusive(message('resilience.said.not-restarted'));
+    if (served.length === 0)
+      return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
     const noneMet = message('resilience.said.none-in-flight');
     if (nowMs - stop.exitMs < REPORTED_WITHIN_MS) return inconclusive(noneMet, { awaits: 'recovery' });
     const { signalMs, exitMs } = stop;
@@ -67,10 +69,12 @@ export const dropsRequests: Claim = {
       const example = dropped.slice(0, 1).flatMap((request) => [request, ...unfinishedOf(request).slice(0, 1)]);
       return violated(description, 'connection', example, { topic: 'drops-requests' });
     }
-    const count = met.filter(
+    const finished = met.filter(
       (request) => request.outcome === 'answered' && (request.endMs ?? 0) > signalMs + SIGNAL_MS,
-    ).length;
-    return count === 0 ? inconclusive(noneMet) : holds(message('resilience.said.finishes', { count }));
+    );
+    return finished.length === 0
+      ? inconclusive(noneMet)
+      : holds(finished, (count) => message('resilience.said.finishes', { count }));
   },
   texts: {
     'resilience.title.drops-requests': [
@@ -88,6 +92,16 @@ export const dropsRequests: Claim = {
       'On the stop signal, stop accepting connections, finish the requests in flight, and only then close pools and exit.',
       'Au signal d’arrêt, cessez d’accepter des connexions, terminez les requêtes en cours, puis seulement fermez les pools et quittez.',
       'Con la señal de parada, deje de aceptar conexiones, termine las peticiones en curso, y solo entonces cierre los pools y salga.',
+    ],
+    'resilience.unseen.work-at-stop': [
+      'not seen: whether work in progress is finished at a stop',
+      'non observé : si le travail en cours est terminé à l’arrêt',
+      'no observado: si el trabajo en curso se termina al parar',
+    ],
+    'resilience.unseen.requests-at-stop': [
+      'not seen: whether requests and jobs are finished at a stop, because no frequent request calls another service',
+      'non observé : si les requêtes et les tâches sont terminées à l’arrêt, car aucune requête fréquente n’appelle un autre service',
+      'no observado: si las peticiones y las tareas se terminan al parar, porque ninguna petición frecuente llama a otro servicio',
     ],
     'resilience.said.finishes': [
       'finishes {count, plural, one {# request} other {# requests}}',

@@ -9,7 +9,7 @@ import { operationKey } from '../facts/usage.ts';
 import { servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, type Result } from './claim.ts';
+import { holds, inconclusive, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
 
 /** A call that has waited this long has no timeout. The value is just above 30 s, the longest common one. */
 export const OVERDUE_MS = 33_000;
@@ -42,6 +42,26 @@ export const affectedCalls = (facts: CheckFacts): Call[] =>
     ? servedCalls(facts.timeline, facts.edge, facts.during).filter(({ isCut }) => isCut)
     : facts.calls.filter((call) => !facts.bypassesFault(call));
 
+/**
+ * What shows that the caller met the fault: the restart, or else the affected calls and the caller's exits. A caller
+ * that made no call met it through the requests that needed one, or through the traffic that the fault interrupted.
+ */
+export function faultWitnesses(facts: CheckFacts): Witness[] {
+  const { fault, edge, timeline, trial, during, nowMs, usage } = facts;
+  if (!NETWORK_FAULTS.includes(fault))
+    return timeline.starts.filter(({ service, atMs }) => service === edge.to && atMs >= trial.atMs);
+  const direct = [...affectedCalls(facts), ...facts.exits];
+  if (direct.length > 0) return direct;
+  const requests = facts.upstream.flatMap(({ begun }) => begun);
+  if (requests.length > 0) return requests;
+  const around = { startMs: during.startMs - FIRST_USE_MS - nextRequestWithinMs(usage.traffic), endMs: nowMs };
+  return [
+    ...timeline.seen(edge, around, 'caller'),
+    ...timeline.messages(edge, 'sent', around),
+    ...timeline.messages(edge, 'pushed', around),
+  ];
+}
+
 export function firstUseMs(facts: CheckFacts): number | null {
   const [first] = affectedCalls(facts);
   return first === undefined ? null : Math.max(first.startMs, facts.during.startMs);
@@ -64,10 +84,10 @@ export function exposure(facts: CheckFacts): Result {
     const sinceMs = isService(edge) ? (trial.phases.signalled ?? Infinity) : trial.atMs;
     const hasRestarted = timeline.startedMs(edge.to) >= sinceMs;
     return hasRestarted
-      ? holds()
+      ? holds(faultWitnesses(facts))
       : inconclusive(message('resilience.said.not-restarted'), isService(edge) ? { awaits: 'fault' } : {});
   }
-  if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds();
+  if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds(facts.exits);
   return hasCalls(usage.traffic) ? callExposure(facts, SAMPLES[fault]) : messageExposure(facts);
 }
 
@@ -104,7 +124,7 @@ function callExposure(facts: CheckFacts, sample: { uses: number; ms: number }): 
   const judged = fault === 'hung' ? upstream : operations;
   if (judged.length > 0 && !judged.some(({ result }) => isEvaluated(result)))
     return inconclusive(message('resilience.said.few'));
-  return blindSpot(facts, uses) ?? holds();
+  return blindSpot(facts, uses) ?? holds(faultWitnesses(facts));
 }
 
 /** Why a failure could have gone unnoticed, although the traffic showed none. */
@@ -122,12 +142,15 @@ function blindSpot({ fault, upstream, company, usage, calls }: CheckFacts, uses:
 /** A blocking read is reported only once it has ended. One that timed out shows in the new connection of the next. */
 function blockingReadExposure(facts: CheckFacts): Result {
   const { timeline, edge, after, during } = facts;
-  const portsIn = (range: typeof during): number[] =>
-    timeline.calls(edge, range).flatMap((call) => (isBlockingRead(call) ? call.callerPort : []));
-  const earlier = new Set(portsIn({ startMs: during.startMs - FIRST_USE_MS, endMs: during.startMs }));
-  const later = after === null ? [] : portsIn(after);
-  const hasReconnected = earlier.size > 0 && later.length > 0 && later.every((port) => !earlier.has(port));
-  return hasReconnected ? holds(message('resilience.said.lets-go')) : unused(facts, OVERDUE_MS + MIN_FAULT_MS);
+  const readsIn = (range: typeof during): Call[] => timeline.calls(edge, range).filter(isBlockingRead);
+  const before = readsIn({ startMs: during.startMs - FIRST_USE_MS, endMs: during.startMs });
+  const earlier = new Set(before.map(({ callerPort }) => callerPort));
+  const later = after === null ? [] : readsIn(after);
+  const hasReconnected =
+    earlier.size > 0 && later.length > 0 && later.every(({ callerPort }) => !earlier.has(callerPort));
+  return hasReconnected
+    ? holds(later, () => message('resilience.said.lets-go'))
+    : unused(facts, OVERDUE_MS + MIN_FAULT_MS);
 }
 
 function messageExposure(facts: CheckFacts): Result {
@@ -140,5 +163,5 @@ function messageExposure(facts: CheckFacts): Result {
   }
   if (faultMs < (fault === 'hung' || !flows ? MESSAGE_FAULT_MS : MIN_FAULT_MS + TRANSITION_MS)) return tooFew();
   if (fault === 'refused' && flows) return inconclusive(message('resilience.said.not-in-force'));
-  return fault === 'slow' && !flows ? inconclusive(message('resilience.said.silent')) : holds();
+  return fault === 'slow' && !flows ? inconclusive(message('resilience.said.silent')) : holds(faultWitnesses(facts));
 }

@@ -2,7 +2,7 @@
 import { hasFailed } from '../../compose/requests.ts';
 import { nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { message, timed } from '../message.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { awaitsRecovery, holds, inconclusive, violated, type Claim } from './claim.ts';
 import { STALE_ADDRESS_MS } from './no-recovery.ts';
 
 /** The dependencies return this long after the service first tried them. */
@@ -38,12 +38,13 @@ export const failsAtStart: Claim = {
     if (after === null || recovery === null) {
       const isDue =
         triedMs === Infinity ? during.endMs - start.atMs < FIRST_ATTEMPT_MS : during.endMs - triedMs < OUTAGE_MS;
-      return isDue ? inconclusive(untried, { awaits: 'fault' }) : null;
+      return isDue ? inconclusive(untried, { awaits: 'fault' }) : awaitsRecovery();
     }
     if (timeline.staysDown(service)) {
       const awaited = timeline.services.get(service)?.awaited ?? [];
       const needed = refused.length > 0 ? refused : facts.usages;
-      if (needed.every(({ to }) => awaited.includes(to))) return holds(message('resilience.said.awaits-health'));
+      if (needed.every(({ to }) => awaited.includes(to)))
+        return holds([start], () => message('resilience.said.awaits-health'));
       const description = message(`resilience.weak.fails-at-start.${trial.isFollowUp ? 'name' : 'exit'}`, {
         from: service,
         code: exit?.exitCode ?? '?',
@@ -51,13 +52,13 @@ export const failsAtStart: Claim = {
       return violated(description, 'connection', refused.slice(0, 2), { topic: 'fails-at-start' });
     }
     // The trial without names only asks whether the service exits. Its dependencies may be slow to return.
-    if (trial.isFollowUp) return null;
+    if (trial.isFollowUp) return holds([start]);
     if (recovery.missing.length === 0) {
       if (triedMs === Infinity) return inconclusive(untried);
-      return holds(
+      return holds([start, ...refused], () => [
         ...(exit ? [message('resilience.said.revived')] : []),
         timed('resilience.said.works-after', recovery.recoveredMs ?? 0),
-      );
+      ]);
     }
     const waitedMs = after.endMs - after.startMs;
     const unseen = message('resilience.said.recovery-unseen');

@@ -3,7 +3,7 @@ import { edgeOf } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { namesOf } from '../facts/operations.ts';
 import { message, timed } from '../message.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
 
 export const failsWhenSlow: Claim = {
   kind: 'fails-when-slow',
@@ -11,8 +11,10 @@ export const failsWhenSlow: Claim = {
   evaluate({ edge, operations, upstream, calls }) {
     const failing = operations.filter(({ result }) => result.state === 'fails' || result.state === 'fails-partly');
     const failed = failing.flatMap((sample) => sample.failed);
-    const count = (upstream.length > 0 ? upstream : operations).reduce((sum, { ended }) => sum + ended.length, 0);
-    if (failed.length === 0) return count === 0 ? null : holds(message('resilience.said.none-failed', { count }));
+    const ended = (upstream.length > 0 ? upstream : operations).flatMap((sample) => sample.ended);
+    if (ended.length === 0 && failed.length === 0) return notApplicable('no request has ended');
+    if (failed.length === 0)
+      return holds(ended, (count) => message('resilience.said.none-failed', { count: ended.length }));
     const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
     // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
     if (failed.length === 1 && timedOut.length === 0)

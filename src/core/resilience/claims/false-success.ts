@@ -8,7 +8,7 @@ import { commitsOf } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { awaitsRecovery, holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
 import { RECOVERY_MS } from './no-recovery.ts';
 
 /** A kind of request writes if this fraction of its requests do. */
@@ -27,30 +27,32 @@ export const falseSuccess: Claim = {
   evaluate(facts) {
     if (facts.fault === 'cut') return ignoredCommits(facts);
     const { usage, during, after, edge, timeline, normal } = facts;
-    const acknowledged = facts.requests.filter(
+    const writers = facts.requests.filter(
       (request) =>
         (usage.parents.get(nameOf(request))?.writeRatio ?? 0) >= MIN_WRITE_RATIO &&
         request.startMs >= during.startMs &&
-        !isInFlightAt(request, during.endMs) &&
-        !hasFailed(request) &&
-        (request.status ?? 500) < 300,
+        !isInFlightAt(request, during.endMs),
     );
+    const acknowledged = writers.filter((request) => !hasFailed(request) && (request.status ?? 500) < 300);
     // If writes got through, the fault was not in force, and the check is inconclusive for that reason.
     const wasBypassed = facts.calls.some(
       (call) => isWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call),
     );
-    if (acknowledged.length === 0 || after === null || wasBypassed) return null;
+    if (writers.length === 0 || wasBypassed) return notApplicable('no request that writes has met the fault');
+    if (acknowledged.length === 0) return holds(writers);
+    if (after === null) return awaitsRecovery();
     const lost = acknowledged.filter((request) => !isSideEffect(facts, nameOf(request)));
     const names = [...new Set((lost.length > 0 ? lost : acknowledged).map(nameOf))].join(', ');
-    if (lost.length === 0) return holds(message('resilience.said.side-write', { names }));
+    if (lost.length === 0) return holds(acknowledged, () => message('resilience.said.side-write', { names }));
 
     const isNewWrite = (call: Call): boolean =>
       isWrite(call) && !hasFailed(call) && !normal.usage(call)?.roles.has(nameOf(call));
     const elsewhere = timeline.outbound(edge.from, during).find((call) => !isOnEdge(edge, call) && isNewWrite(call));
-    if (elsewhere !== undefined) return holds(message('resilience.said.writes-elsewhere', { to: elsewhere.to }));
+    if (elsewhere !== undefined)
+      return holds(acknowledged, () => message('resilience.said.writes-elsewhere', { to: elsewhere.to }));
     const madeUp =
       surplusWrites(facts, { ...after, endMs: after.endMs - REPORTED_WITHIN_MS }) / expectedWrites(facts, lost);
-    if (madeUp >= MIN_WRITE_RATIO) return holds(message('resilience.said.writes-later'));
+    if (madeUp >= MIN_WRITE_RATIO) return holds(acknowledged, () => message('resilience.said.writes-later'));
     const unsure = message('resilience.said.writes-unsure');
     if (after.endMs - after.startMs < RECOVERY_MS)
       return inconclusive(unsure, { awaits: 'recovery', isContrary: true });
@@ -114,18 +116,20 @@ export const falseSuccess: Claim = {
  * `refused` fails a transaction at its first statement, so only `cut` shows what follows a failed COMMIT. The caller cannot
  * know that this one arrived. If it reports success without another call, it does so for a COMMIT that was lost, too.
  */
-function ignoredCommits(facts: CheckFacts): Result | null {
+function ignoredCommits(facts: CheckFacts): Result {
   const { timeline, edge, during, after, nowMs } = facts;
-  if (after === null) return null;
+  if (after === null) return awaitsRecovery();
   const range = { ...during, endMs: nowMs };
   const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
-  const failedMs = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit.startMs : []));
+  const failed = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit : []));
+  if (failed.length === 0) return notApplicable('no COMMIT failed');
+  const failedMs = failed.map(({ startMs }) => startMs);
   // Linking is costly, so it is limited to the successful requests that were in flight at a failed COMMIT.
   const suspects = facts.requests.filter(
     (request) =>
       (request.status ?? 500) < 300 && failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
   );
-  if (suspects.length === 0) return null;
+  if (suspects.length === 0) return holds(failed);
   const links = facts.link(
     timeline.outbound(edge.from, {
       startMs: suspects[0]?.startMs ?? 0,
@@ -145,7 +149,7 @@ function ignoredCommits(facts: CheckFacts): Result | null {
     return isIgnored ? { request, last } : [];
   });
   const [first] = ignored;
-  if (first === undefined) return null;
+  if (first === undefined) return holds(failed);
   // One alone may be a wrong link.
   if (ignored.length === 1) return inconclusive(message('resilience.said.writes-unsure'));
   const description = message('resilience.weak.false-success.commit', {

@@ -5,7 +5,7 @@ import { elapsedMs, isInFlightAt, maxOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
 
 const MIN_REQUESTS = 3;
 /** Only the end of the fault counts. Earlier requests may still have been served from a cache. */
@@ -31,13 +31,14 @@ export const healthCheckLies: Claim = {
   faults: ['hung', 'refused'],
   evaluate(facts) {
     const { edge, timeline, trial, company } = facts;
+    if (facts.inbound.length < MIN_REQUESTS) return notApplicable('the caller gets too few requests');
     const unserved = timeline.services.get(edge.from)?.hasHealthCheck ? unservedRequests(facts) : [];
-    if (unserved.length === 0) return null;
+    if (unserved.length === 0) return holds(facts.inbound);
     // Another fault could make the requests fail, or the health check.
     if (company.has(edge.from)) return inconclusive(message('resilience.said.concurrent'));
     const unchecked = message('resilience.said.health-unchecked');
     if (!trial.health) return inconclusive(unchecked, trial.health === undefined ? { awaits: 'health' } : {});
-    if (trial.health[edge.from] !== true) return holds();
+    if (trial.health[edge.from] !== true) return holds(unserved);
     return violated(message('resilience.weak.health-check-lies', edgeOf(edge)), 'caller', unserved.slice(0, 2));
   },
   texts: {

@@ -2,6 +2,7 @@
 import { isInFlightAt, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
+import type { Exit } from '../recording/timeline.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
 
 const KILLED = 137;
@@ -9,14 +10,10 @@ const KILLED = 137;
 const TIMING_MS = 1_000;
 
 /** When Orrery asked for the stop, and the exit that followed; null until then. */
-export function stopOf({
-  timeline,
-  trial,
-  edge,
-}: CheckFacts): { signalMs: number; exitMs: number; exitCode: number | null } | null {
+export function stopOf({ timeline, trial, edge }: CheckFacts): { signalMs: number; exitMs: number; exit: Exit } | null {
   const signalMs = trial.phases.signalled ?? Infinity;
   const exit = timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
-  return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exitCode: exit.exitCode };
+  return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exit };
 }
 
 export const ignoresStop: Claim = {
@@ -27,9 +24,9 @@ export const ignoresStop: Claim = {
     const [stop, service] = [stopOf(facts), facts.timeline.services.get(facts.edge.from)];
     if (stop === null || service === undefined) return inconclusive(message('resilience.said.not-restarted'));
     const tookMs = stop.exitMs - stop.signalMs;
-    const isKilled = tookMs >= service.graceMs && (stop.exitCode ?? KILLED) === KILLED;
+    const isKilled = tookMs >= service.graceMs && (stop.exit.exitCode ?? KILLED) === KILLED;
     if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
-      return holds(timed('resilience.said.stops', tookMs));
+      return holds([stop.exit], () => timed('resilience.said.stops', tookMs));
     // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
     const busy = facts.timeline
       .inbound(service.service, { startMs: -Infinity, endMs: stop.signalMs })

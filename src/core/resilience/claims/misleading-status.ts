@@ -2,7 +2,7 @@
 import { edgeOf } from '../edge.ts';
 import { namesOf } from '../facts/operations.ts';
 import { message } from '../message.ts';
-import { NETWORK_FAULTS, violated, type Claim } from './claim.ts';
+import { holds, NETWORK_FAULTS, notApplicable, violated, type Claim } from './claim.ts';
 
 /** These tell the client to retry later. */
 const TRUTHFUL = [408, 429];
@@ -11,8 +11,10 @@ export const misleadingStatus: Claim = {
   kind: 'misleading-status',
   faults: NETWORK_FAULTS,
   evaluate({ edge, upstream }) {
+    const ended = upstream.flatMap((sample) => sample.ended);
+    if (ended.length === 0) return notApplicable('no request has ended');
     const misleading = upstream.filter(({ result: { status } }) => status && !TRUTHFUL.includes(status.during));
-    if (misleading.length === 0) return null;
+    if (misleading.length === 0) return holds(ended);
     const names = namesOf(misleading.map(({ result }) => result));
     const examples = misleading.flatMap(({ failed }) => failed.filter(({ status = 500 }) => status < 500).slice(0, 1));
     return violated(message('resilience.weak.misleading-status', { ...edgeOf(edge), names }), 'operations', examples);

@@ -12,8 +12,8 @@ import { operationKey } from '../facts/usage.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
-import { affectedCalls } from './exposure.ts';
+import { awaitsRecovery, holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { affectedCalls, faultWitnesses } from './exposure.ts';
 
 /** Covers a backoff or an open circuit breaker of 30 s. */
 export const RECOVERY_MS = 35_000;
@@ -34,14 +34,18 @@ export const noRecovery: Claim = {
   needsRestart: true,
   evaluate(facts) {
     const { after, recovery, usage, timeline, edge } = facts;
-    if (after === null || recovery === null) return null;
-    if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds();
+    if (after === null || recovery === null) return awaitsRecovery();
+    if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts))
+      return holds(faultWitnesses(facts));
     const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
-    if (recovery.isSteady && isWatched) return holds(...describeRecovery(facts, recovery));
+    if (recovery.isSteady && isWatched)
+      return holds(recovery.witnesses.length > 0 ? recovery.witnesses : faultWitnesses(facts), () =>
+        describeRecovery(facts, recovery),
+      );
     const exited = [...usage.services].find((service) => service !== edge.from && timeline.staysDown(service));
     if (exited !== undefined)
       return inconclusive(message('resilience.said.exited', { names: exited }), { isContrary: true });
-    if (!hasHadItsTime(facts)) return inconclusive(message('resilience.said.recovery-unseen'), { awaits: 'recovery' });
+    if (!hasHadItsTime(facts)) return awaitsRecovery();
     if (isCalleeStarting(facts, after)) return inconclusive(message('resilience.said.starting'));
     return recovery.missing.length > 0
       ? brokenConnection(facts, recovery, after)

@@ -24,7 +24,7 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import { keyOfCall } from '../facts/usage.ts';
 import { formatRoundedMs, message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
 import { firstUseMs, OVERDUE_MS, patienceMs, SAMPLES } from './exposure.ts';
 
 /** A timeout is too long if the call outlasts all of the caller's own clients by this much. */
@@ -40,9 +40,15 @@ export const noTimeout: Claim = {
   kind: 'no-timeout',
   faults: ['hung', 'refused'],
   evaluate(facts) {
-    const results = [facts.fault === 'hung' ? everyCallEnds(facts) : null, requestsEnd(facts)];
-    const first = (is: Result['is']): Result | undefined => results.find((result) => result?.is === is) ?? undefined;
-    return first('violated') ?? first('inconclusive') ?? first('holds') ?? null;
+    const results = facts.fault === 'hung' ? [everyCallEnds(facts), requestsEnd(facts)] : [requestsEnd(facts)];
+    const first = (is: Result['is']): Result | undefined => results.find((result) => result.is === is);
+    return (
+      first('violated') ??
+      first('inconclusive') ??
+      first('unobservable') ??
+      first('holds') ??
+      notApplicable('nothing had to wait')
+    );
   },
   texts: {
     'resilience.title.no-timeout': ['Long or missing timeout', 'Timeout long ou absent', 'Timeout largo o ausente'],
@@ -62,6 +68,11 @@ export const noTimeout: Claim = {
       'Set a timeout on the client, shorter than that of its own callers.',
       'Définissez sur le client un timeout plus court que celui de ses propres appelants.',
       'Configure en el cliente un timeout menor que el de sus propios clientes.',
+    ],
+    'resilience.unseen.timeout': [
+      'not seen: whether requests that still wait after {time} ever end',
+      'non observé : si les requêtes qui attendent encore après {time} se terminent un jour',
+      'no observado: si las peticiones que siguen esperando tras {time} llegan a terminar',
     ],
     'resilience.weak.no-timeout.job': [
       'A background job of {from} ({name}) still waits for {to} after {time}',
@@ -91,14 +102,14 @@ function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.request', call: Cal
   );
 }
 
-function everyCallEnds(facts: CheckFacts): Result | null {
+function everyCallEnds(facts: CheckFacts): Result {
   const { during, requests, usage } = facts;
   const waitMs = (call: Call): number => elapsedMs(call, during.endMs);
   // A read of an empty queue waits without any fault. A driver's own probes block no request.
   const isHarmless = (call: Call): boolean =>
     isBlockingRead(call) ? isRare(usage.traffic) : isHousekeeping(call) && usage.parents.size > 0;
   const calls = facts.calls.filter((call) => !isHarmless(call) && call.startMs <= during.endMs - REPORTED_WITHIN_MS);
-  if (calls.length === 0) return null;
+  if (calls.length === 0) return notApplicable('no call had to wait');
 
   const clientsEndMs = latestEnd(requests, during.endMs);
   const endedBy = (outcome: string) =>
@@ -153,8 +164,8 @@ function everyCallEnds(facts: CheckFacts): Result | null {
   if (undecided.some(mayLackTimeout))
     return inconclusive(timed('resilience.said.waits', longestMs), { awaits: 'fault' });
   const timeoutMs = median(timeoutsMs);
-  if (timeoutMs !== null) return holds(timed('resilience.said.gives-up', timeoutMs));
-  return open.length > 0 ? holds(message('resilience.said.lets-go')) : holds();
+  if (timeoutMs !== null) return holds(closed, () => timed('resilience.said.gives-up', timeoutMs));
+  return open.length > 0 ? holds(open, () => message('resilience.said.lets-go')) : holds(calls);
 }
 
 function waitsTooLong(facts: CheckFacts, call: Call): Result {
@@ -183,7 +194,7 @@ function jobsMovedOn({ normal }: CheckFacts, calls: readonly Call[]): (call: Cal
 }
 
 /** Finds requests that wait although no call does: in a pool, a retry loop or a driver's offline queue. */
-function requestsEnd(facts: CheckFacts): Result | null {
+function requestsEnd(facts: CheckFacts): Result {
   const { requests, during, normal } = facts;
   const waitMs = (request: Call): number => elapsedMs(request, during.endMs);
   const isLate = (request: Call): boolean =>
@@ -192,7 +203,9 @@ function requestsEnd(facts: CheckFacts): Result | null {
   // Once one of them has had a response, a timeout exists, and the others only queue behind it.
   const hasTimeout = late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs));
   const oldest = late.find((request) => isInFlightAt(request, during.endMs));
-  if (oldest === undefined || hasTimeout) return null;
+  const ended = requests.filter((request) => !isInFlightAt(request, during.endMs));
+  if (oldest === undefined || hasTimeout)
+    return ended.length > 0 ? holds(ended) : notApplicable('no request has ended');
   if (waitMs(oldest) >= OVERDUE_MS) {
     // A starved caller may only be slow to work through a limited number of retries.
     const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
@@ -202,6 +215,6 @@ function requestsEnd(facts: CheckFacts): Result | null {
   }
   const waits = timed('resilience.said.still-waits', waitMs(oldest));
   return facts.faultMs >= patienceMs(facts) && facts.known.has('no-timeout')
-    ? holds(waits)
+    ? unobservable(timed('resilience.unseen.timeout', waitMs(oldest)))
     : inconclusive(waits, { awaits: 'fault' });
 }

@@ -2,7 +2,7 @@
 import { edgeOf } from '../edge.ts';
 import { hasFailedBy, isFailedConnect, isHousekeeping } from '../facts/calls.ts';
 import { message } from '../message.ts';
-import { holds, NETWORK_FAULTS, violated, type Claim } from './claim.ts';
+import { awaitsRecovery, holds, NETWORK_FAULTS, notApplicable, violated, type Claim } from './claim.ts';
 import { affectedCalls } from './exposure.ts';
 import { hasHadItsTime } from './no-recovery.ts';
 
@@ -16,18 +16,22 @@ export const poolLeak: Claim = {
   needsRestart: true,
   evaluate(facts) {
     const { after, recovery, timeline, edge, fault } = facts;
-    if (after === null || recovery === null) return null;
+    if (after === null || recovery === null) return awaitsRecovery();
     const broken = affectedCalls(facts).filter((call) => !isFailedConnect(call));
-    const count = new Set(broken.map(({ callerPort }) => callerPort)).size;
+    const connections = [...new Map(broken.map((call) => [call.callerPort, call])).values()];
+    const count = connections.length;
+    if (count === 0) return notApplicable('the fault met no open connection');
     if (!recovery.missing.includes('calls'))
-      return fault === 'cut' ? holds(message('resilience.said.resets', { count })) : null;
+      return holds(connections, (resets) =>
+        fault === 'cut' ? message('resilience.said.resets', { count: resets }) : [],
+      );
     const requests = timeline.inbound(edge.from, after);
     const isSilent = timeline.calls(edge, after).every(isHousekeeping);
     // A caller that gave up at its first errors has no leak. Under `hung`, leaked connections stay open without any.
     const firstErrorMs = broken.find((call) => call.isCut || hasFailedBy(call, facts.during.endMs))?.endMs ?? -Infinity;
     const hasSurvived = broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
     if (count < MIN_CONNECTIONS || !hasSurvived || !isSilent || requests.length === 0 || !hasHadItsTime(facts))
-      return null;
+      return notApplicable('the calls have stopped for another reason, which `no-recovery` reports');
     const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count });
     return violated(description, 'connection', [...broken.slice(-2), ...requests.slice(-1)]);
   },

@@ -5,7 +5,7 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { commitsOf, servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
 
 /** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
 const MIN_SURPLUS = 3;
@@ -23,7 +23,9 @@ export const repeatedWrite: Claim = {
     if (usual.size === 0) {
       const mayWrite =
         isOpaque(usage.protocol) && [...usage.parents.keys()].some((name) => /^(?:POST|PATCH) /.test(name));
-      return mayWrite ? inconclusive(message('resilience.said.writes-hidden')) : null;
+      return mayWrite
+        ? inconclusive(message('resilience.said.writes-hidden'))
+        : notApplicable('no write was seen in normal operation');
     }
     // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
     const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
@@ -45,7 +47,7 @@ export const repeatedWrite: Claim = {
     const writes = accepted
       .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
       .toSorted((a, b) => a.startMs - b.startMs);
-    return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut) ?? holds(once);
+    return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut) ?? holds([...cut], () => once);
   },
   texts: {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],

@@ -9,6 +9,7 @@ import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { indexAt } from '../recording/timeline.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { faultWitnesses } from './exposure.ts';
 
 /** Clients with a retry limit usually make at most this many attempts. */
 const MAX_ATTEMPTS = 5;
@@ -29,7 +30,7 @@ export const retryStorm: Claim = {
   evaluate(facts) {
     const { edge, during } = facts;
     const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));
-    if (failed.length <= MAX_ATTEMPTS) return null;
+    if (failed.length <= MAX_ATTEMPTS) return holds(faultWitnesses(facts));
     const series = [...requestSeries(facts, failed), ...jobSeries(facts, failed)];
     const storm = series.find(({ backoffMs }) => backoffMs < MIN_BACKOFF_MS);
     if (storm !== undefined) {
@@ -41,7 +42,7 @@ export const retryStorm: Claim = {
       return violated(description, 'connection', examples, { topic: 'retry-storm' });
     }
     // Waiting for the CPU looks like a backoff.
-    return facts.isStarved && series.length > 0 ? inconclusive(message('resilience.said.too-busy')) : holds();
+    return facts.isStarved && series.length > 0 ? inconclusive(message('resilience.said.too-busy')) : holds(failed);
   },
   texts: {
     'resilience.title.retry-storm': ['Retry storm', 'Tempête de tentatives', 'Tormenta de reintentos'],

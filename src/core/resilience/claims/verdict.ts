@@ -21,10 +21,7 @@ type Outcome = { claim: Claim | null; result: Result };
 function outcomesOf(facts: CheckFacts, claims = CLAIMS): Outcome[] {
   const outcomes = claims
     .filter(({ faults }) => faults.includes(facts.fault))
-    .flatMap((claim) => {
-      const result = claim.evaluate(facts);
-      return result === null ? [] : { claim, result };
-    });
+    .map((claim) => ({ claim, result: claim.evaluate(facts) }));
   const superseded = outcomes.flatMap(({ claim, result }) =>
     result.is === 'violated' ? (claim.supersedes ?? []) : [],
   );
@@ -92,6 +89,9 @@ export function verdictOf(facts: CheckFacts): Attempt {
     outcomes.flatMap(({ claim, result }) => (result.is === 'holds' && isWanted(claim?.kind) ? result.basis : []));
   const said = [...basis((kind) => kind === 'no-timeout'), ...impact.said, ...basis((kind) => kind !== 'no-timeout')];
   const weaknesses = standing.map(({ claim, result }) => weaknessOf(claim, result, facts));
+  const unseen = outcomes.flatMap(({ claim, result }) =>
+    claim && result.is === 'unobservable' ? { kind: claim.kind, reason: result.reason } : [],
+  );
   // A call without a timeout makes the timeout of the others misleading.
   const lacksTimeout = weaknesses.some(({ kind }) => kind === 'no-timeout');
   const cell: Cell = {
@@ -107,6 +107,7 @@ export function verdictOf(facts: CheckFacts): Attempt {
         claim && result.is === 'holds' ? result.basis.slice(0, 1).map((first) => [claim.kind, first]) : [],
       ),
     ),
+    ...(unseen.length > 0 && { unseen }),
     atMs: facts.nowMs,
   };
   const needsRestart = violations.some(({ claim }) => claim.needsRestart);

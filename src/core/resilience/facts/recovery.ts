@@ -4,7 +4,7 @@ import { OUTSIDE } from '../../compose/traffic.ts';
 import { exceeds, median, TOLERANCES } from '../../statistics.ts';
 import { connectionKey } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
-import type { MessageFlow, TimeRange, Timeline } from '../recording/timeline.ts';
+import type { MessageBatch, MessageFlow, TimeRange, Timeline } from '../recording/timeline.ts';
 import { elapsedMs, isBlockingRead, isBroker, isHousekeeping, isInFlightAt, maxOf, nameOf } from './calls.ts';
 import type { Normal } from './normal.ts';
 import { requestsOf } from './operations.ts';
@@ -31,6 +31,8 @@ export type Recovery = {
   replica: string | null;
   /** The operations that do not work as before. */
   abnormal: Origin[];
+  /** The calls that succeeded, and the messages that arrived. None on an idle connection. */
+  witnesses: (Call | MessageBatch)[];
   /** Whether all traffic is as before. */
   isSteady: boolean;
 };
@@ -64,7 +66,17 @@ export function recoveryOf(timeline: Timeline, normal: Normal, usage: Usage, aft
   const watched = usage.origins.filter(({ from }) => replica === null || from !== usage.from);
   const abnormal = watched.filter((origin) => !isNormalAgain(timeline, normal, origin, after));
   const recoveredMs = missing.length > 0 ? null : maxOf(timesMs.map((ms) => ms ?? 0));
-  return { recoveredMs, missing, replica, abnormal, isSteady: missing.length === 0 && abnormal.length === 0 };
+  const witnesses = flows.flatMap<Call | MessageBatch>((flow) =>
+    flow === 'calls' ? successes : timeline.messages(usage, flow, after),
+  );
+  return {
+    recoveredMs,
+    missing,
+    replica,
+    abnormal,
+    witnesses,
+    isSteady: missing.length === 0 && abnormal.length === 0,
+  };
 }
 
 const windowMs = ({ intervalMs }: { intervalMs: number | null }): number =>

@@ -95,7 +95,7 @@ export class Assessment {
     const last = this.#checked
       .get(connectionKey(subject))
       ?.findLast(({ attempt }) => attempt.cell.fault === fault && !attempt.isFollowUp);
-    if (!last?.attempt.doubt) return false;
+    if (!last?.attempt.doubt || last.attempt.doubt.isFinal) return false;
     const wasAlone = this.#trials.get(last.trial)?.company.has(subject.from) !== true;
     return !(
       this.#usagesOf(subject)

@@ -56,6 +56,8 @@ export type Cell = Verdict & {
   recoveredMs: number | null;
   /** By kind of weak spot, the observation that rules it out. */
   ruledOut?: Record<string, ResilienceMessage>;
+  /** The claims that could not be observed, each with the reason. */
+  unseen?: { kind: string; reason: ResilienceMessage }[];
   /** When the check ended. */
   atMs?: number;
   /** The other attempt, if the check was repeated. */
@@ -68,14 +70,21 @@ export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state
 
 export const labelOf = ({ kind, label }: Weakness): ResilienceMessage => label ?? message(`resilience.kind.${kind}`);
 
-/** The messages shown in a cell: weak spots first, then observations, then an earlier attempt that was inconclusive. */
+/** What the check could not see. Several claims may give the same reason. */
+export const unseenIn = ({ unseen = [] }: Pick<Cell, 'unseen'>): ResilienceMessage[] => [
+  ...new Map(unseen.map(({ reason }) => [JSON.stringify(reason), reason])).values(),
+];
+
+/** The messages shown in a cell: weak spots, observations, an earlier attempt that was inconclusive, and what was not seen. */
 export const describeCell = ({
   said,
   weaknesses,
   state,
   otherAttempts = [],
-}: Verdict & Pick<Cell, 'otherAttempts'>): ResilienceMessage[] => [
+  unseen = [],
+}: Verdict & Pick<Cell, 'otherAttempts' | 'unseen'>): ResilienceMessage[] => [
   ...weaknesses.map(labelOf),
   ...said,
   ...(otherAttempts.length > 0 && state !== 'weak' && state !== 'unclear' ? [message('resilience.said.repeated')] : []),
+  ...unseenIn({ unseen }),
 ];

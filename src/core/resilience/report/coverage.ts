@@ -3,7 +3,7 @@ import { OUTSIDE } from '../../compose/traffic.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, FAULT_NAMES, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
-import { isInconclusive } from './cell.ts';
+import { isInconclusive, unseenIn } from './cell.ts';
 import { checksOf, weaknessesOf, type ResilienceReport, type Untested } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
@@ -106,6 +106,23 @@ export const untestedLines = (report: ResilienceReport): string[] =>
     };
     return `Not tested: ${text}${(first && hints[first.reason]) ?? ''}`;
   });
+
+/** What the checks could not see: a line for each reason, with the checks to which it applies. */
+export function unseenLines(report: ResilienceReport): string[] {
+  const all = checksOf(report).flatMap(({ edge, cell }) =>
+    unseenIn(cell).map((reason) => ({
+      reason: englishText(reason),
+      subject: edgeLabel(report, edge),
+      fault: cell.fault,
+    })),
+  );
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, checks]) => {
+    const subjects = [...Map.groupBy(checks, ({ subject }) => subject)].map(
+      ([subject, own]) => `${subject}: ${own.map(({ fault }) => fault).join(', ')}`,
+    );
+    return `${reason.charAt(0).toUpperCase()}${reason.slice(1)} (${subjects.join('; ')})`;
+  });
+}
 
 export const summaryOf = (report: ResilienceReport): string =>
   [headlineOf(report), describeUntested(report) ?? []].flat().join('; ');

@@ -10,7 +10,7 @@ import { settingsFor } from '../advice/settings.ts';
 import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from './cell.ts';
 import { fixesOf } from './comparison.ts';
-import { edgeLabel, headlineOf, untestedLines } from './coverage.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from './coverage.ts';
 import { outcomeOf } from './outcome.ts';
 import { checkOptions, fixLine } from './report-text.ts';
 import { findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
@@ -33,7 +33,9 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
   const findings = findingsOf(report);
   const tone = findings.length > 0 ? 'fail' : outcomeOf(report, null) === 'done' ? 'pass' : 'inconclusive';
   const title = `Resilience of ${project}`;
-  const remarks = [...untestedLines(report), ...report.notes.map(englishText)].map((line) => paragraph(`${line}.`));
+  const remarks = [...unseenLines(report), ...untestedLines(report), ...report.notes.map(englishText)].map((line) =>
+    paragraph(`${line}.`),
+  );
   const connections = rows.map((row) => ({ label: edgeLabel(report, row), cells: row.cells }));
   const callers = services.map(({ service, cells }) => ({ label: service, cells }));
   const responses = requests.map(({ request, status }) => [request, String(status ?? 'no response')]);

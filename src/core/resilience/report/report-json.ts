@@ -23,6 +23,7 @@ function cellJson(cell: Cell) {
       sentence: englishText(said),
       remedy: englishText(remedyFor(kind)),
     })),
+    unseen: (cell.unseen ?? []).map(({ kind, reason }) => ({ kind, sentence: englishText(reason) })),
     otherAttempts: (otherAttempts ?? []).map((attempt) => ({ state: attempt.state, text: joinMessages(attempt.said) })),
   };
 }

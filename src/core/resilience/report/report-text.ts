@@ -5,7 +5,7 @@ import { isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from './cell.ts';
 import { fixesOf, type Fix } from './comparison.ts';
-import { edgeLabel, headlineOf, untestedLines } from './coverage.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from './coverage.ts';
 import { checksOf, findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
@@ -43,8 +43,8 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
-    [...untestedLines(report), ...report.notes.map((note) => `Note: ${englishText(note)}`)].map((line) =>
-      wrap('', `${line}.`, options.width, 2),
+    [...unseenLines(report), ...untestedLines(report), ...report.notes.map((note) => `Note: ${englishText(note)}`)].map(
+      (line) => wrap('', `${line}.`, options.width, 2),
     ),
   ];
   return sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
