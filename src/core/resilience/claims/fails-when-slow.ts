@@ -13,12 +13,14 @@ export const failsWhenSlow: Claim = {
     const failed = failing.flatMap((sample) => sample.failed);
     const ended = (upstream.length > 0 ? upstream : operations).flatMap((sample) => sample.ended);
     if (ended.length === 0 && failed.length === 0) return notApplicable('no request has ended');
-    if (failed.length === 0)
-      return holds(ended, (count) => message('resilience.said.none-failed', { count: ended.length }));
+    if (failed.length === 0) return holds(ended, (count) => message('resilience.said.none-failed', { count }));
     const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
     // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
     if (failed.length === 1 && timedOut.length === 0)
-      return inconclusive(message('resilience.said.one-failed', { count }), { awaits: 'fault', isContrary: true });
+      return inconclusive(message('resilience.said.one-failed', { count: ended.length }), {
+        awaits: 'fault',
+        isContrary: true,
+      });
     const names = namesOf(failing.map(({ result }) => result));
     const description = timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names });
     return violated(description, 'operations', [...failed.slice(0, 1), ...timedOut.slice(0, 1)], { topic: 'timeout' });
