@@ -57,6 +57,11 @@ export const PANEL_ERRORS = {
     what: '{path} has several Compose projects: {places}.',
     todo: 'Specify one of them.',
   },
+  'project-ambiguous': {
+    status: 409,
+    what: 'It is unclear which project {path} means: Compose names it {name}, but what runs from there is {running}.',
+    todo: 'Specify the running project by its name instead of the path. To start {name} as well, set COMPOSE_PROJECT_NAME={name}.',
+  },
   'profiles-needed': {
     status: 400,
     what: 'Every service of the project has a profile: {profiles}.',

@@ -29,6 +29,7 @@ const USAGE_ERRORS: ReadonlySet<ErrorCode> = new Set([
   'bad-request',
   'bad-fault',
   'bad-scenario',
+  'project-ambiguous',
   'unknown-role',
 ]);
 

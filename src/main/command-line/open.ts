@@ -6,6 +6,7 @@ import type { Client, OpenedProject, OpenProjectInput } from '#contract/contract
 import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { homeFolder } from '../cluster/home.ts';
 import { examplePath } from '../compose/examples.ts';
+import { announceProject } from './choose-project.ts';
 import { describeClosed, describeCluster, describeStopped, reportCluster, tabulateNodes } from './cluster-report.ts';
 import type { ExitCode } from './exit.ts';
 import { type HostedPanel, hostPanel, printProgress, untilStopped, withSeparateHome } from './hosted-panel.ts';
@@ -73,10 +74,10 @@ async function openProject(
   request: OpenProjectInput,
   { json, report: reportKept }: { json: true | undefined; report(): void },
 ): Promise<ExitCode | void> {
-  const open = async (client: Client, signal?: AbortSignal) => {
+  const open = async (client: Client, input: OpenProjectInput, signal?: AbortSignal) => {
     const before = await client.call('cluster.picture', undefined);
     const opened = await printProgress(ports, client, signal, () =>
-      client.call('projects.open', request, signal === undefined ? {} : { signal }),
+      client.call('projects.open', input, signal === undefined ? {} : { signal }),
     );
     if (before.project === null && (before.phase === 'running' || before.phase === 'starting'))
       ports.stderr(`${describeStopped(before)}\n`);
@@ -88,12 +89,18 @@ async function openProject(
   };
   const host = () =>
     hostPanel(ports, async (hosted) => {
+      await announceProject(ports, hosted.client, request);
       ports.stderr(`window: ${hosted.host.newLink()}\n`);
-      await open(hosted.client, hosted.signal);
+      await open(hosted.client, request, hosted.signal);
       ports.stderr('open until Ctrl-C: run other commands in another terminal\n');
       await untilStopped(ports, hosted);
     });
-  return withPanelOr(ports.home, open, host);
+  const openInRunningPanel = async (client: Client): Promise<void> => {
+    const project = await announceProject(ports, client, request);
+    // That panel would derive the name from its own variables.
+    return open(client, 'path' in request && project !== '' ? { ...request, project } : request);
+  };
+  return withPanelOr(ports.home, openInRunningPanel, host);
 }
 
 /** Opens a project in a separate panel, independent of any running one, and runs `use`. */
@@ -104,7 +111,10 @@ export const withProject = (
 ): Promise<ExitCode> =>
   hostPanel(withSeparateHome(ports), async (hosted) => {
     const { client, signal } = hosted;
-    await printProgress(ports, client, signal, () => client.call('projects.open', project, { signal }));
+    await printProgress(ports, client, signal, async () => {
+      await announceProject(ports, client, project);
+      await client.call('projects.open', project, { signal });
+    });
     return use(hosted);
   });
 

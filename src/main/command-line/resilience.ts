@@ -3,7 +3,6 @@
  * project open, or else in one of its own.
  */
 import { copyFileSync } from 'node:fs';
-import path from 'node:path';
 import { type Command, InvalidArgumentError } from 'commander';
 import { ReportedError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
@@ -14,6 +13,7 @@ import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.t
 import { RECORDING_BYTES_MAX } from '#core/resilience/recording/recording-text.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
 import { readRecording } from '../resilience/recording-file.ts';
+import { hasOpen } from './choose-project.ts';
 import { describeFailure, EXIT, type ExitCode } from './exit.ts';
 import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
 import { withPanelOr } from './panel-client.ts';
@@ -152,7 +152,7 @@ async function resilience(
     return EXIT.inconclusive;
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
-    if (!(await hasOpen(client, project))) return null;
+    if (!(await hasOpen(ports, client, project))) return null;
     const stop = new AbortController();
     ports.onSignal(() => stop.abort());
     return test(client, stop.signal, false);
@@ -167,15 +167,6 @@ async function resilience(
   if (hasReport || code !== EXIT.done) return code;
   ports.stderr('Inconclusive: stopped before the first check.\n');
   return EXIT.inconclusive;
-}
-
-/** A Compose file is never taken for the open project, because one folder can hold several. */
-async function hasOpen(client: Client, wanted: OpenProjectInput): Promise<boolean> {
-  const { project, phase } = await client.call('cluster.picture', undefined);
-  if (project === null || phase !== 'running') return false;
-  if ('name' in wanted) return wanted.name === project.name;
-  const name = process.env['COMPOSE_PROJECT_NAME'] || project.name;
-  return name === project.name && project.folder !== null && path.relative(project.folder, wanted.path) === '';
 }
 
 /** Starts the run, prints its progress, and resolves with its last state. */

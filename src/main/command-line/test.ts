@@ -13,9 +13,11 @@ import {
   describeOperations,
 } from '#core/scenario/result-text.ts';
 import { type LiveScenarioEntry, overallVerdict, type ScenarioResult } from '#core/scenario/scenario-result.ts';
-import { onEngine } from '#core/scenario/scenario-schema.ts';
+import { isProject, onEngine } from '#core/scenario/scenario-schema.ts';
+import { toOpenProjectInput } from '../scenario/open-system.ts';
 import { runScenario, unfinishedResult } from '../scenario/run-scenario.ts';
 import { readScenarios, type ScenarioFile } from '../scenario/scenario-files.ts';
+import { chooseProject, describeChoice } from './choose-project.ts';
 import { EXIT, EXIT_OF_VERDICT, type ExitCode } from './exit.ts';
 import { hostPanel, printProgress, withSeparateHome } from './hosted-panel.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
@@ -126,8 +128,12 @@ async function runOne(
   { file, scenario }: ScenarioFile,
   options: Pick<Parameters<typeof runScenario>[1], 'client' | 'signal' | 'allowRemote'>,
 ): Promise<FileResult> {
-  ports.stderr(`${file}: ${scenario.name}\n`);
   const folder = path.dirname(path.resolve(file));
+  // The scenario's result reports a project that cannot be chosen.
+  const chosen = isProject(scenario.open)
+    ? await chooseProject(options.client, toOpenProjectInput(scenario.open.project, folder)).catch(() => null)
+    : null;
+  ports.stderr(`${file}: ${scenario.name}${chosen === null ? '' : `, ${describeChoice(chosen)}`}\n`);
   const onTimelineEntry = (entry: LiveScenarioEntry): void => ports.stderr(`${describeEntry(entry)}\n`);
   return { file, ...(await runScenario(scenario, { ...options, folder, onTimelineEntry })) };
 }

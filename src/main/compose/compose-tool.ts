@@ -80,10 +80,7 @@ function locationOfFile(file: string): ProjectLocation {
 }
 
 function locationInFolder(folder: string, env: NodeJS.ProcessEnv): ProjectLocation {
-  const fromVariable = filesOfVariable(folder, env);
-  if (fromVariable !== null) return { folder, files: fromVariable };
-  const isFoundByCompose = defaultFiles(folder).length > 0 || hasComposeFileInDotEnv(folder);
-  if (isFoundByCompose) return { folder, files: [] };
+  if (isComposeFolder(folder, env)) return { folder, files: filesOfVariable(folder, env) ?? [] };
   const candidates = projectCandidatesIn(folder);
   const [only, ...others] = candidates;
   if (only === undefined)
@@ -93,6 +90,10 @@ function locationInFolder(folder: string, env: NodeJS.ProcessEnv): ProjectLocati
     candidates.slice(0, LISTED_CANDIDATES_MAX).join(', ') + (candidates.length > LISTED_CANDIDATES_MAX ? ', …' : '');
   throw new OrreryError('project-unclear', { path: folder, places: named });
 }
+
+/** Whether Compose finds a project's files in this folder without `-f`. */
+export const isComposeFolder = (folder: string, env: NodeJS.ProcessEnv): boolean =>
+  filesOfVariable(folder, env) !== null || defaultFiles(folder).length > 0 || hasComposeFileInDotEnv(folder);
 
 const defaultFiles = (folder: string): string[] =>
   COMPOSE_FILES.map((name) => path.join(folder, name)).filter((file) => existsSync(file));

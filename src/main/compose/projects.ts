@@ -15,13 +15,12 @@ import type { DetachedCluster } from '../cluster/clusters.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { pause } from '../engine/concurrency.ts';
 import { ComposeRunner, type ProjectEngine, type RunTarget } from './compose-runner.ts';
-import { NOTHING_STARTED, locationFromLabels, locateProject, type ProjectLocation } from './compose-tool.ts';
-import { findAt, isSameFolder, resolveProject, locationOf, stateBefore, defaultProjectName } from './find-project.ts';
+import { NOTHING_STARTED, locationFromLabels, type ProjectLocation } from './compose-tool.ts';
+import { isSameFolder, resolveProject, locationOf, stateBefore, type ResolvedProject } from './find-project.ts';
 import { withContainerLogs } from './failure-logs.ts';
 import { findOrphanedProject } from './orphaned-project.ts';
 import { OpenProject, type OpenProjectOptions } from './open-project.ts';
 import type { ProjectSession } from './project-session.ts';
-import { typedPath } from './typed-path.ts';
 
 /** Poll interval for a starting project's first running container. */
 const POLL_MS = 300;
@@ -46,8 +45,9 @@ type End = 'leave' | 'down' | 'as-before';
  */
 type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
 type BringUpOptions = {
-  /** The project as the engine knows it; undefined if it has no containers yet. */
-  found: DiscoveredProject | undefined;
+  resolved: ResolvedProject;
+  /** Whether the caller chose the name, so that Compose must not derive it from this process's variables. */
+  isNamed: boolean;
   /**
    * Services or containers that the user's requests will go to. The start fails early if the project lacks one of them.
    */
@@ -125,16 +125,21 @@ export class Projects {
    * and shown as soon as one container runs. If the start fails after that, the project stays open. If the project is
    * already open, it is updated from its files. Throws `project-not-found`, `project-unclear`, `profiles-needed`,
    * `compose-absent`, `compose-slow`, `compose-outdated`, `compose-failed`, `compose-cancelled`, `port-taken`,
-   * `project-open`, `project-name-taken`.
+   * `project-open`, `project-name-taken`, `project-ambiguous`.
    */
   async open(request: OpenProjectInput, signal: AbortSignal): Promise<OpenedProject> {
     // Validate the request first, so that a request for an unknown project does not close the orphaned project.
-    if (this.#orphan !== null) resolveProject(await this.list(), request);
+    const isResolvedFirst = this.#orphan !== null || (this.#open !== null && 'path' in request);
+    const resolved = isResolvedFirst ? resolveProject(await this.list(), request) : null;
+    const matchesRequest = (open: OpenProject): boolean =>
+      resolved === null
+        ? 'name' in request && request.name === open.session.project.name
+        : isSameProject(open, resolved);
     const isBusy = this.#opening !== null || this.#closing !== null;
     const openOrphan = this.#orphan === this.#open ? this.#orphan : null;
-    if (openOrphan !== null && !isBusy && !matchesRequest(openOrphan, request)) await this.#close('as-before');
+    if (openOrphan !== null && !isBusy && !matchesRequest(openOrphan)) await this.#close('as-before');
     this.#orphan = null;
-    if (!isBusy && this.#open !== null && matchesRequest(this.#open, request)) {
+    if (!isBusy && this.#open !== null && matchesRequest(this.#open)) {
       // The requested project is already open, so update it from its files.
       const { session } = this.#open;
       const startedMs = this.#options.clock.monotonicMs();
@@ -174,8 +179,13 @@ export class Projects {
     const { profiles = [] } = request;
     const called = request.asked ?? [];
     const isRunning = found !== undefined && found.running > 0;
+    const isNamed = found !== undefined || 'project' in request;
     if (!isRunning)
-      await this.#bringUp(target, { ...locationOf(resolved), profiles }, { found, called, opening, signal });
+      await this.#bringUp(
+        target,
+        { ...locationOf(resolved), profiles },
+        { resolved, isNamed, called, opening, signal },
+      );
     const startedMs = this.#options.clock.monotonicMs();
     if (isRunning) {
       const location = locationFromLabels(found) ?? place;
@@ -252,24 +262,17 @@ export class Projects {
   async #bringUp(
     target: ProjectEngine,
     place: ProjectLocation,
-    { found, called, opening, signal }: BringUpOptions,
+    { resolved, isNamed, called, opening, signal }: BringUpOptions,
   ): Promise<void> {
     const { docker } = target;
-    const runTarget = { ...target, place, name: found?.name };
+    const runTarget = { ...target, place, name: isNamed ? resolved.name : undefined };
     const config = await this.#compose.config(runTarget, signal);
     const missingService = config && missingServiceError(config, called);
     if (missingService !== null) throw new OrreryError('bad-usage', { reason: missingService });
-    // The name is unknown if the project has no containers and Compose cannot provide its configuration.
-    const knownName = found?.name ?? config?.name;
-    const before = stateBefore(await docker.projects(), {
-      found,
-      place,
-      name: knownName ?? defaultProjectName(place.folder),
-    });
-    const findProject = async () => {
-      const projects = await docker.projects();
-      return knownName === undefined ? findAt(projects, place) : projects.find(({ name }) => name === knownName);
-    };
+    // Compose 1 does not report the name.
+    const name = config?.name ?? resolved.name;
+    const before = stateBefore(await docker.projects(), { found: resolved.found, place, name });
+    const findProject = async () => (await docker.projects()).find((project) => project.name === name);
     const startSessionFor = (discovered: DiscoveredProject) => {
       // Trust the location in the containers' labels only if it matches this folder. Compose may have reused containers
       // from another project with the same name, and those still carry the other project's folder.
@@ -341,12 +344,9 @@ export class Projects {
   }
 }
 
-/**
- * Whether the request refers to the open project. Also compares the Compose files, because one folder can hold several
- * projects.
- */
-const matchesRequest = (open: OpenProject, request: OpenProjectInput): boolean =>
-  'path' in request ? open.isAt(locateProject(typedPath(request.path))) : request.name === open.session.project.name;
+/** A project without containers is compared by its location too, because another folder can have the same name. */
+const isSameProject = (open: OpenProject, { name, found, place }: ResolvedProject): boolean =>
+  name === open.session.project.name && (found !== undefined || (place !== null && open.isAt(place)));
 
 /** Polls until one of the project's containers is running. Returns the project, or null if `signal` aborts first. */
 async function firstRunning(

@@ -74,7 +74,7 @@ export async function waitForHttpResponse(url: string, signal: AbortSignal): Pro
 }
 
 /** Treats `project` as a path if that path exists, and otherwise as a project name. A relative path needs `folder`. */
-function toOpenProjectInput(project: string, folder: string | null): OpenProjectInput {
+export function toOpenProjectInput(project: string, folder: string | null): OpenProjectInput {
   if (folder === null && !path.isAbsolute(project)) {
     const looksLikePath = /^\.|[\\/]/.test(project);
     if (!looksLikePath) return { name: project };
