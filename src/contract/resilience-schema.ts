@@ -1,6 +1,7 @@
 /** RPC types for the resilience report of the open project. */
 import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
+import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/input/found-requests.ts';
 import { requestInputs } from '#core/input/request-schema.ts';
 import type { ProjectChanges } from '#core/compose/update.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
@@ -17,10 +18,18 @@ export const resilienceStart = z.strictObject({
   update: z.boolean().optional(),
   /** Whether to look for requests if there are none. It does by default. */
   findsRequests: z.boolean().optional(),
+  /**
+   * Set if the run is compared with a legacy baseline, to the health paths that it mentions. Orrery then looks only for
+   * requests that the baseline's run sent too.
+   */
+  legacyPaths: z.array(z.enum(LEGACY_HEALTH_PATHS)).max(LEGACY_HEALTH_PATHS.length).optional(),
   /** Set if the project is taken down after the run, so that it need not be restored. */
   isTemporary: z.boolean().optional(),
 });
 export type ResilienceStart = z.output<typeof resilienceStart>;
+
+/** What the user can name next, after a run without named requests: the requests that it `sent`, and the links it saw. */
+export type RequestOffer = { sent: string[]; links: OfferedLink[] };
 
 export type ResilienceRun = {
   /** After a `failure`, this holds what was known by then. */
@@ -31,6 +40,8 @@ export type ResilienceRun = {
   outputs: Record<string, string>;
   /** What `update` did. */
   changes?: ProjectChanges;
+  /** Set if the run looked for requests. */
+  offer?: RequestOffer;
 };
 
 export type ResilienceState = {
@@ -41,6 +52,10 @@ export type ResilienceState = {
   report: ResilienceReport | null;
   /** The last run by itself. It is not kept across restarts. */
   run?: ResilienceRun;
+  /** The offer of the project's last run without named requests. It holds page content, so it is never stored. */
+  offer?: RequestOffer | undefined;
+  /** Set if `report` was stored by a release that followed links, so that its requests may not be the user's choice. */
+  mayHaveFollowedLinks?: boolean | undefined;
   /** Why the last run ended early; null if it completed or the user stopped it. */
   failure: ErrorBody | null;
 };

@@ -9,8 +9,8 @@ export type ProjectInfo = {
   before: 'running' | 'stopped' | 'absent';
 };
 
-/** A container port and the host port at which it is published. */
-export type ServicePort = { container: number; protocol: 'tcp' | 'udp'; host: number };
+/** A container port and the host port at which it is published. `address` is set if 127.0.0.1 does not reach it. */
+export type ServicePort = { container: number; protocol: 'tcp' | 'udp'; host: number; address?: string };
 
 export type ServiceInfo = {
   /** The Compose service name; empty for a container that Compose did not create. */
@@ -19,6 +19,8 @@ export type ServiceInfo = {
   /** Whether the container uses the host's network, where its connections are mixed with those of other processes. */
   hostNetwork: boolean;
   ports: ServicePort[];
+  /** The HTTP paths that the container's health check reads. Absent if it reads none, and in older journals. */
+  healthPaths?: string[];
   /** IP addresses in the project's networks, as they appear in logs. Absent in older journals. */
   addresses?: string[];
   /** Whether the container's stdin is open. */

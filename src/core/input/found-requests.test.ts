@@ -1,41 +1,5 @@
 import { expect, test } from 'vitest';
-import { kindOf, linksIn, mayBeStore, webPortsOf } from './found-requests.ts';
-
-const PAGE = new URL('http://localhost:8080/blog/');
-const links = (html: string): string[] => linksIn(html, PAGE).map(({ href }) => href);
-
-test('links are resolved against their page, however they are quoted', () => {
-  const html = `<a class=x href=post>1</a> <A HREF='/?p=1#top'>2</A> <a\nhref="http://127.0.0.1:8080/news">3</a>
-    <link href="/feed"> <a name="top"> <a data-href="/other">`;
-  expect(links(html)).toEqual([
-    'http://localhost:8080/blog/post',
-    'http://localhost:8080/?p=1',
-    'http://127.0.0.1:8080/news',
-  ]);
-});
-
-test.each([
-  'href="http://example.com:8080/"',
-  'href="//localhost:5432/"',
-  'href="https://localhost:8080/"',
-  'href="http://ada:pw@localhost:8080/"',
-  'href="mailto:ada@example.com"',
-  'href="/user/logout"',
-  'href="/logo.png"',
-  'href="/todos/3/delete"',
-  'href="/deleteUser/3"',
-  'href="/cart/add_item"',
-  'href="/?action=trash"',
-  'href="/?a=1&#038;b=2"',
-  'href="/wp-admin/install.php"',
-  'href="/todos/3" data-turbo-method="delete"',
-  'href="/todos/3" rel="nofollow"',
-])('<a %s> is not followed', (attributes) => expect(links(`<a ${attributes}>x</a>`)).toEqual([]));
-
-test('pages of one kind count once', () => {
-  const paths = ['/?p=1', '/?p=2', '/?cat=1', '/posts/first', '/posts/second/', '/posts', '/about'];
-  expect(new Set(paths.map((path) => kindOf(new URL(path, PAGE)))).size).toBe(5);
-});
+import { checkedPathsOf, mayBeStore, webPortsOf } from './found-requests.ts';
 
 function isProbed(name: string, image: string, port: number, protocol?: 'http' | 'redis'): boolean {
   const ports = [{ container: port, host: 40_000, protocol: 'tcp' as const }];
@@ -52,4 +16,16 @@ test('a port is not probed if its number, service, image, protocol or process su
   expect(isProbed('app', 'app', 7000, 'redis')).toBe(false);
   expect(mayBeStore(7000, ['sh', 'redis-server'])).toBe(true);
   expect(mayBeStore(80, ['nginx', 'redis-server'])).toBe(false);
+});
+
+test('a port gets the health paths of its own container, and of the services behind it', () => {
+  const node = (name: string, healthPaths: string[], isPublished: boolean) => {
+    const ports = isPublished ? [{ container: 80, host: 8080, protocol: 'tcp' as const }] : [];
+    return {
+      node: name,
+      service: { service: name, image: '', hostNetwork: false, interactive: false, ports, healthPaths },
+    };
+  };
+  const nodes = [node('app', ['/api/up', '/'], false), node('proxy', ['/ping'], true), node('admin', ['/other'], true)];
+  expect(checkedPathsOf({ node: 'proxy' }, nodes)).toEqual(['/ping', '/api/up']);
 });

@@ -1,12 +1,14 @@
-/** Decides which ports and links are safe to request when the user has named no request. Pure. */
+/** Decides which ports and paths are requested when the user has named no request. Pure. */
 import { isOwnHost } from '#protocol/own-addresses.ts';
 import type { Connection } from '../compose/traffic.ts';
 import type { NodeSnapshot } from '../state/cluster-snapshot.ts';
 import { parseHar } from './har-requests.ts';
-import type { RequestSpec } from './request-spec.ts';
 
-/** A published port. `port` is the container's, and `hostPort` this machine's. */
-export type WebPort = { node: string; port: number; hostPort: number };
+/** A published port. `port` is the container's, and `hostPort` this machine's. `address` is as in `ServicePort`. */
+export type WebPort = { node: string; service: string; port: number; hostPort: number; address?: string | undefined };
+/** A line for `--request`, and the text of its link. Both are page content, so they are never stored. */
+export type OfferedLink = { request: string; text: string };
+type ProjectNode = Pick<NodeSnapshot, 'node' | 'service'>;
 type Flow = Pick<Connection, 'to' | 'port' | 'protocol'>;
 
 /** The default ports of databases (also those that speak HTTP), brokers, mail, SSH, TLS and debuggers. */
@@ -30,10 +32,7 @@ export const mayBeStore = (port: number, names: readonly string[]): boolean =>
   port !== 80 && names.some((name) => STORE_NAME.test(name));
 
 /** The published ports that probably serve plain HTTP, for the first replica of each service. */
-export function webPortsOf(
-  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
-  connections: readonly Flow[],
-): WebPort[] {
+export function webPortsOf(nodes: readonly ProjectNode[], connections: readonly Flow[]): WebPort[] {
   const services = Map.groupBy(nodes, ({ node, service }) => service?.service || node);
   return [...services].flatMap(([name, [first]]) => {
     if (first?.service === undefined) return [];
@@ -42,55 +41,42 @@ export function webPortsOf(
     const speaksOther = (port: number): boolean =>
       connections.some((flow) => flow.to === node && flow.port === port && !['http', 'tcp'].includes(flow.protocol));
     const names = [name, service.image.replace(/@.*/, '').replace(/:[^/]*$/, '')];
-    return service.ports.flatMap(({ container: port, host: hostPort, protocol }) =>
+    return service.ports.flatMap(({ container: port, host: hostPort, protocol, address }) =>
       protocol !== 'tcp' || OTHER_PORTS.has(port) || speaksOther(port) || mayBeStore(port, names)
         ? []
-        : { node, port, hostPort },
+        : { node, service: name, port, hostPort, address },
     );
   });
 }
 
-/** Words that suggest that a GET changes something, or is expensive. */
-const ACTIONS =
-  'action|add|create|new|edit|update|save|set|delete|del|remove|destroy|drop|purge|flush|clear|reset|revoke|cancel|' +
-  'confirm|approve|reject|accept|activate|deactivate|enable|disable|toggle|mark|done|complete|archive|move|vote|' +
-  'upvote|like|star|follow|unfollow|subscribe|unsubscribe|buy|pay|checkout|send|submit|run|start|stop|restart|reload|' +
-  'shutdown|quit|kill|crash|install|setup|upgrade|migrate|seed|sync|import|export|download|backup|restore|cron|' +
-  'increment|decrement|token|nonce|wpnonce|csrf';
-const ACTION = new RegExp(`(?:^|[^a-z])(?:${ACTIONS})(?:[^a-z]|$)`, 'i');
+/** The health paths of the release that followed links, in the order in which it tried them. */
+export const LEGACY_HEALTH_PATHS = ['/health', '/healthz', '/api/health', '/actuator/health'];
+export const USUAL_HEALTH_PATHS = [...LEGACY_HEALTH_PATHS, '/server/health', '/readyz'];
+const CHECKED_PATHS_MAX = 6;
 
 /**
- * Resolves a link or a redirect against its page. Returns null unless it stays on the page's port of this machine,
- * passes the exclusions of HAR files, and does not look like an action.
+ * The paths of the health checks that may be served on a port: those of its own container, and of the services that
+ * publish no port, for which it may be the proxy.
  */
-export function safeTarget(href: string, page: URL): URL | null {
-  const url = URL.parse(href, page.href);
+export function checkedPathsOf({ node }: Pick<WebPort, 'node'>, nodes: readonly ProjectNode[]): string[] {
+  const served = [
+    ...nodes.filter((one) => one.node === node),
+    ...nodes.filter((one) => one.service?.ports.length === 0),
+  ];
+  const paths = new Set(served.flatMap(({ service }) => service?.healthPaths ?? []));
+  return [...paths].filter((path) => path !== '/').slice(0, CHECKED_PATHS_MAX);
+}
+
+/** The target of a link or a redirect, without its fragment; null unless it stays on the page's port. */
+export function targetOnPort(url: URL | null, page: URL): URL | null {
+  if (url?.protocol !== 'http:' || url.port !== page.port || url.username !== '' || url.password !== '') return null;
   // An application may know itself as `localhost` and be reached as 127.0.0.1.
-  if (url?.protocol !== 'http:' || !isOwnHost(url.hostname) || url.port !== page.port) return null;
-  if (url.username !== '' || url.password !== '' || url.searchParams.size > 1) return null;
-  url.hash = '';
-  const words = (url.pathname + url.search).replaceAll(/%[\da-f]{2}/gi, ' ').replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ');
-  return ACTION.test(words) || requestFor(url, 200, '') === null ? null : url;
+  if (url.hostname !== page.hostname && !isOwnHost(url.hostname)) return null;
+  return new URL(url.origin + url.pathname + url.search);
 }
 
-/** The request that repeats a response; null if it would be skipped in a HAR file. */
-export function requestFor(url: URL, status: number, mimeType: string): RequestSpec | null {
-  const entry = { request: { method: 'GET', url: url.href }, response: { status, content: { mimeType } } };
-  return parseHar(JSON.stringify({ log: { entries: [entry] } }), url.href).requests[0] ?? null;
-}
-
-/** Pages of one kind differ only in numbers, query values, or the last of several path segments. */
-export const kindOf = ({ pathname, searchParams }: URL): string =>
-  `${pathname.replace(/(?<=.\/)[^/]+\/?$/, '*').replaceAll(/\d+/g, '0')}?${[...searchParams.keys()].join()}`;
-
-/** Frameworks mark the links that are not plain navigation with these attributes. */
-const NOT_NAVIGATION = /\s(?:data-(?:turbo-)?(?:method|confirm)|hx-\w+|onclick|download)\b|\bnofollow\b/i;
-
-/** The safe links of a page, in their order. */
-export function linksIn(html: string, page: URL): URL[] {
-  return [...html.matchAll(/<a\s[^<>]*>/gi)].flatMap(([tag]) => {
-    const [, ...forms] = /\shref\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s>]+))/i.exec(tag) ?? [];
-    const href = forms.find((form) => form !== undefined)?.replaceAll(/&(?:amp|#0*38|#x26);/gi, '&');
-    return href === undefined || NOT_NAVIGATION.test(tag) ? [] : (safeTarget(href, page) ?? []);
-  });
+/** Whether a HAR file's GET of this address would be repeated. That of a static asset or a logout is not. */
+export function isPage({ pathname, search }: URL): boolean {
+  const entry = { request: { method: 'GET', url: `http://localhost${pathname}${search}` } };
+  return parseHar(JSON.stringify({ log: { entries: [entry] } }), 'link').requests.length > 0;
 }

@@ -1,5 +1,6 @@
 /** Finds the service and port of the project that a request is for. */
 import { isOwnHost } from '#protocol/own-addresses.ts';
+import type { ServicePort } from '../compose/project.ts';
 import type { NodeSnapshot } from '../state/cluster-snapshot.ts';
 import { splitAddress, type RequestSpec } from './request-spec.ts';
 
@@ -17,6 +18,9 @@ const tcpPorts = ({ service }: ProjectNode) => (service?.ports ?? []).filter(({ 
 /** Whether the address names this machine rather than a service. */
 export const isLocalAddress = (host: string): boolean => host === '' || host === '::1' || isOwnHost(host);
 
+/** An IP address as the host of a URL. */
+export const urlHostOf = (address: string): string => (address.includes(':') ? `[${address}]` : address);
+
 /** Returns the target, or the reason why the request cannot be sent to the project. */
 export function findTarget(
   request: Pick<RequestSpec, 'address' | 'source'>,
@@ -27,14 +31,19 @@ export function findTarget(
   const published = nodes.flatMap((node) => tcpPorts(node).map((mapping) => ({ ...mapping, node })));
   const choices = [...new Set(published.map(({ node, container }) => `${nameOf(node)}:${container}`))].join(', ');
   const hint = choices === '' ? 'the project publishes no port' : `the project publishes ${choices}`;
-  if (isLocalAddress(host)) {
-    const match = published.find((mapping) => mapping.host === port);
+  // Several services can publish the same port number, each on another address.
+  const isAtHost = ({ address = '127.0.0.1' }: ServicePort): boolean => [address, urlHostOf(address)].includes(host);
+  if (isLocalAddress(host) || published.some(isAtHost)) {
+    const samePort = published.filter((mapping) => mapping.host === port);
+    const match = samePort.find(isAtHost) ?? samePort.find(({ address }) => address === undefined) ?? samePort[0];
     if (match !== undefined) return { service: match.node.node, port: match.container };
     // The project does not publish this port. Allow it if the user typed the address, because it may be a local
     // frontend that calls the project. Also allow it if a service uses the host's network, because such a service needs
     // no published port.
     const isAllowed = request.source === 'line' || nodes.some(({ service }) => service?.hostNetwork);
-    return isAllowed ? { service: null, port } : { problem: `port ${port} does not belong to the project; ${hint}` };
+    return isAllowed && isLocalAddress(host)
+      ? { service: null, port }
+      : { problem: `port ${port} does not belong to the project; ${hint}` };
   }
   const isNamed = (node: ProjectNode): boolean =>
     [node.node, nameOf(node)].some((name) => name.toLowerCase() === host.toLowerCase());
@@ -64,8 +73,16 @@ export function serviceAddressProblem(address: string, nodes: readonly ProjectNo
  * Returns the host port at which a target is currently published; null while the target is down. The port can change on
  * a restart.
  */
-export function hostPortOf({ service, port }: RequestTarget, nodes: readonly ProjectNode[]): number | null {
-  if (service === null) return port;
+export const hostPortOf = (target: RequestTarget, nodes: readonly ProjectNode[]): number | null =>
+  target.service === null ? target.port : (mappingOf(target, nodes)?.host ?? null);
+
+/** The host of a URL that reaches a target; null unless its port is published on another address than 127.0.0.1. */
+export function publishedHostOf(target: RequestTarget, nodes: readonly ProjectNode[]): string | null {
+  const address = mappingOf(target, nodes)?.address;
+  return address === undefined ? null : urlHostOf(address);
+}
+
+function mappingOf({ service, port }: RequestTarget, nodes: readonly ProjectNode[]): ServicePort | undefined {
   const replicas = nodes.filter((node) => node.node === service || nameOf(node) === service);
-  return replicas.flatMap(tcpPorts).find(({ container }) => container === port)?.host ?? null;
+  return replicas.flatMap(tcpPorts).find(({ container }) => container === port);
 }

@@ -7,6 +7,7 @@ import { requestLines } from '#core/resilience/facts/preflight.ts';
 import { formatRoundedMs } from '#core/resilience/message.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { describeCell } from '#core/resilience/report/cell.ts';
+import { isDiscoveryNote } from '#core/resilience/report/discovery-notes.ts';
 import { SIGNS } from '#core/resilience/report/report-text.ts';
 import { checksOf } from '#core/resilience/report/report.ts';
 import { englishText, joinMessages } from '#core/resilience/report/texts.ts';
@@ -28,7 +29,7 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
   return (progress) => {
     const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
-    for (const warning of warnings) printOnce(`warning: ${englishText(warning)}`);
+    for (const warning of warnings) if (!isDiscoveryNote(warning)) printOnce(`warning: ${englishText(warning)}`);
     for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
       const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
       // The key includes the port, because two connections between the same services may have the same text.

@@ -1,16 +1,17 @@
 /** Prints the report of the `resilience` command, and compares it with a baseline. */
 import { statSync, writeFileSync } from 'node:fs';
+import type { ResilienceRun } from '#contract/resilience-schema.ts';
 import {
   BASELINE_BYTES_MAX,
   baselineText,
   checkBaselineSize,
-  compareWithBaseline,
   describeComparison,
   readBaseline,
   type Baseline,
   type BaselineDifference,
 } from '#core/resilience/report/baseline.ts';
 import { coverageOf } from '#core/resilience/report/coverage.ts';
+import { compareLikeForLike } from '#core/resilience/report/legacy-baseline.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
 import { reportHtml } from '#core/resilience/report/report-html.ts';
 import { reportJson } from '#core/resilience/report/report-json.ts';
@@ -19,11 +20,12 @@ import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { englishText, joinMessages } from '#core/resilience/report/texts.ts';
 import { EXIT, type ExitCode } from './exit.ts';
 import type { CommandPorts } from './ports.ts';
+import { offerLines } from './resilience-offer.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
 export type OutputOptions = { baseline?: string; report?: string; verbose?: true; json?: true };
-/** Returns the exit code. `outputs` holds the last output of each service that exited. */
-export type PrintReport = (report: ResilienceReport, outputs?: Record<string, string>) => ExitCode;
+/** Returns the exit code. `run` is missing for a replay. */
+export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, 'outputs' | 'offer'>) => ExitCode;
 
 const WIDTH = 110;
 
@@ -36,9 +38,11 @@ export function reportPrinter(
 ): PrintReport {
   const { baseline: file = '', report: page, json, verbose: isVerbose = false } = options;
   checkOutput(page);
-  return (report, outputs = {}) => {
-    const comparison = baseline && compareWithBaseline(baseline, report);
-    const outcome = outcomeOf(report, comparison);
+  return (report, { outputs, offer } = { outputs: {} }) => {
+    const result = baseline && compareLikeForLike(baseline, report);
+    const { comparison = null, outcome = outcomeOf(report, null) } = result ?? {};
+    const needsRequests = describeDifferences(result?.needsRequests);
+    const unsent = (baseline?.requests ?? []).filter((one) => !report.requests?.some(({ request }) => request === one));
     const [worse = [], notCompared = [], added = []] = [
       comparison?.worse,
       comparison?.notCompared,
@@ -53,8 +57,13 @@ export function reportPrinter(
       ...fixed.filter((line) => !text.includes(line)),
       ...worse.map((line) => `worse than ${file}: ${line}`),
       ...notCompared.map((line) => `not compared: ${line}`),
+      ...needsRequests.map((line) => `not comparable: ${line}`),
       ...added,
+      ...(unsent.length === 0
+        ? []
+        : [`${file} was written with requests that this run did not send: ${unsent.join(', ')}.`]),
       ...(summary === null ? [] : [`${summary}.`]),
+      ...(needsRequests.length === 0 ? [] : [legacyAdvice(file, needsRequests.length)]),
     ];
     const lines = json
       ? [
@@ -62,10 +71,11 @@ export function reportPrinter(
             ...reportJson(report),
             outcome,
             worse,
-            baseline: comparison && { ...comparison, summary, worse, notCompared, added, fixed },
+            baseline: comparison && { ...comparison, summary, worse, notCompared, needsRequests, unsent, added, fixed },
+            links: offer?.links ?? [],
           }),
         ]
-      : [text, ...compared];
+      : [text, ...offerLines(offer, report), ...(offer?.links.length && compared.length > 0 ? [''] : []), ...compared];
     ports.stdout(`${lines.join('\n')}\n`);
     if (file !== '' && baseline === null) saveBaseline(ports, file, report, outcome === 'done');
     if (page !== undefined)
@@ -86,6 +96,10 @@ export function loadBaseline(file: string): Baseline | null {
   checkBaselineSize(bytes.length, file);
   return readBaseline(bytes, file);
 }
+
+const legacyAdvice = (file: string, count: number): string =>
+  `Not checked for regressions: ${count}. ${file} may have been written from links, which Orrery no longer follows. ` +
+  'Name those pages with --request, and write the file again.';
 
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {
   return differences.map(({ edge, fault, said }) => `${edge}, ${fault}: ${englishText(said)}`);

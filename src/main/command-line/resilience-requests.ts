@@ -1,4 +1,6 @@
 /** The `--request` and `--header` options of `resilience`. */
+import { isIP } from 'node:net';
+import { subject } from '#containers/tap/decoders/names.ts';
 import { checkRequestFileSize, parseHar } from '#core/input/har-requests.ts';
 import { parseRequests, refuseCount } from '#core/input/parse-requests.ts';
 import { throwUsageError } from '#core/input/parse-values.ts';
@@ -73,12 +75,22 @@ function readText(file: string): string {
 
 /**
  * Returns the service names in the requests' addresses. They are checked before the project is started, to catch typos
- * early. Only an address of the form `service:port` names a service; URLs and local addresses do not.
+ * early. Only an address of the form `service:port` names a service; URLs and IP addresses do not.
  */
 export const servicesNamedIn = (requests: readonly RequestSpec[]): string[] => [
   ...new Set(
     requests
       .map(({ address }) => splitAddress(address))
-      .flatMap(({ scheme, host, port }) => (scheme === null && port !== null && !isLocalAddress(host) ? host : [])),
+      .flatMap(({ scheme, host, port }) => (scheme === null && port !== null && isServiceName(host) ? host : [])),
   ),
 ];
+
+const isServiceName = (host: string): boolean => !isLocalAddress(host) && !host.startsWith('[') && isIP(host) === 0;
+
+/** Whether a `--request` value can be printed: it names a file, or has only a path that a report would not mask. */
+export function isPrintable(value: string): boolean {
+  if (/^@[\w./\\:-]+$/.test(value)) return true;
+  const match = /^(?:[A-Z]+ )?(?:https?:\/\/)?[\w.-]+(?::\d+)?(\/[a-z./_-]*)?$/.exec(value);
+  const path = match?.[1] ?? '';
+  return match !== null && (fileNamedBy(value) !== null || subject(path, '/') === path);
+}

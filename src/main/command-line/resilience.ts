@@ -12,15 +12,18 @@ import { FAULTS } from '#core/resilience/planning/faults.ts';
 import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/resilience/recording/recording-text.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
+import { hasUnfollowedLinks } from '#core/resilience/report/discovery-notes.ts';
+import { healthPathsOf, isLegacy } from '#core/resilience/report/legacy-baseline.ts';
 import { readRecording } from '../resilience/recording-file.ts';
 import { hasOpen } from './choose-project.ts';
 import { describeFailure, EXIT, type ExitCode } from './exit.ts';
 import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
 import { withPanelOr } from './panel-client.ts';
 import type { CommandPorts, RunAction } from './ports.ts';
+import { printNothingToTest } from './resilience-offer.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
-import { readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { isPrintable, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
 type ResilienceArguments = OutputOptions & {
@@ -35,6 +38,7 @@ type ResilienceArguments = OutputOptions & {
 
 const HELP = `
 Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}.
+Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored or printed.
 Each trial starts once the project has recovered from the previous one. A project that was running is restored.
@@ -76,9 +80,13 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
         const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
         // A baseline without `services` is of a release that saw only the project's own traffic.
         const findsRequests = baseline === null || baseline.services !== undefined;
+        const search = {
+          findsRequests,
+          ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
+        };
         const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
         if (file === undefined)
-          return resilience(ports, parseProjectArgument(project ?? ''), { ...options, findsRequests }, print);
+          return resilience(ports, parseProjectArgument(project ?? ''), { ...options, search }, print);
         if (
           options.only.length + options.request.length > 0 ||
           options.faults.length < FAULT_NAMES.length ||
@@ -109,9 +117,7 @@ function parseFaults(text: string): FaultName[] {
 /** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
 function commandFor(project: string, { request, header }: ResilienceArguments): string {
   const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
-  const isPlain = (value: string): boolean =>
-    /^(?:@[\w./\\:-]+|(?:[A-Z]+ )?(?:https?:\/\/)?[\w.-]+(?::\d+)?(?:\/[a-z./_-]*)?)$/.test(value);
-  const requests = request.map((value) => `--request ${isPlain(value) ? quoted(value) : '…'}`);
+  const requests = request.map((value) => `--request ${isPrintable(value) ? quoted(value) : '…'}`);
   return ['orrery resilience', quoted(project), ...requests, ...header.map(() => '--header …'), '--update'].join(' ');
 }
 
@@ -120,10 +126,10 @@ const NO_REQUEST_REACHES = 'None of the requests made one service call another, 
 async function resilience(
   ports: CommandPorts,
   project: OpenProjectInput,
-  options: ResilienceArguments & { findsRequests: boolean },
+  options: ResilienceArguments & { search: Pick<ResilienceStart, 'findsRequests' | 'legacyPaths'> },
   print: PrintReport,
 ): Promise<ExitCode> {
-  const { faults, only, findsRequests, save, update = false } = options;
+  const { faults, only, search, save, update = false } = options;
   checkOutput(save);
   const { requests, notes } = readRequestOptions(options.request, options.header);
   for (const note of notes) ports.stderr(`${note}\n`);
@@ -134,14 +140,16 @@ async function resilience(
       faults,
       only,
       requests,
-      findsRequests,
+      ...search,
       isTemporary,
       update: update && !isTemporary,
     });
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
-    if (failure === null) {
+    // A legacy baseline's traffic may all have come from links. The comparison then says what is missing.
+    const isFromLinks = search.legacyPaths && run?.report && hasUnfollowedLinks(run.report);
+    if (failure === null || (failure.code === 'no-traffic' && isFromLinks)) {
       hasReport = Boolean(run?.report);
-      return run?.report ? print(run.report, run.outputs) : EXIT.done;
+      return run?.report ? print(run.report, run) : EXIT.done;
     }
     const error = new ReportedError(failure.code, failure.error);
     // Another run is already testing this project, so leave it running even if this command started it.
@@ -149,6 +157,7 @@ async function resilience(
     if (failure.code !== 'no-traffic') throw error;
     // The default message advises passing a request.
     ports.stderr(`${requests.length === 0 ? describeFailure(error) : `${failure.code}: ${NO_REQUEST_REACHES}`}\n`);
+    printNothingToTest(ports, run, options);
     return EXIT.inconclusive;
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {

@@ -1,24 +1,37 @@
-/** Looks for pages on a published port: `/`, its links, and the usual health-check paths. Sends only GET. */
+/** Requests `/` and the health paths of a published port, and follows their redirects on that port. Follows no link. */
 import { once } from 'node:events';
 import http from 'node:http';
-import { kindOf, linksIn, requestFor, safeTarget } from '#core/input/found-requests.ts';
-import type { RequestSpec } from '#core/input/request-spec.ts';
+import { targetOnPort, type WebPort } from '#core/input/found-requests.ts';
+import { urlHostOf } from '#core/input/request-targets.ts';
+import type { AttemptOutcome } from '#core/resilience/report/discovery-notes.ts';
 
-const HEALTH_PATHS = ['/health', '/healthz', '/api/health', '/actuator/health'];
-const MAX_LINKS = 6;
 const MAX_REDIRECTS = 3;
 const MAX_PAGE_BYTES = 512 * 1_024;
 /** A development server may compile a page on its first request. */
-const PAGE_TIMEOUT_MS = 10_000;
+const PAGE_TIMEOUT_MS = 20_000;
 
-type Page = { url: URL; status: number; type: string; location: string | undefined; html: string };
-/** `starting`: the port is closed or responds with a server error. `other`: it is silent, or does not speak HTTP. */
-type NoPage = 'starting' | 'other';
+type Endpoint = Pick<WebPort, 'address' | 'hostPort'>;
 
-async function get(url: URL, signal: AbortSignal): Promise<Page | NoPage> {
+export type Page = {
+  /** The path that was requested first. */
+  path: string;
+  /** Where its redirects led. */
+  url: URL;
+  /** Why the page cannot be repeated; null if it works. */
+  problem: AttemptOutcome | null;
+  /** Whether the port is closed or responds with a server error. */
+  isStarting: boolean;
+  /** The start of the body; null unless it is HTML. */
+  html: string | null;
+};
+
+type Reply = Omit<Page, 'path' | 'url'> & { location?: string | undefined };
+
+/** Always connects to the published address. The URL's host goes only into the `Host` header. */
+async function get({ address = '127.0.0.1', hostPort }: Endpoint, url: URL, signal: AbortSignal): Promise<Reply> {
   const request = http.get({
-    host: '127.0.0.1',
-    port: url.port,
+    host: address,
+    port: hostPort,
     path: url.pathname + url.search,
     headers: { host: url.host, accept: '*/*', 'user-agent': 'node' },
     agent: false,
@@ -29,50 +42,62 @@ async function get(url: URL, signal: AbortSignal): Promise<Page | NoPage> {
   try {
     const [response] = (await once(request, 'response')) as [http.IncomingMessage];
     const { statusCode: status = 0, headers } = response;
-    const type = headers['content-type'] ?? '';
-    let html = '';
-    if (type.includes('html'))
+    const { 'content-type': type = '', location } = headers;
+    if (status >= 500) return { problem: status, isStarting: true, html: null };
+    if (status >= 300 && status < 400) return { problem: 'redirect', isStarting: false, html: null, location };
+    let html: string | null = null;
+    if (type.includes('html')) {
+      html = '';
       for await (const chunk of response.setEncoding('utf8')) {
         html += chunk as string;
         if (html.length >= MAX_PAGE_BYTES) break;
       }
-    return status >= 500 ? 'starting' : { url, status, type, location: headers.location, html };
+    }
+    const isStream = type.startsWith('text/event-stream');
+    return { problem: status >= 400 ? status : isStream ? 'other-content' : null, isStarting: false, html };
   } catch (error) {
     // Docker's port proxy accepts a connection to a closed port, and then closes it.
-    return /^ECONN(?:REFUSED|RESET)$/.test((error as NodeJS.ErrnoException).code ?? '') ? 'starting' : 'other';
+    const isStarting = /^ECONN(?:REFUSED|RESET)$/.test((error as NodeJS.ErrnoException).code ?? '');
+    return { problem: 'no-response', isStarting, html: null };
   } finally {
     request.destroy();
   }
 }
 
-async function follow(url: URL, signal: AbortSignal, redirects = MAX_REDIRECTS): Promise<Page | NoPage> {
-  const page = await get(url, signal);
-  if (typeof page === 'string' || page.location === undefined || page.status < 300 || redirects === 0) return page;
-  const target = safeTarget(page.location, url);
-  return target === null ? page : follow(target, signal, redirects - 1);
+async function follow(port: Endpoint, origin: URL, path: string, signal: AbortSignal): Promise<Page> {
+  let url = new URL(origin.origin + path);
+  for (let redirects = 0; ; redirects += 1) {
+    const { location, ...reply } = await get(port, url, signal);
+    const next = location === undefined ? null : targetOnPort(URL.parse(location, url.href), url);
+    if (next === null || redirects === MAX_REDIRECTS) return { ...reply, path, url };
+    url = next;
+  }
 }
 
-/** Returns the requests for the pages that work, one of each kind, as far as it got when `signal` aborted. Never rejects. */
-export async function findPages(hostPort: number, signal: AbortSignal): Promise<RequestSpec[] | 'starting'> {
-  const origin = new URL(`http://localhost:${hostPort}/`);
-  const home = await follow(origin, signal);
-  if (typeof home === 'string') return home === 'starting' ? home : [];
-  const kinds = Map.groupBy(linksIn(home.html, home.url), kindOf);
-  for (const url of [origin, home.url]) kinds.delete(kindOf(url));
-  const links = [...kinds.values()].slice(0, MAX_LINKS).flatMap((urls) => urls.slice(0, 1));
-  const found = new Map<string, RequestSpec>();
-  const keep = (page: Page | NoPage): boolean => {
-    if (typeof page === 'string' || found.has(kindOf(page.url))) return false;
-    const request = requestFor(page.url, page.status, page.type);
-    if (request !== null) found.set(kindOf(page.url), request);
-    return request !== null;
-  };
-  keep(home);
-  for (const link of links) keep(await follow(link, signal));
-  for (const path of HEALTH_PATHS) {
-    const page = await get(new URL(path, home.url), signal);
-    // Many sites respond to every unknown path with their home page.
-    if (typeof page !== 'string' && !page.type.includes('html') && keep(page)) break;
+/** Never rejects. */
+export function findHome(port: Endpoint, signal: AbortSignal): Promise<Page> {
+  const host = port.address === undefined ? 'localhost' : urlHostOf(port.address);
+  return follow(port, new URL(`http://${host}:${port.hostPort}`), '/', signal);
+}
+
+/** Whether the page responds alike to `service:port/path`, which is sent with the published address as its `Host`. */
+export async function worksByAddress(port: Endpoint, { url, problem }: Page, signal: AbortSignal): Promise<boolean> {
+  const byAddress = new URL(url);
+  byAddress.hostname = urlHostOf(port.address ?? '127.0.0.1');
+  return byAddress.host === url.host || (await get(port, byAddress, signal)).problem === problem;
+}
+
+/** Requests the paths in turn, unless the port does not speak HTTP. Never rejects. */
+export async function findHealthPages(
+  port: Endpoint,
+  home: Page,
+  paths: readonly string[],
+  signal: AbortSignal,
+): Promise<Page[]> {
+  const pages: Page[] = [];
+  for (const path of home.problem === 'no-response' ? [] : paths) {
+    if (signal.aborted) break;
+    pages.push(await follow(port, home.url, path, signal));
   }
-  return [...found.values()];
+  return pages;
 }

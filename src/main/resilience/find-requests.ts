@@ -1,94 +1,148 @@
 /** Finds a workload for a run in which the user has named no request. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
+import type { RequestOffer } from '#contract/resilience-schema.ts';
 import { mayBeStore, webPortsOf, type WebPort } from '#core/input/found-requests.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
 import { REPORTED_WITHIN_MS } from '#core/resilience/facts/calls.ts';
 import type { RequestCheck } from '#core/resilience/facts/preflight.ts';
+import type { ResilienceMessage } from '#core/resilience/message.ts';
 import type { RecordedEvent } from '#core/resilience/recording/events.ts';
 import { Recorder } from '#core/resilience/recording/recorder.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
-import { isDown } from '#core/state/cluster-snapshot.ts';
-import { findPages } from './find-pages.ts';
+import { discoveryNotes, type Attempt, type AttemptOutcome } from '#core/resilience/report/discovery-notes.ts';
+import { isDown, type NodeSnapshot } from '#core/state/cluster-snapshot.ts';
+import { findHome, type Page } from './find-pages.ts';
+import { attemptOf, findSites, offerOf, requestFor } from './find-site.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
 const POLL_MS = 500;
 /** A port has traffic of its own if its request count grows in `BUSY_POLLS` of `WATCH_POLLS` polls. */
 const [WATCH_POLLS, BUSY_POLLS] = [8, 2];
-/** Limit for the whole search, including the wait for an application that is still starting. */
+/** Limit for the wait for an application that is still starting. One that migrates its database first takes about a minute. */
+const START_MS = 90_000;
+/** Limit for the wait for further ports, and then for trying the health paths. */
 const SEARCH_MS = 30_000;
 const MAX_CANDIDATES = 10;
+const MAX_LINKS = 15;
 /** Each candidate is tried this often, unless that takes longer than `TRIAL_MS`. */
 const TRIAL_RESPONSES = 8;
 const TRIAL_MS = 15_000;
 /** Beyond this count, a request is kept only if it reaches a service that the others do not. */
 const ENOUGH_REQUESTS = 3;
 
+export type FoundRequests = { requests: RequestSpec[]; notes: ResilienceMessage[]; offer: RequestOffer };
+
 /**
  * Returns GET requests that work and make one service call another, for the published ports that have no traffic yet.
- * Rejects if `signal` aborts.
+ * `legacyPaths` is as in `ResilienceStart`. Rejects if `signal` aborts.
  */
-export async function findRequests(client: Client, signal: AbortSignal): Promise<RequestSpec[]> {
-  const ports = await idleWebPorts(client, signal);
+export async function findRequests(
+  client: Client,
+  signal: AbortSignal,
+  legacyPaths?: readonly string[],
+): Promise<FoundRequests> {
+  const nodes = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
+  const { ports, skipped } = await idleWebPorts(client, nodes, signal);
+  // A legacy baseline's run reached only the ports on 127.0.0.1.
+  const homes = await awaitHomes(
+    ports.filter(({ address }) => !legacyPaths || address === undefined),
+    signal,
+  );
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(SEARCH_MS)]);
-  const pages = new Map<WebPort, RequestSpec[]>();
-  // A published port may never open, such as that of a debugger. So the wait ends when any port has pages.
-  while (!deadline.aborted && pages.size < ports.length && [...pages.values()].flat().length === 0) {
-    await delay(POLL_MS, undefined, { signal });
-    const pending = ports.filter((port) => !pages.has(port));
-    for (const [port, found] of await Promise.all(
-      pending.map(async (one) => [one, await findPages(one.hostPort, deadline)] as const),
-    ))
-      if (found !== 'starting') pages.set(port, found);
-  }
+  const sites = await findSites(homes, { nodes, legacyPaths, signal: deadline });
   signal.throwIfAborted();
-  // Take the ports in turn, so that one site's links do not crowd out the others.
-  const candidates = ports
-    .flatMap((port) => (pages.get(port) ?? []).map((request, rank) => ({ request, rank })))
-    .toSorted((a, b) => a.rank - b.rank)
-    .slice(0, MAX_CANDIDATES)
-    .map(({ request }) => request);
-  return candidates.length === 0 ? [] : chooseRequests(candidates, await preflight(client, candidates, signal));
+  const working = inTurn(sites.map(({ pages }) => pages.filter(({ problem }) => problem === null)));
+  const candidates = working.slice(0, MAX_CANDIDATES);
+  const checks = candidates.length === 0 ? [] : await preflight(client, candidates.map(requestFor), signal);
+  const outcomes = outcomesOf(checks);
+  const outcomeOf = (page: Page): AttemptOutcome => page.problem ?? outcomes[candidates.indexOf(page)] ?? 'redundant';
+  const isKept = (page: Page): boolean => outcomeOf(page) === 'kept';
+  const attempts = sites.flatMap(({ port, pages }) => pages.map((page) => attemptOf(port, page, outcomeOf(page))));
+  const requests = candidates.filter(isKept).map(requestFor);
+  const linkCount = sites.flatMap(({ links }) => links).length;
+  const offers = sites.map((site) => offerOf(site, site.pages.filter(isKept)));
+  return {
+    requests,
+    notes: discoveryNotes(requests.length === 0 ? [...attempts, ...skipped] : attempts, linkCount),
+    offer: {
+      sent: offers.flatMap(({ sent }) => sent),
+      links: inTurn(offers.map(({ links }) => links)).slice(0, MAX_LINKS),
+    },
+  };
 }
 
-/** Keeps the requests that pass the preflight without a warning. `checks` has one entry for each candidate. */
-export function chooseRequests<Request>(
-  candidates: readonly Request[],
-  checks: readonly Pick<RequestCheck, 'problem' | 'services'>[],
-): Request[] {
+/** Takes the lists in turn, so that one port does not crowd out the others. */
+const inTurn = <Item>(lists: readonly Item[][]): Item[] =>
+  lists
+    .flatMap((list) => list.map((item, rank) => ({ item, rank })))
+    .toSorted((a, b) => a.rank - b.rank)
+    .map(({ item }) => item);
+
+async function awaitHomes(ports: readonly WebPort[], signal: AbortSignal): Promise<Map<WebPort, Page>> {
+  const homes = new Map<WebPort, Page>();
+  const startMs = Date.now();
+  for (let pending = ports; pending.length > 0; pending = ports.filter((port) => homes.get(port)?.isStarting)) {
+    await delay(POLL_MS, undefined, { signal });
+    const found = await Promise.all(pending.map(async (port) => [port, await findHome(port, signal)] as const));
+    for (const [port, home] of found) homes.set(port, home);
+    // A published port may never open, such as that of a debugger. So the wait is shorter once any port serves HTTP.
+    const started = [...homes.values()].filter(({ isStarting, problem }) => !isStarting && problem !== 'no-response');
+    if (started.some(({ problem }) => problem === null)) break;
+    if (Date.now() - startMs > (started.length > 0 ? SEARCH_MS : START_MS)) break;
+  }
+  return homes;
+}
+
+/** Keeps the requests that pass the preflight without a warning, and says why it drops each of the others. */
+export function outcomesOf(checks: readonly Pick<RequestCheck, 'problem' | 'services' | 'status'>[]): AttemptOutcome[] {
   const reached = new Set<string>();
   let count = 0;
-  return candidates.filter((_, index) => {
-    const { problem, services } = checks[index] ?? {};
-    if (problem !== null || !services) return false;
-    if (count >= ENOUGH_REQUESTS && services.every((service) => reached.has(service))) return false;
+  return checks.map(({ problem, services, status }) => {
+    if (status === null) return 'no-response';
+    if (status >= 400) return status;
+    if (problem !== null && problem !== 'shallow') return 'unstable';
+    if (problem === 'shallow' || services === null) return 'shallow';
+    if (count >= ENOUGH_REQUESTS && services.every((service) => reached.has(service))) return 'redundant';
     for (const service of services) reached.add(service);
     count += 1;
-    return true;
+    return 'kept';
   });
 }
 
-async function idleWebPorts(client: Client, signal: AbortSignal): Promise<WebPort[]> {
-  const nodes = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
+/** `skipped` holds the other published ports. It is empty if a port is busy, because the project then has traffic. */
+async function idleWebPorts(
+  client: Client,
+  nodes: readonly NodeSnapshot[],
+  signal: AbortSignal,
+): Promise<{ ports: WebPort[]; skipped: Attempt[] }> {
   const counts = new Map<string, Set<number>>();
-  let idle: WebPort[] = [];
+  let [web, idle]: [WebPort[], WebPort[]] = [[], []];
   for (let poll = 0; poll <= WATCH_POLLS; poll += 1) {
     const connections = await client.call('projects.connections', undefined);
-    idle = webPortsOf(nodes, connections).filter(({ node, port }) => {
+    web = webPortsOf(nodes, connections);
+    idle = web.filter(({ node, port }) => {
       const inbound = connections.filter((one) => one.to === node && one.port === port);
       const total = inbound.reduce((sum, { requests }) => sum + requests, 0);
       const seen = (counts.get(`${node}:${port}`) ?? new Set<number>()).add(total);
       counts.set(`${node}:${port}`, seen);
       return seen.size <= BUSY_POLLS;
     });
-    if (idle.length === 0) return [];
+    if (idle.length === 0) break;
     await delay(POLL_MS, undefined, { signal });
   }
   const ports: WebPort[] = [];
   for (const one of idle)
     if (!mayBeStore(one.port, (await client.call('projects.programs', { node: one.node }, { signal })).processes))
       ports.push(one);
-  return ports;
+  const published = nodes.flatMap(({ node, service }) =>
+    (service?.ports ?? []).map(({ container }) => `${service?.service || node}:${container}`),
+  );
+  const tried = ports.map(({ service, port }) => `${service}:${port}`);
+  const skipped = [...new Set(published)].flatMap((port): Attempt[] =>
+    tried.includes(port) ? [] : [{ port, path: '', outcome: 'skipped' }],
+  );
+  return { ports, skipped: idle.length < web.length ? [] : skipped };
 }
 
 /** Repeats the candidates as a run would, and evaluates them as its preflight would. */

@@ -14,6 +14,8 @@ import { runResilience } from './run-resilience.ts';
 
 /** The setting that stores the last report. */
 const REPORT_SETTING = 'resilience.report';
+/** `followsLinks` is missing in the reports of earlier releases. Those that have `services` did follow links. */
+type StoredReport = ResilienceReport & { followsLinks?: boolean };
 
 export class ResilienceService {
   readonly #connect: () => Client;
@@ -53,9 +55,16 @@ export class ResilienceService {
       .call('settings.read', undefined)
       .catch((): Record<string, unknown> => ({}))
       .finally(() => client.close());
-    const report = settings[REPORT_SETTING] as ResilienceReport | undefined;
-    if (report?.version !== REPORT_VERSION || this.#state.value !== null) return;
-    this.#state.set({ project: report.project, progress: null, report: upgradeReport(report), failure: null });
+    const stored = settings[REPORT_SETTING] as StoredReport | undefined;
+    if (stored?.version !== REPORT_VERSION || this.#state.value !== null) return;
+    const { followsLinks = stored.services !== undefined, ...report } = stored;
+    this.#state.set({
+      project: report.project,
+      progress: null,
+      report: upgradeReport(report),
+      failure: null,
+      ...(followsLinks && report.requests?.length && { mayHaveFollowedLinks: true }),
+    });
   }
 
   /** Ends the run; resolves when the project is restored. */
@@ -76,6 +85,7 @@ export class ResilienceService {
     const { name } = project;
     const previous = this.#state.value;
     this.#state.set({
+      ...(previous?.project === name && previous),
       project: name,
       progress: { step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 },
       report: previous?.project === name ? previous.report : null,
@@ -116,6 +126,7 @@ export class ResilienceService {
         client,
         signal,
         onEvents,
+        onOffer: (offer) => this.#update({ offer, run: Object.assign(run, { offer }) }),
         onProgress: (progress) => {
           run.report = progress.report ?? null;
           this.#update({ progress });
@@ -124,8 +135,10 @@ export class ResilienceService {
       run.report = withFixes(previous, result);
       // A run that was stopped before its first verdict does not change the last report.
       if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
-        ending = { report: mergeReports(previous, run.report) };
-        await client.call('settings.write', { name: REPORT_SETTING, value: ending.report });
+        const report = mergeReports(previous, run.report);
+        ending = { report, mayHaveFollowedLinks: undefined };
+        const value: StoredReport = { ...report, followsLinks: false };
+        await client.call('settings.write', { name: REPORT_SETTING, value });
       }
     } catch (error) {
       ending = { ...ending, failure: signal.aborted ? null : toOrreryError(error, 'the panel').toBody() };

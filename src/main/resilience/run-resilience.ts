@@ -3,6 +3,7 @@ import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
+import type { RequestOffer } from '#contract/resilience-schema.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { Runner, type Input, type RunnerOptions } from '#core/resilience/planning/runner.ts';
@@ -31,6 +32,10 @@ export type ResilienceOptions = RunnerOptions & {
   requests: readonly (string | RequestSpec)[];
   /** Whether to look for requests if none is named. The default is true. */
   findsRequests?: boolean | undefined;
+  /** As in `ResilienceStart`. */
+  legacyPaths?: readonly string[] | undefined;
+  /** Receives the links that the search for requests saw. */
+  onOffer?(offer: RequestOffer): void;
   /** The connections to test, such as `api -> store`. An empty list selects all. */
   only: readonly string[];
   onProgress(progress: ResilienceProgress): void;
@@ -60,8 +65,14 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
     await awaitReady(client, signal);
     const finds = options.requests.length === 0 && options.findsRequests !== false;
-    const requests = finds ? await findRequests(client, signal) : options.requests;
-    return await drive({ ...options, requests }, [began], closing.signal);
+    const found = finds ? await findRequests(client, signal, options.legacyPaths) : null;
+    if (found !== null) options.onOffer?.(found.offer);
+    const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
+    return await drive(
+      { ...options, requests: found?.requests ?? options.requests },
+      [began, ...notes],
+      closing.signal,
+    );
   } catch (error) {
     await client.call('faults.heal', { fault: 'all' }).catch(() => undefined);
     // When the user stops the run, calls in flight fail. Report the stop instead of their errors.

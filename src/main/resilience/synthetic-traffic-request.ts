@@ -5,7 +5,7 @@ import { subject } from '#containers/tap/decoders/names.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import { hasCredentials, splitAddress, type RequestSpec } from '#core/input/request-spec.ts';
-import { hostPortOf, isLocalAddress, type RequestTarget } from '#core/input/request-targets.ts';
+import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/input/request-targets.ts';
 import type { ObservedRequest } from '#core/compose/requests.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import { HOST } from '#core/resilience/edge.ts';
@@ -116,7 +116,7 @@ export class RepeatedRequest {
     let [isRefused, isStream] = [false, false];
     this.inFlight += 1;
     try {
-      const { url, hostHeader } = destinationOf(this.#spec, this.#target, hostPort);
+      const { url, hostHeader } = destinationOf(this.#spec, this.#target, hostPort, nodes);
       const { outcome, status } = await sendRequest(url, this.#spec, {
         // Put the trace id header first, because only the start of a long request is captured.
         defaultHeaders: {
@@ -189,12 +189,18 @@ const maskedPath = (path: string): string => subject(path.replace(/;.*/, ''), '/
  * Returns the URL to connect to. `hostHeader` keeps the host name from the user's URL, because proxies use that name
  * for routing and sites use it for redirects.
  */
-function destinationOf({ address }: RequestSpec, target: RequestTarget, hostPort: number) {
+function destinationOf(
+  { address }: RequestSpec,
+  target: RequestTarget,
+  hostPort: number,
+  nodes: readonly NodeSnapshot[],
+) {
   const { scheme, userinfo, host, port, path, query } = splitAddress(address);
   // For a program on this machine, use `localhost`, which tries both IPv4 and IPv6. For a container, use 127.0.0.1,
-  // because its ports are published on IPv4.
+  // unless its port is published on another address.
   const connectTo =
-    host.startsWith('127.') && isLocalAddress(host) ? host : target.service === null ? 'localhost' : '127.0.0.1';
+    publishedHostOf(target, nodes) ??
+    (host.startsWith('127.') && isLocalAddress(host) ? host : target.service === null ? 'localhost' : '127.0.0.1');
   const keepsName = isLocalAddress(host) && host !== '' && host !== '::1';
   return {
     url: `${scheme ?? 'http'}://${userinfo}${connectTo}:${hostPort}${path}${query}`,

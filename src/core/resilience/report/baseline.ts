@@ -38,6 +38,8 @@ const baselineFile = z.object({
   resilience: z.literal(REPORT_VERSION),
   connections: entries,
   services: entries.optional(),
+  /** The requests that Orrery sent, masked. Missing in the baselines of earlier releases. */
+  requests: z.array(z.string()).optional(),
 });
 export type Baseline = z.infer<typeof baselineFile>;
 
@@ -67,6 +69,7 @@ function baselineOf(report: ResilienceReport): Baseline {
     resilience: REPORT_VERSION,
     connections: entriesOf(false),
     ...(report.services && { services: entriesOf(true) }),
+    requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
   };
 }
 

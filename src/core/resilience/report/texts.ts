@@ -2,6 +2,7 @@
 import { translator, type Text } from '../../texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { discoveryTexts } from './discovery-texts.ts';
 import { preflightTexts } from './preflight-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
@@ -9,6 +10,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...Object.fromEntries(CLAIMS.flatMap(({ texts }) => Object.entries(texts))),
   ...trafficTexts,
   ...preflightTexts,
+  ...discoveryTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],
   'resilience.said.fails': ['fails: {names}', 'échoue : {names}', 'falla: {names}'],

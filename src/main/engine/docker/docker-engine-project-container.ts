@@ -2,7 +2,9 @@
 import type Docker from 'dockerode';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { COMPOSE_LABELS, type ProjectContainer } from '#core/compose/container.ts';
+import { healthPathsIn } from '#core/compose/health-paths.ts';
 import type { Dependency, Lifecycle, ServicePort } from '#core/compose/project.ts';
+import { publishedAddress } from '#core/compose/published-address.ts';
 import { errorLine, plainLines } from '#core/compose/tool-output.ts';
 import type { EngineTime } from '../engine-time.ts';
 
@@ -36,6 +38,7 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
   const addresses = Object.values(network.Networks ?? {})
     .flatMap((entry) => [entry.IPAddress, entry.GlobalIPv6Address])
     .filter(Boolean);
+  const healthPaths = healthPathsIn(config.Healthcheck?.Test ?? [], labels[COMPOSE_LABELS.service] ?? '');
   return {
     id: inspected.Id,
     containerName: inspected.Name.replace(/^\//, ''),
@@ -60,6 +63,7 @@ export function readContainer(inspected: Docker.ContainerInspectInfo, time: Engi
       image: config.Image,
       hostNetwork: inspected.HostConfig.NetworkMode === 'host',
       ports: portsOf(network.Ports ?? {}),
+      ...(healthPaths.length > 0 && { healthPaths }),
       addresses,
       interactive: config.OpenStdin === true,
       dependsOn: dependenciesIn(labels[COMPOSE_LABELS.dependsOn] ?? ''),
@@ -158,6 +162,7 @@ function portsOf(ports: Docker.ContainerInspectInfo['NetworkSettings']['Ports'])
         container: Number(port),
         protocol: protocol === 'udp' ? 'udp' : 'tcp',
         host,
+        ...publishedAddress(bound.flatMap(({ HostIp, HostPort }) => (Number(HostPort) === host ? HostIp : []))),
       }));
     })
     .sort((a, b) => a.container - b.container);

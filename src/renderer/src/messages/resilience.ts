@@ -99,6 +99,17 @@ export const resilience = {
     'GET web:8000/orders, une par ligne, ou collez le « Copier comme cURL » d’un navigateur. Cookies et corps ne sont pas enregistrés.',
     'GET web:8000/orders, una por línea, o pegue el «Copiar como cURL» de un navegador. Las cookies y los cuerpos no se guardan.',
   ],
+  'resilience.links': ['Links on the home page', 'Liens de la page d’accueil', 'Enlaces de la página de inicio'],
+  'resilience.links-hint': [
+    'A checked link is requested many times, so choose only those that change no data.',
+    'Un lien coché est demandé de nombreuses fois : ne choisissez que ceux qui ne modifient aucune donnée.',
+    'Un enlace marcado se solicita muchas veces, así que elija solo los que no cambian datos.',
+  ],
+  'resilience.links-offered': [
+    '{count, plural, one {# link} other {# links}} to choose from',
+    '{count, plural, one {# lien} other {# liens}} au choix',
+    '{count, plural, one {# enlace} other {# enlaces}} para elegir',
+  ],
   'resilience.open-har': ['Open HAR file', 'Ouvrir un fichier HAR', 'Abrir archivo HAR'],
   'resilience.har-hint': [
     'Repeats the pages and API reads that a browser’s Network tab recorded',

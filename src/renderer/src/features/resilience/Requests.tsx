@@ -2,7 +2,7 @@
  * Input for the requests that a resilience test repeats as its workload. A table shows each request's result before any
  * fault was injected.
  */
-import { Button, FileButton, Textarea } from '@mantine/core';
+import { Button, Checkbox, FileButton, Textarea } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { describeReach, describeSkipped, statusText, type RequestCheck } from '#core/resilience/facts/preflight.ts';
 import { withErrorNotice } from '../../actions.ts';
@@ -13,7 +13,17 @@ import { clusterStore } from '../../stores/cluster-store.ts';
 import { keepReading } from '../../stores/feeds.ts';
 import { Section } from '../../ui/layout.tsx';
 import { Table } from '../../ui/Table.tsx';
-import { checkRequests, closeHar, openHar, requestsText, setRequests, useResilience } from './resilience-store.ts';
+import {
+  checkRequests,
+  closeHar,
+  linesOf,
+  openHar,
+  requestsText,
+  setRequests,
+  toggleRequest,
+  useProjectState,
+  useResilience,
+} from './resilience-store.ts';
 import { repeatableIn, translate } from './resilience-view.ts';
 import styles from './resilience.module.css';
 
@@ -74,6 +84,7 @@ function RequestInput() {
         onChange={(event) => setRequests(event.currentTarget.value)}
         onBlur={checkRequests}
       />
+      <OfferedLinks text={requests} />
       <SeenRequests text={requests} />
       {har !== null && (
         <div className={`row ${styles['har']}`}>
@@ -84,6 +95,32 @@ function RequestInput() {
           </Button>
         </div>
       )}
+    </div>
+  );
+}
+
+/** The links of the project's home pages. A checked one is a line of the requests input. */
+function OfferedLinks({ text }: { text: string }) {
+  const links = useProjectState()?.offer?.links ?? [];
+  if (links.length === 0) return null;
+  const lines = linesOf(text);
+  return (
+    <div className={styles['links']} role="group" aria-label={t('resilience.links')}>
+      <p>
+        <strong>{t('resilience.links')}</strong> <span className="dim">{t('resilience.links-hint')}</span>
+      </p>
+      {links.map(({ request, text: label }) => (
+        <Checkbox
+          key={request}
+          checked={lines.includes(request)}
+          onChange={() => toggleRequest(request)}
+          label={
+            <>
+              <bdi>{label}</bdi> <span className="mono dim">{request}</span>
+            </>
+          }
+        />
+      ))}
     </div>
   );
 }
@@ -107,7 +144,7 @@ function SeenRequests({ text }: { text: string }) {
     );
     return () => stop.abort();
   }, []);
-  const lines = text.split('\n').map((line) => line.trim());
+  const lines = linesOf(text);
   return (
     <div className={`row ${styles['har']}`}>
       <span className="dim">{t(seen.length === 0 ? 'resilience.seen-none' : 'resilience.seen')}</span>
@@ -116,7 +153,7 @@ function SeenRequests({ text }: { text: string }) {
           key={request}
           variant="subtle"
           disabled={lines.includes(request)}
-          onClick={() => setRequests(`${text.trimEnd()}\n${request}`.trimStart())}
+          onClick={() => toggleRequest(request)}
         >
           <span className="mono">{request}</span>
         </Button>

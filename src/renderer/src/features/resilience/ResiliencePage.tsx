@@ -93,18 +93,24 @@ function Controls({ project }: { project: string }) {
   useSamplesTick();
   const nodes = useCluster((snapshot) => snapshot.nodes);
   const { lastProgress, areOptionsOpen } = useResilience((resilience) => resilience);
-  const { progress = null, report = null, failure = null } = useProjectState() ?? {};
+  const { progress = null, report = null, failure = null, offer, run } = useProjectState() ?? {};
+  const linkCount = progress === null ? (offer?.links.length ?? 0) : 0;
   const known = [...allConnections(), ...(report?.rows ?? []), ...(report?.untested ?? [])];
   const choice = useChoice(project, connectionsOf(known, nodes), thirdPartiesOf(known, nodes));
   // A run that is in progress or has failed has no final report, so its request checks and warnings come from its
   // latest progress update.
   const unfinished = progress ?? (failure === null ? null : lastProgress);
-  const warnings = (unfinished === null ? report?.notes.filter(isAboutRequests) : unfinished.warnings) ?? [];
+  // A stream may skip the last update of a failed run, whose notes say what was tried.
+  const pending = progress === null ? (run?.report?.notes ?? unfinished?.warnings) : progress.warnings;
+  const warnings = (unfinished === null ? report?.notes.filter(isAboutRequests) : pending) ?? [];
   return (
     <>
       {progress === null ? <Toolbar choice={choice} report={report} /> : <Running progress={progress} />}
       <details open={areOptionsOpen} onToggle={({ currentTarget }) => setOptionsOpen(currentTarget.open)}>
-        <summary>{t('resilience.options')}</summary>
+        <summary>
+          {t('resilience.options')}
+          {linkCount > 0 && <span className="dim"> · {t('resilience.links-offered', { count: linkCount })}</span>}
+        </summary>
         {areOptionsOpen && (
           <div className={`stack ${styles['options']}`}>
             <Requests checks={(unfinished ?? report)?.requests ?? []} isRunning={progress !== null} />

@@ -78,7 +78,23 @@ export function useProjectState(): ResilienceState | null {
 /** The text of the requests input. Until the user edits it, it holds the requests of the project's last run. */
 export function requestsText({ requests, har, state }: Resilience): string {
   const isOpen = state?.project === clusterStore.getState().snapshot.project?.name;
-  return requests ?? (isOpen && har === null ? requestsOf(state?.report ?? null) : null) ?? '';
+  return requests ?? (isOpen && har === null ? lastRequests(state) : null) ?? '';
+}
+
+/** The requests of the last run as text; null if they cannot be repeated without asking the user. */
+function lastRequests(state: ResilienceState | null): string | null {
+  const text = requestsOf(state?.report ?? null);
+  // A masked path segment is not the one that was requested.
+  return state?.mayHaveFollowedLinks || text?.includes('*') ? null : text;
+}
+
+export const linesOf = (text: string): string[] => text.split('\n').map((line) => line.trim());
+
+/** Adds a line to the requests input, or removes it. */
+export function toggleRequest(request: string): void {
+  const text = requestsText(store.getState());
+  const others = text.split('\n').filter((line) => line.trim() !== request);
+  setRequests(linesOf(text).includes(request) ? others.join('\n') : `${text.trimEnd()}\n${request}`.trimStart());
 }
 
 export const setOptionsOpen = (areOptionsOpen: boolean): void => store.setState({ areOptionsOpen });
@@ -120,9 +136,9 @@ export async function startResilience(checks: Checks, retested: string | null = 
 
 /** Applies the user's changes, and repeats the checks that showed the weak spot. */
 export async function retest(report: ResilienceReport, weakness: ReportedWeakness): Promise<void> {
-  const { requests, har } = store.getState();
+  const { requests, har, state } = store.getState();
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
-  if (requestsOf(report) === null && !requests?.trim() && har === null)
+  if (lastRequests(state) === null && !requests?.trim() && har === null)
     return store.setState({ requestsError: t('resilience.requests-again'), areOptionsOpen: true });
   await startResilience(retestOf(report, weakness), weakSpotKey(weakness));
 }
