@@ -18,7 +18,9 @@ services:
     entrypoint: [/usr/local/bin/node, -e, '
       const ask = () => fetch("http://store:8000/products").then((answer) => answer.text(), () => "closed");
       setInterval(ask, 100);
-      require("http").createServer(async (_, answer) => answer.end(await ask())).listen(8000)']
+      require("http").createServer(async ({ url }, answer) => url === "/"
+        ? answer.setHeader("content-type", "text/html").end("<a href=/shop>Shop</a>")
+        : url === "/shop" ? answer.end(await ask()) : answer.writeHead(404).end()).listen(8000)']
 `;
 
 test('a Compose project is opened, broken, healed and closed with nothing left behind @docker @quick', async ({
@@ -92,6 +94,15 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await page.getByRole('link', { name: 'Resilience' }).click();
     await page.getByText('Requests and checks').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
+    const stop = page.getByRole('main').getByRole('button', { name: 'Stop', exact: true });
+    await page.getByRole('button', { name: 'Test all connections' }).click();
+    await expect(page.getByText('Observing the project’s traffic')).toBeVisible();
+    await stop.click();
+    const link = page.getByRole('checkbox', { name: 'Shop GET web:8000/shop' });
+    await link.check();
+    await expect(requests).toHaveValue('GET web:8000/shop');
+    await link.uncheck();
+    await expect(requests).toBeEmpty();
     await requests.fill('GTE web:8000/shop');
     await requests.blur();
     await expect(page.getByText('GTE is not an HTTP method')).toBeVisible();
@@ -100,7 +111,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     const preflight = page.getByRole('table', { name: 'Responses without a fault' });
     await expect(preflight.getByRole('cell')).toHaveText(['GET web:8000/shop', '200', 'web, store']);
     await expect(page.getByRole('rowheader', { name: 'web → store' })).toBeVisible();
-    await page.getByRole('main').getByRole('button', { name: 'Stop', exact: true }).click();
+    await stop.click();
     await expect(page.getByRole('button', { name: 'Test all connections' })).toBeVisible();
   });
 

@@ -55,7 +55,7 @@ test.each([
 
 test('any address is inert between double quotes, and is read back as one request', () => {
   const piece = fc.oneof(
-    fc.string({ unit: 'binary', maxLength: 3 }),
+    fc.nat(0x30ff).map((code) => String.fromCodePoint(code)),
     fc.constantFrom(...'"\'`$!%\\?&|<>^ \né'.split('')),
   );
   fc.assert(

@@ -126,7 +126,7 @@ test('keeps three requests without a warning, and any that reaches a further ser
     { ...toDb, problem: 'unstable' as const },
     { ...toDb, problem: 'error' as const, status: 429 },
     { ...toDb, services: null },
-    ...[toDb, toDb, toDb, toDb],
+    ...Array.from({ length: 4 }, () => toDb),
     { ...toDb, services: ['web', 'index'] },
   ];
   expect(outcomesOf(checks).join(' ')).toBe('shallow unstable 429 shallow kept kept kept redundant kept');

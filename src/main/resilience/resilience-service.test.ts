@@ -77,6 +77,30 @@ test('the last report survives a restart', async () => {
   });
 });
 
+test('offered links outlast the next run, and are not stored', async () => {
+  const settings = {};
+  const { keeper, handlers, runs, until, resolve } = keeperOf(SHOP, settings);
+  const offer = { sent: [], links: [{ request: 'GET web:8000/diary', text: 'Diary' }] };
+  await handlers['resilience.start'](START);
+  runs[0]?.onOffer?.(offer);
+  resolve(REPORT);
+  await keeper.close();
+  expect(await until(() => true)).toMatchObject({ offer, run: { offer } });
+  expect(JSON.stringify(settings)).toContain('shop');
+  expect(JSON.stringify(settings)).not.toMatch(/diary/i);
+  await handlers['resilience.start'](START);
+  await keeper.close();
+  const state = await until(() => true);
+  expect([state.offer, state.run?.offer]).toEqual([offer, undefined]);
+});
+
+test('only the requests that a release which followed links has stored are in doubt', async () => {
+  const report = { ...REPORT, requests: [{ request: 'GET web:8000/resetdb' }] };
+  const restore = (stored: object) => keeperOf(SHOP, { 'resilience.report': stored }).until(() => true);
+  expect((await restore(report)).mayHaveFollowedLinks).toBe(true);
+  expect((await restore({ ...report, followsLinks: false })).mayHaveFollowedLinks).toBeUndefined();
+});
+
 test('closing ends the run and waits for it; that is not a failure', async () => {
   const { keeper, handlers, until } = keeperOf();
   await handlers['resilience.start'](START);
