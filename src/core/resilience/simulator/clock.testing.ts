@@ -25,12 +25,19 @@ export function* resultOf<Value>(future: Future<Value>): Task<Value> {
 
 export class Clock {
   nowMs = 1_000_000;
+  /** The next one is last. */
   #timers: { atMs: number; run(): void }[] = [];
 
   after(ms: number, run: () => void): void {
     if (ms === Infinity) return;
     const atMs = this.nowMs + ms;
-    this.#timers.splice(this.#timers.findLastIndex((timer) => timer.atMs > atMs) + 1, 0, { atMs, run });
+    let [low, high] = [0, this.#timers.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if ((this.#timers[middle]?.atMs ?? 0) > atMs) low = middle + 1;
+      else high = middle;
+    }
+    this.#timers.splice(low, 0, { atMs, run });
   }
 
   *sleep(ms: number): Task {

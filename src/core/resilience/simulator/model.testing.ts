@@ -5,8 +5,11 @@ import type { Call } from '../recording/events.ts';
 export type Step = {
   to: string;
   command: string;
+  /** What the call really does. Whether a tap can see that depends on the protocol, and on `isPrepared`. */
   write?: Call['write'];
   timeoutMs: number;
+  /** How long the callee works on it, if that is not its `workMs`. */
+  takesMs?: number;
   /** The client times out, but leaves the socket open. */
   abandons?: boolean;
   attempts?: number;
@@ -20,6 +23,21 @@ export type Step = {
   cached?: number;
   /** A rare code path: every `every`th call behaves like this. */
   rarely?: Partial<Step> & { every: number };
+  /** The call is made between BEGIN and COMMIT, and a retry repeats all three. `unchecked` ignores a failed COMMIT. */
+  transaction?: 'checked' | 'unchecked';
+  /** A statement that each connection prepares once. A tap cannot name it on a connection that predates the capture. */
+  isPrepared?: boolean;
+  /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
+  publish?: 'confirmed' | 'one-way';
+};
+
+export type Subscription = {
+  to: string;
+  command: string;
+  /** After losing its connection. One that only `reconnects` has an open connection, and gets no messages. */
+  onLoss?: 'resubscribes' | 'reconnects' | 'idles' | 'exits';
+  /** The calls for each message. */
+  steps?: Step[];
 };
 
 export type ServiceModel = {
@@ -28,7 +46,14 @@ export type ServiceModel = {
   workMs?: number;
   /** The calls of each request. A service without routes serves any command at once. */
   routes?: Record<string, Step[]>;
+  /** The status of a request that succeeds, by route; 200 otherwise. */
+  statuses?: Record<string, number>;
+  /** One in this many requests of each route fails without any fault. */
+  failsEvery?: number;
   jobs?: { everyMs: number; steps: Step[] }[];
+  subscription?: Subscription;
+  /** Its calls carry the id of the request that caused them. */
+  isTraced?: boolean;
   /** Each failed call loses one of this many connections for good. */
   leakyPool?: number;
   /** After this many failed calls in a row, it makes no more. */
@@ -40,12 +65,26 @@ export type ServiceModel = {
   healthCheck?: 'liveness' | 'dependencies';
   onStop?: 'drains' | 'dies' | 'ignores' | 'closes-pool';
   atStart?: 'waits' | 'idles' | 'exits';
+  /** Time from reaching its dependency until it listens, as for migrations. */
+  migratesMs?: number;
   /** Dependencies with `condition: service_healthy`. */
   awaited?: string[];
+};
+
+/** A machine that has more work than its cores can do. */
+export type Overload = {
+  /** Work and starts take between once and this many times as long. */
+  slowdown: number;
+  /** What a request takes longer just after its service has restarted. It falls to nothing within `warmsUpMs`. */
+  coldMs: number;
+  warmsUpMs: number;
+  /** Until a container's new address is known, calls to it seem to leave the project. */
+  addressLagMs: number;
 };
 
 export type ProjectModel = {
   services: Record<string, ServiceModel>;
   /** Requests from outside. */
   requests: { to: string; command: string; everyMs: number }[];
+  overload?: Overload;
 };

@@ -4,7 +4,7 @@ import { Runner, type Input, type RunnerOptions } from '../planning/runner.ts';
 import { FAULT_NAMES, type FaultName, type RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../report/build-report.ts';
 import type { ResilienceReport } from '../report/report.ts';
-import { Future, type Task } from './clock.testing.ts';
+import type { Task } from './clock.testing.ts';
 import type { ProjectModel } from './model.testing.ts';
 import { World } from './world.testing.ts';
 
@@ -24,18 +24,11 @@ function* execute(world: World, action: Action): Task {
   const { clock, faults, inbox } = world;
   yield* clock.sleep(30);
   if (action.type === 'inject' && action.spec.kind === 'link') {
-    faults.set(action.trial, [
-      ...(faults.get(action.trial) ?? []),
-      { spec: action.spec, calls: 0, cuts: 0, healed: new Future() },
-    ]);
+    world.inject(action.trial, action.spec);
     // The injection ends only when its effect has been measured.
     yield* clock.sleep(800);
   } else if (action.type === 'heal') {
-    for (const trial of action.trial === null ? [...faults.keys()] : [action.trial]) {
-      const healed = faults.get(trial) ?? [];
-      faults.delete(trial);
-      for (const fault of healed) fault.healed.resolve();
-    }
+    for (const trial of action.trial === null ? [...faults.keys()] : [action.trial]) world.heal(trial);
   } else if (action.type === 'restart') {
     yield* world.stop(action.service);
     yield* clock.sleep(700);
