@@ -2,6 +2,7 @@
  * Messages between the panel and a store client: newline-delimited JSON over the client's stdin and stdout. A store
  * client is a container in the networks of a Compose project that talks to its databases with their usual libraries.
  */
+import type { ReadingCalls } from './store-reading.ts';
 
 export const STORE_SYSTEMS = ['redis', 'etcd', 'postgres', 'mongodb'] as const;
 export type StoreSystem = (typeof STORE_SYSTEMS)[number];
@@ -10,13 +11,19 @@ export type StoreSystem = (typeof STORE_SYSTEMS)[number];
 export const TEST_NAMESPACE = 'orrery_failover';
 
 /** Credentials for a database. They are sent only over the store client's stdin, and are never logged or stored. */
-export type Login = { user?: string; password?: string; database?: string };
+export type Login = {
+  user?: string;
+  password?: string;
+  database?: string;
+  /** MongoDB: the database that defines the user, if it is not `admin`. */
+  authSource?: string;
+};
 
 /**
  * One server process of a database. `addresses` are the IP addresses of its container; the list is empty while the
- * container is down.
+ * container is down. Only the audit's readers use `tls`.
  */
-export type StoreServer = { node: string; addresses: string[]; port: number; login: Login };
+export type StoreServer = { node: string; addresses: string[]; port: number; login: Login; tls?: boolean };
 
 /** Everything that a client needs to reach one store. */
 export type StoreTarget = {
@@ -129,7 +136,7 @@ export type WriterSpec = StoreLeader & { key: string; prefix: string; home: stri
 export type StoreLeader = { target: StoreTarget; leader: string };
 
 /** The calls of a store client, each with its input and result. */
-export type StoreCalls = {
+export type StoreCalls = ReadingCalls & {
   /**
    * Checks whether a server of `system` listens on a port. `otherPorts` are the container's other listening ports. The
    * result's `login` is the index of the accepted login.

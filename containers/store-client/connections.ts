@@ -8,9 +8,11 @@ import type { StoreServer } from '../protocol/store-client.ts';
  */
 export class NotSent extends Error {}
 
+export class TimedOut extends Error {}
+
 export async function withTimeout<Result>(work: Promise<Result>, timeoutMs: number): Promise<Result> {
   const { promise, reject } = Promise.withResolvers<never>();
-  const timer = setTimeout(() => reject(new Error(`no response within ${timeoutMs} ms`)), timeoutMs);
+  const timer = setTimeout(() => reject(new TimedOut(`no response within ${timeoutMs} ms`)), timeoutMs);
   try {
     return await Promise.race([work, promise]);
   } finally {
@@ -41,9 +43,9 @@ export class ConnectionPool<Connection> {
   readonly #driver: Driver<Connection>;
   readonly #idle = new Set<Pooled<Connection>>();
 
-  constructor(driver: Driver<Connection>) {
+  constructor(driver: Driver<Connection>, idleTimeoutMs = IDLE_TIMEOUT_MS) {
     this.#driver = driver;
-    setInterval(() => this.closeIdle(IDLE_TIMEOUT_MS), IDLE_TIMEOUT_MS).unref();
+    setInterval(() => this.closeIdle(idleTimeoutMs), idleTimeoutMs).unref();
   }
 
   /** Runs `work` on an idle or new connection to `server`. Throws `NotSent` if no connection can be opened. */
@@ -75,7 +77,7 @@ export class ConnectionPool<Connection> {
   }
 
   async #take(server: StoreServer, timeoutMs: number): Promise<Pooled<Connection>> {
-    const key = JSON.stringify([hostOf(server), server.port, server.login]);
+    const key = JSON.stringify([hostOf(server), server.port, server.login, server.tls]);
     for (const idle of this.#idle) if (idle.key === key && this.#idle.delete(idle)) return idle;
     let pooled: Pooled<Connection> | undefined;
     const opening = this.#driver.open(server, () => {

@@ -10,6 +10,7 @@ import { leaderOf } from './addresses.ts';
 import { NotSent } from './connections.ts';
 import { requestText } from './http.ts';
 import { identify } from './identify.ts';
+import { probeServer, readerOf, readServer } from './readers/read-server.ts';
 import { statusOf, watchRoles } from './role-watch.ts';
 import { startWriteLoop, storedValue } from './write-loop.ts';
 
@@ -21,6 +22,8 @@ let stopWrites: (() => Promise<void>) | null = null;
 
 const calls: { [Call in StoreCall]: (input: StoreInput<Call>) => Promise<StoreResult<Call> | void> } = {
   identify: async (input) => identify(await adapterOf(input.system), input),
+  probe: async (input) => probeServer(await readerOf(input.system), input),
+  read: async (input) => readServer(await readerOf(input.system), input),
   now: async () => Date.now(),
   async roles({ target }) {
     const adapter = await adapterOf(target.system);

@@ -6,7 +6,6 @@
 import { z } from 'zod';
 import { webOrigin } from '#protocol/control.ts';
 import type { MonitorSample } from '#protocol/stream.ts';
-import type { CommandResult } from '#protocol/store-client.ts';
 import type { TracePart } from '#protocol/traces.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/compose/project.ts';
@@ -32,7 +31,7 @@ import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
 import { resilienceStart, type ResilienceState } from './resilience-schema.ts';
 import { keptScenario, type KeptScenario, scenarioStart, type ScenarioState } from './scenarios-schema.ts';
-import { storeExecution } from './stores-schema.ts';
+import { storeMethods } from './stores-schema.ts';
 
 /**
  * Options for streaming samples (periodic rates, latencies and loads). `afterMs` is the time of the newest sample that
@@ -308,10 +307,7 @@ export const contract = {
   'faults.heal': call<inputs.FaultsHealed>()(inputs.faultHeal),
   'faults.list': call<ActiveFault[]>()(nothing),
 
-  /** Returns the reason why the open project's replicated stores cannot fail over right now, or null if they can. */
-  'stores.health': call<{ problem: string | null }>()(nothing),
-  /** Runs one command on a port of a container, from inside the project's network. */
-  'stores.execute': call<CommandResult>()(storeExecution),
+  ...storeMethods,
 
   /** The user's scenarios and the built-in ones. */
   'scenarios.list': call<KeptScenario[]>()(nothing),

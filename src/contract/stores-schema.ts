@@ -1,5 +1,8 @@
-/** Input schemas of the RPC calls that access a Compose project's data stores. */
+/** The RPC methods that access a Compose project's data stores. */
 import { z } from 'zod';
+import type { CommandResult } from '#protocol/store-client.ts';
+import type { Reading } from '#core/resilience/audit/reading.ts';
+import { call, nothing, stream } from './methods.ts';
 
 const command = z.discriminatedUnion('system', [
   z.strictObject({ system: z.literal('redis'), words: z.array(z.string()).min(1) }),
@@ -20,10 +23,40 @@ const optionalText = z.string().exactOptional();
  * One command to run on a store. `port` is a port inside the container, and need not be published. `login` defaults to
  * the credentials in the container's environment.
  */
-export const storeExecution = z.strictObject({
+const storeExecution = z.strictObject({
   node: z.string().min(1).max(200),
   port: z.int().min(1).max(65_535),
   login: z.strictObject({ user: optionalText, password: optionalText, database: optionalText }),
   command,
   timeoutMs: z.number().positive(),
 });
+
+/** `user` and `password` are tried before the credentials found in the containers. They are neither logged nor stored. */
+const storeReaderStart = z.strictObject({ user: optionalText, password: optionalText });
+
+const place = z.object({
+  store: z.string(),
+  name: z.string(),
+  kind: z.enum(['table', 'collection', 'keys', 'request']),
+});
+
+const storeRead = z.strictObject({
+  reader: z.int(),
+  // Readers put the prefix into search patterns, so it must have no special characters.
+  prefix: z.string().regex(/^[a-z0-9]{1,40}$/),
+  scope: z.union([
+    z.literal('all'),
+    z.object({ marks: z.array(place), numbers: z.array(place.extend({ field: z.string().nullable() })) }),
+  ]),
+});
+
+export const storeMethods = {
+  /** Returns the reason why the open project's replicated stores cannot fail over right now, or null if they can. */
+  'stores.health': call<{ problem: string | null }>()(nothing),
+  /** Runs one command on a port of a container, from inside the project's network. */
+  'stores.execute': call<CommandResult>()(storeExecution),
+  /** Keeps a reader of the open project's stores for as long as this stream is open. The only item is its id. */
+  'stores.reader': stream<number>()(storeReaderStart),
+  /** Counts marks and numbers in the stores, and changes nothing. A store's problem is part of the result. */
+  'stores.read': call<Reading>()(storeRead),
+};

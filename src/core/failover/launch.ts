@@ -8,6 +8,8 @@ export type ContainerLaunch = {
   tmpfs: string[];
   /** Docker's restart policy, such as `no` or `always`. */
   restart: string;
+  /** The names by which other containers reach it. */
+  aliases?: string[];
 };
 
 /** The credentials that the user gave. `sentinel` is for Redis Sentinels that have a login of their own. */
@@ -65,7 +67,7 @@ function redisPasswordsIn({ command, env }: ContainerLaunch): string[] {
   return [...asArguments, ...inScripts];
 }
 
-function loginsIn(system: StoreSystem, launch: ContainerLaunch): Login[] {
+export function loginsIn(system: StoreSystem, launch: ContainerLaunch): Login[] {
   const valueOf = (variable: string | undefined) => (variable && launch.env[variable]) || undefined;
   const fromVariables = LOGIN_VARIABLES[system].flatMap((source): Login[] => {
     const [user, password, database] = [source.user, source.password, source.database].map(valueOf);

@@ -3,6 +3,7 @@
  * services never receive database protocol messages. The server's response to the probe determines its type.
  */
 import type { StoreSystem } from '#protocol/store-client.ts';
+import { READABLE_SYSTEMS, type ReadableSystem } from '#protocol/store-reading.ts';
 import { withoutEmulator } from '../compose/emulator.ts';
 
 type Program = { product: string; pattern: RegExp };
@@ -18,12 +19,22 @@ export const STORE_PROGRAMS: Record<StoreSystem, Program & { ports: number[] }> 
   mongodb: { product: 'MongoDB', pattern: programPattern('mongod'), ports: [27017] },
 };
 
+const MYSQL = { product: 'MySQL or MariaDB', pattern: programPattern('mysqld|mariadbd'), ports: [3306] };
+
+/** The server programs whose data the audit can read. */
+export const READABLE_PROGRAMS: Record<ReadableSystem, Program & { ports: number[] }> = {
+  postgres: STORE_PROGRAMS.postgres,
+  mysql: MYSQL,
+  mongodb: STORE_PROGRAMS.mongodb,
+  redis: STORE_PROGRAMS.redis,
+};
+
 const UNSUPPORTED_PROGRAMS: Program[] = [
   { product: 'NATS', pattern: programPattern('nats-server') },
   { product: 'RabbitMQ', pattern: /beam\.smp.*rabbit/ },
   { product: 'Kafka', pattern: /\bkafka\.Kafka\b/ },
   { product: 'Redpanda', pattern: programPattern('redpanda') },
-  { product: 'MySQL or MariaDB', pattern: programPattern('mysqld|mariadbd') },
+  MYSQL,
   { product: 'CockroachDB', pattern: programPattern('cockroach') },
   { product: 'Cassandra', pattern: /\bCassandraDaemon\b/ },
   { product: 'ZooKeeper', pattern: /\bQuorumPeerMain\b/ },
@@ -53,6 +64,13 @@ const runs = (processes: readonly string[], { pattern }: Program): boolean =>
 
 export const runsSystem = (processes: readonly string[], system: StoreSystem): boolean =>
   runs(processes, STORE_PROGRAMS[system]);
+
+export const readableSystemsIn = (processes: readonly string[]): ReadableSystem[] =>
+  READABLE_SYSTEMS.filter((system) => runs(processes, READABLE_PROGRAMS[system]));
+
+/** The ports in Redis's process titles, such as `redis-server *:6379`. */
+export const redisPortsIn = (processes: readonly string[]): number[] =>
+  processes.flatMap((line) => /-(?:server|sentinel) \S*:(\d+)/.exec(line)?.[1] ?? []).map(Number);
 
 export const unsupportedProductIn = (processes: readonly string[]): string | null =>
   UNSUPPORTED_PROGRAMS.find((program) => runs(processes, program))?.product ?? null;

@@ -11,6 +11,7 @@ import {
   isSentinelPort,
   postgresManagerIn,
   preparesSystem,
+  redisPortsIn,
   runsSystem,
   STORE_PROGRAMS,
   unsupportedProductIn,
@@ -135,8 +136,7 @@ async function probeContainer(
  */
 function portsToProbe(system: StoreSystem, candidate: Candidate, all: readonly Candidate[]): number[] {
   const defaultPorts = STORE_PROGRAMS[system].ports;
-  const titlePorts = ({ processes }: Candidate) =>
-    processes.flatMap((line) => /-(?:server|sentinel) \S*:(\d+)/.exec(line)?.[1] ?? []).map(Number);
+  const titlePorts = ({ processes }: Candidate) => redisPortsIn(processes);
   // Containers with the same address share a network namespace. Skip the ports that belong to the other containers'
   // servers.
   const neighbours = all.filter((other) => other !== candidate && other.addresses[0] === candidate.addresses[0]);

@@ -70,7 +70,7 @@ export class ProjectStores {
     );
     const candidates = running.map(async ({ node }): Promise<Candidate> => ({
       node,
-      addresses: this.#addressesOf(node),
+      addresses: this.addressesOf(node),
       ports: this.#session.taps.listeningPorts(this.networkOwner(node)),
       processes: await this.processesOf(node),
     }));
@@ -95,7 +95,7 @@ export class ProjectStores {
   target({ system, group, manager, members, monitors }: ReplicatedStore): StoreTarget {
     const serverAt = (endpoint: StoreEndpoint): StoreServer => ({
       ...endpoint,
-      addresses: this.#addressesOf(endpoint.node),
+      addresses: this.addressesOf(endpoint.node),
       login: this.#logins.get(keyOf(endpoint)) ?? {},
     });
     return { system, group, manager, members: members.map(serverAt), monitors: monitors.map(serverAt) };
@@ -173,7 +173,7 @@ export class ProjectStores {
     command: StoreCommand,
     timeoutMs: number,
   ): Promise<CommandResult> {
-    const addresses = this.#addressesOf(endpoint.node);
+    const addresses = this.addressesOf(endpoint.node);
     if (addresses.length === 0)
       return { status: 'not-sent', error: `${endpoint.node} is not running in a Docker network` };
     const client = await this.sharedClient([endpoint.node]);
@@ -214,7 +214,7 @@ export class ProjectStores {
       shared.client.then(({ ended }) => ended).then(forget, forget);
     }
     for (const node of nodes) this.#shared.nodes.add(node);
-    return this.#connect(await this.#shared.client, nodes);
+    return this.connect(await this.#shared.client, nodes);
   }
 
   /** The command lines of a node's processes. Empty if they cannot be read, as when the container has just gone. */
@@ -223,11 +223,11 @@ export class ProjectStores {
     return container === undefined ? [] : this.#host.processes(container.id).catch(() => []);
   }
 
-  /** With `readsSecrets`, the environment includes the credentials that are passed as files. */
-  launchOf(node: string, { readsSecrets = true } = {}): Promise<ContainerLaunch> {
+  /** With `readsSecrets`, the environment includes the variables that `isSecret` accepts and that are passed as files. */
+  launchOf(node: string, { readsSecrets = true, isSecret = isLoginVariable } = {}): Promise<ContainerLaunch> {
     const container = this.#find(node);
     if (container === undefined) throw new OrreryError('unknown-node', { node });
-    return this.#host.launchOf(container.id, (name) => readsSecrets && isLoginVariable(name));
+    return this.#host.launchOf(container.id, (name) => readsSecrets && isSecret(name));
   }
 
   /**
@@ -247,7 +247,7 @@ export class ProjectStores {
     for (const notify of this.#onContainersChanged) notify();
     const shared = this.#shared;
     if (shared === null) return;
-    const isAnyNodeUp = [...shared.nodes].some((node) => this.#addressesOf(node).length > 0);
+    const isAnyNodeUp = [...shared.nodes].some((node) => this.addressesOf(node).length > 0);
     if (isAnyNodeUp) return;
     // Close the shared client once all of its nodes are down. Otherwise it would keep `docker compose down` from
     // removing the network.
@@ -271,14 +271,14 @@ export class ProjectStores {
 
   async #start(nodes: readonly string[]): Promise<StoreClient> {
     const client = new StoreClient(await this.#host.start(this.#session.project.name, this.#networkContainers(nodes)));
-    return this.#connect(client, nodes).catch(async (error: unknown) => {
+    return this.connect(client, nodes).catch(async (error: unknown) => {
       await client.close();
       throw error;
     });
   }
 
   /** Joins the client to the networks of `nodes`, and tells the taps to ignore its traffic. */
-  async #connect(client: StoreClient, nodes: readonly string[]): Promise<StoreClient> {
+  async connect(client: StoreClient, nodes: readonly string[]): Promise<StoreClient> {
     const before = client.addresses;
     await client.join(this.#networkContainers(nodes));
     if (client.addresses !== before) this.#session.taps.ignoreAddresses(client.addresses);
@@ -308,12 +308,12 @@ export class ProjectStores {
   /** Returns the ids of the containers that own the network namespaces of `nodes`. Skips nodes that are not running. */
   #networkContainers(nodes: readonly string[]): string[] {
     return nodes.flatMap((node) =>
-      this.#addressesOf(node).length > 0 ? (this.#find(this.networkOwner(node))?.id ?? []) : [],
+      this.addressesOf(node).length > 0 ? (this.#find(this.networkOwner(node))?.id ?? []) : [],
     );
   }
 
   /** Returns a node's IPv4 addresses. Empty if it is neither running nor paused, or has no such address. */
-  #addressesOf(node: string): string[] {
+  addressesOf(node: string): string[] {
     const [container, owner] = [this.#find(node), this.#find(this.networkOwner(node))];
     return container !== undefined && isUp(container) ? (owner?.addresses ?? []).filter((entry) => isIPv4(entry)) : [];
   }

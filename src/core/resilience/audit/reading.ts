@@ -2,10 +2,10 @@
  * What the audit reads from a project's stores. Each copy of a write request carries a *mark*: the run's prefix and a
  * serial number. A reading has names and counts, and no stored text.
  */
+import { SERIAL_DIGITS } from '#protocol/store-reading.ts';
 
+export { SERIAL_DIGITS };
 export const MARK_PLACEHOLDER = '{value}';
-/** Serial numbers have a fixed width, so that no mark is the beginning of another. */
-export const SERIAL_DIGITS = 5;
 
 /** `prefix` consists of lower-case letters and digits. */
 export const markOf = (prefix: string, serial: number): string => prefix + String(serial).padStart(SERIAL_DIGITS, '0');
@@ -21,7 +21,10 @@ export type Place = {
 
 export const placeKey = ({ store, name }: Pick<Place, 'store' | 'name'>): string => `${store}: ${name}`;
 
-/** A store, or a part of one, that could not be read. `cause` is an English phrase without credentials. */
+/**
+ * A store, or a part of one, that could not be read. `name` is null for the whole store, and such as `shop.*` for the tables
+ * of a database that could not be listed. `cause` is an English phrase without credentials.
+ */
 export type Unread = { store: string; name: string | null; cause: string };
 
 export type Reading = {

@@ -100,19 +100,21 @@ export class DockerStoreClients {
       Args,
       HostConfig: host,
       Mounts,
+      NetworkSettings: settings,
     } = await call(docker.getContainer(id).inspect(), { node: id });
     const pairs = (config.Env ?? []).map(
       (line) => [line.split('=', 1)[0] ?? '', line.slice(line.indexOf('=') + 1)] as const,
     );
     const env: Record<string, string> = Object.fromEntries(pairs);
     for (const [name, file] of pairs) {
-      const variable = name.replace(/_FILE$/, '');
+      const variable = name.replace(/_{1,2}FILE$/, '');
       if (variable === name || !isSecret(variable) || env[variable]) continue;
       env[variable] = await this.#readSecret(id, file).catch(() => '');
     }
     const mounted = Mounts.flatMap(({ Type, Destination }) => (Type === 'tmpfs' ? Destination : []));
     const tmpfs = [...Object.keys(host.Tmpfs ?? {}), ...mounted];
-    return { command: [Path, ...Args], env, tmpfs, restart: host.RestartPolicy?.Name || 'no' };
+    const aliases = Object.values(settings.Networks).flatMap(({ Aliases }) => (Aliases as string[] | null) ?? []);
+    return { command: [Path, ...Args], env, tmpfs, restart: host.RestartPolicy?.Name || 'no', aliases };
   }
 
   /** Reads a file from a container, without its final newline. Returns '' if it exceeds SECRET_BYTES_MAX. */
