@@ -1,6 +1,6 @@
 /** The settings that fix a weak spot in well-known programs, which users configure but do not write. */
 import type { Text } from '../../texts.ts';
-import { timeout, type KnownCaller, type Setting } from './settings-entry.ts';
+import { queryTimeout, timeout, type KnownCaller, type Setting } from './settings-entry.ts';
 
 /**
  * Returns nginx's settings for one kind of upstream. The directives differ only in their `module`
@@ -9,13 +9,17 @@ import { timeout, type KnownCaller, type Setting } from './settings-entry.ts';
 function nginxSettings(protocol: string, module: string, address: string): Setting[] {
   const page = `https://nginx.org/en/docs/http/ngx_http_${module}_module.html`;
   const note: Text = [
-    'with a variable, nginx resolves the name again; 127.0.0.11 is Docker’s DNS server',
-    'avec une variable, nginx résout à nouveau le nom ; 127.0.0.11 est le serveur DNS de Docker',
-    'con una variable, nginx vuelve a resolver el nombre; 127.0.0.11 es el servidor DNS de Docker',
+    'with a variable, nginx resolves the name again; 127.0.0.11 is Docker’s DNS server. A path in the directive would then replace the request’s',
+    'avec une variable, nginx résout à nouveau le nom ; 127.0.0.11 est le serveur DNS de Docker. Un chemin dans la directive remplacerait alors celui de la requête',
+    'con una variable, nginx vuelve a resolver el nombre; 127.0.0.11 es el servidor DNS de Docker. Una ruta en la directiva reemplazaría entonces la de la petición',
   ];
   const code = `resolver 127.0.0.11 valid=5s; set $backend {to}:{port}; ${module}_pass ${address};`;
   return [
-    timeout([protocol], `${module}_read_timeout {10 s}s;`, `${page}#${module}_read_timeout`),
+    timeout([protocol], `${module}_read_timeout {10 s}s;`, `${page}#${module}_read_timeout`, [
+      'WebSockets, streams and slow pages need a location with a longer one',
+      'les WebSockets, les flux et les pages lentes exigent une location avec un timeout plus long',
+      'los WebSockets, los streams y las páginas lentas necesitan una location con uno mayor',
+    ]),
     { topics: ['address', 'fails-at-start'], protocols: [protocol], code, note, docs: `${page}#${module}_pass` },
     {
       topics: ['repeated-write'],
@@ -38,7 +42,11 @@ const stopsOnSigquit = (docs: string): Setting => ({
   topics: ['drops-requests'],
   protocols: [],
   code: 'stop_signal: SIGQUIT',
-  note: ['in the Compose file', 'dans le fichier Compose', 'en el archivo de Compose'],
+  note: [
+    'in the Compose file, only if this program receives the signal: others, such as Gunicorn, exit at once on SIGQUIT',
+    'dans le fichier Compose, seulement si ce programme reçoit le signal : d’autres, comme Gunicorn, quittent aussitôt sur SIGQUIT',
+    'en el archivo de Compose, solo si este programa recibe la señal: otros, como Gunicorn, salen de inmediato con SIGQUIT',
+  ],
   docs,
 });
 const FPM_DOCS = 'https://www.php.net/manual/en/install.fpm.configuration.php';
@@ -79,20 +87,24 @@ export const PROGRAMS: readonly KnownCaller[] = [
     process: /^haproxy$/,
     resolvesAtStart: true,
     settings: [
-      timeout(WEB, 'timeout server {10 s}s', HAPROXY_DOCS),
+      timeout(WEB, 'timeout server {10 s}s', HAPROXY_DOCS, [
+        'WebSockets then need a longer timeout tunnel',
+        'les WebSockets exigent alors un timeout tunnel plus long',
+        'los WebSockets necesitan entonces un timeout tunnel mayor',
+      ]),
       timeout(POOLED, 'server {to} {to}:{port} check on-marked-down shutdown-sessions', HAPROXY_DOCS, [
-        'with a check that awaits a response; a short timeout server would also close idle connections',
-        'avec un check qui attend une réponse ; un timeout server court fermerait aussi les connexions inactives',
-        'con un check que espere una respuesta; un timeout server corto cerraría también las conexiones inactivas',
+        'with a check that awaits a response from this server alone, such as mysql-check or pgsql-check, since a failed check closes all of its connections; a short timeout server would also close idle connections',
+        'avec un check qui attend une réponse de ce seul serveur, comme mysql-check ou pgsql-check, car un check en échec ferme toutes ses connexions ; un timeout server court fermerait aussi les connexions inactives',
+        'con un check que espere una respuesta solo de este servidor, como mysql-check o pgsql-check, pues un check fallido cierra todas sus conexiones; un timeout server corto cerraría también las conexiones inactivas',
       ]),
       {
         topics: ['address', 'fails-at-start'],
         protocols: [...WEB, ...POOLED],
-        code: 'server {to} {to}:{port} check resolvers docker init-addr libc,none',
+        code: 'resolvers docker init-addr libc,none',
         note: [
-          'with a section “resolvers docker” that contains parse-resolv-conf',
-          'avec une section « resolvers docker » contenant parse-resolv-conf',
-          'con una sección «resolvers docker» que contenga parse-resolv-conf',
+          'on the server line, with a section “resolvers docker” that contains parse-resolv-conf',
+          'sur la ligne server, avec une section « resolvers docker » contenant parse-resolv-conf',
+          'en la línea server, con una sección «resolvers docker» que contenga parse-resolv-conf',
         ],
         docs: HAPROXY_DOCS,
       },
@@ -120,7 +132,7 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'PgBouncer',
     process: /^pgbouncer$/,
     settings: [
-      timeout(['postgres'], 'query_timeout = {10 s}', 'https://www.pgbouncer.org/config.html#query_timeout', [
+      queryTimeout('postgres', 'query_timeout = {10 s}', 'https://www.pgbouncer.org/config.html#query_timeout', [
         'with a slightly lower statement_timeout on the server',
         'avec un statement_timeout un peu plus court sur le serveur',
         'con un statement_timeout algo menor en el servidor',
@@ -144,8 +156,8 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'PHP',
     process: /^php(?:-fpm|-cgi)?[\d.]*$/,
     settings: [
-      timeout(
-        ['mysql'],
+      queryTimeout(
+        'mysql',
         'mysqlnd.net_read_timeout = {5 s}',
         'https://www.php.net/manual/en/mysqlnd.config.php#ini.mysqlnd.net-read-timeout',
         ['in php.ini', 'dans php.ini', 'en php.ini'],
@@ -176,13 +188,13 @@ export const PROGRAMS: readonly KnownCaller[] = [
         'se aplica al backend de resultados, no a un broker Redis',
       ]),
       timeout(['amqp'], 'broker_heartbeat = 10', `${CELERY_DOCS}#broker-heartbeat`, [
-        'only workers send heartbeats',
-        'seuls les workers envoient des heartbeats',
-        'solo los workers envían heartbeats',
+        'only workers send heartbeats, and a long task blocks them in the solo pool',
+        'seuls les workers envoient des heartbeats, et une longue tâche les bloque dans le pool solo',
+        'solo los workers envían heartbeats, y una tarea larga los bloquea en el pool solo',
       ]),
       {
         topics: ['caller-ends'],
-        protocols: ['amqp'],
+        protocols: ['amqp', 'redis'],
         code: 'broker_connection_max_retries = None',
         docs: `${CELERY_DOCS}#broker-connection-max-retries`,
       },
@@ -204,9 +216,9 @@ export const PROGRAMS: readonly KnownCaller[] = [
         'scrape_timeout: 10s',
         'https://prometheus.io/docs/prometheus/latest/configuration/configuration/',
         [
-          'for an Alertmanager, the setting is timeout',
-          'pour un Alertmanager, le paramètre est timeout',
-          'para un Alertmanager, el ajuste es timeout',
+          'at most scrape_interval, or Prometheus does not start; for an Alertmanager, the setting is timeout',
+          'au plus scrape_interval, sinon Prometheus ne démarre pas ; pour un Alertmanager, le paramètre est timeout',
+          'como máximo scrape_interval, o Prometheus no arranca; para un Alertmanager, el ajuste es timeout',
         ],
       ),
     ],

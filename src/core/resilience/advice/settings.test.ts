@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest';
 import { serviceSubject } from '../edge.ts';
+import { isDatabase } from '../facts/calls.ts';
+import type { Call } from '../recording/events.ts';
 import { upgradeReport, weaknessesOf, type ResilienceReport } from '../report/report.ts';
-import { LIBRARIES } from './settings-libraries.ts';
+import { FRAMEWORKS } from './settings-frameworks.ts';
 import { PROGRAMS } from './settings-programs.ts';
 import type { SettingTopic } from './settings-entry.ts';
-import type { TimedCell } from './timeout-value.ts';
-import { identifyCaller, settingsFor, type CallerEvidence } from './settings.ts';
+import { hasResponseTimeout, longestBlockMs, withTimeouts, type TimedCell } from './timeout-value.ts';
+import { identifyCaller, LIBRARIES, settingsFor, type CallerEvidence } from './settings.ts';
 
 const identify = (protocol: string, evidence: Partial<CallerEvidence>) =>
   identifyCaller({ protocol, image: 'app', client: null, processes: [], libraries: [], ...evidence })?.program ?? null;
@@ -20,6 +22,16 @@ test.each<[string, Partial<CallerEvidence>, string]>([
   ['redis', { processes: ['node'], libraries: ['node_modules/redis'], client: 'ioredis' }, 'ioredis'],
   ['postgres', { processes: ['next-server'], libraries: ['node_modules/pg'] }, 'node-postgres'],
   ['mongodb', {}, 'mongodb'],
+  ['mysql', { processes: ['puma'], libraries: ['mysql2.so', 'libmariadb.so'], client: 'libmariadb' }, 'ruby-mysql2'],
+  ['mysql', { processes: ['gunicorn'], libraries: ['_mysql.cpython-312-x86_64-linux-gnu.so'] }, 'python-mysql'],
+  ['mysql', { processes: ['gunicorn'], client: 'pymysql' }, 'python-mysql'],
+  ['mysql', { processes: ['java'], libraries: ['mariadb-java-client-3.3.3.jar', 'HikariCP-5.1.0.jar'] }, 'mariadb-j'],
+  ['postgres', { processes: ['node'], libraries: ['node_modules/postgres'] }, 'postgres-js'],
+  ['redis', { processes: ['node'], libraries: ['node_modules/redis'] }, 'node-redis'],
+  ['amqp', { processes: ['node'], client: 'amqplib' }, 'amqplib'],
+  ['mqtt', { processes: ['node'] }, 'mqtt-js'],
+  ['nats', { processes: ['python3'] }, 'nats-py'],
+  ['nats', { processes: ['worker'], libraries: ['github.com/nats-io/nats.go'] }, 'nats-go'],
 ])('%s calls with %j are made by %s', (protocol, evidence, program) => {
   expect(identify(protocol, evidence)).toBe(program);
 });
@@ -32,6 +44,10 @@ test.each<[string, string, Partial<CallerEvidence>]>([
   ['a runtime alone', 'postgres', { processes: ['node'] }],
   ['a forwarded User-Agent', 'http', { processes: ['envoy'], client: 'axios/1.7' }],
   ['two drivers', 'postgres', { processes: ['python3'], libraries: ['libpq.so', 'pgproto.cpython-312.so'] }],
+  ['two Redis clients', 'redis', { processes: ['node'], libraries: ['node_modules/redis', 'node_modules/ioredis'] }],
+  ['a pool on another protocol', 'redis', { processes: ['java'], libraries: ['HikariCP-5.1.0.jar'] }],
+  ['a server without the driver that it helps', 'postgres', { processes: ['gunicorn'] }],
+  ['a broker’s client in another runtime', 'mqtt', { processes: ['python3'] }],
   ['a driver outside the table', 'postgres', { libraries: ['github.com/jackc/pgx/v5', 'github.com/lib/pq'] }],
 ])('%s identifies nothing', (_, protocol, evidence) => expect(identify(protocol, evidence)).toBeNull());
 
@@ -81,6 +97,71 @@ test('a proxy’s timeout can be pasted, and spares idle database connections', 
   expect(settingsOf('haproxy', 'postgres', 'timeout')).toEqual([expect.stringContaining('shutdown-sessions')]);
 });
 
+/** Identifies a caller, and lists the settings for a finding on its connection, or on the service. */
+function advise(protocol: string, seen: Partial<CallerEvidence>, topic: SettingTopic, edge = EDGE): string[] {
+  const caller = identifyCaller({ protocol, image: 'app', client: null, processes: [], libraries: [], ...seen });
+  const report = { rows: [{ ...EDGE, protocol, cells: [] }], callers: caller === null ? [] : [{ ...EDGE, ...caller }] };
+  return settingsFor(report, { edge, topic }).map(({ setting }) => setting);
+}
+const containing = (...parts: string[]): unknown[] => parts.map((part) => expect.stringContaining(part));
+
+const SQLALCHEMY = '_immutabledict_cy.cpython-313-x86_64-linux-gnu.so';
+const ASYNCPG = 'pgproto.cpython-313-x86_64-linux-gnu.so';
+
+test.each<[string, string[], string[], string[]]>([
+  ['postgres', ['java'], ['postgresql-42.7.3.jar'], ['socketTimeout=5']],
+  [
+    'postgres',
+    ['java'],
+    ['postgresql-42.7.3.jar', 'HikariCP-5.1.0.jar'],
+    ['socketTimeout=5', 'connectionTimeout=5000'],
+  ],
+  ['postgres', ['gunicorn'], ['libpq.so'], ['connect_timeout=5', '--timeout 10']],
+  ['postgres', ['puma'], ['libpq.so'], ['connect_timeout=5', 'RACK_TIMEOUT']],
+  ['postgres', ['uvicorn'], ['libpq.so', SQLALCHEMY], ['connect_timeout=5', 'pool_timeout=5']],
+  [
+    'postgres',
+    ['gunicorn'],
+    [ASYNCPG, SQLALCHEMY],
+    ['command_timeout=5', 'terminate', 'pool_timeout=5', 'driver_connection'],
+  ],
+  ['mysql', ['puma'], ['mysql2.so', 'libpq.so'], ['read_timeout: 5']],
+])('the timeouts for %s in %j with %j', (protocol, processes, libraries, parts) => {
+  expect(advise(protocol, { processes, libraries }, 'timeout')).toEqual(containing(...parts));
+});
+
+test('node-postgres is told about the clients that are checked out', () => {
+  const seen = { processes: ['node'], libraries: ['node_modules/pg'] };
+  expect(advise('postgres', seen, 'timeout')).toEqual(containing('query_timeout', 'client.release(error)'));
+  expect(advise('postgres', seen, 'caller-ends')).toEqual(containing("client.on('error'"));
+});
+
+test('a subscriber that hears nothing is not told to reconnect', () => {
+  const seen = { processes: ['node'], client: 'ioredis' };
+  expect(advise('redis', seen, 'subscription')).toEqual(['autoResubscribe: true']);
+  expect(advise('redis', seen, 'no-recovery')).toEqual(containing('retryStrategy'));
+  expect(advise('nats', { processes: ['node'] }, 'no-recovery')).toEqual(['maxReconnectAttempts: -1']);
+});
+
+test('a repeated Redis write is made idempotent, and still resent', () => {
+  expect(advise('redis', { processes: ['node'], client: 'ioredis' }, 'repeated-write')).toEqual(containing("'NX'"));
+});
+
+test('lost jobs get the settings of the queue, whichever driver the connection has', () => {
+  const [celery, worker] = [{ processes: ['python3', 'celery'] }, serviceSubject('api')];
+  expect(advise('amqp', celery, 'lost-work', worker)).toEqual(containing('task_acks_late'));
+  expect(advise('redis', celery, 'lost-work', worker)).toEqual(containing('task_acks_late', 'visibility_timeout'));
+  expect(advise('postgres', celery, 'lost-work')).toEqual(containing('autoretry_for'));
+  const bullmq = { processes: ['node'], libraries: ['node_modules/bullmq', 'node_modules/ioredis'] };
+  expect(advise('redis', bullmq, 'lost-work', worker)).toEqual(containing('worker.close()', 'attempts'));
+  expect(advise('http', bullmq, 'lost-work')).toEqual(containing('attempts'));
+  expect(advise('redis', { processes: ['sidekiq'] }, 'lost-work', worker)).toEqual(
+    containing('stop_grace_period', 'super_fetch'),
+  );
+  expect(advise('redis', { processes: ['rq:worker:1f'] }, 'lost-work', worker)).toEqual(containing('Retry'));
+  expect(advise('redis', { processes: ['node'], client: 'ioredis' }, 'lost-work', worker)).toEqual([]);
+});
+
 const timesOut = (givesUpAfterMs: number): TimedCell[] => [{ fault: 'hung', patience: { givesUpAfterMs } }];
 const fails = (from: string, duringMs: number, beforeMs = 5): TimedCell[] => [
   { fault: 'hung', operations: [{ from, state: 'fails', beforeMs, duringMs }] },
@@ -107,8 +188,49 @@ test.each<[string, TimedCell[], TimedCell[], number, number]>([
   expect(setting('axios', 'fails-when-slow')).toBe('timeout: 5000');
 });
 
+const callOf = (protocol: string, command: string, endMs: number | null) =>
+  ({ protocol, command, startMs: 0, endMs }) as Call;
+
+test.each<[string, Call[], string[], number | undefined]>([
+  ['ordinary calls', [callOf('redis', 'GET', 900)], [], undefined],
+  ['a busy worker', [callOf('redis', 'BZPOPMIN', 200), callOf('redis', 'EVALSHA', 900)], [], 200],
+  ['a long poll that has not ended', [callOf('http', 'GET /events', null)], ['GET /events'], 32_000],
+  ['a driver’s own monitor', [callOf('mongodb', 'hello', 10_000)], ['hello'], undefined],
+])('the longest block of %s', (_, calls, longPolls, expected) => {
+  expect(longestBlockMs({ calls, longPolls: new Set(longPolls) }, 32_000)).toBe(expected);
+});
+
+test.each<[number | undefined, number]>([
+  [undefined, 1],
+  [3, 15],
+  [10_020, 15],
+  [30_010, 35],
+])('after a block of %s ms, the response timeout is %i s, however soon the clients time out', (blockMs, seconds) => {
+  const rows = [
+    { from: 'web', to: 'api', port: 80, protocol: 'http', cells: timesOut(2_000) },
+    { ...EDGE, protocol: 'redis', cells: [], ...(blockMs !== undefined && { longestBlockMs: blockMs }) },
+  ];
+  const advice = (program: string) =>
+    settingsFor({ rows, callers: [{ ...EDGE, program, evidence: '' }] }, { edge: EDGE, topic: 'timeout' })[0];
+  expect(advice('ioredis')?.setting).toBe(`commandTimeout: ${seconds * 1_000}`);
+  expect(advice('ioredis')?.note?.includes('some calls on this connection block')).toBe(blockMs !== undefined);
+  expect(advice('redis-py')?.setting).toBe(`socket_timeout=${seconds}&socket_connect_timeout=1`);
+});
+
+test('every placeholder is filled in, and every database timeout warns of migrations', () => {
+  for (const { code, note, protocols } of [...PROGRAMS, ...LIBRARIES, ...FRAMEWORKS].flatMap(
+    ({ settings }) => settings,
+  )) {
+    expect(withTimeouts(code, Infinity, 0)).not.toMatch(/\{\d/);
+    // A brace would be read as a message's argument.
+    expect(note?.join('') ?? '').not.toContain('{');
+    const endsQueries = hasResponseTimeout(code) && protocols.some(isDatabase);
+    expect([code, note?.[0].includes('migrations') ?? false]).toEqual([code, endsQueries]);
+  }
+});
+
 test('entries have distinct ids, and link to their documentation', () => {
-  const callers = [...PROGRAMS, ...LIBRARIES];
+  const callers = [...PROGRAMS, ...LIBRARIES, ...FRAMEWORKS];
   expect(new Set(callers.map(({ id }) => id)).size).toBe(callers.length);
   for (const { docs } of callers.flatMap(({ settings }) => settings)) expect(new URL(docs).protocol).toBe('https:');
 });

@@ -1,13 +1,18 @@
 /**
  * Identifies the program or library that makes a connection's calls, and names the setting that fixes its weak spot. A
- * setting is named only if exactly one known program or library matches. Pure.
+ * driver's setting is named only if exactly one known program or library matches. Frameworks add theirs. Pure.
  */
 import { inEnglish, type Text } from '../../texts.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
-import type { KnownCaller, SettingTopic } from './settings-entry.ts';
-import { LIBRARIES } from './settings-libraries.ts';
+import { DATABASE_DRIVERS } from './settings-databases.ts';
+import { joinNotes, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';
+import { FRAMEWORKS } from './settings-frameworks.ts';
+import { HTTP_CLIENTS } from './settings-http.ts';
+import { MESSAGING_CLIENTS } from './settings-messaging.ts';
 import { PROGRAMS } from './settings-programs.ts';
-import { timeoutLimitMs, withTimeouts, type TimedCell } from './timeout-value.ts';
+import { hasResponseTimeout, timeoutFloorMs, timeoutLimitMs, withTimeouts, type TimedCell } from './timeout-value.ts';
+
+export const LIBRARIES: readonly KnownCaller[] = [...DATABASE_DRIVERS, ...MESSAGING_CLIENTS, ...HTTP_CLIENTS];
 
 /** What runs in a container. `libraries` holds shared objects, JAR files, Go modules and `node_modules/NAME`. */
 export type ContainerPrograms = { processes: string[]; libraries: string[] };
@@ -19,8 +24,8 @@ export type ContainerPrograms = { processes: string[]; libraries: string[] };
 export type CallerEvidence = ContainerPrograms & { protocol: string; image: string; client: string | null };
 
 /**
- * The id of a recognized program or library. `evidence` says what identified it, such as `process nginx`. Stored in
- * reports.
+ * The id of a recognized program or library. `evidence` says what identified it, such as `process nginx`, and then
+ * each framework that was found: `client ioredis, library node_modules/bullmq`. Stored in reports.
  */
 export type Identification = { program: string; evidence: string };
 export type IdentifiedCaller = ServiceEdge & Identification;
@@ -35,7 +40,25 @@ const speaks = (protocol: string) => (caller: KnownCaller) =>
 /** Strips the registry, tag and digest from an image: `registry/library/nginx:1.27` becomes `nginx`. */
 const imageName = (image: string): string => image.replace(/@.*/, '').replace(/.*\//, '').replace(/:.*/, '');
 
+/** Whether a setting applies to a connection of this protocol, whose caller was identified by this evidence. */
+const fits = ({ protocols, evidence: variant }: Setting, protocol: string, evidence: string): boolean =>
+  (protocols.length === 0 || protocols.includes(protocol)) && (variant?.test(evidence) ?? true);
+
 export function identifyCaller(evidence: CallerEvidence): Identification | null {
+  const driver = identifyProgram(evidence);
+  const frameworks = FRAMEWORKS.flatMap(({ id, marker, settings }) => {
+    if (!settings.some((setting) => fits(setting, evidence.protocol, driver?.evidence ?? ''))) return [];
+    const process = evidence.processes.find((name) => marker.test(name));
+    const file = evidence.libraries.find((name) => marker.test(name));
+    if (process !== undefined) return { program: id, evidence: `process ${process}` };
+    return file === undefined ? [] : { program: id, evidence: `library ${file}` };
+  });
+  const found = [...(driver === null ? [] : [driver]), ...frameworks];
+  const allEvidence = [...new Set(found.map((one) => one.evidence))].join(', ');
+  return found[0] === undefined ? null : { program: found[0].program, evidence: allEvidence };
+}
+
+function identifyProgram(evidence: CallerEvidence): Identification | null {
   const { protocol, processes, image } = evidence;
   // Use the image name only if the processes are unknown, because a container may run a command other than its image's
   // default.
@@ -81,29 +104,49 @@ const onlyOne = (matches: readonly Identification[]): Identification | null =>
 /** A setting for one weak spot. `program` is the program's display name. */
 export type SettingAdvice = { program: string; evidence: string; setting: string; note: Text | null; docs: string };
 
-type Row = ServiceEdge & { protocol: string; cells: readonly TimedCell[] };
+type Row = ServiceEdge & { protocol: string; longestBlockMs?: number; cells: readonly TimedCell[] };
 type Report = { rows: readonly Row[]; callers?: readonly IdentifiedCaller[] };
 type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: string };
+
+const BLOCKS: Text = [
+  'some calls on this connection block, and do so for longer when idle: keep the timeout above their own, or give them their own client',
+  'certains appels de cette connexion bloquent, et plus longtemps au repos : gardez le timeout au-dessus du leur, ou donnez-leur leur propre client',
+  'algunas llamadas de esta conexión bloquean, y más tiempo en reposo: mantenga el timeout por encima del suyo, o deles su propio cliente',
+];
+
+/** The caller's program or library, and then its frameworks. */
+function entriesOf({ program, evidence }: Identification): Pick<KnownCaller, 'name' | 'settings'>[] {
+  const names = evidence.split(', ').map((part) => part.slice(part.indexOf(' ') + 1));
+  return [
+    ...[...PROGRAMS, ...LIBRARIES].filter(({ id }) => id === program),
+    ...FRAMEWORKS.filter(({ marker }) => names.some((name) => marker.test(name))),
+  ];
+}
 
 /** A service's finding gets the settings of the programs behind all of its connections. */
 export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }: Finding): SettingAdvice[] {
   const concerned = rows.filter((row) => (isService(edge) ? row.from === edge.from : isOnEdge(row, edge)));
+  const subject = isService(edge) ? 'service' : 'connection';
   const advice = concerned.flatMap((row) => {
     const caller = callers.find((one) => isOnEdge(one, row));
-    const known = [...PROGRAMS, ...LIBRARIES].find(({ id }) => id === caller?.program);
-    if (caller === undefined || known === undefined || topic === undefined) return [];
+    if (caller === undefined || topic === undefined) return [];
     // A timeout that is already too short must not be lowered.
     const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
-    return known.settings
-      .filter(({ topics, evidence }) => topics.includes(topic) && (evidence?.test(caller.evidence) ?? true))
-      .filter(({ protocols }) => protocols.length === 0 || protocols.includes(row.protocol))
-      .map(({ code, note = null, docs }) => ({
-        program: known.name,
-        evidence: caller.evidence,
-        setting: withTimeouts(code, limitMs).replaceAll('{to}', row.to).replaceAll('{port}', String(row.port)),
-        note,
-        docs,
-      }));
+    const floorMs = timeoutFloorMs(row.longestBlockMs);
+    return entriesOf(caller).flatMap(({ name, settings }) =>
+      settings
+        .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
+        .filter((one) => fits(one, row.protocol, caller.evidence))
+        .map(({ code, note, docs }) => ({
+          program: name,
+          evidence: caller.evidence,
+          setting: withTimeouts(code, limitMs, floorMs)
+            .replaceAll('{to}', row.to)
+            .replaceAll('{port}', String(row.port)),
+          note: floorMs > 0 && hasResponseTimeout(code) ? joinNotes(note, BLOCKS) : (note ?? null),
+          docs,
+        })),
+    );
   });
   return [...new Map(advice.map((one) => [one.setting, one])).values()];
 }

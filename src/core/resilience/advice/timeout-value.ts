@@ -1,7 +1,9 @@
-/** Fits a suggested timeout to the timeouts that were measured upstream. Pure. */
+/** Fits a suggested timeout to the timeouts that were measured upstream, and to the calls that block. Pure. */
 import type { ServiceEdge } from '../edge.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
+import { elapsedMs, isBlockingRead, isHousekeeping, maxOf, nameOf } from '../facts/calls.ts';
 import type { OperationResult } from '../facts/operations.ts';
+import type { Usage } from '../facts/usage.ts';
 
 export type TimedCell = {
   fault: string;
@@ -14,6 +16,25 @@ type Row = ServiceEdge & { cells: readonly TimedCell[] };
 const MIN_TIMEOUT_MS = 400;
 /** Normal requests must fit into a suggested timeout this many times. */
 const HEADROOM = 3;
+/** A busy worker's reads return at once, so they do not show how long an idle one blocks: up to 10 s in BullMQ. */
+const IDLE_BLOCK_MS = 10_000;
+/** A timeout exceeds the longest block by about this much, and is a multiple of it. */
+const BLOCK_MARGIN_MS = 5_000;
+
+/** The longest blocking read or long poll in normal operation, which ended at `untilMs`. Undefined if there was none. */
+export function longestBlockMs(
+  { calls, longPolls }: Pick<Usage, 'calls' | 'longPolls'>,
+  untilMs: number,
+): number | undefined {
+  const blocking = calls.filter(
+    (call) => isBlockingRead(call) || (longPolls.has(nameOf(call)) && !isHousekeeping(call)),
+  );
+  return blocking.length === 0 ? undefined : Math.round(maxOf(blocking.map((call) => elapsedMs(call, untilMs))));
+}
+
+/** The shortest response timeout that lets a connection's blocking calls end by themselves. */
+export const timeoutFloorMs = (blockMs: number | undefined): number =>
+  blockMs === undefined ? 0 : (Math.round(Math.max(blockMs, IDLE_BLOCK_MS) / BLOCK_MARGIN_MS) + 1) * BLOCK_MARGIN_MS;
 
 /**
  * The longest timeout that suits a connection: half of the shortest one among its caller's clients, which leaves time
@@ -34,11 +55,19 @@ export function timeoutLimitMs(rows: readonly Row[], row: Row): number {
   return Math.min(Math.max(shortestMs / 2, HEADROOM * normalMs), 0.8 * shortestMs);
 }
 
-/** Fills in a setting's timeouts. Many settings accept only whole seconds, so those are at least 1. */
-export const withTimeouts = (code: string, limitMs: number): string =>
-  code.replaceAll(/\{(\d+) (m?s)\}/g, (_, example: string, unit: string) => {
+/** Whether the setting has a timeout that blocking calls can run into. */
+export const hasResponseTimeout = (code: string): boolean => /\{\d+ m?s\}/.test(code);
+
+/**
+ * Fills in a setting's timeouts. Many settings accept only whole seconds, so those are at least 1. `floorMs` outweighs
+ * `limitMs`, because a timeout below it fails without any fault.
+ */
+export const withTimeouts = (code: string, limitMs: number, floorMs: number): string =>
+  code.replaceAll(/\{(\d+) (m?s)( to connect)?\}/g, (_, example: string, unit: string, toConnect?: string) => {
     // Coarse steps keep the advice the same from run to run.
     const stepMs = limitMs < 500 ? 50 : 250;
     const roundedMs = Math.max(1, Math.round(limitMs / stepMs)) * stepMs;
-    return String(Math.min(Number(example), unit === 'ms' ? roundedMs : Math.max(1, Math.floor(roundedMs / 1_000))));
+    const inUnit = (ms: number): number => (unit === 'ms' ? ms : Math.floor(ms / 1_000));
+    const minimum = toConnect === undefined ? inUnit(floorMs) : 0;
+    return String(Math.max(1, minimum, Math.min(Number(example), inUnit(roundedMs))));
   });

@@ -1,5 +1,6 @@
 /** Builds the report of a run, or of a recording. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
+import { longestBlockMs } from '../advice/timeout-value.ts';
 import { connectionKey, edgeFilter, edgeOf, edgeText, HOST, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { checkRequest, servicesReached } from '../facts/preflight.ts';
 import { isIdle, isRare } from '../facts/traffic-pattern.ts';
@@ -28,7 +29,9 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     .filter(({ usage }) => !assessment.isUnused(usage))
     .map(({ usage, faults: applying }): ConnectionRow => {
       const { protocol, traffic, origins } = usage;
-      return { ...edgeOf(usage), protocol, traffic, origins, faults: applying, cells: cellsOf(usage) };
+      const blockMs = longestBlockMs(usage, normal?.range.endMs ?? nowMs);
+      const blocks = blockMs !== undefined && { longestBlockMs: blockMs };
+      return { ...edgeOf(usage), protocol, traffic, ...blocks, origins, faults: applying, cells: cellsOf(usage) };
     });
   // An idle connection has a row for its restart, and is untested in every other respect.
   const tested = new Set(rows.flatMap((row) => (row.traffic && isIdle(row.traffic) ? [] : connectionKey(row))));

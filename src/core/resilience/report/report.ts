@@ -18,6 +18,8 @@ export type ConnectionRow = ServiceEdge & {
   protocol: TapProtocol;
   /** What the connection normally carries, and how often. Missing from reports that earlier releases stored. */
   traffic?: TrafficPattern;
+  /** The longest blocking read or long poll in normal operation. Missing if there was none. */
+  longestBlockMs?: number;
   origins: Origin[];
   /** The faults that apply to the connection. Missing from reports that earlier releases stored. */
   faults?: FaultName[];
