@@ -67,17 +67,33 @@ export type MessageEffect =
   /** Each delay is `delayMs` ± `jitterMs`. */
   | { kind: 'delay'; delayMs: number; jitterMs: number }
   /** `share` is the fraction of messages affected, from 0 to 1. */
-  | { [K in ShareKind]: { kind: K; share: number } }[ShareKind];
+  | { [K in ShareKind]: { kind: K; share: number } & (K extends keyof Variants ? Variants[K] : unknown) }[ShareKind];
+
+/** The first part of a response arrives. `some`: on half of the connections that hang; the others get nothing. */
+export type Halfway = true | 'some';
+/** `isInTurn`: each kind of call is cut in its turn, before and after it is served, in place of a fraction of all. */
+type Variants = { hang: { halfway?: Halfway }; cut: { halfway?: true; isInTurn?: true } };
+export type CutEffect = Extract<MessageEffect, { kind: 'cut' }>;
+
+/** Whether the effect needs both directions of a connection, with their payloads, to recognize calls. */
+export const followsCalls = (effect: MessageEffect): boolean =>
+  effect.kind === 'cut' || (effect.kind === 'hang' && effect.halfway !== undefined);
 
 /** Maximum delay and jitter, for messages and disk syncs. */
 export const DELAY_MS_MAX = 60_000;
 
 /** Parameters of a link fault. Omitted effects do not apply. */
-export type LinkValues = { delayMs?: number; jitterMs?: number } & { [K in ShareKind as `${K}Share`]?: number };
+export type LinkValues = { delayMs?: number; jitterMs?: number; cutsInTurn?: true; halfway?: Halfway } & {
+  [K in ShareKind as `${K}Share`]?: number;
+};
 
 export function effectsOfLink(values: LinkValues): MessageEffect[] {
-  const { delayMs = 0, jitterMs = 0 } = values;
-  const shares = SHARE_KINDS.map((kind) => ({ kind, share: values[`${kind}Share`] ?? 0 }));
+  const { delayMs = 0, jitterMs = 0, cutsInTurn, halfway } = values;
+  const variants: Variants & Partial<Record<ShareKind, object>> = {
+    hang: { ...(halfway && { halfway }) },
+    cut: { ...(halfway === true && { halfway }), ...(cutsInTurn && { isInTurn: true }) },
+  };
+  const shares = SHARE_KINDS.map((kind) => ({ kind, share: values[`${kind}Share`] ?? 0, ...variants[kind] }));
   return [
     ...(delayMs > 0 ? [{ kind: 'delay' as const, delayMs, jitterMs }] : []),
     ...shares.filter(({ share }) => share > 0),

@@ -151,7 +151,10 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   write?: TapWrite;
   /** Set at the callee if its tap cut the response. `outcome` is the callee's; the caller saw a reset. */
   isCut?: true;
-  /** Set at the callee if its tap reset the connection in place of delivering the request. `outcome` is `reset`. */
+  /**
+   * Set by the tap that reset the connection in place of delivering the request: the callee's, or the caller's if the
+   * callee has none. `outcome` is `reset`.
+   */
   isUnserved?: true;
   each: TapRequestLine[];
 };
@@ -233,7 +236,7 @@ export type TapFaultState = {
    * `of` is the number of connections that matched the fault. `affected` is how many of them the fault hung or refused.
    */
   connections?: { of: number; affected: number };
-  /** For a `cut` fault: the number of responses to calls, and how many of them were cut. */
+  /** For a `cut` fault: the number of calls from its first cut on, and how many of them were cut. */
   calls?: { of: number; affected: number };
 };
 

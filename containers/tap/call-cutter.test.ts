@@ -22,9 +22,10 @@ function connect(cutter: CallCutter): (request: string, response: string) => str
   const send = (from: 'caller' | 'callee', text: string) => {
     const packet = packetOf({ ...ENDS, text, isOutgoing: from === 'callee', sequence: sequences[from] });
     sequences[from] += text.length;
-    return cutter.decide(packet, 1, from === 'caller');
+    const verdict = cutter.decide(packet, 1, from === 'caller', 0);
+    return typeof verdict === 'string' ? verdict : { before: 'unserved', after: 'cut' }[verdict.side];
   };
-  expect(cutter.decide(packetOf({ ...ENDS, flags: SYN }), 1, true)).toBe('pass');
+  expect(cutter.decide(packetOf({ ...ENDS, flags: SYN }), 1, true, 0)).toBe('pass');
   return (request, response) => {
     expect(send('caller', request)).toBe('pass');
     return send('callee', response);
@@ -32,7 +33,7 @@ function connect(cutter: CallCutter): (request: string, response: string) => str
 }
 
 test("PostgreSQL's login, setup and PREPARE pass, and the response to the write is cut", () => {
-  const call = connect(new CallCutter(1));
+  const call = connect(new CallCutter({ kind: 'cut', share: 1 }));
   expect([
     call('\0\0\0\x12\0\x03\0\0user\0app\0\0', pg('R', '\0\0\0\x03')),
     call(pg('p', 'secret\0'), pg('R', '\0\0\0\0') + READY),
@@ -46,7 +47,7 @@ test("PostgreSQL's login, setup and PREPARE pass, and the response to the write 
 });
 
 test('at 50 %, cuts alternate over calls, and handshakes on new connections do not count', () => {
-  const cutter = new CallCutter(0.5);
+  const cutter = new CallCutter({ kind: 'cut', share: 0.5 });
   const verdicts: string[] = [];
   for (let call = connect(cutter); verdicts.length < 5;) {
     for (const setup of [resp('HELLO', '3'), resp('AUTH', 'x'), resp('INFO')])
@@ -59,7 +60,7 @@ test('at 50 %, cuts alternate over calls, and handshakes on new connections do n
 });
 
 test('an interim response passes, because the call is not served yet', () => {
-  const call = connect(new CallCutter(1));
+  const call = connect(new CallCutter({ kind: 'cut', share: 1 }));
   expect(call('POST /orders HTTP/1.1\r\nExpect: 100-continue\r\n\r\n', 'HTTP/1.1 100 Continue\r\n\r\n')).toBe('pass');
   expect(call('{}', 'HTTP/1.1 201 Created\r\n\r\n')).toBe('cut');
 });

@@ -14,16 +14,19 @@ const REPLACEMENT_US = 5_000_000;
 export type QueuedPacket = { bytes: Uint8Array; isOutgoing: boolean; atUs: number };
 /**
  * What follows an inserted packet. `cut`: it is a response that was dropped, and the callee resets the connection.
- * `refused`: it is the caller's, and the callee resets the connection.
+ * `refused`: it is the caller's, and the callee resets the connection. `unserved`: likewise, but it is a request that
+ * was cut.
  */
-type Sequel = 'cut' | 'refused' | null;
+type Sequel = 'cut' | 'refused' | 'unserved' | null;
+/** `unserved`: the packet stays, as a request that never reached the program. Bytes before `breakAt` stay too. */
+type Replacement = { by: 'nothing' | 'reset' | 'unserved'; breakAt: number | undefined; untilUs: number };
 
 export class CaptureCorrections {
   readonly #traffic: Traffic;
   readonly #packet = new Packet();
   /** Oldest first. */
   readonly #inserted: (QueuedPacket & { sequel: Sequel })[] = [];
-  readonly #replaced = new Map<string, { isReset: boolean; untilUs: number }>();
+  readonly #replaced = new Map<string, Replacement>();
 
   constructor(traffic: Traffic) {
     this.#traffic = traffic;
@@ -35,17 +38,22 @@ export class CaptureCorrections {
   }
 
   /** Skips the captured packets with this one's connection and sequence number, or turns them into a reset. */
-  replace(packet: Packet, by: 'nothing' | 'reset', nowUs: number): void {
+  replace(packet: Packet, by: Replacement['by'], nowUs: number, breakAt?: number): void {
     const key = keyOf(packet);
-    if (!this.#replaced.has(key)) this.#replaced.set(key, { isReset: by === 'reset', untilUs: nowUs + REPLACEMENT_US });
+    if (!this.#replaced.has(key)) this.#replaced.set(key, { by, breakAt, untilUs: nowUs + REPLACEMENT_US });
   }
 
   /** Passes a captured packet on. */
   add(packet: Packet, weight: number): void {
     this.#insertUntil(packet.atUs);
     const replacement = this.#replaced.size === 0 ? undefined : this.#replaced.get(keyOf(packet));
-    if (replacement?.isReset === false) return;
-    this.#traffic.add(replacement === undefined ? packet : asReset(packet), weight);
+    if (replacement === undefined) return this.#traffic.add(packet, weight);
+    const { by, breakAt } = replacement;
+    if (breakAt !== undefined) packet.trimEnd(breakAt);
+    if (breakAt !== undefined || by === 'unserved') this.#traffic.add(packet, weight);
+    if (by === 'unserved') this.#traffic.log.markUnserved(packet);
+    packet.sequence = breakAt ?? packet.sequence;
+    if (by === 'reset') this.#traffic.add(asReset(packet), weight);
   }
 
   /** Inserts the packets that no captured one can precede any more. Call it after reading the capture. */
@@ -62,7 +70,8 @@ export class CaptureCorrections {
       packet.atUs = next.atUs;
       this.#traffic.add(packet, 1);
       if (next.sequel === 'cut') this.#traffic.noteCut(packet);
-      if (next.sequel === 'refused') packet.isOutgoing = !packet.isOutgoing;
+      if (next.sequel === 'unserved') this.#traffic.log.markUnserved(packet);
+      if (next.sequel === 'refused' || next.sequel === 'unserved') packet.isOutgoing = !packet.isOutgoing;
       if (next.sequel !== null) this.#traffic.add(asReset(packet), 1);
     }
   }

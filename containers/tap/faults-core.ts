@@ -8,9 +8,10 @@
  *
  * If a fault sets `openedBy`, it affects only the connections that the named end (sender or receiver) opened.
  */
-import { copiesOf, delayMsOf } from '../protocol/message-effects.ts';
+import { copiesOf, delayMsOf, followsCalls } from '../protocol/message-effects.ts';
 import type { TapDirection, TapFault, TapFaultState } from '../protocol/tap.ts';
-import { CallCutter } from './call-cutter.ts';
+import { CallCutter, type Cut } from './call-cutter.ts';
+import { HalfwayHangs } from './halfway-hangs.ts';
 import { ACK, FIN, LOOPBACK_NET, RST, TCP, type Packet } from './packet.ts';
 
 /** What happens to a queued packet. `refuse` sends a TCP reset to the sender. */
@@ -20,14 +21,16 @@ export type PacketVerdict = 'pass' | 'drop' | 'refuse';
  * - `delayMs`: the sum of `delays`, or more if needed to preserve packet order.
  * - `until`: the id of a hang fault, which holds the packet until the fault ends. Dropping the packet instead would
  *   roughly double the fault's duration, because TCP retransmits with exponential backoff.
- * - `isCut`: the packet starts a response that is cut, so the caller needs a reset too.
+ * - `cut`: the packet starts a request (`before`) or response (`after`) that is cut, so its receiver needs a reset too.
+ * - `breakAt`: the packet's bytes before this sequence number are delivered nevertheless.
  */
 export type PacketDecision = {
   action: PacketVerdict;
   delayMs: number;
   delays: readonly Delay[];
   until?: string;
-  isCut?: boolean;
+  cut?: Cut['side'];
+  breakAt?: number;
 };
 type Delay = { fault: string; addedMs: number };
 
@@ -44,6 +47,7 @@ type ActiveFault = {
   /** For hang and refusal faults: the effect chosen for each connection, or null if the connection is unaffected. */
   connections: Map<number, ConnectionFault | null>;
   cutter: CallCutter | null;
+  halfwayHangs: HalfwayHangs | null;
 };
 type ConnectionFault = 'hang' | 'refusal';
 
@@ -54,6 +58,7 @@ export class Faults {
 
   apply(fault: TapFault): void {
     const cut = fault.effects.find((effect) => effect.kind === 'cut');
+    const halfway = fault.effects.find((effect) => effect.kind === 'hang')?.halfway;
     this.#active.set(fault.id, {
       fault,
       packets: 0,
@@ -61,7 +66,8 @@ export class Faults {
       dropped: 0,
       delayMsSum: 0,
       connections: new Map(),
-      cutter: cut === undefined ? null : new CallCutter(cut.share),
+      cutter: cut === undefined ? null : new CallCutter(cut),
+      halfwayHangs: halfway === undefined ? null : new HalfwayHangs(halfway),
     });
   }
 
@@ -117,15 +123,9 @@ export class Faults {
         active.dropped += 1;
         return { action: 'drop', delayMs: 0, delays: [] };
       }
-      const action = connectionVerdict(active, packet, isOfCaller, random);
-      if (action !== 'pass') {
-        active.dropped += 1;
-        return action === 'hang'
-          ? { action: 'drop', delayMs: 0, delays: [], until: id }
-          : { action, delayMs: 0, delays: [] };
-      }
-      const cutVerdict = active.cutter?.decide(packet, keyOf(packet), isOfCaller) ?? 'pass';
-      if (cutVerdict !== 'pass') return { action: 'refuse', delayMs: 0, delays: [], isCut: cutVerdict === 'cut' };
+      const broken =
+        hangOrRefuse(active, packet, isOfCaller, nowMs, random) ?? cutCall(active, packet, isOfCaller, nowMs);
+      if (broken !== null) return { delayMs: 0, delays: [], ...broken };
       const addedMs = packet.payloadBytes > 0 ? delayMsOf(effects, random) : 0;
       if (addedMs > 0) delays.push({ fault: id, addedMs });
     }
@@ -165,9 +165,9 @@ function covers(fault: TapFault, packet: Packet, isOfCaller: boolean): boolean {
   const requiredOpener = openedBy ?? opener;
   if (opener !== requiredOpener) return false;
   const hasPayload = packet.payloadBytes > 0;
-  return effects.some(({ kind }) => {
-    // A cut needs the requests to recognize their responses.
-    if (kind === 'cut') return true;
+  return effects.some((effect) => {
+    const { kind } = effect;
+    if (followsCalls(effect)) return true;
     // A hang holds back the receiver's replies.
     if (kind === 'hang') return !isOfSender;
     // Acknowledgements and handshakes are not delayed.
@@ -179,30 +179,54 @@ function covers(fault: TapFault, packet: Packet, isOfCaller: boolean): boolean {
   });
 }
 
-/** Decides once per connection whether the connection hangs or is refused, and applies that decision to this packet. */
-function connectionVerdict(
+type Breakage = Omit<PacketDecision, 'delayMs' | 'delays'>;
+
+function cutCall({ cutter }: ActiveFault, packet: Packet, isOfCaller: boolean, nowMs: number): Breakage | null {
+  const verdict = cutter?.decide(packet, keyOf(packet), isOfCaller, nowMs) ?? 'pass';
+  if (verdict === 'pass') return null;
+  if (verdict === 'stale') return { action: 'refuse' };
+  const { side, ...halfway } = verdict;
+  return { action: 'refuse', cut: side, ...halfway };
+}
+
+function hangOrRefuse(
   active: ActiveFault,
   packet: Packet,
   isOfCaller: boolean,
+  nowMs: number,
   random: () => number,
-): PacketVerdict | 'hang' {
-  const { fault, connections } = active;
-  const effects = fault.effects.filter(({ kind }) => kind === 'hang' || kind === 'refusal');
-  if (effects.length === 0) return 'pass';
-  const key = keyOf(packet);
-  let outcome = connections.get(key);
-  if (outcome === undefined) {
-    // First packet of this connection. An effect's `share` is the fraction of connections that it hits.
-    const chosen = effects.find((effect) => effect.kind !== 'delay' && random() < effect.share);
-    outcome = (chosen?.kind as ConnectionFault | undefined) ?? null;
-    if (connections.size < CONNECTIONS_MAX) connections.set(key, outcome);
+): Breakage | null {
+  const outcome = connectionFaultOf(active, packet, random);
+  if (outcome === 'hang') {
+    const verdict = active.halfwayHangs?.decide(packet, keyOf(packet), isOfCaller, nowMs) ?? 'hold';
+    // Hold FIN and RST packets too. A program that really hangs does not close its connections, not even on a timeout.
+    const hasDataOrCloses = packet.payloadBytes > 0 || (packet.flags & (FIN | RST)) !== 0;
+    if (isOfCaller || !hasDataOrCloses || verdict === 'pass') return null;
+    active.dropped += 1;
+    return { action: 'drop', until: active.fault.id, ...(verdict !== 'hold' && verdict) };
   }
-  // Hold FIN and RST packets too. A program that really hangs does not close its connections, not even on a timeout.
-  const hasDataOrCloses = packet.payloadBytes > 0 || (packet.flags & (FIN | RST)) !== 0;
-  if (outcome === 'hang') return !isOfCaller && hasDataOrCloses ? 'hang' : 'pass';
   // Let RST through, so that the other end learns of the reset.
-  if (outcome !== 'refusal' || !isOfCaller || (packet.flags & RST) !== 0) return 'pass';
-  return packet.transport === TCP ? 'refuse' : 'drop';
+  if (outcome === null || !isOfCaller || (packet.flags & RST) !== 0) return null;
+  active.dropped += 1;
+  return { action: packet.transport === TCP ? 'refuse' : 'drop' };
+}
+
+/** Decides once per connection whether it hangs or is refused. */
+function connectionFaultOf(
+  { fault, connections }: ActiveFault,
+  packet: Packet,
+  random: () => number,
+): ConnectionFault | null {
+  const effects = fault.effects.filter(({ kind }) => kind === 'hang' || kind === 'refusal');
+  if (effects.length === 0) return null;
+  const key = keyOf(packet);
+  const known = connections.get(key);
+  if (known !== undefined) return known;
+  // An effect's `share` is the fraction of connections that it hits.
+  const chosen = effects.find((effect) => effect.kind !== 'delay' && random() < effect.share);
+  const outcome = (chosen?.kind as ConnectionFault | undefined) ?? null;
+  if (connections.size < CONNECTIONS_MAX) connections.set(key, outcome);
+  return outcome;
 }
 
 /** Identifies a packet's connection. Uses only the address's low 20 bits, so collisions are possible but unlikely. */

@@ -1,4 +1,5 @@
 /** Injects network faults. The kernel queues matching packets, and this module delays, drops or releases them. */
+import { followsCalls } from '../protocol/message-effects.ts';
 import type { TapDirection, TapFault, TapFaultState, TapRuleCounts } from '../protocol/tap.ts';
 import type { CaptureCorrections, QueuedPacket } from './capture-corrections.ts';
 import { Faults, type PacketDecision } from './faults-core.ts';
@@ -6,7 +7,7 @@ import { RawSocket } from './libc.ts';
 import { PacketQueue, type HeldPacket } from './packet-queue.ts';
 import { Packet } from './packet.ts';
 import { rulesOf } from './queue-rules.ts';
-import { resetInPlaceOf } from './tcp-reset.ts';
+import { prefixOf, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
 
 /** Maximum number of packets that one hang fault holds back; further packets are dropped. */
 const HUNG_MAX = 2_000;
@@ -23,7 +24,7 @@ export class PacketFaultInjector {
   readonly #delayed = new Map<number, { timer: NodeJS.Timeout; delays: PacketDecision['delays'] }>();
   /** The packets held back until a hang fault ends, by fault id. `incoming` is a copy, for the capture. */
   readonly #hung = new Map<string, { id: number; incoming: QueuedPacket | null }[]>();
-  /** Sockets for sending resets, by address family. */
+  /** Sockets for sending forged segments, by address family. */
   readonly #rawSockets = new Map<number, RawSocket>();
   readonly #expiries = new Map<string, NodeJS.Timeout>();
   /** The kernel's packet queue. Created on first use, because a tap that only observes does not need it. */
@@ -102,9 +103,9 @@ export class PacketFaultInjector {
   #setRules(): void {
     const faults = this.#faults.list;
     const has = ({ effects }: TapFault, ...kinds: string[]) => effects.some(({ kind }) => kinds.includes(kind));
-    // A cut decodes payloads. A hang or refusal at the caller passes them to the capture.
+    // A hang or refusal at the caller passes payloads to the capture.
     const needsPayloads = (fault: TapFault) =>
-      has(fault, 'cut') || (fault.direction === 'out' && has(fault, 'hang', 'refusal'));
+      fault.effects.some(followsCalls) || (fault.direction === 'out' && has(fault, 'hang', 'refusal'));
     const refuses = faults.some((fault) => has(fault, 'refusal', 'cut'));
     this.#queue?.copyPayloads(faults.some(needsPayloads));
     this.#queue?.setRules(faults.flatMap(rulesOf), refuses);
@@ -115,14 +116,16 @@ export class PacketFaultInjector {
     if (!packet.read(bytes, start, end, isOutgoing, false)) return this.#queue?.setVerdict(id, 'pass');
     const nowMs = performance.now();
     const direction = this.#directionOf(packet);
-    const { action, delayMs, delays, until, isCut } = this.#faults.decide(packet, direction, nowMs, Math.random);
+    const decision = this.#faults.decide(packet, direction, nowMs, Math.random);
+    const { action, delayMs, delays, until, cut, breakAt } = decision;
     if (until !== undefined || action === 'refuse') {
       const queued = { bytes: bytes.slice(start, end), isOutgoing, atUs: wallClockUs() };
-      this.#correctCapture(queued, direction, isCut === true);
+      this.#correctCapture(queued, direction, decision);
+      if (breakAt !== undefined) this.#send(prefixOf(queued.bytes, breakAt));
       // `until` is the id of the hang fault that holds this packet back.
       if (until !== undefined) return this.#hold(id, until, isOutgoing ? null : queued);
       // The verdict resets only the packet's sender.
-      if (isCut === true) this.#resetReceiver(queued.bytes);
+      if (cut !== undefined) this.#send(resetInPlaceOf(queued.bytes, breakAt));
     }
     if (delayMs <= 0) return this.#queue?.setVerdict(id, action);
     const timer = setTimeout(() => {
@@ -133,22 +136,23 @@ export class PacketFaultInjector {
   }
 
   /** Makes the capture match what the observed program experiences when the current packet is held or refused. */
-  #correctCapture(queued: QueuedPacket, direction: TapDirection, isCut: boolean): void {
-    const corrections = this.#corrections;
-    if (direction === 'out' && queued.isOutgoing) corrections.insert(queued, 'refused');
-    else if (direction === 'out') corrections.replace(this.#packet, isCut ? 'reset' : 'nothing', queued.atUs);
-    else if (isCut) {
+  #correctCapture(queued: QueuedPacket, direction: TapDirection, { cut, breakAt }: PacketDecision): void {
+    const [corrections, packet] = [this.#corrections, this.#packet];
+    const { isOutgoing, atUs } = queued;
+    if (direction === 'out' && isOutgoing) corrections.insert(queued, cut === 'before' ? 'unserved' : 'refused');
+    else if (direction === 'out') corrections.replace(packet, cut === undefined ? 'nothing' : 'reset', atUs, breakAt);
+    else if (cut === 'before') corrections.replace(packet, 'unserved', atUs);
+    else if (cut === 'after') {
       corrections.insert(queued, 'cut');
-      // The reset that the tap sends has the response's sequence number.
-      corrections.replace(this.#packet, 'nothing', queued.atUs);
+      // The reset or the first half that the tap sends has the response's sequence number.
+      corrections.replace(packet, 'nothing', atUs);
     }
   }
 
-  #resetReceiver(original: Uint8Array): void {
-    const { family, bytes, address } = resetInPlaceOf(original);
+  #send({ family, bytes, address }: ForgedSegment): void {
     const socket = this.#rawSockets.get(family) ?? new RawSocket(family, SOCK_RAW, IPPROTO_RAW);
     this.#rawSockets.set(family, socket);
-    // If the reset is lost, the receiver gets one for its next packet.
+    // If a reset is lost, the receiver gets one for its next packet.
     socket.trySendTo(bytes, address);
   }
 

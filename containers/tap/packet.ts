@@ -75,6 +75,13 @@ export class Packet {
     this.payloadStart = Math.min(this.payloadEnd, this.payloadStart + bytes);
   }
 
+  /** Removes the payload from this sequence number on, and a FIN that follows it. */
+  trimEnd(sequence: number): void {
+    this.payloadBytes = Math.min(this.payloadBytes, (sequence - this.sequence) >>> 0);
+    this.payloadEnd = Math.min(this.payloadEnd, this.payloadStart + this.payloadBytes);
+    this.flags &= ~FIN;
+  }
+
   addressText(address: number): string {
     if (address >= FIRST_ADDRESS6) return texts6[address - FIRST_ADDRESS6] ?? '::';
     return `${address >>> 24}.${(address >>> 16) & 255}.${(address >>> 8) & 255}.${address & 255}`;

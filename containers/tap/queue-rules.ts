@@ -2,6 +2,7 @@
  * The nf_tables rules that send packets to a tap's queue, as netlink messages. In calls such as `text(1, …)` and
  * `u32(2, …)`, the first argument is the attribute's number in the kernel headers. Pure.
  */
+import { followsCalls } from '../protocol/message-effects.ts';
 import type { TapFault, TapRuleCounts } from '../protocol/tap.ts';
 import {
   attribute,
@@ -86,7 +87,7 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 export function rulesOf({ direction, peers, isInverted, effects }: TapFault): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
-  if (effects.some(({ kind }) => kind === 'cut')) hooks.add(returned);
+  if (effects.some(followsCalls)) hooks.add(sent).add(returned);
   const matches = isInverted === true ? allExcept(peers) : peers.map((peer) => ({ peer }));
   return [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
 }

@@ -1,5 +1,6 @@
 /** Records individual requests with their times and outcomes, while request logging is on. Pure. */
 import type { TapFlow, TapOutcome, TapReport, TapRequestLine, TapRequests, TapWrite } from '../protocol/tap.ts';
+import type { Packet } from './packet.ts';
 import { w3cTraceIdOf } from './trace-ids.ts';
 
 /** Requests in flight for longer than this are reported as `waiting`. */
@@ -34,6 +35,7 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   outcome: TapOutcome;
   status: number | null;
   isCut?: true;
+  isUnserved?: true;
   write?: TapWrite;
   hash?: string;
 };
@@ -82,6 +84,20 @@ export class RequestLog {
     logged.isOver = true;
   }
 
+  /** Ends the requests in the packet that was just added, which a fault replaced with a reset. */
+  markUnserved(packet: Packet): void {
+    const [peer, callerPort] = [
+      packet.addressText(packet.peer),
+      packet.isOutgoing ? packet.localPort : packet.peerPort,
+    ];
+    for (const logged of this.#requests) {
+      const { request } = logged;
+      if (request.sentUs < packet.atUs || request.callerPort !== callerPort || request.peer !== peer) continue;
+      request.isUnserved = true;
+      this.fail(logged, 'reset', request.sentUs);
+    }
+  }
+
   /** Drops a request whose outcome is unknown. */
   forget(logged: LoggedRequest): void {
     this.#requests.delete(logged);
@@ -111,13 +127,14 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.write} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.isUnserved} ${request.write} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
     if (statement !== null) group.statement = statement;
     if (request.write) group.write = request.write;
     if (request.isCut) group.isCut = true;
+    if (request.isUnserved) group.isUnserved = true;
     groups.set(key, group);
   }
   const times = [offsetUs(request.sentUs) ?? 0, offsetUs(request.responseStartUs), offsetUs(request.endedUs)] as const;

@@ -4,6 +4,8 @@ import type { Packet } from './packet.ts';
 /** Sequence numbers wrap around. `a` is ahead of `b` if `a - b`, modulo 2^32, is less than this value. */
 const HALF_SEQUENCE_SPACE = 2 ** 31;
 
+export const isAtOrBefore = (a: number, b: number): boolean => (b - a) >>> 0 < HALF_SEQUENCE_SPACE;
+
 export class TcpSequence {
   /** The sequence number after the highest captured byte; -1 before the first. */
   #next = -1;
@@ -23,6 +25,6 @@ export class TcpSequence {
 
   /** Whether `sequence` is at or before the end of the data captured so far. */
   hasReached(sequence: number): boolean {
-    return (this.#next - sequence) >>> 0 < HALF_SEQUENCE_SPACE;
+    return isAtOrBefore(sequence, this.#next);
   }
 }

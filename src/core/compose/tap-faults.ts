@@ -126,7 +126,10 @@ export function evaluateTapRules(
       if (effect.kind !== 'loss') {
         const affected = sum(({ calls, connections }) => (calls ?? connections)?.affected ?? 0);
         const total = sum(({ calls, connections }) => (calls ?? connections)?.of ?? 0);
-        return [evaluateRatio(subject, effect, affected, total)];
+        if (!('isInTurn' in effect)) return [evaluateRatio(subject, effect, affected, total)];
+        // The traffic decides what fraction of the calls has a turn, so any cut confirms the fault.
+        const found = total === 0 ? null : affected / total;
+        return [{ subject, quantity: effect.kind, asked: null, found, ok: affected > 0 || null, of: total }];
       }
       const packets = sum((state) => state.packets);
       const dropped = sum((state) => state.dropped);

@@ -19,10 +19,20 @@ const SHARE_TEXTS: Record<ShareKind, Text> = {
   refusal: ['{share} of connections refused', '{share} des connexions refusées', '{share} de conexiones rechazadas'],
   cut: ['{share} of responses cut', '{share} des réponses coupées', '{share} de respuestas cortadas'],
 };
+const IN_TURN: Text = ['calls cut in turn', 'appels coupés tour à tour', 'llamadas cortadas por turnos'];
+const HALFWAY: Text = ['{text} (mid-response)', '{text} (en cours de réponse)', '{text} (a mitad de respuesta)'];
+const SOME_HALFWAY: Text = [
+  '{text} (some mid-response)',
+  '{text} (certaines en cours de réponse)',
+  '{text} (algunas a mitad de respuesta)',
+];
 
 /** Describes an effect briefly enough to label an edge in the graph, such as `+200 ms` or `10 % lost`. */
 export function describeEffect(effect: MessageEffect, t: Translate): string {
-  if (effect.kind !== 'delay') return t(SHARE_TEXTS[effect.kind], { share: briefPercent(effect.share) });
+  if (effect.kind !== 'delay') {
+    const text = t('isInTurn' in effect ? IN_TURN : SHARE_TEXTS[effect.kind], { share: briefPercent(effect.share) });
+    return 'halfway' in effect ? t(effect.halfway === 'some' ? SOME_HALFWAY : HALFWAY, { text }) : text;
+  }
   const { delayMs, jitterMs } = effect;
   return `+${briefMs(delayMs)}${jitterMs > 0 ? ` ± ${briefMs(jitterMs)}` : ''}`;
 }

@@ -43,6 +43,10 @@ const schema = z.strictObject({
    */
   delayOn: delayOn.exactOptional(),
   ...ratioFields,
+  /** With `cutShare: 1`: cuts each kind of call in its turn, before and after it is served. The others pass. */
+  cutsInTurn: z.literal(true).exactOptional(),
+  /** A hang or cut lets the first part of the response arrive. `some`: on half of the connections that hang. */
+  halfway: z.literal([true, 'some']).exactOptional(),
   forMs,
 });
 export type LinkSpec = z.infer<typeof schema>;
@@ -65,6 +69,17 @@ const ENDS: FaultCommand['arguments'] = {
   to: ['[to]', 'nodes, outside, or all: every other node; api:9000 names one port'],
 };
 const ONE_WAY = { 'one-way': { flags: '--one-way', summary: 'only from the first nodes to the second' } };
+const HALFWAY = { halfway: { flags: '--halfway', summary: 'let the first part of the response arrive' } };
+const VARIANT_OPTIONS: Partial<Record<ShareKind, FaultCommand['options']>> = {
+  hang: HALFWAY,
+  cut: {
+    ...HALFWAY,
+    'in-turn': {
+      flags: '--in-turn',
+      summary: 'with --share 100%: cut each kind of call in its turn, before and after it is served',
+    },
+  },
+};
 
 function validateEnds({ from, to }: LinkSpec): string | null {
   if (from.length === 0) return 'the link has no source node';
@@ -72,6 +87,12 @@ function validateEnds({ from, to }: LinkSpec): string | null {
   if (to.length === 0) return 'the link has no destination node';
   const shared = from.find((node) => to.includes(node));
   return shared === undefined ? null : `${shared} is at both ends of the link`;
+}
+
+function validateVariants({ cutsInTurn, halfway, cutShare = 0, hangShare = 0 }: LinkSpec): string | null {
+  if (cutsInTurn && cutShare !== 1) return 'cutting in turn needs a cut of 100%';
+  if (halfway === 'some' && hangShare === 0) return '"halfway: some" needs a hang';
+  return halfway && hangShare === 0 && cutShare === 0 ? 'halfway needs a hang or a cut' : null;
 }
 
 function validateEffects(spec: LinkSpec, targets: readonly FaultTarget[]): string | null {
@@ -116,7 +137,7 @@ export const link: FaultKind<LinkSpec> = {
   nodesOf: ({ from, to }) => [...new Set([...from, ...(to === 'all' ? [] : to)])].filter((node) => node !== OUTSIDE),
   validate(spec, targets) {
     const unconnected = edgesOf(spec, targets).length === 0 ? 'these nodes do not talk to each other' : null;
-    return validateEnds(spec) ?? unconnected ?? validateEffects(spec, targets);
+    return validateEnds(spec) ?? unconnected ?? validateEffects(spec, targets) ?? validateVariants(spec);
   },
   silences: () => [],
   describe(spec, t) {
@@ -145,6 +166,16 @@ export const link: FaultKind<LinkSpec> = {
           'In a Compose project, a delay applies to the data that `from` sends. `both`: the data in both directions. `requests`: only what clients send.',
         ),
       ...ratioStepFields,
+      'in-turn': z
+        .boolean()
+        .optional()
+        .describe('With `cut: 100%`: cuts each kind of call in its turn, before and after it is served.'),
+      halfway: z
+        .literal([true, false, 'some'])
+        .optional()
+        .describe(
+          'With `hang` or `cut`: the first part of the response arrives. `some`: on half of the connections that hang.',
+        ),
       'one-way': oneWay('Only from the source to the destination.'),
       ...lasting,
     },
@@ -158,7 +189,10 @@ export const link: FaultKind<LinkSpec> = {
       const direction = step['delay-on'];
       // Ignore `delay-on: both` for a one-way link.
       const scope = direction === undefined || (direction === 'both' && !bothWays) ? {} : { delayOn: direction };
-      return { kind: 'link', ...splitPort(from, to, step.port), bothWays, ...values, ...scope, forMs: step.for };
+      const { halfway } = step;
+      const variants = { ...(step['in-turn'] && { cutsInTurn: true as const }), ...(halfway && { halfway }) };
+      const ends = splitPort(from, to, step.port);
+      return { kind: 'link', ...ends, bothWays, ...values, ...variants, ...scope, forMs: step.for };
     },
     // Spec to scenario step.
     (spec: LinkSpec) => {
@@ -175,6 +209,8 @@ export const link: FaultKind<LinkSpec> = {
         ...(jitter > 0 && { jitter: formatDuration(jitter) }),
         ...(spec.delayOn !== undefined && { 'delay-on': spec.delayOn }),
         ...(Object.fromEntries(percentages) as object),
+        ...(spec.cutsInTurn && { 'in-turn': true }),
+        ...(spec.halfway && { halfway: spec.halfway }),
         ...(!spec.bothWays && { 'one-way': true }),
         for: formatDuration(spec.forMs),
       };
@@ -205,6 +241,7 @@ export const link: FaultKind<LinkSpec> = {
       options: {
         ...ONE_WAY,
         [kind]: { flags: '--share <share>', summary: `percentage of ${AFFECTED[kind]}, such as 10%`, isRequired: true },
+        ...VARIANT_OPTIONS[kind],
       },
     })),
   ],
