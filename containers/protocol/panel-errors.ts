@@ -67,6 +67,11 @@ export const PANEL_ERRORS = {
     what: 'Every service of the project has a profile: {profiles}.',
     todo: 'Open it with the profiles that you need.',
   },
+  'hook-failed': {
+    status: 502,
+    what: 'A {hook} hook of {node} exited with code {exitCode}.',
+    todo: 'Fix the hook in the Compose file. It also makes docker compose restart fail.',
+  },
   'port-fixed': {
     status: 409,
     what: '{service} publishes host port {port}, which only one container can bind.',

@@ -42,9 +42,11 @@ export function missingServiceError({ name, services }: ComposeConfig, container
 }
 
 /** Parses the output of `docker compose config --format json`, which may be interleaved with warnings. */
+export const configJson = (output: readonly string[]): unknown =>
+  JSON.parse(output.filter((line) => /^[\s{}]/.test(line)).join('\n'));
+
 export function readConfig(output: readonly string[]): ComposeConfig {
-  const json = output.filter((line) => /^[\s{}]/.test(line)).join('\n');
-  const { name, services = {} } = JSON.parse(json) as {
+  const { name, services = {} } = configJson(output) as {
     name: string;
     services?: Record<string, ServiceConfig>;
   };

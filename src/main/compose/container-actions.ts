@@ -1,4 +1,6 @@
 /** Actions on the containers of a Compose project. */
+import { toOrreryError } from '#protocol/errors.ts';
+import type { NodeOutcome } from '#contract/contract.ts';
 import type { Actor, JournalBody } from '#core/state/journal.ts';
 import type { ContainerAction } from '../engine/docker/docker-engine-projects.ts';
 
@@ -17,4 +19,30 @@ export function requestEventFor(node: string, action: ContainerAction, by: Actor
     default:
       return null;
   }
+}
+
+/** Runs `work` for all nodes concurrently, except that each waits for those of its `predecessors` that are among them. */
+export function outcomesOf(
+  nodes: readonly string[],
+  work: (node: string) => Promise<void>,
+  predecessors: (node: string) => string[],
+): Promise<NodeOutcome[]> {
+  const started = new Map<string, Promise<void>>();
+  const run = (node: string): Promise<void> => {
+    const earlier = predecessors(node).filter((other) => nodes.includes(other));
+    const done = started.get(node) ?? Promise.allSettled(earlier.map(run)).then(() => work(node));
+    started.set(node, done);
+    return done;
+  };
+  return Promise.all(
+    [...new Set(nodes)].map(async (node): Promise<NodeOutcome> => {
+      try {
+        await run(node);
+        return { node, ok: true };
+      } catch (cause) {
+        const error = toOrreryError(cause, 'Orrery');
+        return { node, ok: false, code: error.code, error: error.message };
+      }
+    }),
+  );
 }

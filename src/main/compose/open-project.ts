@@ -160,6 +160,7 @@ export class OpenProject {
       journal.record({ type: 'cluster-ready', tookMs: clock.nowMs() - (startingSinceMs ?? clock.nowMs()) });
     const detachedCluster = this.#detachedCluster;
     this.#detachedCluster = null;
+    this.session.hooks.reload();
     await this.session.measure();
     await detachedCluster?.end();
   }

@@ -21,7 +21,7 @@ import type { LeaseHolder } from '../faults/pause-lease.ts';
 import { measurePauseState } from '../faults/verify-cleanup.ts';
 import type { Journal } from '../store/journal.ts';
 import type { ProjectSession } from './project-session.ts';
-import { restartWithNewAddress, restartWithout } from './staged-restart.ts';
+import { restartInSteps, restartWithNewAddress, restartWithout } from './staged-restart.ts';
 
 export type ProjectFaultContext = {
   project: ProjectSession;
@@ -51,14 +51,18 @@ export function projectFaultSite(fault: string, context: ProjectFaultContext): F
   const { project, actor } = context;
   return {
     end(nodes, how, { newAddress, without, kills = false, probesHealth } = {}) {
-      function end(): Promise<NodeOutcome[]> {
+      async function end(): Promise<NodeOutcome[]> {
+        if (how !== 'restart') return project.act(nodes, how, actor);
+        // The runtime completes a plain restart by itself, but not the hooks around it.
+        const hooked = await nodesWithHooks(project, nodes);
         if (without)
-          return withStartLease(fault, without, context, () =>
+          return withStartLease(fault, [...without, ...hooked], context, () =>
             restartWithout(project, nodes, without, actor, { kills }),
           );
-        if (!newAddress) return project.act(nodes, how, actor, { kills });
+        if (!newAddress && hooked.length === 0) return project.act(nodes, how, actor, { kills });
+        const restart = newAddress ? restartWithNewAddress : restartInSteps;
         return withStartLease(fault, nodes, context, () =>
-          project.each(nodes, (node) => restartWithNewAddress(project, node, actor, { kills })),
+          project.each(nodes, (node) => restart(project, node, actor, { kills })),
         );
       }
       const probe = async (node: string): Promise<boolean> =>
@@ -73,6 +77,11 @@ export function projectFaultSite(fault: string, context: ProjectFaultContext): F
   };
 }
 
+async function nodesWithHooks(project: ProjectSession, nodes: readonly string[]): Promise<string[]> {
+  const hooks = await Promise.all(nodes.map((node) => project.hooks.of(project.container(node))));
+  return nodes.filter((_, index) => Object.values(hooks[index] ?? {}).flat().length > 0);
+}
+
 /** Runs `work`, which stops the nodes and starts them again. A watchdog starts them if Orrery is killed meanwhile. */
 async function withStartLease(
   fault: string,
@@ -80,7 +89,8 @@ async function withStartLease(
   { project, home, leases, clock }: ProjectFaultContext,
   work: () => Promise<NodeOutcome[]>,
 ): Promise<NodeOutcome[]> {
-  const stopped = { panelPid: process.pid, containers: nodes.map((node) => project.container(node).id) };
+  const containers = nodes.map((node) => project.container(node).id);
+  const stopped = { panelPid: process.pid, project: project.project.name, containers };
   await leases.hold(fault, { engine: 'docker', home, nodes: [], stopped });
   leases.setEnd(fault, clock.nowMs() + START_LEASE_MS);
   return work().finally(() => leases.release(fault));

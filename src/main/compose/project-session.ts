@@ -11,7 +11,7 @@ import { UNKNOWN_EXIT_CODE } from '#core/state/exit-cause.ts';
 import type { Actor } from '#core/state/journal.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
 import type { SampleHub } from '../cluster/samples.ts';
-import type { ActionOptions, ContainerAction, DockerProjects } from '../engine/docker/docker-engine-projects.ts';
+import type { ContainerAction, DockerProjects } from '../engine/docker/docker-engine-projects.ts';
 import type { ContainerEngine, LogOptions } from '../engine/engine.ts';
 import { Latest } from '../latest.ts';
 import type { ContainerStatsSource } from '../nodes/usage.ts';
@@ -19,10 +19,11 @@ import { StoreMonitor } from '../replication/store-monitor.ts';
 import type { Journal } from '../store/journal.ts';
 import { ProjectStores } from '../store-client/project-stores.ts';
 import { attachTap } from '../tap/tap.ts';
-import { requestEventFor, isStart } from './container-actions.ts';
+import { requestEventFor, isStart, outcomesOf } from './container-actions.ts';
 import { FaultLock } from '../store/project-lock.ts';
 import { ProjectTaps } from './project-taps.ts';
 import { logsOfRuns } from './run-logs.ts';
+import { hooksOfProject, type HookOptions, type ServiceHooks } from './service-hooks.ts';
 
 /** Interval at which the containers are polled, in case an engine event was missed. */
 const RESYNC_MS = 5_000;
@@ -48,6 +49,7 @@ export class ProjectSession {
   readonly taps: ProjectTaps;
   readonly storeMonitor: StoreMonitor;
   readonly faultLock: FaultLock;
+  readonly hooks: ServiceHooks;
   readonly stores: ProjectStores = new ProjectStores(this);
   readonly #options: ProjectSessionOptions;
   readonly #openedAtMs: number;
@@ -78,6 +80,7 @@ export class ProjectSession {
     this.engine = engine;
     this.docker = docker;
     this.storeMonitor = new StoreMonitor(this, journal);
+    this.hooks = hooksOfProject({ engine, docker }, project.name);
     this.faultLock = new FaultLock(journal);
     this.taps = new ProjectTaps({
       attach: host
@@ -148,7 +151,7 @@ export class ProjectSession {
   }
 
   /** Applies an action to containers. Resolves with one outcome per node once all are done. */
-  act(nodes: readonly string[], action: ContainerAction, by: Actor, options?: ActionOptions): Promise<NodeOutcome[]> {
+  act(nodes: readonly string[], action: ContainerAction, by: Actor, options?: HookOptions): Promise<NodeOutcome[]> {
     return this.each(nodes, (node) => this.do(node, action, by, options), isStart(action));
   }
 
@@ -162,39 +165,23 @@ export class ProjectSession {
     work: (node: string) => Promise<void>,
     ownersFirst = true,
   ): Promise<NodeOutcome[]> {
-    const started = new Map<string, Promise<void>>();
-    const run = (node: string): Promise<void> => {
-      const owners = ownersFirst ? this.#ownersOf(node).filter((owner) => nodes.includes(owner)) : [];
-      const done = started.get(node) ?? Promise.allSettled(owners.map(run)).then(() => work(node));
-      started.set(node, done);
-      return done;
-    };
-    const outcomes = await Promise.all(
-      [...new Set(nodes)].map(async (node): Promise<NodeOutcome> => {
-        try {
-          await run(node);
-          return { node, ok: true };
-        } catch (cause) {
-          const error = toOrreryError(cause, 'Orrery');
-          return { node, ok: false, code: error.code, error: error.message };
-        }
-      }),
-    );
+    const outcomes = await outcomesOf(nodes, work, (node) => (ownersFirst ? this.#ownersOf(node) : []));
     await this.refresh();
     return outcomes;
   }
 
-  /** Applies an action to one container. Rejects with `unknown-node`, `engine-failed`, `engine-unavailable`. */
-  async do(node: string, action: ContainerAction, by: Actor, options?: ActionOptions): Promise<void> {
-    const { journal } = this.#options;
-    const { id } = this.container(node);
+  /** Applies an action to one container. Throws `unknown-node`, `hook-failed` and the engine's errors. */
+  async do(node: string, action: ContainerAction, by: Actor, options?: HookOptions): Promise<void> {
+    const container = this.container(node);
     const requestEvent = requestEventFor(node, action, by);
-    if (requestEvent !== null) journal.record(requestEvent);
+    if (requestEvent !== null) this.#options.journal.record(requestEvent);
     if (action === 'kill' || action === 'stop') this.#requestedExits.set(node, action);
     try {
-      await this.docker.act(node, id, action, options);
+      await this.hooks.act(node, container, action, options);
     } catch (error) {
       this.#requestedExits.delete(node);
+      const hasStarted = isStart(action) && toOrreryError(error).code === 'hook-failed';
+      if (hasStarted) await this.#restartNamespaceMembers(node, by);
       throw error;
     }
     if (isStart(action)) await this.#restartNamespaceMembers(node, by);

@@ -3,7 +3,7 @@
  * container occupies it meanwhile.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
 import type { Actor } from '#core/state/journal.ts';
 import type { ActionOptions } from '../engine/docker/docker-engine-projects.ts';
@@ -13,6 +13,18 @@ import type { ProjectSession } from './project-session.ts';
 const ABSENCE_MS = 3_000;
 
 type Address = { network: string; address: string };
+
+/** Restarts a container that has hooks. Their time hides whether it was killed, so its exit code must be seen. */
+export async function restartInSteps(
+  project: ProjectSession,
+  node: string,
+  by: Actor,
+  options: ActionOptions,
+): Promise<void> {
+  await stopForRestart(project, node, by, options);
+  await project.refresh();
+  await project.do(node, 'start', by);
+}
 
 /**
  * Restarts the container so that it gets a new address in every network where its address is not fixed, as a
@@ -25,7 +37,7 @@ export async function restartWithNewAddress(
   options: ActionOptions,
 ): Promise<void> {
   const dynamic = await dynamicAddresses(project, node);
-  await project.do(node, 'stop', by, options);
+  await stopForRestart(project, node, by, options);
   const release = await occupy(project, dynamic);
   await project.do(node, 'start', by).finally(release);
   const reused = (await dynamicAddresses(project, node)).find(({ network, address }) =>
@@ -45,19 +57,37 @@ export async function restartWithout(
 ): Promise<NodeOutcome[]> {
   await using undo = new AsyncDisposableStack();
   const own = await Promise.all(nodes.map((node) => dynamicAddresses(project, node)));
+  // Deferred until the absent containers are back, because a hook may wait for them.
+  const postStart = undo.use(new AsyncDisposableStack());
   const exited = undo.use(new AsyncDisposableStack());
   for (const node of absent) {
     const addresses = await dynamicAddresses(project, node);
     undo.defer(() => project.do(node, 'start', by));
-    await project.do(node, 'stop', by);
+    await stopForRestart(project, node, by);
     undo.defer(await occupy(project, addresses));
   }
-  const outcomes = await project.act(nodes, 'restart', by, options);
+  for (const node of nodes) postStart.defer(() => project.hooks.run(node, project.container(node), 'post_start'));
+  const outcomes = await project.act(nodes, 'restart', by, { ...options, skips: ['post_start'] });
   await delay(ABSENCE_MS);
   await project.refresh();
   for (const [index, node] of nodes.entries())
     if (project.find(node)?.state === 'exited') exited.defer(await occupy(project, own[index] ?? []));
   return outcomes;
+}
+
+/** A `pre_stop` hook that fails may have taken the service out of rotation, which a restart undoes. */
+async function stopForRestart(
+  project: ProjectSession,
+  node: string,
+  by: Actor,
+  options?: ActionOptions,
+): Promise<void> {
+  try {
+    await project.do(node, 'stop', by, options);
+  } catch (error) {
+    if (toOrreryError(error).code === 'hook-failed') await project.do(node, 'restart', by, { skips: ['pre_stop'] });
+    throw error;
+  }
 }
 
 async function dynamicAddresses(project: ProjectSession, node: string): Promise<Address[]> {

@@ -7,6 +7,7 @@ import { nodeNames, withoutReplaced } from '#core/compose/container.ts';
 import { followersOf, leadersIn } from '#core/failover/health.ts';
 import type { GivenLogins } from '#core/failover/launch.ts';
 import type { ReplicatedStore } from '#core/failover/store.ts';
+import { hooksOfProject } from '../compose/service-hooks.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { ProjectStores } from '../store-client/project-stores.ts';
 import { readRoles } from './cluster-health.ts';
@@ -99,5 +100,6 @@ export async function restartAbandoned(engine: ContainerEngine, killed: KilledMe
       await stores.close();
     }
   }
-  await engine.projects?.act(node, stopped.container.id, 'start');
+  if (engine.projects !== undefined)
+    await hooksOfProject({ engine, docker: engine.projects }, project).act(node, stopped.container, 'start');
 }

@@ -48,9 +48,7 @@ async function hold(lease: PauseLease): Promise<void> {
     const { restartAbandoned } = await import('../failover/restart-member.ts');
     await restartAbandoned(engine, killed).catch(() => undefined);
   }
-  // A restart also outlasts a stop that is still in progress, which a start would not.
-  if (!isReleased())
-    for (const id of stopped?.containers ?? []) await engine.projects?.act(id, id, 'restart').catch(() => undefined);
+  if (stopped !== undefined && !isReleased()) await restartStopped(engine, stopped).catch(() => undefined);
   const giveUpAtMs = Date.now() + GIVE_UP_MS;
   while (!isReleased()) {
     const isNothingPaused = await resumeLeasedNodes(engine, lease);
@@ -59,6 +57,17 @@ async function hold(lease: PauseLease): Promise<void> {
   }
   rmSync(file, { force: true });
   await engine.close();
+}
+
+async function restartStopped(engine: ContainerEngine, stopped: NonNullable<PauseLease['stopped']>): Promise<void> {
+  const { projects: docker } = engine;
+  const { project, containers: ids } = stopped;
+  // A restart also outlasts a stop that is still in progress, which a start would not.
+  for (const id of ids) await docker?.act(id, id, 'restart').catch(() => undefined);
+  if (docker === undefined || project === undefined) return;
+  const hooks = (await import('../compose/service-hooks.ts')).hooksOfProject({ engine, docker }, project);
+  const restarted = (await docker.containers(project)).filter(({ id }) => ids.includes(id));
+  await Promise.allSettled(restarted.map((container) => hooks.run(container.service, container, 'post_start')));
 }
 
 function isRunning(pid: number): boolean {

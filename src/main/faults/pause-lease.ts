@@ -29,7 +29,9 @@ const pauseLease = z.strictObject({
   /** A store member that a failover trial killed. The watchdog starts it again as soon as the panel is gone. */
   killed: z.custom<KilledMember>().optional(),
   /** Containers that are stopped for a restart. The watchdog restarts them as soon as the panel is gone. */
-  stopped: z.strictObject({ panelPid: z.number(), containers: z.array(z.string()) }).optional(),
+  stopped: z
+    .strictObject({ panelPid: z.number(), project: z.string().optional(), containers: z.array(z.string()) })
+    .optional(),
   /** Null until the fault is applied. */
   endsAtMs: z.number().nullable(),
 });

@@ -7,9 +7,11 @@ import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { COMPOSE_LABELS, type ProjectContainer } from '#core/compose/container.ts';
+import type { Hook } from '#core/compose/hooks.ts';
 import type { ProjectLeftovers } from '#core/compose/project.ts';
 import type { BindMount } from '#core/compose/update.ts';
 import type { DockerClient } from './docker-engine-client.ts';
+import { runHook } from './docker-engine-hooks.ts';
 import { nullIfUnknown, ignoreNotModified } from './docker-errors.ts';
 import { addressesIn, readContainer, readProjects } from './docker-engine-project-container.ts';
 import { STORE_CLIENT_LABEL } from './docker-engine-store-clients.ts';
@@ -190,10 +192,10 @@ export class DockerProjects {
   }
 
   /**
-   * Kills, stops, starts, restarts, pauses or unpauses a container. HTTP 304 (already in that state) counts as success.
+   * Kills, stops, starts, restarts, pauses or unpauses a container. Resolves with false if it was already in that state.
    * Throws `unknown-node`, `engine-failed`, `engine-unavailable`.
    */
-  async act(node: string, id: string, action: ContainerAction, { kills }: ActionOptions = {}): Promise<void> {
+  async act(node: string, id: string, action: ContainerAction, { kills }: ActionOptions = {}): Promise<boolean> {
     const container = this.#client.docker.getContainer(id);
     if (action === 'pause' && !(await this.#hasControlGroups()))
       throw new OrreryError('engine-failed', { reason: CANNOT_PAUSE });
@@ -207,7 +209,12 @@ export class DockerProjects {
       unpause: () => container.unpause(),
     };
     const limitMs = action === 'stop' || action === 'restart' ? STOP_LIMIT_MS : LIMIT_MS;
-    await this.#client.call(acts[action]().catch(ignoreNotModified), { node, limitMs });
+    const hasActed = acts[action]().then(() => true, ignoreNotModified);
+    return (await this.#client.call(hasActed, { node, limitMs })) === true;
+  }
+
+  runHook(node: string, id: string, hook: Hook): Promise<number | null> {
+    return runHook(this.#client, node, id, hook);
   }
 
   /**
