@@ -1,12 +1,18 @@
 import { expect, test } from 'vitest';
-import { OrreryError, ReportedError } from './errors.ts';
+import { failedOutcome, OrreryError, throwIfRefused, type NodeOutcome } from './errors.ts';
 
-test.each(['', 'db: '])('a reported error keeps its details, so that it can be formatted again (%j)', (prefix) => {
-  const original = new OrreryError('engine-failed', { reason: 'no such container (db).\nIt was removed' });
-  const { code, details } = new ReportedError(original.code, prefix + original.message);
-  expect(new OrreryError(code, details).message).toBe(original.message);
+test('an outcome keeps the details of its error, with their types, even if the message is ambiguous', () => {
+  const details = { node: 'a exited with code 2.', hook: 'pre_stop', exitCode: 1, unprinted: true };
+  const original = new OrreryError('hook-failed', details);
+  const received = JSON.parse(JSON.stringify(failedOutcome('a', original))) as NodeOutcome;
+  expect(() => throwIfRefused([{ node: 'b', ok: true }, received])).toThrow(
+    expect.objectContaining({ code: 'hook-failed', message: original.message, details }),
+  );
+  expect(() => throwIfRefused([{ node: 'b', ok: true }])).not.toThrow();
 });
 
-test('a message of another form becomes the reason', () => {
-  expect(new ReportedError('engine-failed', 'db').details).toEqual({ reason: 'db' });
+test('the message of an outcome without details becomes the reason', () => {
+  expect(() => throwIfRefused([{ node: 'a', ok: false, code: 'engine-failed', error: 'gone' }])).toThrow(
+    expect.objectContaining({ code: 'engine-failed', message: 'gone', details: { reason: 'gone' } }),
+  );
 });

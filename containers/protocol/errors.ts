@@ -43,22 +43,26 @@ export class OrreryError extends Error {
   }
 }
 
-/** An error restored from only its code and formatted message, as stored in the journal. */
+/** An error as another component reported it. Earlier releases reported no details. */
 export class ReportedError extends OrreryError {
-  constructor(code: string, message: string) {
-    const known = isErrorCode(code) ? code : 'internal';
-    // Only the code and the details reach the window, which translates them.
-    super(known, detailsIn(ERRORS[known].what, message) ?? { reason: message });
+  constructor(code: string, message: string, details: ErrorDetails = { reason: message }) {
+    super(isErrorCode(code) ? code : 'internal', details);
     this.message = message;
   }
 }
 
-/** The inverse of `fill`; null if the message was not made from the template. */
-function detailsIn(template: string, message: string): ErrorDetails | null {
-  const parts = template.split(/\{(\w+)\}/);
-  const pattern = parts.map((part, index) => (index % 2 === 1 ? '(.*?)' : part.replace(/\W/g, '\\$&')));
-  const match = new RegExp(`${pattern.join('')}$`, 's').exec(message);
-  return match && Object.fromEntries(match.slice(1).map((value, index) => [parts[2 * index + 1] ?? '', value]));
+/** The result for one node of a multi-node call, which can succeed for some nodes and fail for others. */
+export type NodeOutcome = { node: string; ok: boolean; code?: string; error?: string; details?: ErrorDetails };
+
+export function failedOutcome(node: string, { code, message, details }: OrreryError): NodeOutcome {
+  return { node, ok: false, code, error: message, details };
+}
+
+/** Throws the error of the first node that failed. */
+export function throwIfRefused(outcomes: readonly NodeOutcome[]): void {
+  const failed = outcomes.find(({ ok }) => !ok);
+  if (failed !== undefined)
+    throw new ReportedError(failed.code ?? 'internal', failed.error ?? failed.node, failed.details);
 }
 
 /** Formats the message for a code with its details. */

@@ -4,6 +4,7 @@
  * stream sends items until the reader stops, with credit-based backpressure, so a slow reader needs no buffer.
  */
 import { z } from 'zod';
+import type { NodeOutcome } from '#protocol/errors.ts';
 import { webOrigin } from '#protocol/control.ts';
 import type { MonitorSample } from '#protocol/stream.ts';
 import type { TracePart } from '#protocol/traces.ts';
@@ -116,8 +117,7 @@ export type Preflight = Machine & {
 };
 /** `possible` is true if the application can update itself. Only an installed application can. */
 export type UpdateState = { possible: boolean; available: string | null };
-/** The result for one node of a multi-node call, which can succeed for some nodes and fail for others. */
-export type NodeOutcome = { node: string; ok: boolean; code?: string; error?: string };
+export type { NodeOutcome };
 
 /** A Compose project that has containers on this engine. */
 export type DiscoveredProject = {

@@ -34,7 +34,13 @@ describe('nodes', () => {
     expect(outcome).toEqual([
       { node: 'worker-1', ok: true },
       { node: 'datanode-1', ok: true },
-      { node: 'worker-9', ok: false, code: 'unknown-node', error: 'There is no node worker-9.' },
+      {
+        node: 'worker-9',
+        ok: false,
+        code: 'unknown-node',
+        error: 'There is no node worker-9.',
+        details: { node: 'worker-9' },
+      },
     ]);
     const dead = await snapshotOf(panel);
     expect(node(dead, 'worker-1')).toMatchObject({

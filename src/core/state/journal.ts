@@ -2,6 +2,7 @@
  * The journal: an ordered event log of every change to the cluster. The window shows the snapshot that the reducer
  * computes from it. High-frequency metrics, such as rates and latencies, are not journaled.
  */
+import type { ErrorDetails } from '#protocol/errors.ts';
 import type { MemberHealth, MonitorEvent, ShardView, StoreSnapshot } from '#protocol/stream.ts';
 import type { ExternalKind, ExternalStep } from '#protocol/external.ts';
 import type { Role } from '#protocol/roles.ts';
@@ -79,7 +80,7 @@ export type JournalBody =
   | { type: 'node-started'; node: string; atMs: number; found?: true }
   | { type: 'node-ready'; node: string; tookMs: number; found?: true }
   | { type: 'node-not-ready'; node: string; awaited: string; waitedMs: number }
-  | { type: 'node-failed'; node: string; code: string; reason: string }
+  | { type: 'node-failed'; node: string; code: string; reason: string; details?: ErrorDetails }
   | { type: 'node-kill-asked'; node: string; by: Actor }
   /** A graceful stop (SIGTERM) was requested. `restart`: the node is started again afterwards. */
   | { type: 'node-stop-asked'; node: string; restart: boolean; by: Actor }

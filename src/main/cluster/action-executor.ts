@@ -270,7 +270,7 @@ export class ActionExecutor {
       log: log.length === 0 ? 'none.' : log.join(' ⏎ '),
     };
     const { code, message } = new OrreryError('node-crashes', details);
-    journal.record({ type: 'node-failed', node, code, reason: message });
+    journal.record({ type: 'node-failed', node, code, reason: message, details });
   }
 
   #recordFailure({ kind, node }: Action, cause: unknown): void {
@@ -280,7 +280,7 @@ export class ActionExecutor {
       // `action-refused` delays the next action with a backoff. Skip it for a failed launch, because launches have
       // their own backoff.
       if (kind !== 'launch') this.#note(node, 'action-refused');
-      journal.record({ type: 'node-failed', node, code: error.code, reason: error.message });
+      journal.record({ type: 'node-failed', node, code: error.code, reason: error.message, details: error.details });
     }
     if (error.code === 'engine-unavailable') this.#options.onEngineLost(String(error.details['reason']));
   }

@@ -3,7 +3,7 @@
  * (its `intent`). The control loop then acts on the engine.
  */
 import type { AutoscalerSnapshot } from '#protocol/autoscaler.ts';
-import { OrreryError, ReportedError } from '#protocol/errors.ts';
+import { failedOutcome, OrreryError, ReportedError } from '#protocol/errors.ts';
 import type { NodeOutcome, SpawnInput } from '#contract/contract.ts';
 import { isDown, type NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import {
@@ -193,7 +193,7 @@ function forEachNode(
         return { node, ok: true };
       } catch (error) {
         if (!(error instanceof OrreryError)) throw error;
-        return { node, ok: false, code: error.code, error: error.message };
+        return failedOutcome(node, error);
       }
     }),
   );
@@ -211,7 +211,7 @@ async function waitForExit(journal: Journal, node: string): Promise<void> {
     else if (body.type === 'engine-lost') reject(new OrreryError('engine-unavailable', { reason: body.reason }));
     else if (!('node' in body) || body.node !== node) return;
     else if (body.type === 'node-exited' || body.type === 'node-removed') resolve();
-    else if (body.type === 'node-failed') reject(new ReportedError(body.code, body.reason));
+    else if (body.type === 'node-failed') reject(new ReportedError(body.code, body.reason, body.details));
   });
   try {
     await promise;

@@ -70,7 +70,7 @@ export function throwIfFailed(events: JournalEvent[], isWatched: (node: string) 
       throw new OrreryError('not-ready', { node: body.node, ms: body.waitedMs, awaited: body.awaited });
     }
     if (body.type === 'node-failed' && isWatched(body.node)) {
-      throw new ReportedError(body.code, `${body.node}: ${body.reason}`);
+      throw new ReportedError(body.code, `${body.node}: ${body.reason}`, body.details);
     }
   }
 }

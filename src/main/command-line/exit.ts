@@ -1,6 +1,5 @@
 /** Exit codes, and the error messages printed on stderr. */
-import { ERRORS } from '#protocol/error-table.ts';
-import { OrreryError, toOrreryError, type ErrorCode } from '#protocol/errors.ts';
+import { isErrorCode, OrreryError, toOrreryError, type ErrorCode, type ErrorDetails } from '#protocol/errors.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
 import type { LoadVerdict } from '#core/load/load-summary.ts';
 
@@ -40,15 +39,18 @@ export function describeFailure(cause: unknown): string {
 }
 
 /** Formats an error for stderr as `code: message — remedy`, from a code and a message instead of a thrown error. */
-export function describeOutcome(code: string, error: string): string {
-  const todo = Object.hasOwn(ERRORS, code) ? ERRORS[code as ErrorCode].todo : 'See the window for details.';
+export function describeOutcome(code: string, error: string, details?: ErrorDetails): string {
+  const todo = isErrorCode(code) ? new OrreryError(code, details).toBody().todo : 'See the window for details.';
   return `${code}: ${error.replace(/\.+$/, '')} — ${todo}`;
 }
 
 export function describeRejectedNodes(outcomes: readonly NodeOutcome[]): string {
   return outcomes
     .filter(({ ok }) => !ok)
-    .map(({ node, code, error }) => `${describeOutcome(code ?? 'internal', error ?? `${node} refused`)}\n`)
+    .map(
+      ({ node, code, error, details }) =>
+        `${describeOutcome(code ?? 'internal', error ?? `${node} refused`, details)}\n`,
+    )
     .join('');
 }
 

@@ -151,7 +151,7 @@ async function resilience(
       hasReport = Boolean(run?.report);
       return run?.report ? print(run.report, run) : EXIT.done;
     }
-    const error = new ReportedError(failure.code, failure.error);
+    const error = new ReportedError(failure.code, failure.error, failure.details);
     // Another run is already testing this project, so leave it running even if this command started it.
     if (failure.code === 'run-in-progress' && isOwn) await client.call('projects.close', { then: 'leave' });
     if (failure.code !== 'no-traffic') throw error;

@@ -1,5 +1,5 @@
 /** Actions on the containers of a Compose project. */
-import { toOrreryError } from '#protocol/errors.ts';
+import { failedOutcome, toOrreryError } from '#protocol/errors.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
 import type { Actor, JournalBody } from '#core/state/journal.ts';
 import type { ContainerAction } from '../engine/docker/docker-engine-projects.ts';
@@ -40,8 +40,7 @@ export function outcomesOf(
         await run(node);
         return { node, ok: true };
       } catch (cause) {
-        const error = toOrreryError(cause, 'Orrery');
-        return { node, ok: false, code: error.code, error: error.message };
+        return failedOutcome(node, toOrreryError(cause, 'Orrery'));
       }
     }),
   );

@@ -3,7 +3,7 @@
  * measure how long each node takes to exit. For a restart, also measures how long it takes to be ready again.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { ReportedError } from '#protocol/errors.ts';
+import { throwIfRefused } from '#protocol/errors.ts';
 import type { FaultInjector } from '#core/faults/fault-kind.ts';
 import type { Measure } from '#core/faults/fault.ts';
 import type { JournalEvent } from '#core/state/journal.ts';
@@ -31,11 +31,6 @@ export function endInjector(
   const upAgainMs = new Map<string, number>();
   let requestedMs = 0;
 
-  async function endAll(): Promise<void> {
-    const failed = (await end()).find(({ ok }) => !ok);
-    if (failed !== undefined) throw new ReportedError(failed.code ?? 'engine-failed', failed.error ?? failed.node);
-  }
-
   async function probeUntil(up: Promise<void>, isReady: (node: string) => Promise<boolean>): Promise<void> {
     while (await Promise.race([up.then(() => false), delay(PROBE_MS, true)])) {
       for (const node of nodes.filter((one) => !upAgainMs.has(one)))
@@ -57,7 +52,7 @@ export function endInjector(
       });
       const timer = setTimeout(() => up.resolve(), UP_AGAIN_LIMIT_MS);
       try {
-        await endAll();
+        throwIfRefused(await end());
         if (action === 'restart') await (probe ? probeUntil(up.promise, probe) : up.promise);
       } finally {
         clearTimeout(timer);

@@ -1,8 +1,8 @@
 /** Executes a single scenario step through the panel's contract. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError, ReportedError, toOrreryError } from '#protocol/errors.ts';
-import type { Client, NodeOutcome } from '#contract/contract.ts';
+import { OrreryError, ReportedError, throwIfRefused, toOrreryError } from '#protocol/errors.ts';
+import type { Client } from '#contract/contract.ts';
 import { formatDuration } from '#core/format.ts';
 import { describeUnmet, isConditionMet } from '#core/scenario/conditions.ts';
 import { RoleTracker } from '#core/scenario/role-tracker.ts';
@@ -28,6 +28,7 @@ export async function performStep(
       throw new ReportedError(
         'deadline-exceeded',
         `not within ${formatDuration(action.withinMs)}${unmet && `: ${unmet}`}`,
+        { ms: action.withinMs },
       );
     });
     return undefined;
@@ -60,11 +61,6 @@ async function performOther(client: Client, action: StepAction, signal: AbortSig
     default:
       return null;
   }
-}
-
-function throwIfRefused(outcomes: readonly NodeOutcome[]): void {
-  const refused = outcomes.find(({ ok }) => !ok);
-  if (refused !== undefined) throw new ReportedError(refused.code ?? 'internal', refused.error ?? refused.node);
 }
 
 /** Scales `name` to `count` replicas: a service of a project, or `workers` or `datanodes` of the built-in cluster. */
