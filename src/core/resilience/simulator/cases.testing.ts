@@ -42,7 +42,7 @@ const withCache =
     };
   };
 
-const worker =
+export const worker =
   (step: Partial<Step>, model: ServiceModel = {}, periodMs?: number) =>
   ({ everyMs, timeoutMs }: Pace): ProjectModel => ({
     services: {
@@ -61,14 +61,14 @@ const job = (timeoutMs: number): ServiceModel => ({
 const both = (step: Partial<Step>, api: ServiceModel = {}) => shop({ read: step, write: step, api });
 const STORM = { attempts: 100 };
 
-const row = (name: string, faults: string, kinds: string, model: Case['model']): Case => ({
+export const row = (name: string, faults: string, kinds: string, model: Case['model']): Case => ({
   name,
   faults: faults.split(' ') as FaultName[],
   kinds: kinds === '' ? [] : kinds.split(' '),
   model,
 });
 
-export const DEFECTS: Case[] = [
+export const CALL_DEFECTS: Case[] = [
   row('has no timeout', 'hung', 'no-timeout', both({ timeoutMs: Infinity })),
   row('has a timeout on reads only', 'hung', 'no-timeout', shop({ write: { timeoutMs: Infinity } })),
   row(
@@ -84,7 +84,7 @@ export const DEFECTS: Case[] = [
   row('retries without backoff', 'refused', 'retry-storm', both({ attempts: 20 })),
   row('does so on a page with 32 queries', 'refused', 'retry-storm', shop({ read: STORM, reads: 32 })),
   row('does so on one read in six', 'refused', 'retry-storm', shop({ read: { rarely: { every: 6, ...STORM } } })),
-  row('does so as a worker', 'refused', 'retry-storm', worker(STORM)),
+  row('retries without backoff as a worker', 'refused', 'retry-storm', worker(STORM)),
   row(
     'has a tight timeout on one read in twelve',
     'slow',
@@ -109,15 +109,15 @@ export const DEFECTS: Case[] = [
   row('exits after a failed start', 'start', 'fails-at-start', shop({ api: { atStart: 'exits' } })),
 ];
 
-const ALL = 'slow hung refused restarted cut stop start';
-export const CONTROLS: Case[] = [
+export const ALL = 'slow hung refused restarted cut stop start';
+export const CALL_CONTROLS: Case[] = [
   row('is plain', ALL, '', shop()),
   row('has a job with a timeout', ALL, '', shop({ api: job(3_000) })),
   row('is a worker', ALL, '', worker({})),
   row('is a poller', ALL, '', worker({ timeoutMs: 10_000 }, {}, 15_000)),
   row('times out after 30 s', 'hung', '', both({ timeoutMs: 30_000 })),
   row('leaves timed-out sockets open', 'hung', '', both({ abandons: true })),
-  row('does so as a worker', 'hung', '', worker({ abandons: true })),
+  row('leaves them open as a worker', 'hung', '', worker({ abandons: true })),
   row('retries three times at once', 'refused', '', both({ attempts: 3 })),
   row('retries eight times with backoff', 'refused', '', both({ attempts: 8, backoffMs: 100 })),
   row('falls back on each of 32 queries', 'refused', '', shop({ read: { onError: 'ignore' }, reads: 32 })),

@@ -1,4 +1,5 @@
 /** The verdicts against simulated callers, whose parameters are the truth. */
+import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Input } from '../planning/runner.ts';
@@ -6,7 +7,8 @@ import { replay } from '../report/build-report.ts';
 import { coverageOf } from '../report/coverage.ts';
 import { reportText } from '../report/report-text.ts';
 import { checksOf, type ResilienceReport } from '../report/report.ts';
-import { CONTROLS, DEFECTS, kindsIn, type Case } from './cases.testing.ts';
+import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
+import { kindsIn, type Case } from './cases.testing.ts';
 import { seededRandom } from './clock.testing.ts';
 import { simulate } from './simulate.testing.ts';
 
@@ -17,6 +19,8 @@ const paces = fc.record({
   timeoutMs: fc.constantFrom(800, 2_000, 5_000),
 });
 const seeds = fc.nat(1_000);
+/** From the name, so that a new case does not change the runs of the others. */
+const seedOf = (name: string): number => crc32(name) % 1_000;
 const hasNoVerdict = (report: ResilienceReport): boolean => coverageOf(report).inconclusive > 0;
 const casesOf = (cases: Case[]) => cases.map((one) => [one.name, one] as const);
 
@@ -31,7 +35,9 @@ test.each(casesOf([...DEFECTS, ...CONTROLS]))('a caller that %s', (_, { model, f
 
 describe('at any rate, latency and timeout', { tags: ['slow'] }, () => {
   test('a defective caller never passes, and a correct one has no weak spot', () => {
-    const runs = fc.sample(fc.tuple(fc.constantFrom(...DEFECTS, ...CONTROLS), paces, seeds), { numRuns: 60, seed: 1 });
+    const runs = [...DEFECTS, ...CONTROLS].flatMap((one) =>
+      fc.sample(fc.tuple(fc.constant(one), paces, seeds), { numRuns: 1, seed: seedOf(one.name) }),
+    );
     const results = runs.map(([one, pace, seed]) => ({
       ...one,
       pace,

@@ -33,6 +33,7 @@ function* execute(world: World, action: Action): Task {
     yield* world.stop(action.service);
     yield* clock.sleep(700);
     world.start(action.service, action.newAddress);
+    yield* clock.sleep(world.machine.overload?.addressLagMs ?? 0);
   } else if (action.type === 'check-health') {
     const results = Object.fromEntries(
       [...world.processes.keys()].map((service) => [service, world.isHealthy(service)]),

@@ -63,7 +63,10 @@ export class World {
     const lagMs = this.machine.overload?.addressLagMs;
     if (lagMs !== undefined && process.address !== this.processes.get(service)?.address) {
       process.isAddressKnown = false;
-      this.clock.after(lagMs, () => (process.isAddressKnown = true));
+      this.clock.after(lagMs, () => {
+        process.isAddressKnown = true;
+        if (process.isAlive) this.#describe(process);
+      });
     }
     this.inbox.push({ type: 'started', atMs: this.clock.nowMs, service });
     this.#launch(process);
@@ -109,10 +112,10 @@ export class World {
     process.spawn(process.run());
   }
 
-  #describe({ service, model, isAlive, address }: Process): void {
+  #describe({ service, model, isAlive, address, isAddressKnown }: Process): void {
     const { restart = 'no', healthCheck, awaited = [] } = model;
     const settings = { restart, stopSignal: 'SIGTERM', graceMs: GRACE_MS, awaited, isThrottled: false };
-    const state = { addresses: isAlive ? `${service}@${address}` : '', isUp: isAlive };
+    const state = { addresses: isAlive && isAddressKnown ? `${service}@${address}` : '', isUp: isAlive };
     this.inbox.push({
       type: 'service',
       atMs: this.clock.nowMs,

@@ -1,0 +1,65 @@
+/** Publishers and subscribers on a broker, with one defect each or none. */
+import { ALL, row, type Case, type Pace } from './cases.testing.ts';
+import type { ProjectModel, ServiceModel, Step, Subscription } from './model.testing.ts';
+
+type Changes = {
+  publish?: Partial<Step>;
+  api?: ServiceModel;
+  subscription?: Partial<Subscription>;
+  mailer?: ServiceModel;
+};
+
+/** An API that announces each order on RabbitMQ, and a mailer that subscribes to those messages. */
+const orders =
+  ({ publish, api, subscription, mailer }: Changes = {}) =>
+  ({ everyMs, workMs, timeoutMs }: Pace): ProjectModel => {
+    const announce: Step = { to: 'broker', command: 'publish orders', publish: 'confirmed', timeoutMs, ...publish };
+    return {
+      services: {
+        api: { workMs, routes: { 'GET /orders/new': [announce] }, ...api },
+        mailer: { subscription: { to: 'broker', command: 'consume orders', ...subscription }, ...mailer },
+        broker: { protocol: 'amqp' },
+      },
+      requests: [{ to: 'api', command: 'GET /orders/new', everyMs }],
+    };
+  };
+
+/** A sensor that publishes its readings on MQTT without acknowledgement, and a display that subscribes to them. */
+const readings =
+  (api: ServiceModel = {}, subscription: Partial<Subscription> = {}) =>
+  ({ everyMs, timeoutMs }: Pace): ProjectModel => ({
+    services: {
+      api: {
+        jobs: [{ everyMs, steps: [{ to: 'broker', command: 'PUBLISH readings', publish: 'one-way', timeoutMs }] }],
+        ...api,
+      },
+      display: { subscription: { to: 'broker', command: 'SUBSCRIBE', ...subscription } },
+      broker: { protocol: 'mqtt' },
+    },
+    requests: [],
+  });
+
+export const MESSAGE_DEFECTS: Case[] = [
+  row(
+    'reconnects without subscribing again',
+    'refused',
+    'no-recovery',
+    orders({ subscription: { onLoss: 'reconnects' } }),
+  ),
+  row('does so after a restart', 'restarted', 'no-recovery', readings({}, { onLoss: 'reconnects' })),
+  row('does not reconnect as a subscriber', 'refused', 'no-recovery', readings({}, { onLoss: 'idles' })),
+  row('exits as a subscriber', 'restarted', 'caller-ends', orders({ subscription: { onLoss: 'exits' } })),
+  row('stops publishing', 'refused', 'no-recovery', readings({ givesUpAfter: 3 })),
+  row('waits for a confirmation for ever', 'hung', 'no-timeout', orders({ publish: { timeoutMs: Infinity } })),
+];
+
+export const MESSAGE_CONTROLS: Case[] = [
+  row('publishes with confirmations, to a subscriber', ALL, '', orders()),
+  row('publishes one way, to a subscriber', ALL, '', readings()),
+  row(
+    'exits as a subscriber, and is restarted',
+    'refused restarted',
+    '',
+    orders({ subscription: { onLoss: 'exits' }, mailer: { restart: 'always' } }),
+  ),
+];
