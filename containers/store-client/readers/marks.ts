@@ -52,6 +52,8 @@ export class MarkSearch {
         ? match
         : Buffer.from('A'.repeat(encoding.start) + match, 'base64').toString('latin1', encoding.offset);
     const digits = mark.slice(this.prefix.length, this.prefix.length + SERIAL_DIGITS);
-    return digits.length === SERIAL_DIGITS && /^\d+$/.test(digits) ? Number(digits) : null;
+    // A needle leaves out the prefix's last bits, and a match its first ones.
+    const isMark = (isPlain || mark.slice(1).startsWith(this.prefix.slice(1))) && /^\d+$/.test(digits);
+    return isMark ? Number(digits) : null;
   }
 }

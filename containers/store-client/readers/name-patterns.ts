@@ -21,6 +21,7 @@ const IDENTIFIERS_MIN = 3;
 /** Replaces the identifiers in a part of a name. Unless it is made of words, numbers and marks, all of it is one. */
 export function shapeOf(segment: string, prefix: string): string {
   if (/^[a-z]{1,5}$/.test(segment)) return segment;
+  if (segment.includes('@')) return '*';
   const parts = segment.replace(UUID, '0').split(PUNCTUATION);
   const shapes: string[] = [];
   for (const [index, part] of parts.entries()) {

@@ -1,0 +1,97 @@
+/**
+ * @module-tag real-apps
+ */
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { docker } from '../tap/tapped-project.testing.ts';
+import { mark, readOrThrow, serialsByName, tryReading, valuesByName } from './reader.testing.ts';
+
+const ODD = '`a.b``; DROP TABLE orders; ?\\`';
+const SETUP = `
+  CREATE DATABASE shop; CREATE DATABASE logs; USE shop;
+  CREATE TABLE orders (n int PRIMARY KEY, note varchar(99) COLLATE utf8mb4_bin, extra json, units int, price double);
+  INSERT INTO orders VALUES (1, '${mark(1).toUpperCase()}', '["${mark(1)}"]', 2, 0.1), (2, 'é', '{"a":"${mark(2)}"}', 3, 0.2);
+  CREATE TABLE files (parent int, data blob, wide text CHARACTER SET utf16, FOREIGN KEY (parent) REFERENCES orders (n));
+  INSERT INTO files VALUES (1, CONCAT(0xff00, '${mark(3)}'), NULL), (1, TO_BASE64('x${mark(4)}'), '${mark(5)}');
+  CREATE TABLE ${ODD} (\`x\`\`' y\` text, \`n\`\`\` int); INSERT INTO ${ODD} VALUES ('${mark(6)}', 7);
+  CREATE TABLE logs.parts (n int, note text) PARTITION BY HASH (n) PARTITIONS 2;
+  INSERT INTO logs.parts VALUES (1, '${mark(7)}'), (2, '${mark(7)}');
+  CREATE VIEW recent AS SELECT * FROM orders;
+  CREATE USER app IDENTIFIED BY 's3cret'; GRANT ALL ON *.* TO app;
+  CREATE USER clerk IDENTIFIED BY 'pw'; GRANT SELECT ON shop.orders TO clerk; GRANT SELECT (parent) ON shop.files TO clerk;`;
+const ODD_NAME = '"a.b`; DROP TABLE orders; ?\\"';
+const APP = { user: 'app', password: 's3cret', database: 'shop' };
+
+const store = { system: 'mysql' as const, port: 0 };
+let container = '';
+const sql = (text: string) =>
+  docker('exec', container, 'mariadb', '-S', '/tmp/socket', '--default-character-set=utf8mb4', '-Nre', text);
+
+beforeAll(async () => {
+  const server = [
+    'mariadbd',
+    '--user=mysql',
+    '--bind-address=0.0.0.0',
+    '--skip-name-resolve',
+    '--socket=/tmp/socket',
+    '--pid-file=/tmp/pid',
+  ];
+  container = await docker('run', '--detach', '--publish', '127.0.0.1::3306', 'debian-real-apps:test', ...server);
+  store.port = Number((await docker('port', container, '3306')).split(':').at(-1));
+  await vi.waitFor(() => sql('SELECT 1'), { timeout: WAIT_TIMEOUT_MS });
+  await sql(SETUP);
+});
+afterAll(() => docker('rm', '--force', '--volumes', container));
+
+test('marks and numbers are found in every table, and the general log shows only reads', async () => {
+  await sql(`SET GLOBAL log_output = 'TABLE', general_log = 1`);
+  const reading = await readOrThrow(store, APP, 'all');
+  expect(serialsByName(reading)).toEqual({ orders: [1, 2], files: [3, 4, 5], [ODD_NAME]: [6], 'logs.parts': [7, 7] });
+  expect(valuesByName(reading)).toEqual({
+    orders: 2,
+    'orders/units': 5,
+    'orders/price': 0.3,
+    files: 2,
+    [ODD_NAME]: 1,
+    [`${ODD_NAME}/n\``]: 7,
+    'logs.parts': 2,
+    'logs.parts/n': 3,
+  });
+  expect(reading.unread).toEqual([]);
+
+  const log = await sql(
+    `SELECT argument FROM mysql.general_log WHERE user_host LIKE 'app%' AND command_type = 'Query'`,
+  );
+  const statements = log.split('\n');
+  expect(statements[0]).toBe('SET SESSION TRANSACTION READ ONLY');
+  expect(statements[2]).toContain('max_statement_time = 20,');
+  expect(statements.filter((statement) => !/^(SELECT|SHOW|SET SESSION) /.test(statement))).toEqual([]);
+});
+
+test('a narrow read returns what was requested, also where there is nothing', async () => {
+  const numbers = [
+    { name: 'orders', field: 'units' },
+    { name: 'gone', field: null },
+  ];
+  const reading = await readOrThrow(store, APP, { marks: [ODD_NAME, 'logs.parts', 'gone'], numbers });
+  expect(serialsByName(reading)).toEqual({ [ODD_NAME]: [6], 'logs.parts': [7, 7], gone: [] });
+  expect(valuesByName(reading)).toEqual({ 'orders/units': 5, gone: 0 });
+});
+
+test('a user who may read only some tables or columns is told so, though the server hides the others', async () => {
+  const clerk = { user: 'clerk', password: 'pw' };
+  const reading = await readOrThrow(store, clerk, 'all');
+  expect(serialsByName(reading)).toEqual({ orders: [1, 2] });
+  expect(reading.unread).toEqual([
+    { name: 'shop.*', cause: 'the user may read only some of its tables' },
+    { name: 'files', cause: 'the user may not read it' },
+  ]);
+  expect(await readOrThrow(store, clerk, { marks: ['logs.parts'], numbers: [] })).toMatchObject({
+    marks: [],
+    unread: [{ name: 'logs.parts', cause: 'the user may not read it' }],
+  });
+});
+
+test('a wrong password is denied', async () => {
+  expect(await tryReading(store, { ...APP, password: 'wrong' }, 'all')).toMatchObject({ status: 'denied' });
+});
