@@ -53,7 +53,8 @@ const EXPECTED: Record<string, string[]> = {
   // Prometheus with Alertmanager and two exporters, unmodified.
   prometheus: ['db-exporter → db no-timeout'],
   // Ten queues poll Redis together, each with four attempts, which is no retry storm. SIGTERM resets the requests.
-  gitea: ['gitea drops-requests', 'gitea → db no-timeout', 'traefik → gitea no-timeout'],
+  // Here and in the next two with `start?`, the recorded check ends before the service has served a request.
+  gitea: ['gitea drops-requests', 'gitea → db no-timeout', 'traefik → gitea no-timeout', 'gitea start?'],
   // If its queries fail after the login, WordPress redirects to its installer.
   wordpress: [
     'nginx → wordpress no-recovery',
@@ -61,6 +62,7 @@ const EXPECTED: Record<string, string[]> = {
     'wordpress drops-requests',
     'wordpress → db misleading-status',
     'wordpress → db no-timeout',
+    'wordpress start?',
   ],
   celery: ['worker → redis no-timeout'],
   // PHP-FPM with SIGQUIT, without and with `process_control_timeout`.
@@ -78,7 +80,7 @@ const EXPECTED: Record<string, string[]> = {
     'stopper drops-requests',
     'swallow → db3 false-success',
   ],
-  'public-bugs-fixed': [],
+  'public-bugs-fixed': ['swallow start?'],
   // Caddy, HAProxy and nginx. `two` is nginx with `non_idempotent`, and `name` has a fixed upstream name.
   proxies: [
     'caddy → c no-timeout',

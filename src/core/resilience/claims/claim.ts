@@ -27,6 +27,8 @@ export type Violated = {
   description: ResilienceMessage;
   /** The short text for a cell, if it differs from the kind's. */
   label?: ResilienceMessage;
+  /** The advice, if it differs from the kind's. */
+  remedy?: ResilienceMessage;
   /** The kind of setting that fixes it. */
   topic?: SettingTopic;
   /**
@@ -103,7 +105,7 @@ export const violated = (
   description: ResilienceMessage,
   restsOn: Violated['restsOn'],
   counterexample: readonly Call[],
-  details: Pick<Violated, 'label' | 'topic'> = {},
+  details: Pick<Violated, 'label' | 'topic' | 'remedy'> = {},
 ): Violated => ({ is: 'violated', description, restsOn, counterexample, ...details });
 
 export const inconclusive = (

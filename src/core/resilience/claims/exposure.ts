@@ -140,16 +140,18 @@ function blindSpot({ fault, upstream, company, usage, calls }: CheckFacts, uses:
 }
 
 /** A blocking read is reported only once it has ended. One that timed out shows in the new connection of the next. */
-function blockingReadExposure(facts: CheckFacts): Result {
-  const { timeline, edge, after, during } = facts;
+export function reconnectedReads({ timeline, edge, after, during }: CheckFacts): Call[] {
   const readsIn = (range: typeof during): Call[] => timeline.calls(edge, range).filter(isBlockingRead);
   const before = readsIn({ startMs: during.startMs - FIRST_USE_MS, endMs: during.startMs });
   const earlier = new Set(before.map(({ callerPort }) => callerPort));
   const later = after === null ? [] : readsIn(after);
-  const hasReconnected =
-    earlier.size > 0 && later.length > 0 && later.every(({ callerPort }) => !earlier.has(callerPort));
-  return hasReconnected
-    ? holds(later, () => message('resilience.said.lets-go'))
+  return earlier.size > 0 && later.every(({ callerPort }) => !earlier.has(callerPort)) ? later : [];
+}
+
+function blockingReadExposure(facts: CheckFacts): Result {
+  const reads = reconnectedReads(facts);
+  return reads.length > 0
+    ? holds(reads, () => message('resilience.said.lets-go'))
     : unused(facts, OVERDUE_MS + MIN_FAULT_MS);
 }
 

@@ -1,8 +1,13 @@
 /** Claim: a service that starts before its dependencies works once they are up. */
 import { hasFailed } from '../../compose/requests.ts';
-import { nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { hasResponse } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Recovery } from '../facts/recovery.ts';
+import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { message, timed } from '../message.ts';
-import { awaitsRecovery, holds, inconclusive, violated, type Claim } from './claim.ts';
+import type { Call, EventOf } from '../recording/events.ts';
+import type { Exit, TimeRange } from '../recording/timeline.ts';
+import { awaitsRecovery, holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
 import { STALE_ADDRESS_MS } from './no-recovery.ts';
 
 /** The dependencies return this long after the service first tried them. */
@@ -10,68 +15,75 @@ const OUTAGE_MS = 3_000;
 /** Maximum wait for that first attempt. */
 const FIRST_ATTEMPT_MS = 30_000;
 
+/** The service's calls that were refused after its start. The callee's tap sees those before the service has a new tap. */
+function refusedCalls({ timeline, normal, edge, during }: CheckFacts, startMs: number): Call[] {
+  const starting = { startMs, endMs: during.endMs };
+  return normal.usages
+    .filter(({ from }) => from === edge.from)
+    .flatMap((one) => [...timeline.seen(one, starting, 'callee'), ...timeline.seen(one, starting, 'caller')])
+    .filter((call) => hasFailed(call) || call.outcome === 'sent');
+}
+
+/** What the service did between its start and the return of its dependencies. `triedMs` is Infinity if it did nothing. */
+type Startup = { start: EventOf<'started'>; refused: Call[]; exit: Exit | undefined; triedMs: number };
+
+function stayedDown({ timeline, edge, trial, usages }: CheckFacts, { start, refused, exit }: Startup): Result {
+  const awaited = timeline.services.get(edge.from)?.awaited ?? [];
+  if (!trial.isFollowUp && (refused.length > 0 ? refused : usages).every(({ to }) => awaited.includes(to)))
+    return holds([start], () => message('resilience.said.awaits-health'));
+  const description = message(`resilience.weak.fails-at-start.${trial.isFollowUp ? 'name' : 'exit'}`, {
+    from: edge.from,
+    code: exit?.exitCode ?? '?',
+  });
+  return violated(description, 'connection', refused.slice(0, 2), { topic: 'fails-at-start' });
+}
+
+/** A service works when its calls succeed, and a request too: it may run its migrations long before it listens. */
+function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, { missing, recoveredMs }: Recovery): Result {
+  const { timeline, edge, usage, normal } = facts;
+  const requests = timeline.inbound(edge.from, after);
+  const served = requests.find((request) => hasResponse(request) && !normal.fails(request));
+  const getsRequests = facts.usages.some(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
+  if (missing.length === 0 && (served !== undefined || !getsRequests)) {
+    if (startup.triedMs === Infinity) return inconclusive(message('resilience.said.silent'));
+    const servedMs = getsRequests ? (served?.endMs ?? 0) - after.startMs : 0;
+    return holds([startup.start, ...startup.refused], () => [
+      ...(startup.exit ? [message('resilience.said.revived')] : []),
+      timed('resilience.said.works-after', Math.max(recoveredMs ?? 0, servedMs)),
+    ]);
+  }
+  const waitedMs = after.endMs - after.startMs;
+  if (waitedMs < STALE_ADDRESS_MS + 2 * nextRequestWithinMs(usage.traffic)) return awaitsRecovery();
+  // A service whose calls succeed may still be starting. One that serves all of its requests has had no reason to call.
+  const servesAll = requests.length > 0 && !requests.some(normal.fails) && !missing.includes('pushed');
+  if (missing.length === 0 || servesAll)
+    return inconclusive(message('resilience.said.recovery-unseen'), { isContrary: true });
+  const description = timed('resilience.weak.fails-at-start', waitedMs, { from: edge.from });
+  const examples = [...startup.refused.slice(0, 1), ...requests.slice(-1)];
+  return violated(description, 'connection', examples, { topic: 'fails-at-start' });
+}
+
 export const failsAtStart: Claim = {
   kind: 'fails-at-start',
   faults: ['start'],
   needsRestart: true,
   evaluate(facts) {
-    const { timeline, edge, trial, during, after, recovery, usage, normal } = facts;
-    const service = edge.from;
-    const start = timeline.starts.find(
-      (one) => one.service === service && one.atMs >= (trial.phases.signalled ?? Infinity),
-    );
-    // The first trial's pass must not stand for a follow-up that did not take place.
-    if (start === undefined)
-      return inconclusive(message('resilience.said.not-restarted'), {
-        awaits: 'fault',
-        ...(trial.isFollowUp && { isContrary: true }),
-      });
-    // The callee's tap sees the first attempts, which come before the service has a new tap of its own.
-    const starting = { startMs: start.atMs, endMs: during.endMs };
-    const refused = normal.usages
-      .filter(({ from }) => from === service)
-      .flatMap((one) => [...timeline.seen(one, starting, 'callee'), ...timeline.seen(one, starting, 'caller')])
-      .filter((call) => hasFailed(call) || call.outcome === 'sent');
-    const exit = timeline.crashesOf(service, start.atMs)[0];
+    const { timeline, edge, trial, during, after, recovery } = facts;
+    const signalMs = trial.phases.signalled ?? Infinity;
+    const start = timeline.starts.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
+    if (start === undefined) return inconclusive(message('resilience.said.not-restarted'), { awaits: 'fault' });
+    const [refused, [exit]] = [refusedCalls(facts, start.atMs), timeline.crashesOf(edge.from, start.atMs)];
     const triedMs = refused.reduce((firstMs, { startMs }) => Math.min(firstMs, startMs), exit?.atMs ?? Infinity);
-    const untried = message('resilience.said.silent');
     if (after === null || recovery === null) {
-      const isDue =
-        triedMs === Infinity ? during.endMs - start.atMs < FIRST_ATTEMPT_MS : during.endMs - triedMs < OUTAGE_MS;
-      return isDue ? inconclusive(untried, { awaits: 'fault' }) : awaitsRecovery();
+      const endMs = triedMs === Infinity ? start.atMs + FIRST_ATTEMPT_MS : triedMs + OUTAGE_MS;
+      return during.endMs < endMs
+        ? inconclusive(message('resilience.said.silent'), { awaits: 'fault' })
+        : awaitsRecovery();
     }
-    if (timeline.staysDown(service)) {
-      const awaited = timeline.services.get(service)?.awaited ?? [];
-      const needed = refused.length > 0 ? refused : facts.usages;
-      if (needed.every(({ to }) => awaited.includes(to)))
-        return holds([start], () => message('resilience.said.awaits-health'));
-      const description = message(`resilience.weak.fails-at-start.${trial.isFollowUp ? 'name' : 'exit'}`, {
-        from: service,
-        code: exit?.exitCode ?? '?',
-      });
-      return violated(description, 'connection', refused.slice(0, 2), { topic: 'fails-at-start' });
-    }
+    const startup = { start, refused, exit, triedMs };
+    if (timeline.staysDown(edge.from)) return stayedDown(facts, startup);
     // The trial without names only asks whether the service exits. Its dependencies may be slow to return.
-    if (trial.isFollowUp) return holds([start]);
-    if (recovery.missing.length === 0) {
-      if (triedMs === Infinity) return inconclusive(untried);
-      return holds([start, ...refused], () => [
-        ...(exit ? [message('resilience.said.revived')] : []),
-        timed('resilience.said.works-after', recovery.recoveredMs ?? 0),
-      ]);
-    }
-    const waitedMs = after.endMs - after.startMs;
-    const unseen = message('resilience.said.recovery-unseen');
-    if (waitedMs < STALE_ADDRESS_MS + 2 * nextRequestWithinMs(usage.traffic))
-      return inconclusive(unseen, { awaits: 'recovery' });
-    // A service that serves all of its requests has only had no reason to call.
-    const requests = timeline.inbound(service, after);
-    if (requests.length > 0 && !requests.some(normal.fails) && !recovery.missing.includes('pushed'))
-      return inconclusive(unseen, { isContrary: true });
-    const description = timed('resilience.weak.fails-at-start', waitedMs, { from: service });
-    return violated(description, 'connection', [...refused.slice(0, 1), ...requests.slice(-1)], {
-      topic: 'fails-at-start',
-    });
+    return trial.isFollowUp ? holds([start]) : worksAgain(facts, startup, after, recovery);
   },
   texts: {
     'resilience.title.fails-at-start': [
@@ -99,6 +111,11 @@ export const failsAtStart: Claim = {
       'Retry the first connection with backoff. Or exit, and set `restart: on-failure` or `condition: service_healthy` in `depends_on`.',
       'Réessayez la première connexion avec un backoff. Ou quittez, et définissez `restart: on-failure` ou `condition: service_healthy` dans `depends_on`.',
       'Reintente la primera conexión con backoff. O salga, y defina `restart: on-failure` o `condition: service_healthy` en `depends_on`.',
+    ],
+    'resilience.unseen.start-names': [
+      'not seen: whether the service starts while the names of {names} do not resolve; its program is unknown, and `depends_on` lacks them',
+      'non observé : si le service démarre tant que les noms de {names} ne se résolvent pas ; son programme est inconnu, et ils manquent dans `depends_on`',
+      'no observado: si el servicio arranca mientras los nombres de {names} no se resuelven; su programa es desconocido, y faltan en `depends_on`',
     ],
     'resilience.said.awaits-health': [
       'exits, but Compose starts it only after its dependencies are healthy',

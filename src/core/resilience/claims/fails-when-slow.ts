@@ -1,26 +1,47 @@
-/** Claim: every request succeeds although each call takes a little longer. */
+/** Claim: no more requests fail than normal although each call takes a little longer. */
 import { edgeOf } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
-import { namesOf } from '../facts/operations.ts';
+import type { Normal } from '../facts/normal.ts';
+import { namesOf, type OperationSample } from '../facts/operations.ts';
+import { operationKey } from '../facts/usage.ts';
 import { message, timed } from '../message.ts';
-import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
+
+/** Failures that are this many times as frequent as normal are suspect, even if chance could explain them. */
+const SUSPECT_FACTOR = 2;
+
+/** For operations none of which fails significantly more often. Some may fail without any fault. */
+function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal): Result {
+  const ended = samples.flatMap((sample) => sample.ended);
+  if (ended.length === 0) return notApplicable('no request has ended');
+  const failed = samples.flatMap((sample) => sample.failed).length;
+  if (failed === 0) return holds(ended, (count) => message('resilience.said.none-failed', { count }));
+  const kinds = samples.map(({ result }) => normal.kind(operationKey(result)));
+  const before = {
+    failedBefore: kinds.reduce((sum, kind) => sum + (kind?.failed ?? 0), 0),
+    countBefore: kinds.reduce((sum, kind) => sum + (kind?.requests.length ?? 0), 0),
+  };
+  const describe = (count: number) => message('resilience.said.some-failed', { failed, count, ...before });
+  const expected = (ended.length * before.failedBefore) / Math.max(1, before.countBefore);
+  return failed > Math.max(1, SUSPECT_FACTOR * expected)
+    ? inconclusive(describe(ended.length), { awaits: 'fault', isContrary: true })
+    : holds(ended, describe);
+}
 
 export const failsWhenSlow: Claim = {
   kind: 'fails-when-slow',
   faults: ['slow'],
-  evaluate({ edge, operations, upstream, calls }) {
+  evaluate({ edge, operations, upstream, calls, normal }) {
+    const judged = upstream.length > 0 ? upstream : operations;
     const failing = operations.filter(({ result }) => result.state === 'fails' || result.state === 'fails-partly');
     const failed = failing.flatMap((sample) => sample.failed);
-    const ended = (upstream.length > 0 ? upstream : operations).flatMap((sample) => sample.ended);
-    if (ended.length === 0 && failed.length === 0) return notApplicable('no request has ended');
-    if (failed.length === 0) return holds(ended, (count) => message('resilience.said.none-failed', { count }));
+    if (failed.length === 0) return asOftenAsNormal(judged, normal);
     const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
     // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
-    if (failed.length === 1 && timedOut.length === 0)
-      return inconclusive(message('resilience.said.one-failed', { count: ended.length }), {
-        awaits: 'fault',
-        isContrary: true,
-      });
+    if (failed.length === 1 && timedOut.length === 0) {
+      const count = judged.flatMap(({ ended }) => ended).length;
+      return inconclusive(message('resilience.said.one-failed', { count }), { awaits: 'fault', isContrary: true });
+    }
     const names = namesOf(failing.map(({ result }) => result));
     const description = timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names });
     return violated(description, 'operations', [...failed.slice(0, 1), ...timedOut.slice(0, 1)], { topic: 'timeout' });
@@ -42,6 +63,11 @@ export const failsWhenSlow: Claim = {
       '0 of {count} requests failed',
       '0 requête sur {count} a échoué',
       'fallaron 0 de {count} peticiones',
+    ],
+    'resilience.said.some-failed': [
+      '{failed} of {count} requests failed, and {failedBefore} of {countBefore} before the fault',
+      '{failed} requêtes en échec sur {count}, et {failedBefore} sur {countBefore} avant la panne',
+      'fallaron {failed} de {count} peticiones, y {failedBefore} de {countBefore} antes del fallo',
     ],
     'resilience.said.one-failed': [
       '1 of {count} requests failed, and none before the fault',

@@ -50,9 +50,9 @@ export const healthCheckLies: Claim = {
       '{from} se declara sano mientras sus peticiones fallan sin {to}',
     ],
     'resilience.remedy.health-check-lies': [
-      'Make the health check cover the dependencies that the service needs.',
-      'Incluez dans le health check les dépendances nécessaires au service.',
-      'Incluya en el health check las dependencias que el servicio necesita.',
+      'Report these dependencies in a separate readiness check, and alert on it. Keep them out of a check that restarts or unroutes the service (a liveness probe, Swarm, Traefik): all replicas would go down together.',
+      'Signalez ces dépendances dans un contrôle de readiness distinct, avec une alerte. Excluez-les d’un contrôle qui redémarre le service ou le retire du routage (sonde liveness, Swarm, Traefik) : toutes les répliques tomberaient ensemble.',
+      'Informe de estas dependencias en una comprobación de readiness aparte, con una alerta. Exclúyalas de una que reinicie el servicio o lo saque del enrutamiento (sonda liveness, Swarm, Traefik): todas las réplicas caerían a la vez.',
     ],
   },
 };

@@ -1,7 +1,8 @@
 /** Claim: a service exits by itself once it is told to stop and has finished its work. */
-import { isInFlightAt, nameOf } from '../facts/calls.ts';
+import { isBlockingRead, isHousekeeping, isInFlightAt, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
+import type { Call } from '../recording/events.ts';
 import type { Exit } from '../recording/timeline.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
 
@@ -16,6 +17,20 @@ export function stopOf({ timeline, trial, edge }: CheckFacts): { signalMs: numbe
   return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exit };
 }
 
+/** The requests from before the signal, and the calls that had been waiting for long, that were in flight at the kill. */
+function workAtKill({ timeline, edge, usages }: CheckFacts, signalMs: number, exitMs: number): Call[] {
+  const requests = timeline
+    .inbound(edge.from, { startMs: -Infinity, endMs: signalMs })
+    .filter((request) => usages.some(({ parents }) => parents.has(nameOf(request))));
+  // A job may make its call after the signal. A wait for the next job is no work.
+  const calls = usages.flatMap((usage) =>
+    timeline
+      .calls(usage, { startMs: -Infinity, endMs: (signalMs + exitMs) / 2 })
+      .filter((call) => !isBlockingRead(call) && !isHousekeeping(call) && !usage.longPolls.has(nameOf(call))),
+  );
+  return [...requests, ...calls].filter((one) => isInFlightAt(one, exitMs - TIMING_MS));
+}
+
 export const ignoresStop: Claim = {
   kind: 'ignores-stop',
   faults: ['stop'],
@@ -28,11 +43,8 @@ export const ignoresStop: Claim = {
     if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
       return holds([stop.exit], () => timed('resilience.said.stops', tookMs));
     // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
-    const busy = facts.timeline
-      .inbound(service.service, { startMs: -Infinity, endMs: stop.signalMs })
-      .filter((request) => facts.usages.some(({ parents }) => parents.has(nameOf(request))))
-      .filter((request) => isInFlightAt(request, stop.exitMs - TIMING_MS));
-    // A request that an earlier fault left waiting is gone in a repeat.
+    const busy = workAtKill(facts, stop.signalMs, stop.exitMs);
+    // Work that an earlier fault left waiting is gone in a repeat.
     const isOwn = busy.some(({ startMs }) => startMs >= facts.trial.atMs);
     if (busy.length > 0)
       return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
@@ -60,9 +72,9 @@ export const ignoresStop: Claim = {
       'Maneje la señal, o indique la correcta en `stop_signal`. El proceso 1 ignora una señal que no maneja: defina `init: true`, e inicie el programa con `exec` si el proceso 1 es un shell.',
     ],
     'resilience.said.killed-busy': [
-      'killed after {time} with a request still in flight',
-      'tué après {time} avec une requête encore en cours',
-      'matado tras {time} con una petición aún en curso',
+      'killed after {time} with a request or call still in flight',
+      'tué après {time} avec une requête ou un appel encore en cours',
+      'matado tras {time} con una petición o llamada aún en curso',
     ],
     'resilience.said.stops': ['stops in {time}', 's’arrête en {time}', 'se detiene en {time}'],
   },

@@ -89,15 +89,35 @@ export const noRecovery: Claim = {
       '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
       '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
     ],
+    'resilience.weak.no-recovery.connected': [
+      '{from} reaches {to} again, but does not resume its calls within {time}',
+      '{from} joint de nouveau {to}, mais ne reprend pas ses appels en {time}',
+      '{from} vuelve a alcanzar a {to}, pero no reanuda sus llamadas en {time}',
+    ],
+    'resilience.kind.no-recovery.resubscribe': [
+      'reconnects, but receives nothing',
+      'se reconnecte, mais ne reçoit rien',
+      'se reconecta, pero no recibe nada',
+    ],
+    'resilience.weak.no-recovery.resubscribe': [
+      '{from} reconnects to {to}, but receives no messages within {time}',
+      '{from} se reconnecte à {to}, mais ne reçoit aucun message en {time}',
+      '{from} se reconecta a {to}, pero no recibe mensajes en {time}',
+    ],
+    'resilience.remedy.no-recovery.resubscribe': [
+      'Subscribe again after every reconnect. A subscription ends with its connection.',
+      'Réabonnez-vous après chaque reconnexion. Un abonnement prend fin avec sa connexion.',
+      'Vuelva a suscribirse tras cada reconexión. Una suscripción termina con su conexión.',
+    ],
     'resilience.weak.no-recovery.publisher': [
       'No message from {from} reaches {to} within {time} after the fault',
       'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
       'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
     ],
     'resilience.remedy.no-recovery': [
-      'Reconnect after an error, and resolve the host name again each time.',
-      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois.',
-      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez.',
+      'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
+      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
+      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',
     ],
   },
 };
@@ -126,7 +146,7 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
   const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
   const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
   const isKnown = known.has('no-recovery') || known.has('pool-leak');
-  const allowedMs = usesOldAddress(facts) ? STALE_ADDRESS_MS : isKnown ? KNOWN_MS : RECOVERY_MS;
+  const allowedMs = lastStaleCall(facts) ? STALE_ADDRESS_MS : isKnown ? KNOWN_MS : RECOVERY_MS;
   // A poller's first call may still fail on a dead connection from its pool, so it gets two intervals.
   const intervalMs = isIdle(usage.traffic)
     ? 0
@@ -146,29 +166,54 @@ function isCalleeStarting(facts: CheckFacts, after: TimeRange): boolean {
   return last !== undefined && wasRejected(last) && firstServed(facts, after) === undefined;
 }
 
-function usesOldAddress({ fault, timeline, edge, during, nowMs, normal }: CheckFacts): boolean {
-  if (fault !== 'restarted') return false;
+/** The caller's last call to the address that the callee had before its restart. */
+function lastStaleCall({ fault, timeline, edge, during, nowMs, normal }: CheckFacts): Call | undefined {
+  if (fault !== 'restarted') return undefined;
   // Include the fault itself: once the kernel knows an address to be unreachable, it sends nothing there for a while.
-  const sinceFault = { startMs: during.startMs, endMs: nowMs };
-  const calls = timeline.seen(edge, sinceFault, 'caller');
-  if (calls.at(-1)?.isAstray || calls.some(({ isAstray, startMs }) => isAstray && startMs >= during.endMs)) return true;
-  // No container has the old address, so a call to it may be recorded as leaving the project.
+  const calls = timeline.seen(edge, { startMs: during.startMs, endMs: nowMs }, 'caller');
+  const astray = calls.findLast((call) => call.isAstray && (call.startMs >= during.endMs || call === calls.at(-1)));
+  // No container has the old address, so a call to it may be recorded as leaving the project. So is a call to the new
+  // address, until Orrery has learned it.
   const outside = { ...edge, to: OUTSIDE };
-  return normal.usage(outside) === undefined && timeline.calls(outside, sinceFault).some(hasFailed);
+  if (astray !== undefined || normal.usage(outside) !== undefined) return astray;
+  return timeline.calls(outside, { startMs: timeline.addressedMs(edge.to), endMs: nowMs }).findLast(hasFailed);
+}
+
+/** Whether the caller has reached the callee since `sinceMs`: it got a response, or opened a connection that is still open. */
+const hasReached = ({ timeline, edge, nowMs }: CheckFacts, sinceMs: number): boolean =>
+  (timeline.openedMs(edge) ?? -Infinity) > sinceMs ||
+  timeline.calls(edge, { startMs: sinceMs, endMs: nowMs }).some(hasResponse);
+
+type Symptom = '' | '.address' | '.silent' | '.connected' | '.subscription' | '.resubscribe' | '.publisher';
+
+function unrecovered({ edge }: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
+  const waitedMs = after.endMs - after.startMs;
+  const description = timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge));
+  if (symptom === '.address')
+    return violated(description, 'connection', examples, {
+      label: timed('resilience.kind.no-recovery.address', waitedMs),
+      topic: 'address',
+    });
+  if (symptom === '.resubscribe')
+    return violated(description, 'caller', examples, {
+      label: message('resilience.kind.no-recovery.resubscribe'),
+      topic: 'subscription',
+      remedy: message('resilience.remedy.no-recovery.resubscribe'),
+    });
+  return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
+    label: timed('resilience.kind.no-recovery.within', waitedMs),
+    topic: 'no-recovery',
+  });
 }
 
 function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeRange): Result {
-  const { edge, timeline, usage } = facts;
-  const waitedMs = after.endMs - after.startMs;
-  const calls = timeline.calls(edge, after);
-  const weak = (symptom: string, restsOn: 'connection' | 'caller', examples = calls.slice(-2)): Result =>
-    violated(timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge)), restsOn, examples, {
-      label: timed(`resilience.kind.no-recovery${symptom === '.address' ? symptom : '.within'}`, waitedMs),
-      topic: symptom === '.address' ? 'address' : 'no-recovery',
-    });
+  const { edge, timeline, usage, during } = facts;
+  const lastCalls = timeline.calls(edge, after).slice(-2);
   const lacksCalls = missing.includes('calls');
-  if ((lacksCalls || !hasCalls(usage.traffic)) && usesOldAddress(facts)) return weak('.address', 'connection');
-  if (lacksCalls && calls.slice(-2).some(hasFailed)) return weak('', 'connection');
+  const stale = lacksCalls || !hasCalls(usage.traffic) ? lastStaleCall(facts) : undefined;
+  if (stale !== undefined && !timeline.calls(edge, { ...after, startMs: stale.startMs }).some(hasResponse))
+    return unrecovered(facts, after, '.address', lastCalls);
+  if (lacksCalls && lastCalls.some(hasFailed)) return unrecovered(facts, after, '', lastCalls);
 
   // No call fails, but some of the usual traffic is missing. That is a weak spot only if there was something to carry.
   const unseen = inconclusive(
@@ -176,15 +221,24 @@ function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeR
     isRare(usage.traffic) ? {} : { isContrary: true },
   );
   if (hasIdleProducers(facts, after)) return inconclusive(message('resilience.said.producers-idle'));
-  if (isIdle(usage.traffic)) return missing.includes('pushed') ? weak('.subscription', 'caller') : unseen;
-  if (missing.includes('pushed'))
-    return usage.subscriptionMs === null || isRare(usage.traffic) ? unseen : weak('.subscription', 'caller');
+  const isConnected = hasReached(facts, facts.fault === 'restarted' ? timeline.startedMs(edge.to) : during.endMs);
+  if (missing.includes('pushed')) {
+    const expectsMessages = isIdle(usage.traffic) || (usage.subscriptionMs !== null && !isRare(usage.traffic));
+    return expectsMessages
+      ? unrecovered(facts, after, isConnected ? '.resubscribe' : '.subscription', lastCalls)
+      : unseen;
+  }
   const inbound = timeline.inbound(edge.from, after);
   const hasReasonToCall = usage.parents.size === 0 || inbound.length >= MIN_REQUESTS;
   // A connection that was already silent during the fault did not stop because of it.
   const wasInUse = facts.fault === 'restarted' || !hasCalls(usage.traffic) || affectedCalls(facts).length > 0;
   if (isRare(usage.traffic) || !hasReasonToCall || !wasInUse) return unseen;
-  return weak(lacksCalls ? '.silent' : '.publisher', 'caller', inbound.slice(-2));
+  return unrecovered(
+    facts,
+    after,
+    lacksCalls ? (isConnected ? '.connected' : '.silent') : '.publisher',
+    inbound.slice(-2),
+  );
 }
 
 /** Whether the caller consumes from a queue whose producers have sent nothing since the fault. */

@@ -1,31 +1,16 @@
-/**
- * Claim: every call ends, and so does the request that waits for it.
- *
- * A call that is still open need not block anything, because some clients time out and leave the socket open. Such a
- * call is *abandoned* if the caller has demonstrably moved on: it responded to the request, or its job ran again.
- */
+/** Claim: every call ends, and so does the request that waits for it. */
 import { median } from '../../statistics.ts';
 import { edgeOf } from '../edge.ts';
 import { timedOutCalls } from '../facts/caller-timing.ts';
-import {
-  elapsedMs,
-  hasResponse,
-  isBlockingRead,
-  isHousekeeping,
-  isInFlightAt,
-  latestEnd,
-  maxOf,
-  nameOf,
-  REPORTED_WITHIN_MS,
-} from '../facts/calls.ts';
+import { elapsedMs, hasResponse, isBlockingRead, isInFlightAt, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { lateAfterMs } from '../facts/operations.ts';
-import { isRare } from '../facts/traffic-pattern.ts';
 import { keyOfCall } from '../facts/usage.ts';
+import { callsToEnd, latestEndBy, lostCalls, lostRequests, openCalls, type OpenCall } from '../facts/waiting-calls.ts';
 import { formatRoundedMs, message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
-import { firstUseMs, OVERDUE_MS, patienceMs, SAMPLES } from './exposure.ts';
+import { firstUseMs, OVERDUE_MS, patienceMs, reconnectedReads, SAMPLES } from './exposure.ts';
 
 /** A timeout is too long if the call outlasts all of the caller's own clients by this much. */
 const OUTLAST_MS = 5_000;
@@ -35,20 +20,16 @@ const WORKER_KILL_MS = 26_000;
 const TIMEOUT_MARGIN_MS = 2_000;
 
 const MIN_RETRIES = 5;
+const WORST_FIRST = ['violated', 'inconclusive', 'unobservable', 'holds'] as const;
 
 export const noTimeout: Claim = {
   kind: 'no-timeout',
   faults: ['hung', 'refused'],
   evaluate(facts) {
-    const results = facts.fault === 'hung' ? [everyCallEnds(facts), requestsEnd(facts)] : [requestsEnd(facts)];
-    const first = (is: Result['is']): Result | undefined => results.find((result) => result.is === is);
-    return (
-      first('violated') ??
-      first('inconclusive') ??
-      first('unobservable') ??
-      first('holds') ??
-      notApplicable('nothing had to wait')
-    );
+    const ofCalls = facts.fault === 'hung' ? [everyCallEnds(facts), lostTrack(lostCalls(facts, 'early'))] : [];
+    const results = [...ofCalls, requestsEnd(facts)];
+    const [worst] = WORST_FIRST.flatMap((is) => results.filter((result) => result.is === is));
+    return worst ?? notApplicable('nothing had to wait');
   },
   texts: {
     'resilience.title.no-timeout': ['Long or missing timeout', 'Timeout long ou absent', 'Timeout largo o ausente'],
@@ -68,6 +49,11 @@ export const noTimeout: Claim = {
       'Set a timeout on the client, shorter than that of its own callers.',
       'Définissez sur le client un timeout plus court que celui de ses propres appelants.',
       'Configure en el cliente un timeout menor que el de sus propios clientes.',
+    ],
+    'resilience.said.lost': [
+      'the capture lost track of {name} while it waited',
+      'la capture a perdu la trace de {name} pendant son attente',
+      'la captura perdió el rastro de {name} mientras esperaba',
     ],
     'resilience.unseen.timeout': [
       'not seen: whether requests that still wait after {time} ever end',
@@ -102,70 +88,62 @@ function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.request', call: Cal
   );
 }
 
-function everyCallEnds(facts: CheckFacts): Result {
-  const { during, requests, usage } = facts;
-  const waitMs = (call: Call): number => elapsedMs(call, during.endMs);
-  // A read of an empty queue waits without any fault. A driver's own probes block no request.
-  const isHarmless = (call: Call): boolean =>
-    isBlockingRead(call) ? isRare(usage.traffic) : isHousekeeping(call) && usage.parents.size > 0;
-  const calls = facts.calls.filter((call) => !isHarmless(call) && call.startMs <= during.endMs - REPORTED_WITHIN_MS);
-  if (calls.length === 0) return notApplicable('no call had to wait');
+/** A call or request whose end the tap has missed may have no timeout. */
+const lostTrack = ([lost]: readonly Call[]): Result =>
+  lost ? inconclusive(message('resilience.said.lost', { name: nameOf(lost) })) : notApplicable('nothing was lost');
 
-  const clientsEndMs = latestEnd(requests, during.endMs);
-  const endedBy = (outcome: string) =>
-    latestEnd(
-      requests.filter((one) => one.outcome === outcome),
-      during.endMs,
-    );
-  const [gaveUpMs, resetMs] = [endedBy('gave-up'), endedBy('reset')];
+function everyCallEnds(facts: CheckFacts): Result {
+  const calls = callsToEnd(facts);
+  if (calls.length === 0) {
+    const reads = reconnectedReads(facts);
+    return reads.length > 0 ? holds(reads) : notApplicable('no call had to wait');
+  }
+  const closed = timedOutCalls(facts);
+  const { timely, violation } = timeoutsOf(facts, closed);
+  if (violation !== null) return violation;
+  const open = openCalls(facts, calls, closed);
+  const pending = open.filter(({ state }) => state !== 'abandoned');
+  const unfinished = pendingResult(facts, calls, pending, timely);
+  if (unfinished !== null) return unfinished;
+  const timeoutMs = median(timely.map((call) => elapsedMs(call)));
+  if (timeoutMs !== null) return holds(timely, () => timed('resilience.said.gives-up', timeoutMs));
+  return holds(calls, () => (open.length > 0 ? message('resilience.said.lets-go') : []));
+}
+
+/** Of the calls that were closed, those that timed out in time; and the violation, if one was closed too late. */
+function timeoutsOf(facts: CheckFacts, closed: readonly Call[]): { timely: Call[]; violation: Result | null } {
+  const clientsEndMs = latestEnd(facts.requests, facts.during.endMs);
+  const [gaveUpMs, resetMs] = [latestEndBy(facts, 'gave-up'), latestEndBy(facts, 'reset')];
   const outlastsClients = ({ startMs, endMs }: Call): boolean =>
     gaveUpMs(startMs) > startMs && (endMs ?? 0) - clientsEndMs(startMs) >= OUTLAST_MS;
-  const isKilled = (call: Call): boolean => waitMs(call) >= WORKER_KILL_MS && resetMs(call.startMs) > call.startMs;
-  const closed = timedOutCalls(facts);
-  const late = new Set(
-    closed.filter((call) => facts.roleOf(call) !== 'background' && (outlastsClients(call) || isKilled(call))),
+  const isKilled = (call: Call): boolean => elapsedMs(call) >= WORKER_KILL_MS && resetMs(call.startMs) > call.startMs;
+  const { late = [], timely = [] } = Object.groupBy(closed, (call) =>
+    facts.roleOf(call) !== 'background' && (outlastsClients(call) || isKilled(call)) ? 'late' : 'timely',
   );
-  const timeoutsMs = closed.flatMap((call) => (late.has(call) ? [] : waitMs(call)));
   // If other calls show the same timeout in time for their clients, only this call's client was impatient.
-  const tooLate = [...late].find(
-    (call) => timeoutsMs.length === 0 || waitMs(call) >= (median(timeoutsMs) ?? 0) + OUTLAST_MS,
+  const limitMs = (median(timely.map((call) => elapsedMs(call))) ?? -Infinity) + OUTLAST_MS;
+  const tooLate = late.find((call) => elapsedMs(call) >= limitMs);
+  if (tooLate === undefined) return { timely, violation: null };
+  return { timely, violation: isKilled(tooLate) ? stillWaits(facts, '', tooLate) : waitsTooLong(facts, tooLate) };
+}
+
+/** The result for the calls that something may still wait for; null if all are like others that have timed out. */
+function pendingResult(facts: CheckFacts, calls: Call[], pending: OpenCall[], timely: Call[]): Result | null {
+  const { startMs, endMs } = facts.during;
+  const overdue = pending.filter(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
+  const guilty = overdue.find(({ state }) => state !== 'unknown');
+  if (guilty !== undefined) return stillWaits(facts, guilty.state === 'stuck' ? '.job' : '', guilty.call);
+  const waits = timed('resilience.said.waits', maxOf(pending.map(({ call }) => elapsedMs(call, endMs))));
+  if (overdue.length > 0 && pending.every(({ state }) => state === 'unknown')) return inconclusive(waits);
+
+  const waiting = new Set(pending.map(({ call }) => call));
+  const endedNames = new Set(calls.filter((call) => !waiting.has(call)).map(nameOf));
+  const sampleEndMs = (firstUseMs(facts) ?? startMs) + SAMPLES.hung.ms;
+  const limitMs = timely.length > 0 ? maxOf(timely.map((call) => elapsedMs(call))) + TIMEOUT_MARGIN_MS : Infinity;
+  const mayLackTimeout = [...waiting].some(
+    (call) => call.startMs <= sampleEndMs || !endedNames.has(nameOf(call)) || elapsedMs(call, endMs) > limitMs,
   );
-  if (tooLate !== undefined) return isKilled(tooLate) ? stillWaits(facts, '', tooLate) : waitsTooLong(facts, tooLate);
-
-  const open = calls.filter((call) => isInFlightAt(call, during.endMs));
-  const isBlocking = ({ startMs }: Call): boolean => clientsEndMs(startMs) === Infinity || gaveUpMs(startMs) > startMs;
-  const openByName = Map.groupBy(open, nameOf);
-  const movedOnAfter = jobsMovedOn(facts, calls);
-  // A connect timeout always closes its socket, so a login says nothing about other calls.
-  const closesCalls = closed.some((call) => usage.roles.has(nameOf(call)));
-  const stateOf = (call: Call): 'blocking' | 'stuck' | 'abandoned' | 'unknown' => {
-    const role = facts.roleOf(call);
-    if (role === 'background') return movedOnAfter(call) ? 'abandoned' : 'stuck';
-    if (isBlocking(call)) return 'blocking';
-    // A client that closes the calls that time out has no timeout on one that stays open, unless it leaves many so.
-    const isTypical = !closesCalls || (openByName.get(nameOf(call))?.length ?? 0) > 2;
-    if (role === 'request' && isTypical && clientsEndMs(call.startMs) > call.startMs) return 'abandoned';
-    return closed.length > 0 ? 'stuck' : 'unknown';
-  };
-  const undecided = open.filter((call) => stateOf(call) !== 'abandoned');
-  const overdue = undecided.filter((call) => waitMs(call) >= OVERDUE_MS);
-  const guilty = overdue.find((call) => stateOf(call) !== 'unknown');
-  if (guilty !== undefined) return stillWaits(facts, stateOf(guilty) === 'stuck' ? '.job' : '', guilty);
-  const longestMs = maxOf(undecided.map(waitMs));
-  if (overdue.length > 0 && undecided.every((call) => stateOf(call) === 'unknown'))
-    return inconclusive(timed('resilience.said.waits', longestMs));
-
-  const sampleEndMs = (firstUseMs(facts) ?? during.startMs) + SAMPLES.hung.ms;
-  const pending = new Set(undecided);
-  const ended = new Set(calls.flatMap((call) => (pending.has(call) ? [] : nameOf(call))));
-  const limitMs = timeoutsMs.length > 0 ? maxOf(timeoutsMs) + TIMEOUT_MARGIN_MS : Infinity;
-  const mayLackTimeout = (call: Call): boolean =>
-    call.startMs <= sampleEndMs || !ended.has(nameOf(call)) || waitMs(call) > limitMs;
-  if (undecided.some(mayLackTimeout))
-    return inconclusive(timed('resilience.said.waits', longestMs), { awaits: 'fault' });
-  const timeoutMs = median(timeoutsMs);
-  if (timeoutMs !== null) return holds(closed, () => timed('resilience.said.gives-up', timeoutMs));
-  return open.length > 0 ? holds(open, () => message('resilience.said.lets-go')) : holds(calls);
+  return mayLackTimeout ? inconclusive(waits, { awaits: 'fault' }) : null;
 }
 
 function waitsTooLong(facts: CheckFacts, call: Call): Result {
@@ -174,23 +152,6 @@ function waitsTooLong(facts: CheckFacts, call: Call): Result {
   const description = timed('resilience.weak.no-timeout.in-vain', elapsedMs(call), { ...edgeOf(facts.edge), left });
   const details = { label: message('resilience.kind.no-timeout.in-vain'), topic: 'timeout' } as const;
   return violated(description, 'connection', [...clients.slice(0, 1), call], details);
-}
-
-/**
- * Returns whether a job waited for a call, and then made the next one. Calls that pile up at their normal rate show only
- * a timer, not a timeout.
- */
-function jobsMovedOn({ normal }: CheckFacts, calls: readonly Call[]): (call: Call) => boolean {
-  const movedOn = new Set<Call>();
-  for (const group of Map.groupBy(calls, nameOf).values()) {
-    const intervalMs = (group[0] && normal.kind(keyOfCall(group[0]))?.intervalMs) ?? Infinity;
-    const paused = group.filter(
-      (call, index) => (group[index + 1]?.startMs ?? 0) - call.startMs > 1.5 * intervalMs + 250,
-    );
-    // One pause may be chance. A timeout pauses the job after every call.
-    if (paused.length >= 2) for (const call of group) movedOn.add(call);
-  }
-  return (call) => movedOn.has(call);
 }
 
 /** Finds requests that wait although no call does: in a pool, a retry loop or a driver's offline queue. */
@@ -203,6 +164,8 @@ function requestsEnd(facts: CheckFacts): Result {
   // Once one of them has had a response, a timeout exists, and the others only queue behind it.
   const hasTimeout = late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs));
   const oldest = late.find((request) => isInFlightAt(request, during.endMs));
+  const lost = hasTimeout ? [] : lostRequests(facts);
+  if (oldest === undefined && lost.length > 0) return lostTrack(lost);
   const ended = requests.filter((request) => !isInFlightAt(request, during.endMs));
   if (oldest === undefined || hasTimeout)
     return ended.length > 0 ? holds(ended) : notApplicable('no request has ended');

@@ -51,6 +51,8 @@ function disqualification(facts: CheckFacts): { reason: ResilienceMessage; spare
     return { reason: message('resilience.said.disturbed'), spares: () => false };
   const spares = (claim: Claim): boolean => claim.needsNoCapture === true;
   if (trial.failure !== undefined) return { reason: trial.failure, spares };
+  // The start without names only asks whether the service exits.
+  if (trial.isFollowUp && trial.fault === 'start') return null;
   // Without its tap, a service that works looks as if it had stopped calling.
   const gaps = timeline.gaps.filter((gap) => isDuring(gap) && usages.some(({ services }) => services.has(gap.service)));
   const names = [...new Set(gaps.map(({ service }) => service))].join(', ');
@@ -118,7 +120,7 @@ export function verdictOf(facts: CheckFacts): Attempt {
 
 function weaknessOf(
   { kind }: Claim,
-  { description, label, topic, counterexample }: Violated,
+  { description, label, topic, remedy, counterexample }: Violated,
   facts: CheckFacts,
 ): Weakness {
   const { during, trial, nowMs, timeline, edge } = facts;
@@ -143,7 +145,14 @@ function weaknessOf(
       : [{ type: 'signal', service: edge.from, atMs: since(trial.phases.signalled) }];
   const steps = [...calls, ...signal, ...exits].toSorted((a, b) => a.atMs - b.atMs);
   const evidence = { steps, faultMs: since(during.endMs), watchedMs: since(nowMs) };
-  return { kind, said: description, ...(label && { label }), ...(topic && { topic }), evidence };
+  return {
+    kind,
+    said: description,
+    ...(label && { label }),
+    ...(topic && { topic }),
+    ...(remedy && { remedy }),
+    evidence,
+  };
 }
 
 /** Combines the attempts at one check. A repeat adds evidence: it can fill a gap, but not outweigh what looked wrong. */
@@ -152,7 +161,10 @@ export function combine(attempts: readonly Attempt[]): Cell | null {
   const weak = attempts.filter(({ cell }) => cell.state === 'weak');
   const chosen =
     weak[0] ??
-    attempts.find(({ doubt }) => doubt?.isContrary) ??
+    // The follow-up of `start` tests something else, so the first pass cannot stand for it.
+    attempts.find(
+      ({ doubt, isFollowUp, cell }) => doubt?.isContrary || (doubt && isFollowUp && cell.fault === 'start'),
+    ) ??
     own.findLast(({ doubt }) => doubt === null) ??
     own.at(-1);
   if (chosen === undefined) return null;

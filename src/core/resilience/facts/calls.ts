@@ -21,10 +21,13 @@ export const hasFailedBy = (call: Call, atMs: number): boolean => hasFailed(call
 export const hasResponse = ({ outcome }: Call): boolean => outcome === 'answered' || outcome === 'error';
 export const isFailedConnect = ({ outcome }: Call): boolean => outcome === 'refused' || outcome === 'unanswered';
 
-/** Commands that a client library sends by itself, to connect or to probe a server. */
+/** Commands that a client library may send by itself, to connect or to probe a server. `SELECT 1` is named `SELECT`. */
 const HOUSEKEEPING =
   /^(?:(?:hello|client|auth|ping|info|role|command|echo|sentinel|ismaster|sasl\w+|apiversions|metadata)\b|select$)/i;
 export const isHousekeeping = ({ command }: Call): boolean => command !== null && HOUSEKEEPING.test(command);
+
+/** The name of a statement that was prepared before the capture began. It may be any command, a ping too. */
+export const UNKNOWN_COMMAND = '?';
 
 /** A Redis command that waits for data. Its latency says nothing, and a tap reports it only once it has ended. */
 export const isBlockingRead = ({ protocol, command }: Call): boolean =>

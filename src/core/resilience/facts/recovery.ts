@@ -5,7 +5,16 @@ import { exceeds, median, TOLERANCES } from '../../statistics.ts';
 import { connectionKey } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
 import type { MessageBatch, MessageFlow, TimeRange, Timeline } from '../recording/timeline.ts';
-import { elapsedMs, isBlockingRead, isBroker, isHousekeeping, isInFlightAt, maxOf, nameOf } from './calls.ts';
+import {
+  elapsedMs,
+  isBlockingRead,
+  isBroker,
+  isHousekeeping,
+  isInFlightAt,
+  maxOf,
+  nameOf,
+  UNKNOWN_COMMAND,
+} from './calls.ts';
 import type { Normal } from './normal.ts';
 import { requestsOf } from './operations.ts';
 import { isIdle, isRare, type Flow } from './traffic-pattern.ts';
@@ -48,12 +57,12 @@ export function recoveryOf(timeline: Timeline, normal: Normal, usage: Usage, aft
   const successes = successfulCalls(timeline, normal, usage, after);
   const timeOf = (flow: Flow): number | null => {
     if (flow !== 'calls') return resumedAfterMs(timeline, usage, flow, after);
-    const [first, last] = [successes[0], successes.at(-1)];
-    // A call that the fault held back succeeds as soon as it ends, which does not show that the caller will call again.
+    const [first] = successes;
+    // One early success does not show that the caller goes on. Ends count, because a slow call began long ago.
     const sinceMs = isRare(traffic)
       ? after.startMs
       : Math.max(after.startMs, after.endMs - windowMs(traffic) - ENDED_LAG_MS);
-    return first === undefined || (last?.startMs ?? 0) < sinceMs
+    return first === undefined || !successes.some(({ endMs }) => (endMs ?? 0) >= sinceMs)
       ? null
       : Math.max(0, (first.endMs ?? 0) - after.startMs);
   };
@@ -85,10 +94,9 @@ const windowMs = ({ intervalMs }: { intervalMs: number | null }): number =>
 /** The calls that succeeded after the fault, at the callee or else at a replica that took its place. */
 function successfulCalls(timeline: Timeline, normal: Normal, usage: Usage, after: TimeRange): Call[] {
   // A client that only connects and pings has not recovered, unless it never does anything else.
-  const hasRealCalls = usage.calls.some((call) => !isHousekeeping(call));
   const succeeded = timeline
     .outbound(usage.from, after)
-    .filter((call) => call.outcome === 'answered' && !(hasRealCalls && isHousekeeping(call)))
+    .filter((call) => call.outcome === 'answered' && !(usage.hasRealCalls && isHousekeeping(call)))
     .filter((call) => !isRare(usage.traffic) || !normal.fails(call));
   const atCallee = succeeded.filter(({ to, port }) => to === usage.to && port === usage.port);
   if (atCallee.length > 0) return atCallee;
@@ -133,16 +141,25 @@ function isNormalAgain(timeline: Timeline, normal: Normal, origin: Origin, after
   const key = operationKey(origin);
   const kind = normal.kind(key);
   if (kind === undefined || isRare(kind) || kind.failed * 2 > kind.requests.length) return true;
-  const requests = requestsOf(timeline, origin, after);
-  const isStuck = (request: Call): boolean =>
-    isInFlightAt(request, after.endMs) && elapsedMs(request, after.endMs) > 5 * kind.longestMs + STEADY_MS;
+  // A prepared statement gains or loses its name when its connection is replaced.
+  const all = timeline.between(origin, after);
+  const isNameUnsure = origin.name === UNKNOWN_COMMAND || all.some(({ command }) => command === UNKNOWN_COMMAND);
+  const requests = isNameUnsure ? all : requestsOf(timeline, origin, after);
   const succeeds = (request: Call): boolean => !isInFlightAt(request, after.endMs) && !normal.fails(request);
+  // On a slow machine, a request is not stuck while others take about as long and succeed.
+  const slowestMs = maxOf(requests.filter(succeeds).map((request) => elapsedMs(request)));
+  const stuckMs = Math.max(5 * kind.longestMs + STEADY_MS, 1.5 * slowestMs);
+  const isStuck = (request: Call): boolean =>
+    isInFlightAt(request, after.endMs) && elapsedMs(request, after.endMs) > stuckMs;
   const isBad = (request: Call): boolean => isStuck(request) || normal.fails(request);
   const firstSuccessMs = requests.find(succeeds)?.startMs ?? Infinity;
   const hasRelapsed = kind.failed === 0 && requests.some((one) => one.startMs > firstSuccessMs && isBad(one));
   const spanMs = Math.max(hasRelapsed ? STEADY_AFTER_RELAPSE_MS : 0, windowMs(kind), 2 * kind.longestMs) + ENDED_LAG_MS;
   if (after.endMs - after.startMs < Math.min(spanMs, BACKLOG_MS)) return false;
-  const latest = requests.filter(({ startMs }) => startMs >= after.endMs - spanMs);
+  const sinceMs = after.endMs - spanMs;
+  // Requests that take longer than the span count by their end.
+  const isSlow = !requests.some((request) => request.startMs >= sinceMs && succeeds(request));
+  const latest = requests.filter(({ startMs, endMs }) => (isSlow ? (endMs ?? Infinity) : startMs) >= sinceMs);
   const served = latest.filter(succeeds);
   if (served.length === 0 || normal.failsMore(key, latest.filter(isBad).length, latest.length)) return false;
   const latencyMs = median(served.flatMap((request) => (isBlockingRead(request) ? [] : elapsedMs(request)))) ?? 0;

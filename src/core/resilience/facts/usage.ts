@@ -6,7 +6,7 @@ import { connectionKey, type ServiceEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import type { CallTrees } from './call-trees.ts';
-import { elapsedMs, isBlockingRead, isHousekeeping, maxOf, nameOf } from './calls.ts';
+import { elapsedMs, isBlockingRead, isHousekeeping, maxOf, nameOf, UNKNOWN_COMMAND } from './calls.ts';
 import type { Role } from './roles.ts';
 import { intervalOf, isIdle, isRare, patternOf, type Flow, type TrafficPattern } from './traffic-pattern.ts';
 
@@ -45,6 +45,8 @@ export type Usage = ServiceEdge & {
   /** The services through which the operations reach the callee, and the callee. */
   services: ReadonlySet<string>;
   calls: readonly Call[];
+  /** Whether its regular traffic has calls that are known to be no pings. A query at the start is not regular. */
+  hasRealCalls: boolean;
   failureRatio: number;
 };
 
@@ -94,6 +96,9 @@ export function usageOf(timeline: Timeline, trees: CallTrees, edge: ServiceEdge,
     (call.command !== null || call.protocol === 'http2') &&
     !isBlockingRead(call) &&
     elapsedMs(call, observed.endMs) >= LONG_POLL_MS;
+  const realMs = calls.flatMap((call) =>
+    isHousekeeping(call) || call.command === UNKNOWN_COMMAND ? [] : call.startMs,
+  );
   const onPaths = paths.filter((path) => originKeys.has(keyOfCall(path.at(-1) as Call))).flat();
   return {
     ...edge,
@@ -106,6 +111,7 @@ export function usageOf(timeline: Timeline, trees: CallTrees, edge: ServiceEdge,
     longPolls: new Set(calls.filter(isLongPoll).map(nameOf)),
     services: new Set([edge.from, edge.to, ...onPaths.map(({ to }) => to)]),
     calls: linked,
+    hasRealCalls: isRare(traffic) ? realMs.length > 0 : !isRare({ intervalMs: intervalOf(realMs, observed) }),
   };
 }
 

@@ -1,17 +1,20 @@
 /** Brings a project back to normal operation, before and after a trial. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
-import { HOST } from '../edge.ts';
+import { edgeText, HOST } from '../edge.ts';
 import { recoveryOf } from '../facts/recovery.ts';
+import { symptomOf } from '../facts/symptoms.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, type Usage } from '../facts/usage.ts';
+import { message } from '../message.ts';
+import type { RepairReason } from '../recording/events.ts';
 import type { Procedure, Run } from './run.ts';
 import type { Job } from './schedule.ts';
 
 /** A service may just have moved to another address, so its callers' DNS caches must be able to expire. */
 const STEADY_TIMEOUT_MS = STALE_ADDRESS_MS + 5_000;
-/** Older traffic says nothing about the present state. */
-const LOOKBACK_MS = 12_000;
+/** Covers the requests of a service that is very slow. */
+const LOOKBACK_MS = 20_000;
 
 /** The part of a project that has to work. */
 export type Scope = Pick<Job, 'usages' | 'operations' | 'services'>;
@@ -28,16 +31,19 @@ export function* exclusively<Result>(run: Run, owner: object, procedure: () => P
   }
 }
 
+export const withReason = (services: readonly string[], reason: RepairReason): Map<string, RepairReason> =>
+  new Map(services.map((service) => [service, reason]));
+
 /** Restarts services one at a time, dependencies first, because a dependency's restart would break its callers again. */
-export function* repair(run: Run, owner: object, services: Iterable<string>): Procedure {
+export function* repair(run: Run, owner: object, reasons: ReadonlyMap<string, RepairReason>): Procedure {
   const layerOf = (service: string): number => run.assessment.plan?.layers.get(service) ?? 0;
-  const known = [...new Set(services)].filter((service) => run.timeline.services.has(service));
+  const known = [...reasons].filter(([service]) => run.timeline.services.has(service));
   if (known.length === 0) return;
   yield* exclusively(run, owner, function* () {
     const { step } = run;
     if (step === 'trying') run.step = 'restarting';
-    for (const service of known.toSorted((a, b) => layerOf(b) - layerOf(a))) {
-      run.record({ type: 'repair', service });
+    for (const [service, reason] of known.toSorted(([a], [b]) => layerOf(b) - layerOf(a))) {
+      run.record({ type: 'repair', service, reason });
       yield* run.perform({ type: 'restart', service });
     }
     run.step = step;
@@ -71,9 +77,29 @@ export function* settle(run: Run, scope: Scope, sinceMs: number, timeoutMs = STE
   return abnormal;
 }
 
+/** Those of the services that are seen not to work, each with its symptom. */
+function ailing(
+  { timeline, assessment: { normal }, nowMs }: Run,
+  services: Iterable<string>,
+): Map<string, RepairReason> {
+  return new Map(
+    [...services].flatMap((service) => {
+      const symptom = normal && symptomOf(timeline, normal, service, nowMs);
+      return symptom ? [[service, symptom] as const] : [];
+    }),
+  );
+}
+
+/** An upstream connection is abnormal whenever one downstream of it is. */
+function deepestCallers(abnormal: readonly Usage[]): string[] {
+  const callers = abnormal.map(({ from }) => from).filter((from) => from !== OUTSIDE);
+  return abnormal.filter(({ to }) => !callers.includes(to)).map(({ from, to }) => (from === OUTSIDE ? to : from));
+}
+
 /**
- * Restarts what is down, then the callers of the `abnormal` connections, then every service in the scope, until traffic
- * is normal. Returns the connections that stay abnormal.
+ * Restarts what is down and the `broken` services, which a check has shown not to recover. Until traffic is normal, it
+ * then restarts the callers of the `abnormal` connections, and then the rest of the scope, but never a service without
+ * a symptom. Returns the connections that stay broken.
  */
 export function* restore(
   run: Run,
@@ -81,21 +107,24 @@ export function* restore(
   abnormal: readonly Usage[],
   broken: readonly string[] = [],
 ): Procedure<readonly Usage[]> {
-  const deepestCallers = (): string[] => {
-    const callers = abnormal.map(({ from }) => from).filter((from) => from !== OUTSIDE);
-    // An upstream connection is abnormal whenever one downstream of it is.
-    const deepest = abnormal.filter(({ to }) => !callers.includes(to));
-    return deepest.map(({ from, to }) => (from === OUTSIDE ? to : from));
-  };
-  const remedies = [() => broken, deepestCallers, () => [...scope.services], () => []];
+  const remedies = [
+    () => withReason(broken, 'weak-spot'),
+    () => ailing(run, deepestCallers(abnormal)),
+    () => ailing(run, scope.services),
+    () => withReason([], 'down'),
+  ];
   for (const [index, remedy] of remedies.entries()) {
     if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;
-    const services = [...downIn(run, scope), ...remedy()];
+    const reasons = new Map([...remedy(), ...withReason(downIn(run, scope), 'down')]);
     // Orrery cannot restart a program on the host.
-    if (services.includes(HOST)) return abnormal.length > 0 ? abnormal : scope.usages;
-    if (services.length === 0) continue;
-    yield* repair(run, scope, services);
+    if (reasons.has(HOST)) return abnormal.length > 0 ? abnormal : scope.usages;
+    if (reasons.size === 0) continue;
+    yield* repair(run, scope, reasons);
     abnormal = yield* settle(run, scope, run.nowMs);
   }
-  return abnormal;
+  if (abnormal.length === 0 || abnormal.some(({ services }) => ailing(run, services).size > 0)) return abnormal;
+  const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
+  if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))
+    run.record({ type: 'note', note: message('resilience.note.not-repaired', { edges }) });
+  return [];
 }

@@ -55,7 +55,11 @@ test('a check that passes on its repeat says so', () => {
     ['refused'],
     duringFault((atMs) => [{ type: 'gap', atMs, service: 'db' }]),
   );
-  expect(textsOf(report)).toEqual([expect.stringMatching(/^broken: .*the first attempt was inconclusive$/)]);
+  expect(textsOf(report)).toEqual([
+    expect.stringMatching(
+      /^broken: .*the first attempt was inconclusive; the traffic of db was not captured completely$/,
+    ),
+  ]);
 });
 
 test('a repeat that passes does not outweigh a failure in the first attempt', () => {

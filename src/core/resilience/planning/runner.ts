@@ -13,7 +13,7 @@ import type { FaultName, RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../report/build-report.ts';
 import { observe } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
-import { abnormalIn, downIn, exclusively, repair, restore, settle, type Scope } from './repair.ts';
+import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 import { areInConflict, expectedMs, jobOf, jobsOf, nextJob, remainingMs, type Job } from './schedule.ts';
 import { startWithoutNames } from './start-order.ts';
@@ -265,7 +265,7 @@ export class Runner {
     yield* run.perform({ type: 'heal', trial: null });
     if (this.#options.isTemporary) return null;
     const moved = (): string[] => [...this.#addresses.keys()].filter((service) => this.#hasMoved(service));
-    if (this.#interrupt !== null) yield* repair(run, this, moved());
+    if (this.#interrupt !== null) yield* repair(run, this, withReason(moved(), 'address'));
     const services = new Set(
       [...run.timeline.services.values()].flatMap(({ service }) =>
         this.#addresses.get(service) === '' && !normal.usages.some(({ from }) => from === service) ? [] : service,
@@ -280,7 +280,7 @@ export class Runner {
       this.#interrupt === null
         ? Math.max(normal.range.startMs, ...this.#finished.map(({ calmMs }) => calmMs))
         : run.nowMs;
-    if (unrepaired !== undefined) yield* repair(run, this, downIn(run, all));
+    if (unrepaired !== undefined) yield* repair(run, this, withReason(downIn(run, all), 'down'));
     const abnormal =
       unrepaired ??
       (yield* exclusively(run, all, function* () {

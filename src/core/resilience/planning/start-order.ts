@@ -4,6 +4,7 @@
  */
 import { PROGRAMS } from '../advice/settings-programs.ts';
 import type { Normal } from '../facts/normal.ts';
+import { message } from '../message.ts';
 import type { Procedure, Run } from './run.ts';
 import { jobOf, type Job } from './schedule.ts';
 
@@ -22,11 +23,13 @@ export function* startWithoutNames(run: Run, normal: Normal, job: Job): Procedur
   );
   if (connections.length === 0) return [];
   yield* run.perform({ type: 'identify', connections });
-  const isProxy = run.assessment.callers.some(
-    ({ from, program }) => from === service.service && PROGRAMS.find(({ id }) => id === program)?.resolvesAtStart,
-  );
-  if (!isProxy) return [];
   const without = [...new Set(connections.map(({ to }) => to))];
+  const programs = run.assessment.callers.filter(({ from }) => from === service.service);
+  if (programs.length === 0) {
+    const note = message('resilience.unseen.start-names', { names: without.join(', ') });
+    run.record({ type: 'note', note, unseen: { subject, fault: 'start', kind: 'fails-at-start' } });
+  }
+  if (!programs.some(({ program }) => PROGRAMS.find(({ id }) => id === program)?.resolvesAtStart)) return [];
   const jobs = [job, ...connections.map((connection) => jobOf(normal, 'restarted', [connection]))];
   return [
     {

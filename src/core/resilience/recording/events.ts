@@ -13,6 +13,14 @@ export const SERVICE_FAULTS = ['stop', 'start'] as const;
 export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
+/**
+ * - `down`: it had exited. `weak-spot`: a check showed that it does not recover by itself.
+ * - `requests`: its requests failed or hung. `calls`: its own calls or messages failed or had stopped.
+ * - `address`: an interrupted check had left it at another address.
+ */
+const REPAIR_REASONS = ['down', 'weak-spot', 'requests', 'calls', 'address'] as const;
+export type RepairReason = (typeof REPAIR_REASONS)[number];
+
 const [text, ms, flag] = [z.string(), z.number(), z.literal(true).exactOptional()];
 const textOf = <Value extends string>() => z.custom<Value>((value) => typeof value === 'string');
 const edge = { from: text, to: text, port: z.number() };
@@ -124,8 +132,12 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('health', { trial, results: z.record(text, z.boolean()).nullable() }),
   event('check-ended', { trial, subject: z.object(edge) }),
   /** Orrery restarted a service that did not work. */
-  event('repair', { service: text }),
-  event('note', { note }),
+  event('repair', { service: text, reason: z.enum(REPAIR_REASONS).exactOptional() }),
+  /** With `unseen`, the note says why a claim of that check could not be observed. */
+  event('note', {
+    note,
+    unseen: z.object({ subject: z.object(edge), fault: z.enum(FAULT_NAMES), kind: text }).exactOptional(),
+  }),
   event('callers', { callers: z.array(z.object({ ...edge, program: text, evidence: text })) }),
   event('ended', { end: z.enum(['complete', 'stopped', 'aborted']), leftWorking: z.boolean().nullable() }),
 ]);

@@ -11,12 +11,11 @@ import { UNKNOWN_EXIT_CODE } from '../../state/exit-cause.ts';
 import type { JournalBody } from '../../state/journal.ts';
 import { connectionKey, HOST, type ServiceEdge } from '../edge.ts';
 import type { Call, KnownConnection, RecordedEvent, Service } from './events.ts';
+import { REPEATED_WITHIN_MS } from './timeline.ts';
 
 /** One of the user's requests. `isCaptured` is false if no tap can read it: under TLS, or on its way to the host. */
 export type OwnTarget = { service: string; port: number; tracePrefix: string; isCaptured: boolean };
 
-/** A tap repeats a request in flight several times a second. If it stops for this long, it has lost track of it. */
-const REPEATED_WITHIN_MS = 5_000;
 /** Only this many trace ids are remembered. A request and its calls are reported close together. */
 const TRACES_MAX = 100_000;
 const UNDECODED = ['tcp', 'tls', 'udp'];

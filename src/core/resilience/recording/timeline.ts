@@ -8,8 +8,15 @@ export type MessageFlow = EventOf<'messages'>['flow'];
 export type MessageBatch = { startMs: number; count: number };
 export type Exit = EventOf<'exited'> & { willRestart: boolean };
 
-/** The traffic of one connection. Each list is sorted by time; `caller` and `callee` exist once that end has reported. */
-type Track = { edge: ServiceEdge } & Partial<Record<Call['seenBy'], Call[]>> & Record<MessageFlow, MessageBatch[]>;
+/** A tap repeats a request in flight several times a second. If it stops for this long, it has lost track of it. */
+export const REPEATED_WITHIN_MS = 5_000;
+
+/**
+ * The traffic of one connection. Each list is sorted by time; `caller` and `callee` exist once that end has reported.
+ * `oneWay` has the commands that either end has reported as messages without a response.
+ */
+type Track = { edge: ServiceEdge; oneWay: Set<Call['command']> } & Partial<Record<Call['seenBy'], Call[]>> &
+  Record<MessageFlow, MessageBatch[]>;
 
 /** The index of the first item that starts at `atMs` or later. */
 export function indexAt(items: readonly { startMs: number }[], atMs: number): number {
@@ -36,17 +43,21 @@ export class Timeline {
   readonly gaps: EventOf<'gap'>[] = [];
   readonly pressure: EventOf<'pressure'>[] = [];
   readonly repairs: EventOf<'repair'>[] = [];
+  /** The requests whose end a tap has missed, each with the time until which it was in flight. They are in no other list. */
+  readonly lost: { call: Call; lastSeenMs: number }[] = [];
+  readonly #addressedMs = new Map<string, number>();
+  readonly #openedMs = new Map<string, number>();
   readonly #tracks = new Map<string, Track>();
   readonly #inFlight = new Map<number, Call>();
 
   add(event: RecordedEvent): void {
     if (event.type === 'calls') {
-      for (const id of event.lost) this.#remove(id);
+      for (const id of event.lost) this.#lose(id, event.atMs - REPEATED_WITHIN_MS);
       for (const call of event.calls) this.#insert(call);
     } else if (event.type === 'messages')
       this.#track(event)[event.flow].push({ startMs: event.atMs, count: event.count });
-    else if (event.type === 'service') this.services.set(event.service.service, event.service);
-    else if (event.type === 'connection') this.connections.set(connectionKey(event.connection), event.connection);
+    else if (event.type === 'service') this.#updateService(event);
+    else if (event.type === 'connection') this.#updateConnection(event);
     else if (event.type === 'exited') this.exits.push({ ...event, willRestart: this.#willRestart(event) });
     else if (event.type === 'started') this.starts.push(event);
     else if (event.type === 'gap') this.gaps.push(event);
@@ -87,9 +98,13 @@ export class Timeline {
 
   /** The one-way messages that arrived. Only the callee's tap can show that. */
   messages(edge: ServiceEdge, flow: MessageFlow, range: TimeRange): MessageBatch[] {
-    const counted = startedIn(this.#tracks.get(connectionKey(edge))?.[flow] ?? [], range);
+    const track = this.#tracks.get(connectionKey(edge));
+    const counted = startedIn(track?.[flow] ?? [], range);
     if (flow === 'pushed') return counted;
-    const single = this.seen(edge, range, 'callee').filter((call) => !isCall(call) && !call.isAstray);
+    // A tap that missed a channel's setup does not know that its messages are confirmed, so the two ends may disagree.
+    const isMessage = ({ outcome, command }: Call): boolean =>
+      outcome === 'sent' || (outcome === 'answered' && command !== null && track?.oneWay.has(command) === true);
+    const single = this.seen(edge, range, 'callee').filter((call) => isMessage(call) && !call.isAstray);
     return [...counted, ...single.map(({ startMs }) => ({ startMs, count: 1 }))].sort(byStart);
   }
 
@@ -101,6 +116,16 @@ export class Timeline {
   /** When the service last started; -Infinity if that was before the run. */
   startedMs(service: string): number {
     return this.starts.findLast((start) => start.service === service)?.atMs ?? -Infinity;
+  }
+
+  /** When Orrery learned the service's present addresses. */
+  addressedMs(service: string): number {
+    return this.#addressedMs.get(service) ?? -Infinity;
+  }
+
+  /** Since when the connection has been open without a break; null if it is closed. */
+  openedMs(edge: ServiceEdge): number | null {
+    return this.#openedMs.get(connectionKey(edge)) ?? null;
   }
 
   /** Whether the service has exited, and nothing is going to start it. */
@@ -122,22 +147,48 @@ export class Timeline {
       .sort(byStart);
   }
 
+  #updateService({ service, atMs }: EventOf<'service'>): void {
+    if (service.addresses !== this.services.get(service.service)?.addresses)
+      this.#addressedMs.set(service.service, atMs);
+    this.services.set(service.service, service);
+  }
+
+  #updateConnection({ connection, atMs }: EventOf<'connection'>): void {
+    const key = connectionKey(connection);
+    if (connection.isOpen) this.#openedMs.set(key, this.#openedMs.get(key) ?? atMs);
+    else this.#openedMs.delete(key);
+    this.connections.set(key, connection);
+  }
+
   #willRestart({ service, exitCode }: EventOf<'exited'>): boolean {
     const policy = this.services.get(service)?.restart ?? 'no';
     return service !== HOST && (policy === 'always' || (policy === 'on-failure' && exitCode !== 0));
   }
 
   #track(edge: ServiceEdge): Track {
-    const track = this.#tracks.get(connectionKey(edge)) ?? { edge: edgeOf(edge), sent: [], pushed: [] };
+    const track = this.#tracks.get(connectionKey(edge)) ?? {
+      edge: edgeOf(edge),
+      oneWay: new Set(),
+      sent: [],
+      pushed: [],
+    };
     this.#tracks.set(connectionKey(edge), track);
     return track;
   }
 
   #insert(call: Call): void {
     this.#remove(call.id);
-    const list = (this.#track(call)[call.seenBy] ??= []);
+    const track = this.#track(call);
+    if (!isCall(call)) track.oneWay.add(call.command);
+    const list = (track[call.seenBy] ??= []);
     list.splice(indexAt(list, call.startMs), 0, call);
     if (call.outcome === 'waiting') this.#inFlight.set(call.id, call);
+  }
+
+  #lose(id: number, lastSeenMs: number): void {
+    const call = this.#inFlight.get(id);
+    if (call !== undefined) this.lost.push({ call, lastSeenMs });
+    this.#remove(id);
   }
 
   #remove(id: number): void {

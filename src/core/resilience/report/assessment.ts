@@ -35,6 +35,8 @@ export class Assessment {
   version = 0;
   readonly #trials = new Map<number, TrackedTrial>();
   readonly #checked = new Map<string, Checked[]>();
+  /** By check, a claim that the runner had no means to test. */
+  readonly #unseen = new Map<string, NonNullable<Cell['unseen']>[number]>();
 
   get trialCount(): number {
     return this.#trials.size;
@@ -47,7 +49,7 @@ export class Assessment {
       [this.project, this.startedAtMs, this.faults, this.only] = [event.project, event.atMs, event.faults, event.only];
     else if (event.type === 'workload') this.workload = event;
     else if (event.type === 'callers') this.callers = event.callers;
-    else if (event.type === 'note') this.notes.push(event.note);
+    else if (event.type === 'note') this.#note(event);
     else if (event.type === 'ended') this.ended = event;
     else if (event.type === 'observed') {
       this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
@@ -70,7 +72,9 @@ export class Assessment {
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
-    return combine(this.#attemptsAt(subject, fault));
+    const cell = combine(this.#attemptsAt(subject, fault));
+    const unseen = this.#unseen.get(`${connectionKey(subject)} ${fault}`);
+    return cell && unseen ? { ...cell, unseen: [...(cell.unseen ?? []), unseen] } : cell;
   }
 
   /** The kinds of weak spots that the subject's checks have found, apart from those of trial `except`. */
@@ -113,6 +117,11 @@ export class Assessment {
 
   healedMs(trial: number): number | undefined {
     return this.#trials.get(trial)?.phases.healed;
+  }
+
+  #note({ note, unseen }: EventOf<'note'>): void {
+    if (unseen === undefined) this.notes.push(note);
+    else this.#unseen.set(`${connectionKey(unseen.subject)} ${unseen.fault}`, { kind: unseen.kind, reason: note });
   }
 
   #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {

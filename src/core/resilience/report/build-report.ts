@@ -69,7 +69,16 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     notes: [],
   };
   const warnings = [...workload.warnings, ...requests.flatMap(({ warning }) => warning ?? [])];
-  return { ...report, notes: [...warnings, ...notesOn(report), ...assessment.notes, ...overloadIn(assessment, nowMs)] };
+  return {
+    ...report,
+    notes: [
+      ...warnings,
+      ...notesOn(report),
+      ...repairsIn(assessment),
+      ...assessment.notes,
+      ...overloadIn(assessment, nowMs),
+    ],
+  };
 }
 
 function notesOn({
@@ -93,6 +102,17 @@ function notesOn({
   };
   return Object.entries(lists).flatMap(([kind, names]) =>
     names === '' ? [] : message(`resilience.note.${kind}`, { edges: names, names }),
+  );
+}
+
+function repairsIn({ timeline }: Assessment): ResilienceMessage[] {
+  const groups = Map.groupBy(timeline.repairs, ({ service, reason }) => `${service} ${reason}`);
+  return [...groups.values()].flatMap((group) =>
+    group
+      .slice(0, 1)
+      .map(({ service, reason }) =>
+        message(`resilience.note.repaired.${reason ?? 'unknown'}`, { service, count: group.length }),
+      ),
   );
 }
 

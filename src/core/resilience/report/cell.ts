@@ -32,6 +32,8 @@ export type Weakness = {
   said: ResilienceMessage;
   /** The short text for a cell, if it differs from the kind's. */
   label?: ResilienceMessage;
+  /** The advice, if it differs from the kind's. */
+  remedy?: ResilienceMessage;
   topic?: SettingTopic;
   /** The counterexample. The fault ended at `faultMs`, and the check at `watchedMs`. */
   evidence?: { steps: EvidenceStep[]; faultMs: number; watchedMs: number };
@@ -85,6 +87,8 @@ export const describeCell = ({
 }: Verdict & Pick<Cell, 'otherAttempts' | 'unseen'>): ResilienceMessage[] => [
   ...weaknesses.map(labelOf),
   ...said,
-  ...(otherAttempts.length > 0 && state !== 'weak' && state !== 'unclear' ? [message('resilience.said.repeated')] : []),
+  ...(otherAttempts.length > 0 && state !== 'weak' && state !== 'unclear'
+    ? [message('resilience.said.repeated'), ...otherAttempts.flatMap((attempt) => attempt.said.slice(0, 1))]
+    : []),
   ...unseenIn({ unseen }),
 ];

@@ -18,10 +18,10 @@ function cellJson(cell: Cell) {
     patience,
     recoveredMs,
     text: joinMessages(describeCell(cell)),
-    weaknesses: cell.weaknesses.map(({ kind, said }) => ({
+    weaknesses: cell.weaknesses.map(({ kind, said, remedy }) => ({
       kind,
       sentence: englishText(said),
-      remedy: englishText(remedyFor(kind)),
+      remedy: englishText(remedy ?? remedyFor(kind)),
     })),
     unseen: (cell.unseen ?? []).map(({ kind, reason }) => ({ kind, sentence: englishText(reason) })),
     otherAttempts: (otherAttempts ?? []).map((attempt) => ({ state: attempt.state, text: joinMessages(attempt.said) })),

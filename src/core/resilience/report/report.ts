@@ -145,7 +145,8 @@ export function weaknessesOf(report: Checked): ReportedWeakness[] {
     for (const weakness of cell.weaknesses) {
       const { kind } = weakness;
       const key = weakSpotKey({ edge, kind });
-      if (!byKey.has(key)) byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: remedyFor(kind) });
+      if (!byKey.has(key))
+        byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: weakness.remedy ?? remedyFor(kind) });
     }
   return [...byKey.values()].toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
 }
@@ -158,12 +159,15 @@ export type FindingGroup = {
   weaknesses: ReportedWeakness[];
 };
 
+const sharedRemedy = ([first, ...others]: readonly ReportedWeakness[]): ResilienceMessage | undefined =>
+  others.every(({ remedy }) => remedy.text === first?.remedy.text) ? first?.remedy : undefined;
+
 /** Groups the weak spots by kind, the most harmful first. */
 export const findingsOf = (report: Checked): FindingGroup[] =>
   [...Map.groupBy(weaknessesOf(report), ({ kind }) => kind)].map(([kind, weaknesses]) => ({
     kind,
     title: message(`resilience.title.${kind}`),
-    remedy: remedyFor(kind),
+    remedy: sharedRemedy(weaknesses) ?? remedyFor(kind),
     weaknesses,
   }));
 

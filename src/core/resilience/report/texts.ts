@@ -4,6 +4,7 @@ import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
 import { preflightTexts } from './preflight-texts.ts';
+import { repairTexts } from './repair-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
 export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
@@ -11,6 +12,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...trafficTexts,
   ...preflightTexts,
   ...discoveryTexts,
+  ...repairTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],
   'resilience.said.fails': ['fails: {names}', 'échoue : {names}', 'falla: {names}'],

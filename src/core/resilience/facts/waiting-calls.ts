@@ -1,0 +1,95 @@
+/**
+ * Sorts the calls that met a hang by how they ended, or by what waits for them. Pure.
+ *
+ * A call that is still open need not block anything, because some clients time out and leave the socket open.
+ */
+import { isOnEdge } from '../edge.ts';
+import type { Call } from '../recording/events.ts';
+import { isBlockingRead, isHousekeeping, isInFlightAt, latestEnd, nameOf, REPORTED_WITHIN_MS } from './calls.ts';
+import type { CheckFacts } from './check-facts.ts';
+import { isRare } from './traffic-pattern.ts';
+import { keyOfCall } from './usage.ts';
+
+/**
+ * - `blocking`: a request waits for it, or did until its client gave up. `stuck`: a job waits for it.
+ * - `abandoned`: the caller has demonstrably moved on: it responded to the request, or its job ran again.
+ */
+export type OpenCall = { call: Call; state: 'blocking' | 'stuck' | 'abandoned' | 'unknown' };
+
+/** Whether something of the caller's may wait for the call. */
+function matters({ usage }: CheckFacts, call: Call): boolean {
+  // A read of an empty queue waits without any fault.
+  if (isBlockingRead(call)) return !isRare(usage.traffic);
+  // A driver's own probes block no request, unlike a ping that precedes each query.
+  return !isHousekeeping(call) || usage.parents.size === 0 || usage.roles.get(nameOf(call)) === 'request';
+}
+
+/** What began under the fault, and whose end a tap has missed: before the fault ended (`early`), or as it did (`late`). */
+function lostUnderFault({ timeline, during, trial }: CheckFacts, when: 'early' | 'late'): Call[] {
+  return timeline.lost.flatMap(({ call, lastSeenMs }) => {
+    const isEarly = lastSeenMs < during.endMs - REPORTED_WITHIN_MS;
+    return call.startMs >= trial.atMs && call.startMs < during.endMs && isEarly === (when === 'early') ? call : [];
+  });
+}
+
+/** The calls on the connection that a tap lost track of. */
+export const lostCalls = (facts: CheckFacts, when: 'early' | 'late'): Call[] =>
+  lostUnderFault(facts, when).filter(
+    (call) =>
+      isOnEdge(facts.edge, call) &&
+      call.seenBy === 'caller' &&
+      matters(facts, call) &&
+      !facts.usage.longPolls.has(nameOf(call)),
+  );
+
+/** The requests that use the connection, and that a tap lost track of before the fault ended. */
+export const lostRequests = (facts: CheckFacts): Call[] =>
+  lostUnderFault(facts, 'early').filter((call) => call.to === facts.edge.from && facts.usage.parents.has(nameOf(call)));
+
+/** The calls that a timeout should end. One that a tap lost as the fault ended was in flight until then. */
+export const callsToEnd = (facts: CheckFacts): Call[] =>
+  [...facts.calls.filter((call) => matters(facts, call)), ...lostCalls(facts, 'late')]
+    .filter(({ startMs }) => startMs <= facts.during.endMs - REPORTED_WITHIN_MS)
+    .toSorted((a, b) => a.startMs - b.startMs);
+
+/** `latestEnd` of the requests with this outcome. */
+export const latestEndBy = ({ requests, during }: CheckFacts, outcome: Call['outcome']): ((atMs: number) => number) =>
+  latestEnd(
+    requests.filter((request) => request.outcome === outcome),
+    during.endMs,
+  );
+
+/** Those of `calls` that were in flight at the end of the fault. `closed` are the calls that timed out. */
+export function openCalls(facts: CheckFacts, calls: readonly Call[], closed: readonly Call[]): OpenCall[] {
+  const { during, requests, usage } = facts;
+  const open = calls.filter((call) => isInFlightAt(call, during.endMs));
+  const [clientsEndMs, gaveUpMs] = [latestEnd(requests, during.endMs), latestEndBy(facts, 'gave-up')];
+  const [openByName, movedOn] = [Map.groupBy(open, nameOf), jobsMovedOn(facts, calls)];
+  // A connect timeout always closes its socket, so a login says nothing about other calls.
+  const closesCalls = closed.some((call) => usage.roles.has(nameOf(call)));
+  return open.map((call): OpenCall => {
+    const [role, { startMs }] = [facts.roleOf(call), call];
+    if (role === 'background') return { call, state: movedOn.has(call) ? 'abandoned' : 'stuck' };
+    if (clientsEndMs(startMs) === Infinity || gaveUpMs(startMs) > startMs) return { call, state: 'blocking' };
+    // A client that closes the calls that time out has no timeout on one that stays open, unless it leaves many so.
+    const isTypical = !closesCalls || (openByName.get(nameOf(call))?.length ?? 0) > 2;
+    if (role === 'request' && isTypical && clientsEndMs(startMs) > startMs) return { call, state: 'abandoned' };
+    return { call, state: closed.length > 0 ? 'stuck' : 'unknown' };
+  });
+}
+
+/**
+ * The calls for which a job waited before it made the next one. Calls that pile up at their normal rate show only a
+ * timer, not a timeout.
+ */
+function jobsMovedOn({ normal }: CheckFacts, calls: readonly Call[]): Set<Call> {
+  const paced = [...Map.groupBy(calls, nameOf).values()].filter((group) => {
+    const intervalMs = (group[0] && normal.kind(keyOfCall(group[0]))?.intervalMs) ?? Infinity;
+    const paused = group.filter(
+      (call, index) => (group[index + 1]?.startMs ?? 0) - call.startMs > 1.5 * intervalMs + 250,
+    );
+    // One pause may be chance. A timeout pauses the job after every call.
+    return paused.length >= 2;
+  });
+  return new Set(paced.flat());
+}
