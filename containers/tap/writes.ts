@@ -10,24 +10,27 @@ const HTTP: Commands = {
   idempotent: /^(?:PUT|DELETE) /,
 };
 
-/** By command name. Kafka's Produce is missing, because the decoder cannot tell whether the broker deduplicates it. */
+/**
+ * By command name. A publish is never `once`, because a producer should retransmit. Kafka's Produce is missing, because
+ * the decoder cannot tell whether the broker deduplicates it.
+ */
 const WRITES: Partial<Record<TapProtocol, Commands>> = {
   http: HTTP,
   fastcgi: HTTP,
   // Every gRPC call is a POST, and the decoder does not see an idempotency key.
   http2: { idempotent: /^(?:PUT|DELETE) / },
   redis: {
-    once: /^(?:[HZ]?INCR\w*|DECR\w*|[LR]PUSHX?|LINSERT|XADD|APPEND|S?PUBLISH|JSON\.(?:NUMINCRBY|\w+APPEND))$/,
+    once: /^(?:[HZ]?INCR\w*|DECR\w*|[LR]PUSHX?|LINSERT|XADD|APPEND|JSON\.(?:NUMINCRBY|\w+APPEND))$/,
     idempotent:
-      /^(?:[MP]?SET(?:EX|NX|BIT|RANGE)?|GETSET|HM?SET(?:NX)?|LSET|(?:S|Z|PF|GEO)ADD|[HX]?DEL|UNLINK|[SZ]REM|JSON\.(?:SET|DEL))$/,
+      /^(?:[MP]?SET(?:EX|NX|BIT|RANGE)?|GETSET|HM?SET(?:NX)?|LSET|(?:S|Z|PF|GEO)ADD|[HX]?DEL|UNLINK|[SZ]REM|S?PUBLISH|JSON\.(?:SET|DEL))$/,
   },
   memcached: { once: /^(?:incr|decr|append|prepend)$/, idempotent: /^(?:set|add|replace|cas|delete|md)$/ },
   mongodb: { once: /^insert /, idempotent: /^(?:update|delete|findAndModify) /i },
-  amqp: { once: /^publish / },
-  'amqp-1.0': { once: /^send / },
-  mqtt: { once: /^PUBLISH / },
+  amqp: { idempotent: /^publish / },
+  'amqp-1.0': { idempotent: /^send / },
+  mqtt: { idempotent: /^PUBLISH / },
   // Subjects that start with `$` are the server's API, and an inbox receives replies.
-  nats: { once: /^PUB (?![$_])/ },
+  nats: { idempotent: /^PUB (?![$_])/ },
 };
 
 /** Returns null for a read, and for a request whose effect is unknown. */
@@ -44,9 +47,11 @@ const SQL_WRITE =
   /^[\s(]*(?:INSERT|UPDATE|DELETE|MERGE|REPLACE|WITH\b.*\b(?:INSERT INTO|DELETE FROM|UPDATE\b.*\bSET))\b/i;
 const INSERT = /^[\s(]*INSERT\b|^[\s(]*WITH\b.*\bINSERT INTO\b/i;
 const GUARDED_INSERT = /\bON (?:CONFLICT|DUPLICATE KEY)\b|\bINSERT (?:\w+ )?IGNORE\b|\bNOT EXISTS\b/i;
-/** An assignment that computes a column from itself: `n = n + ?`, `n = coalesce(t.n, ?) - ?`, `log = concat(log, ?)`. */
+/** The schema and table before a column. `EXCLUDED` stays, because it names the new row. */
+const QUALIFIER = /\b(?!EXCLUDED\.)\w+\./gi;
+/** An assignment that computes a column from itself: `n = n + ?`, `n = coalesce(n, ?) - ?`, `log = concat(log, ?)`. */
 const ACCUMULATION =
-  /(?:\bSET|\bUPDATE|,) ?(?:\w+\.)?(\w+) ?= ?\(*(?:(?:COALESCE\(|IFNULL\()?(?!EXCLUDED\.)(?:\w+\.)?\1\b(?:, ?[?$\d]+\))? ?(?:[-+*/]|\|\|)|[?$\d]+ ?[+*] ?(?!EXCLUDED\.)(?:\w+\.)?\1\b|(?:CONCAT|ARRAY_APPEND)\((?:\w+\.)?\1\b)/gi;
+  /(?:\bSET|\bUPDATE|,) ?(\w+) ?= ?\(*(?:(?:COALESCE\(|IFNULL\()?\1\b(?:, ?[?$\d]+\))? ?(?:[-+*/]|\|\|)|[?$\d]+ ?[+*] ?\1\b|(?:CONCAT|ARRAY_APPEND)\(\1\b)/i;
 
 function sqlWriteOf(redacted: string, isTruncated: boolean): TapWrite | null {
   const statements = redacted.replaceAll(/["`]/g, '').replaceAll(/\s+/g, ' ').split(';');
@@ -63,7 +68,7 @@ function changesWhenRepeated(statement: string): boolean {
   const assigned = [...statement.slice(0, statement.length - condition.length).matchAll(/(\w+) ?=/g)];
   // Optimistic locking: the condition tests a column that the statement changes, so a repeat matches no row.
   const isGuarded = assigned.some(([, column]) => new RegExp(`\\b${column} ?= ?[?$]`, 'i').test(condition));
-  return !isGuarded && statement.search(ACCUMULATION) !== -1;
+  return !isGuarded && ACCUMULATION.test(statement.replaceAll(QUALIFIER, ''));
 }
 
 const HASH_CHARACTERS = 12;
