@@ -49,6 +49,11 @@ export const faults = {
     '{subject} : demandé {asked}, mesuré {found} sur {of}',
     '{subject}: pedido {asked}, medido {found} de {of}',
   ],
+  'measure.cut-in-turn': [
+    '{subject}: {found} of {of} calls cut',
+    '{subject} : {found} appels coupés sur {of}',
+    '{subject}: {found} de {of} llamadas cortadas',
+  ],
   'measure.passed-of': [
     '{subject}: {count} of {of} messages delivered',
     '{subject} : {count} messages sur {of} sont passés',
@@ -170,6 +175,8 @@ export const faults = {
   'action.delay': ['Delay by 200 ms', 'Retarder de 200 ms', 'Retrasar 200 ms'],
   'action.lose': ['Drop 10 %', 'Perdre 10 %', 'Descartar el 10 %'],
   'action.cut-responses': ['Cut responses', 'Couper les réponses', 'Cortar respuestas'],
+  'action.cut-halfway': ['Cut responses halfway', 'Couper les réponses à mi-chemin', 'Cortar respuestas a la mitad'],
+  'action.cut-in-turn': ['Cut calls in turn', 'Couper les appels tour à tour', 'Cortar llamadas por turnos'],
   'action.cut': ['Cut both ways', 'Couper dans les deux sens', 'Cortar en ambos sentidos'],
   'action.cut-there': ['Cut {from} → {to}', 'Couper {from} → {to}', 'Cortar {from} → {to}'],
   'action.cut-back': ['Cut {to} → {from}', 'Couper {to} → {from}', 'Cortar {to} → {from}'],
@@ -198,6 +205,16 @@ export const faults = {
     '{to} serves every call, but {from} gets a reset in place of every second response.',
     '{to} traite chaque appel, mais {from} reçoit une réinitialisation à la place d’une réponse sur deux.',
     '{to} atiende cada llamada, pero {from} recibe un reinicio de conexión en lugar de una de cada dos respuestas.',
+  ],
+  'hint.cut-halfway': [
+    '{from} gets the first part of every second response, and then a reset.',
+    '{from} reçoit le début d’une réponse sur deux, puis une réinitialisation.',
+    '{from} recibe el principio de una de cada dos respuestas y después un reinicio de conexión.',
+  ],
+  'hint.cut-in-turn': [
+    'Each kind of call from {from} gets a reset in its turn: writes both before and after {to} serves them.',
+    'Chaque type d’appel de {from} est réinitialisé à son tour : les écritures avant et après leur traitement par {to}.',
+    'Cada tipo de llamada de {from} recibe un reinicio por turnos: las escrituras, antes y después de que {to} las atienda.',
   ],
   'hint.cut': [
     'Drops messages in both directions. Both nodes keep running.',

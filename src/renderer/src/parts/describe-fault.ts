@@ -44,7 +44,8 @@ function describeMeasure(measure: Measure): string {
   if (found === null) return t(of === 0 ? 'measure.silent' : 'measure.unknown', { subject });
   const over = { over: formatMs(overMs ?? 0), of: of ?? 0 };
   if (isShareKind(quantity)) {
-    const effect = describeEffect({ kind: quantity, share: asked ?? 0 }, t);
+    if (asked === null) return t('measure.cut-in-turn', { subject, found: Math.round(found * over.of), ...over });
+    const effect = describeEffect({ kind: quantity, share: asked }, t);
     return t('measure.ratio', { subject, asked: effect, found: briefPercent(found), ...over });
   }
   switch (quantity) {

@@ -6,6 +6,7 @@ import {
   IconMessageOff,
   IconPlugConnectedX,
 } from 'virtual:icons';
+import type { LinkValues } from '#protocol/message-effects.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { degradeLink, partition } from '../fault-actions.ts';
@@ -48,7 +49,7 @@ export function menuActionsFor(target: ActionTarget, nodes: readonly NodeSnapsho
   const actions = [
     ...(target.from === OUTSIDE || target.to === OUTSIDE ? [] : PARTITION_ACTIONS),
     ...LINK_ACTIONS,
-    ...(isProject ? [CUT_RESPONSES] : []),
+    ...(isProject ? CALL_ACTIONS : []),
   ];
   return actions.map(({ id, icon, perform }) => ({
     id,
@@ -75,8 +76,13 @@ const LINK_ACTIONS: readonly EdgeAction[] = [
   { id: 'delay', icon: IconClockPlus, perform: ({ from, to }) => degradeLink([from], [to], { delayMs: 200 }) },
   { id: 'lose', icon: IconMessageOff, perform: ({ from, to }) => degradeLink([from], [to], { lossShare: 0.1 }) },
 ];
-const CUT_RESPONSES: EdgeAction = {
-  id: 'cut-responses',
+const cutAction = (id: HintedActionId, values: LinkValues): EdgeAction => ({
+  id,
   icon: IconPlugConnectedX,
-  perform: ({ from, to }) => degradeLink([from], [to], { cutShare: 0.5 }, false),
-};
+  perform: ({ from, to }) => degradeLink([from], [to], values, false),
+});
+const CALL_ACTIONS: readonly EdgeAction[] = [
+  cutAction('cut-responses', { cutShare: 0.5 }),
+  cutAction('cut-halfway', { cutShare: 0.5, halfway: true }),
+  cutAction('cut-in-turn', { cutShare: 1, cutsInTurn: true }),
+];
