@@ -125,11 +125,14 @@ export type TapFlow = {
  * - `gave-up`: the caller closed or reset the connection while it waited. `reset`: the callee did, before or in the
  *   middle of its response.
  * - `refused`: the connection was refused. `unanswered`: the connection attempt timed out.
- * - `waiting`: still in flight; reported again until it ends.
+ * - `waiting`: still in flight, or its response has stalled halfway; reported again until it ends.
  */
 export type TapOutcome = 'answered' | 'error' | 'sent' | 'gave-up' | 'reset' | 'refused' | 'unanswered' | 'waiting';
 
-/** A request that changes data. `once`: repeating it changes the result, as with INSERT or INCR. */
+/**
+ * A request that changes data. `once`: repeating it changes the result, as with INSERT or INCR. `idempotent`: packets
+ * cannot show that a repeat is wrong, as with SET or a publish.
+ */
 export type TapWrite = 'once' | 'idempotent';
 
 /**

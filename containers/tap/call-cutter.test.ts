@@ -1,20 +1,15 @@
 import { expect, test } from 'vitest';
 import { CallCutter } from './call-cutter.ts';
+import { CallTrackers } from './call-tracker.ts';
 import { CaptureCorrections } from './capture-corrections.ts';
-import { ACK, Packet, RST, SYN } from './packet.ts';
-import { packetBytes, Wire, type Segment } from './packets.testing.ts';
+import { ACK, RST, SYN } from './packet.ts';
+import { packetBytes, packetOf, Wire } from './packets.testing.ts';
 
 const ENDS = { peer: '10.0.0.2', peerPort: 40_000, localPort: 5432 };
 const resp = (...words: string[]) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join('')}`;
 const pg = (kind: string, body: string) => `${kind}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
 const READY = pg('Z', 'I');
-
-function packetOf(segment: Segment, atUs = 0): Packet {
-  const [packet, bytes] = [new Packet(), packetBytes(segment)];
-  packet.read(bytes, 0, bytes.length, segment.isOutgoing ?? false, false);
-  return Object.assign(packet, { atUs });
-}
 
 /** Opens a connection, and returns a function that sends a request and gives the verdict on its response. */
 function connect(cutter: CallCutter): (request: string, response: string) => string {
@@ -107,4 +102,93 @@ test('a connection that is refused before it leaves the caller is logged', () =>
   const bytes = packetBytes({ peer: '10.0.0.2', peerPort: 443, localPort: 40_000, isOutgoing: true, flags: SYN });
   corrections.insert({ bytes, isOutgoing: true, atUs: 1e6 }, 'refused');
   expect(logged()).toMatchObject([{ direction: 'out', port: 443, outcome: 'refused' }]);
+});
+
+test.each([
+  [REQUEST, 'POST /orders'],
+  [resp('BRPOP', 'jobs', '0'), 'BRPOP'],
+  ['PUB orders 1\r\n2\r\n', 'PUB orders'],
+])('%#: the callee logs a request that was cut before it was served', (text, command) => {
+  const { corrections, logged } = corrected();
+  corrections.replace(packetOf({ ...ENDS, text }), 'unserved', 1e6);
+  corrections.add(packetOf({ ...ENDS, text }, 1e6), 1);
+  corrections.add(packetOf({ ...ENDS, isOutgoing: true, flags: RST }, 1e6 + 1), 1);
+  expect(logged()).toMatchObject([{ command, outcome: 'reset', isUnserved: true }]);
+});
+
+test('in turn, a write is cut after it is served, then passes for its retry, and is then cut before', () => {
+  const cutter = new CallCutter({ kind: 'cut', share: 1, isInTurn: true });
+  const verdicts = [0, 1, 2, 3, 4].map((key) => {
+    const decide = (segment: object, isOfCaller: boolean) =>
+      cutter.decide(packetOf({ ...ENDS, ...segment }), key, isOfCaller, key * 300);
+    // The second packet of the caller is a retransmission.
+    const request = [decide({ text: REQUEST }, true), decide({ text: REQUEST }, true)];
+    return request[0] === 'pass' ? decide({ text: LONG_RESPONSE, isOutgoing: true }, false) : request;
+  });
+  expect(verdicts).toEqual([{ side: 'after' }, 'pass', 'pass', 'pass', [{ side: 'before' }, 'stale']]);
+});
+
+/** The positions that may be cut on a new connection. Even segments are the caller's, and odd ones the callee's. */
+function positionsIn(segments: readonly string[]) {
+  const tracker = new CallTrackers().of(packetOf({ ...ENDS, flags: SYN }), 1, true, 0);
+  const sequences = [1, 1];
+  return segments.flatMap((text, index) => {
+    const sequence = sequences[index % 2] ?? 0;
+    sequences[index % 2] = sequence + text.length;
+    if (text === '') return [];
+    const packet = packetOf({ ...ENDS, text, sequence, isOutgoing: index % 2 === 1 });
+    if (index % 2 === 0) return tracker.readRequest(packet, 0) ?? [];
+    const position = tracker.readResponse(packet)?.position;
+    return position?.role === 'login' ? position : [];
+  });
+}
+const queries = (...texts: string[]) => positionsIn(texts.flatMap((text) => [pg('Q', `${text}\0`), READY]));
+
+test.each([
+  ['SELECT * FROM orders WHERE id IN (1)', 'read'],
+  ['SELECT 1', 'read'],
+  ['SELECT place_order(1)', 'write'],
+  ['SELECT * FROM place_order(1)', 'write'],
+  ['BEGIN', 'begin'],
+  ['BEGIN; INSERT INTO t VALUES (1); COMMIT', 'write'],
+  ['SET search_path TO app', 'setup'],
+  ['COMMIT', 'write'],
+])('%s is a %s', (text, role) => {
+  expect(queries(text)).toMatchObject([{ role }]);
+});
+
+test('each transaction that writes has a COMMIT of its own, and the others end with a read', () => {
+  const commits = ['DELETE FROM a', 'DELETE FROM b', 'SELECT 1'].map((text) => queries('BEGIN', text, 'COMMIT')[2]);
+  expect(commits.map((commit) => commit?.role)).toEqual(['write', 'write', 'read']);
+  expect(commits[0]?.name).not.toBe(commits[1]?.name);
+});
+
+test('scripts, keys and statements prepared before the fault are positions of their own', () => {
+  const bind = (name: string) => pg('B', `\0${name}\0`) + pg('E', '\0') + pg('S', '');
+  const requests = [
+    ...['a', 'b'].flatMap((name) => [resp('EVALSHA', name.repeat(40), '0'), resp('INCR', `${name}:1`), bind(name)]),
+    resp('INCR', 'a:2'),
+  ];
+  const positions = requests.flatMap((request) => positionsIn([request]));
+  expect(positions.map(({ role }) => role)).toEqual(requests.map(() => 'write'));
+  expect(new Set(positions.map(({ name }) => name)).size).toBe(6);
+});
+
+test("MySQL's login is cut only once the server has accepted it, and never under TLS", () => {
+  const packet = (id: number, body: string) => `${String.fromCharCode(body.length, 0, 0, id)}${body}`;
+  const [greeting, login] = [packet(0, '\n8.0\0'), packet(1, '\0'.repeat(32))];
+  const plain = ['', greeting, login, packet(2, '\xfeswitch'), packet(3, 'secret')];
+  expect(positionsIn(plain)).toEqual([]);
+  expect(positionsIn([...plain, packet(4, '\0\0\0')])).toMatchObject([{ role: 'login', isCutAfter: true }]);
+  const [hello, data] = ['\x16\x03\x03\0\x02\x01\0', '\x17\x03\x03\0\x02ab'];
+  const encrypted = ['', greeting, login + hello, hello, data, data, data, data, data, data];
+  expect(positionsIn(encrypted)).toEqual([]);
+  expect(positionsIn([...encrypted, data])).toMatchObject([{ role: 'write' }]);
+  expect(positionsIn([hello])).toMatchObject([{ role: 'login' }]);
+});
+
+test("a consumer's acknowledgement is a position, unlike its heartbeat", () => {
+  const ack = `\x01\0\x01\0\0\0\x0d\0\x3c\0\x50${'\0'.repeat(9)}\xce`;
+  const segments = ['AMQP\0\0\x09\x01', '', '\x08\0\0\0\0\0\0\xce', '', ack];
+  expect(positionsIn(segments).map(({ name }) => name)).toEqual(['login', 'ack']);
 });

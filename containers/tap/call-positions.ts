@@ -5,6 +5,7 @@
 import { isSetupCommand } from '../protocol/setup-commands.ts';
 import type { TapProtocol } from '../protocol/tap.ts';
 import { textAt, type DecodedRequests } from './decoders/decoder.ts';
+import { u16 } from './decoders/frames.ts';
 import type { Packet } from './packet.ts';
 import { writeOf } from './writes.ts';
 
@@ -40,6 +41,11 @@ const READS: Partial<Record<TapProtocol, RegExp>> = {
   memcached: /^(?:gets?|mg)$/,
   kafka: /^(?:Fetch|ListOffsets|OffsetFetch)\b/,
 };
+/** A method frame with `basic.ack`, and PUBACK. */
+const ACKNOWLEDGEMENTS: Partial<Record<TapProtocol, (payload: Uint8Array) => boolean>> = {
+  amqp: (payload) => payload[0] === 1 && u16(payload, 7) === 60 && u16(payload, 9) === 80,
+  mqtt: (payload) => payload[0] === 0x40,
+};
 /** A script's hash, or the first word of a key such as `cart:17`. */
 const REDIS_SUBJECT = /^\*\d+\r\n\$\d+\r\n\w+\r\n\$\d+\r\n([\da-f]{40}(?=\r)|[a-z_-]+(?=[:\r]))/i;
 /** The statement name in a Bind message to the unnamed portal. */
@@ -57,6 +63,12 @@ export function isSetup(protocol: TapProtocol, decoded: DecodedRequests, index: 
   // An empty query is a driver's ping.
   if (query?.name === '?' || SQL_INTROSPECTION.test(query?.statement ?? '')) return true;
   return isSetupCommand(protocol, decoded.commands?.[index]);
+}
+
+/** A consumer's acknowledgement is no request, but it is the last position of a job: without it, the job runs again. */
+export function acknowledgementIn(protocol: TapProtocol, { bytes, payloadStart, payloadEnd }: Packet): Position | null {
+  const isAck = ACKNOWLEDGEMENTS[protocol]?.(bytes.subarray(payloadStart, payloadEnd));
+  return isAck === true ? { name: 'ack', role: 'write' } : null;
 }
 
 /** The positions of one connection's calls. */

@@ -3,7 +3,7 @@
  * hold a packet back. Pure.
  */
 import type { TapDirection } from '../protocol/tap.ts';
-import { CallPositions, isSetup, LOGIN, type Position } from './call-positions.ts';
+import { acknowledgementIn, CallPositions, isSetup, LOGIN, type Position } from './call-positions.ts';
 import type { DecodedRequests } from './decoders/decoder.ts';
 import { FlowCounts } from './flow-counts.ts';
 import { keptBytesOf } from './half-response.ts';
@@ -84,7 +84,7 @@ export class CallTracker {
     if (decoder === null)
       return isKeepAlive(true, bytes, payloadStart, payloadEnd) ? null : this.#begin(packet, null, nowMs);
     const decoded = decoder.request(bytes, payloadStart, payloadEnd, payloadBytes);
-    if (decoded === 'ignore') return isFirst ? LOGIN : null;
+    if (decoded === 'ignore') return isFirst ? LOGIN : acknowledgementIn(this.#flow.protocol, packet);
     return decoded === null ? null : this.#begin(packet, decoded, nowMs);
   }
 

@@ -126,7 +126,7 @@ export class Connection {
     // Patroni manages PostgreSQL clusters, so all its traffic counts as health checks by a cluster member.
     const monitoring = this.flow.client === 'Patroni' ? 'member' : this.#decoder?.monitoring?.();
     if (monitoring) this.flow.purpose.noteMonitoring(monitoring, packet.atUs);
-    if (this.#shared.log.isOn) this.pending.responses.setIncomplete(this.#decoder?.isIncomplete?.() === true);
+    if (this.#shared.log.isOn) this.pending.noteProgress(this.#decoder, packet, isOfCaller);
   }
 
   /** Applies timeouts and adds this connection's in-flight requests to the flow's count. Call it before each report. */
@@ -150,10 +150,10 @@ export class Connection {
     const wasStalled = this.#handshake.close(outcome, atUs, weight);
     this.#closed = { outcome, atUs, isCounted: isTruncated || wasStalled };
     this.#replication?.close();
-    if (!isOfCaller) return;
+    if (isOfCaller) this.pending.responses.abandon(atUs);
     // Without a decoder, it is unknown whether the last message needed a response. If the caller waited a long time
     // before closing, assume that it did.
-    if (this.#expectsResponse && !this.#hasPushed && this.hasWaited(atUs)) this.pending.expectsResponses = true;
+    this.pending.expectsResponses ||= isOfCaller && this.#expectsResponse && !this.#hasPushed && this.hasWaited(atUs);
   }
 
   /** Whether the latest request has waited long enough that a FIN means a timeout rather than a TCP half-close. */

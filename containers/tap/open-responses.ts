@@ -4,7 +4,7 @@
  */
 import type { DecodedResponses } from './decoders/decoder.ts';
 import type { FlowCounts } from './flow-counts.ts';
-import type { LoggedRequest } from './request-log.ts';
+import { STALL_US, type LoggedRequest } from './request-log.ts';
 
 const STREAMS_MAX = 256;
 
@@ -22,12 +22,14 @@ export class OpenResponses {
    */
   #latest: OpenResponse | null = null;
   readonly #streams = new Map<number, OpenResponse>();
+  #midFrameUs: number | null = null;
 
   constructor(flow: FlowCounts) {
     this.#flow = flow;
   }
 
   setLatest(response: OpenResponse | null): void {
+    if (this.#latest?.logged !== undefined) this.#latest.logged.midFrameUs = null;
     this.setIncomplete(false);
     this.#latest = response;
   }
@@ -38,6 +40,31 @@ export class OpenResponses {
    */
   setIncomplete(isIncomplete: boolean): void {
     if (this.#latest?.logged !== undefined) this.#latest.logged.isIncomplete = isIncomplete;
+  }
+
+  /** Notes when the callee's data ended inside a frame, which holds up all open responses. Null if it did not. */
+  setMidFrame(atUs: number | null): void {
+    if (atUs === null && this.#midFrameUs === null) return;
+    this.#midFrameUs = atUs;
+    for (const { logged } of this.#open) if (logged !== undefined) logged.midFrameUs = atUs;
+  }
+
+  /** In a multiplexed protocol, `#latest` is complete if any stream is open. */
+  get #open(): OpenResponse[] {
+    return this.#streams.size > 0 || this.#latest === null ? [...this.#streams.values()] : [this.#latest];
+  }
+
+  /**
+   * Logs that the caller gave up on stalled responses: those on `streams`, or all. A caller may abandon a flowing
+   * download for reasons of its own.
+   */
+  abandon(atUs: number, streams?: readonly number[]): void {
+    if (atUs - (this.#midFrameUs ?? atUs) < STALL_US) return;
+    const abandoned = streams?.flatMap((stream) => this.#streams.get(stream) ?? []) ?? this.#open;
+    for (const { logged } of abandoned)
+      if (logged) Object.assign(logged.request, { outcome: 'gave-up', endedUs: atUs });
+    if (streams === undefined) this.clear();
+    for (const stream of streams ?? []) this.#remove(stream);
   }
 
   addStream(stream: number, response: OpenResponse): void {
@@ -69,7 +96,8 @@ export class OpenResponses {
    */
   truncate(isIncomplete: (stream?: number) => boolean, atUs: number, weight: number): boolean {
     const incomplete = [...this.#streams].flatMap(([stream, response]) => (isIncomplete(stream) ? [response] : []));
-    if (this.#latest !== null && isIncomplete()) incomplete.push(this.#latest);
+    const isMidFrame = this.#midFrameUs !== null && this.#streams.size === 0;
+    if (this.#latest !== null && (isMidFrame || isIncomplete())) incomplete.push(this.#latest);
     for (const response of incomplete) this.#fail(response, atUs, weight);
     this.clear();
     return incomplete.length > 0;
@@ -83,7 +111,8 @@ export class OpenResponses {
   #remove(stream: number): OpenResponse | undefined {
     const response = this.#streams.get(stream);
     this.#streams.delete(stream);
-    if (response?.logged !== undefined) Object.assign(response.logged, { isOver: true, isIncomplete: false });
+    if (response?.logged !== undefined)
+      Object.assign(response.logged, { isOver: true, isIncomplete: false, midFrameUs: null });
     return response;
   }
 

@@ -49,6 +49,12 @@ export function packetBytes(segment: Segment): Uint8Array {
   return bytes;
 }
 
+export function packetOf(segment: Segment, atUs = 0): Packet {
+  const [packet, bytes] = [new Packet(), packetBytes(segment)];
+  packet.read(bytes, 0, bytes.length, segment.isOutgoing ?? false, false);
+  return Object.assign(packet, { atUs });
+}
+
 /** An HTTP/2 frame. */
 export const frame2 = (type: number, flags: number, stream: number, content: string): string =>
   `${String.fromCharCode(0, content.length >> 8, content.length & 255, type, flags, 0, 0, 0, stream)}${content}`;

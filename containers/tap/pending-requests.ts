@@ -8,9 +8,10 @@
  * - A *preparation* is a request that only prepares an SQL statement.
  */
 import type { TapOutcome } from '../protocol/tap.ts';
-import type { DecodedResponses, DecodedRequests } from './decoders/decoder.ts';
+import type { Decoder, DecodedResponses, DecodedRequests } from './decoders/decoder.ts';
 import type { FlowCounts } from './flow-counts.ts';
 import { OpenResponses } from './open-responses.ts';
+import type { Packet } from './packet.ts';
 import type { LoggedRequest, RequestLog } from './request-log.ts';
 
 /** Maximum number of pending entries. Large enough for Redis clients, which pipeline over one shared connection. */
@@ -20,6 +21,8 @@ const PENDING_MAX = 256;
  * been lost in the gap.
  */
 const LATE_US = 5_000_000;
+/** Fits in any receive window. A longer response may stall only because its caller does not read it. */
+const WINDOW_BYTES_MIN = 32_768;
 
 /** The requests of one segment, or a single request in a multiplexed protocol. */
 export type PendingRequest = {
@@ -54,6 +57,8 @@ export class PendingRequests {
   #responded: LoggedRequest[] = [];
   /** Logged requests of a multiplexed protocol whose responses started in the latest segment. */
   #respondedStreams: LoggedRequest[] = [];
+  /** Bytes that the callee has sent since the caller last sent any. Counted only for the request log. */
+  #calleeBytes = 0;
 
   constructor(flow: FlowCounts, log: RequestLog) {
     this.#flow = flow;
@@ -149,6 +154,16 @@ export class PendingRequests {
       if (entry.decoded?.isPreparation === true && !entry.hasResponse) this.#countPreparation(entry.decoded, weight);
       this.#finish(entry.logged, this.expectsResponses ? outcome : null, atUs);
     }
+  }
+
+  /** Notes in the request log how far the open responses have come. */
+  noteProgress(decoder: Decoder | null, { payloadBytes, atUs }: Packet, isOfCaller: boolean): void {
+    this.responses.setIncomplete(decoder?.isIncomplete?.() === true);
+    this.#calleeBytes = isOfCaller ? 0 : this.#calleeBytes + payloadBytes;
+    if (isOfCaller) return;
+    // Otherwise the frame may start the next response, whose request is reported as waiting anyway.
+    const isOfOpenResponse = decoder?.owesBytes?.() === true && this.#pending[0]?.hasResponse !== false;
+    this.responses.setMidFrame(isOfOpenResponse && this.#calleeBytes < WINDOW_BYTES_MIN ? atUs : null);
   }
 
   /** Updates the end time when more bytes of the latest response arrive. */
@@ -288,6 +303,7 @@ export class PendingRequests {
    */
   abort(streams: readonly number[] | undefined, outcome: TapOutcome, atUs: number, weight: number): void {
     if (streams === undefined || streams.length === 0) return;
+    if (outcome === 'gave-up') this.responses.abandon(atUs, streams);
     const isAborted = ({ stream = -1 }: PendingRequest) => streams.includes(stream);
     const aborted = this.#pending.filter(isAborted);
     this.#pending = this.#pending.filter((entry) => !isAborted(entry));

@@ -5,6 +5,8 @@ import { w3cTraceIdOf } from './trace-ids.ts';
 
 /** Requests in flight for longer than this are reported as `waiting`. */
 const WAITING_US = 1_000_000;
+/** A response has stalled if it pauses inside a frame for this long. */
+export const STALL_US = 100_000;
 /** A response is complete after this much silence, unless its protocol marks the end. */
 const QUIET_US = 500_000;
 /**
@@ -46,6 +48,8 @@ export type LoggedRequest = {
   isOver: boolean;
   /** The protocol says that more of the response must follow. */
   isIncomplete: boolean;
+  /** When the response's latest bytes arrived, if they ended inside a frame; otherwise null. */
+  midFrameUs: number | null;
   /** Whether the request normally blocks, like a read from an empty queue. It is not reported while in flight. */
   isBlocking: boolean;
 };
@@ -73,7 +77,7 @@ export class RequestLog {
     isBlocking: boolean,
   ): LoggedRequest {
     const waiting: Request = { ...request, responseStartUs: null, endedUs: null, outcome: 'waiting', status: null };
-    const logged = { request: waiting, isOver: false, isIncomplete: false, isBlocking };
+    const logged = { request: waiting, isOver: false, isIncomplete: false, midFrameUs: null, isBlocking };
     if (this.#requests.size < CAPACITY) this.#requests.add(logged);
     else this.#dropped += 1;
     return logged;
@@ -107,9 +111,13 @@ export class RequestLog {
   take(nowUs: number): Required<Pick<TapReport, 'requests' | 'requestsLeftOut'>> {
     const groups = new Map<string, TapRequests>();
     for (const logged of this.#requests) {
-      const { request, isOver, isIncomplete, isBlocking } = logged;
+      const { request, isOver, isIncomplete, midFrameUs, isBlocking } = logged;
       const { outcome, responseStartUs, endedUs, sentUs } = request;
-      if (isIncomplete && nowUs - (responseStartUs ?? sentUs) < INCOMPLETE_US) continue;
+      // The caller of a response that has stalled is still waiting.
+      if (midFrameUs !== null && nowUs - midFrameUs >= WAITING_US)
+        addToGroup({ ...request, outcome: 'waiting', status: null, responseStartUs: null, endedUs: null }, groups);
+      if (midFrameUs !== null && nowUs - midFrameUs >= STALL_US) continue;
+      if ((isIncomplete || midFrameUs !== null) && nowUs - (responseStartUs ?? sentUs) < INCOMPLETE_US) continue;
       if (outcome === 'waiting') {
         if (!isBlocking && nowUs - sentUs >= WAITING_US) addToGroup(request, groups);
       } else if (isOver || nowUs - (endedUs ?? sentUs) >= QUIET_US) {

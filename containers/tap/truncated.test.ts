@@ -32,7 +32,7 @@ function observe(request: string, segments: readonly string[], close: Close = { 
   const early = takeLater();
   wire.send({ ...CLIENT, ...close });
   wire.send({ ...CLIENT, isOutgoing: close.isOutgoing !== true, flags: FIN | ACK });
-  const requests = [...early, ...takeLater()];
+  const requests = [...early.filter(({ outcome }) => outcome !== 'waiting'), ...takeLater()];
   const { errors = 0, reset = 0, commands = [] } = wire.take()[0] ?? {};
   return { failures: errors + reset, commands, requests };
 }

@@ -146,6 +146,11 @@ export type Decoder = {
    * the latest one.
    */
   isIncomplete?(stream?: number): boolean;
+  /**
+   * Whether the callee's latest segment ended inside a frame, chunk or body of known length. A healthy stream pauses
+   * only between those.
+   */
+  owesBytes?(): boolean;
 };
 
 /**

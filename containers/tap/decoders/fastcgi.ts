@@ -76,6 +76,7 @@ function decoder(): Decoder {
     response,
     unsolicited: response,
     isIncomplete: () => state === 'responding',
+    owesBytes: () => serverReader.needsMore,
     isClosing: () => state === 'ended',
     miss(isOfCaller) {
       (isOfCaller ? clientReader : serverReader).miss();

@@ -51,6 +51,11 @@ export class FrameReader<Header extends FrameSize> {
     return this.#remaining > 0;
   }
 
+  /** Whether the latest segment ended inside a frame, even one that has not been returned yet. */
+  get needsMore(): boolean {
+    return this.#remaining > 0 || this.#partial.length > 0;
+  }
+
   /** Discards the parser state after a gap in the capture or an invalid header. */
   miss(): void {
     this.#isSynchronized = this.#framing.hasAmbiguousHeaders !== true;

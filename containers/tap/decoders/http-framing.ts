@@ -45,6 +45,12 @@ export class ResponseFraming {
     return this.#state !== 'head' || this.#remaining > 0 || this.#partial !== '';
   }
 
+  /** Whether the response is certain to be unfinished, and is not between two chunks. */
+  get owesBytes(): boolean {
+    if (this.#state === 'unknown' || this.#state === 'lost-chunks') return false;
+    return this.#state === 'trailers' || this.#remaining > 0 || this.#partial !== '';
+  }
+
   /** Registers a request whose response is due. */
   expect(isHead: boolean): void {
     if (this.#pendingIsHead.length < PIPELINED_MAX) this.#pendingIsHead.push(isHead);

@@ -87,6 +87,7 @@ function decoder(): Decoder {
     },
     monitoring: () => (isRaftProbe ? 'member' : null),
     isIncomplete: () => framing.isIncomplete,
+    owesBytes: () => framing.owesBytes,
     miss() {
       inFlight = 0;
       framing.miss();

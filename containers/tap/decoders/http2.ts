@@ -107,6 +107,7 @@ function decoder(): Decoder {
     response,
     unsolicited: response,
     isIncomplete: (stream = 0) => responses.isOpen(stream),
+    owesBytes: () => serverReader.needsMore,
     miss(isOfCaller) {
       (isOfCaller ? clientReader : serverReader).miss();
       if (!isOfCaller) return responses.miss();

@@ -118,6 +118,7 @@ function decoder(): Decoder {
       return null;
     },
     isIncomplete: () => serverReader.isMidFrame,
+    owesBytes: () => serverReader.needsMore,
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
   };
 }

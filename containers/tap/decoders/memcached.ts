@@ -124,6 +124,7 @@ function decoder(): Decoder {
     // Data with no request pending is the rest of an earlier response, which was counted when its header arrived.
     unsolicited: response,
     isIncomplete: () => lacksEnd || serverReader.isMidFrame,
+    owesBytes: () => serverReader.needsMore,
     miss(isOfCaller) {
       (isOfCaller ? clientReader : serverReader).miss();
       lacksEnd = false;

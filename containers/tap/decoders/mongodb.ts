@@ -124,6 +124,7 @@ function decoder(): Decoder {
     unsolicited: response,
     monitoring: () => (monitoring === 'client' && !isReplicaSet ? null : monitoring),
     isIncomplete: () => serverReader.isMidFrame,
+    owesBytes: () => serverReader.needsMore,
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
   };
 }

@@ -114,6 +114,7 @@ function decoder(): Decoder {
     response,
     unsolicited: response,
     isIncomplete: () => serverReader.isMidFrame,
+    owesBytes: () => serverReader.needsMore,
     miss(isOfCaller) {
       (isOfCaller ? clientReader : serverReader).miss();
       if (!isOfCaller) lastSequenceId = -1;

@@ -108,6 +108,7 @@ function decoder(): Decoder {
     /** Decodes messages that no query asked for: a failed login, a shutdown notice or a LISTEN notification. */
     unsolicited: response,
     isIncomplete: () => isResponding,
+    owesBytes: () => serverReader.needsMore,
     miss(isOfCaller) {
       (isOfCaller ? clientReader : serverReader).miss();
       if (isOfCaller) queries.miss();

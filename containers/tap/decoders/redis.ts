@@ -104,6 +104,7 @@ function decoder(): Decoder {
     response,
     unsolicited,
     isIncomplete,
+    owesBytes: isIncomplete,
     monitoring: () => (isSentinel ? 'member' : null),
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
   };

@@ -108,6 +108,7 @@ function decoder(): Decoder {
       return null;
     },
     miss: (isOfCaller) => (isOfCaller ? clientReader : serverReader).miss(),
+    owesBytes: () => serverReader.needsMore,
     isClosing: () => isClosing,
   };
 }

@@ -89,3 +89,12 @@ test('one connection confirms a hang of all connections', () => {
   expect(judge(hang, { connections: { of: 1, affected: 1 } })).toMatchObject([{ ok: true }]);
   expect(judge(hang, { connections: { of: 1, affected: 0 } })).toMatchObject([{ ok: false }]);
 });
+
+test('any cut confirms cutting in turn, unlike a cut of all calls', () => {
+  const all = { ...link, delayMs: 0, cutShare: 1 };
+  const inTurn = { ...all, cutsInTurn: true } as const;
+  expect(partsOf(inTurn).map(({ fault }) => fault.effects)).toEqual([[{ kind: 'cut', share: 1, isInTurn: true }]]);
+  expect(judge(inTurn, { calls: { of: 200, affected: 2 } })).toMatchObject([{ asked: null, found: 0.01, ok: true }]);
+  expect(judge(inTurn, { calls: { of: 0, affected: 0 } })).toMatchObject([{ ok: null }]);
+  expect(judge(all, { calls: { of: 200, affected: 2 } })).toMatchObject([{ ok: false }]);
+});

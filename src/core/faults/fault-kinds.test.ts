@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest';
+import { z } from 'zod';
 import type { FaultTarget } from './fault-kind.ts';
 import { validateFault, faultSpec } from './fault-kinds.ts';
 import type { FaultSpec } from './fault.ts';
+import { link as linkKind } from './kinds/link.ts';
 
 const targets: FaultTarget[] = [
   { node: 'master', role: 'master', isUp: true },
@@ -77,6 +79,22 @@ test('rejects packet duplication in a Compose project', () => {
   expect(validateFault(spec, services)?.details).toEqual({
     reason: 'duplication is not possible in a Compose project',
   });
+});
+
+test.each([
+  [{ cut: '100%', 'in-turn': true }, { cutsInTurn: true }, undefined],
+  [{ cut: '50%', halfway: true }, { halfway: true }, undefined],
+  [{ hang: '100%', halfway: 'some' }, { halfway: 'some' }, undefined],
+  [{ cut: '50%', 'in-turn': true }, { cutsInTurn: true }, 'cutting in turn needs a cut of 100%'],
+  [{ cut: '50%', halfway: 'some' }, { halfway: 'some' }, '"halfway: some" needs a hang'],
+  [{ loss: '50%', halfway: true }, { halfway: true }, 'halfway needs a hang or a cut'],
+])('the step %j becomes a spec and back, and is validated', (fields, variant, reason) => {
+  const services = ['web', 'api'].map((node): FaultTarget => ({ node, role: 'service', isUp: true }));
+  const { step } = linkKind;
+  const spec = step.read(z.object(step.fields).parse({ from: 'web', to: 'api', ...fields }) as never);
+  expect(faultSpec.parse(spec)).toMatchObject(variant);
+  expect(step.write(spec)).toMatchObject(fields);
+  expect(validateFault(spec, services)?.details['reason']).toBe(reason);
 });
 
 test('rejects nodes that are unknown or not running', () => {

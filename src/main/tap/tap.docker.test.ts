@@ -171,6 +171,14 @@ test.each([
   expect(await carol.next(1)).toMatchObject([{ failure: null }]);
 });
 
+test('a halfway cut delivers the headers before the reset', async () => {
+  const tap = await attached();
+  await tap.apply(fault({ peers: [carol.address], effects: [{ kind: 'cut', share: 1, halfway: true }] }));
+  expect(await carol.next(1)).toMatchObject([{ failure: 'truncated' }]);
+  await tap.heal('f');
+  expect(await carol.next(1)).toMatchObject([{ failure: null }]);
+});
+
 test('two taps inject faults concurrently, and each sees the kernel rules of the other', async () => {
   const [first, second] = [await attached(), await attached()];
   await first.apply(fault({ peers: [carol.address], effects: [{ kind: 'refusal', share: 1 }] }));

@@ -35,9 +35,12 @@ const send = () => {
     waiting -= 1;
     answers.push({ sentAtMs, ms: performance.now() - startedMs, failure });
   };
+  let hasResponse = false;
   http.get(url, { agent }, (response) => {
+    hasResponse = true;
+    response.on('error', () => done('truncated'));
     response.resume().on('end', () => done(response.statusCode === 200 ? null : 'status ' + response.statusCode));
-  }).on('error', (error) => done(error.message));
+  }).on('error', (error) => hasResponse || done(error.message));
 };
 setInterval(() => {
   // Requests that become due meanwhile wait, or a slow machine would do nothing but send.
