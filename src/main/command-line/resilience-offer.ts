@@ -33,7 +33,7 @@ export function offerLines(offer: RequestOffer | undefined, report: Parameters<t
   const width = Math.min(ALIGNED_MAX, Math.max(...rows.map(({ option }) => option.length)));
   return [
     '',
-    `${goal}, name requests; only those are then sent. Each is repeated many times, so choose links that only read:`,
+    `${goal}, name requests; only those are then sent, many times. Choose links that change no data:`,
     ...rows.map(({ option, words }) => `  ${words === '' ? option : `${option.padEnd(width)}  # ${words}`}`),
     copy,
   ];

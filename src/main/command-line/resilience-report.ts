@@ -98,7 +98,7 @@ export function loadBaseline(file: string): Baseline | null {
 }
 
 const legacyAdvice = (file: string, count: number): string =>
-  `Not checked for regressions: ${count}. ${file} may have been written from links, which Orrery no longer follows. ` +
+  `Not comparable, and ignored for the exit code: ${count}. ${file} may have been written from links, which Orrery no longer follows. ` +
   'Name those pages with --request, and write the file again.';
 
 function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {

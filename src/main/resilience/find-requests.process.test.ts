@@ -129,5 +129,5 @@ test('keeps three requests without a warning, and any that reaches a further ser
     ...Array.from({ length: 4 }, () => toDb),
     { ...toDb, services: ['web', 'index'] },
   ];
-  expect(outcomesOf(checks).join(' ')).toBe('shallow unstable 429 shallow kept kept kept redundant kept');
+  expect(outcomesOf(checks).join(' ')).toBe('shallow unstable 429 unobserved kept kept kept redundant kept');
 });

@@ -28,6 +28,8 @@ const MAX_LINKS = 15;
 /** Each candidate is tried this often, unless that takes longer than `TRIAL_MS`. */
 const TRIAL_RESPONSES = 8;
 const TRIAL_MS = 15_000;
+/** Calls in the last `REPORTED_WITHIN_MS` are not linked to their requests, so a shorter trial would seem to reach nothing. */
+const MIN_TRIAL_MS = 4 * REPORTED_WITHIN_MS;
 /** Beyond this count, a request is kept only if it reaches a service that the others do not. */
 const ENOUGH_REQUESTS = 3;
 
@@ -102,7 +104,8 @@ export function outcomesOf(checks: readonly Pick<RequestCheck, 'problem' | 'serv
     if (status === null) return 'no-response';
     if (status >= 400) return status;
     if (problem !== null && problem !== 'shallow') return 'unstable';
-    if (problem === 'shallow' || services === null) return 'shallow';
+    if (services === null) return 'unobserved';
+    if (problem === 'shallow') return 'shallow';
     if (count >= ENOUGH_REQUESTS && services.every((service) => reached.has(service))) return 'redundant';
     for (const service of services) reached.add(service);
     count += 1;
@@ -165,6 +168,7 @@ async function preflight(
     const { requests } = await startTraffic({ snapshot, closed: sending.signal }, candidates);
     recorder.targets = requests.map(({ target }) => target);
     const evidence = () => requests.map((request) => request.evidenceSince(startMs));
+    await delay(MIN_TRIAL_MS, undefined, { signal });
     while (Date.now() - startMs < TRIAL_MS && evidence().some(({ responses }) => responses.length < TRIAL_RESPONSES))
       await delay(POLL_MS, undefined, { signal });
     const atMs = Date.now();

@@ -4,6 +4,7 @@ import { message, type ResilienceMessage } from '../message.ts';
 const OUTCOMES = [
   'kept',
   'shallow',
+  'unobserved',
   'unstable',
   'redundant',
   'redirect',
@@ -33,6 +34,8 @@ export function discoveryNotes(attempts: readonly Attempt[], linkCount: number):
 
 export const isDiscoveryNote = ({ text }: ResilienceMessage): boolean => text.startsWith('resilience.discovery.');
 
-/** Whether the run had no named requests, and found a home page with links. */
-export const hasUnfollowedLinks = ({ notes }: { notes: readonly ResilienceMessage[] }): boolean =>
-  notes.some(({ text }) => text === 'resilience.discovery.links');
+/** Whether the run had no named requests, and found a home page with links. False if it could not observe a page. */
+export function hasUnfollowedLinks({ notes }: { notes: readonly ResilienceMessage[] }): boolean {
+  const has = (kind: string): boolean => notes.some(({ text }) => text === `resilience.discovery.${kind}`);
+  return has('links') && !has('unobserved');
+}

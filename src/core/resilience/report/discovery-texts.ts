@@ -37,6 +37,11 @@ export const discoveryTexts = {
     'Essayé et écarté, car aucun appel à un autre service n’a été vu : {names}',
     'Probado y descartado, porque no se vio ninguna llamada a otro servicio: {names}',
   ],
+  'resilience.discovery.unobserved': [
+    'Tried and not kept, because the request was not captured: {names}',
+    'Essayé et écarté, car la requête n’a pas été capturée : {names}',
+    'Probado y descartado, porque la petición no se capturó: {names}',
+  ],
   'resilience.discovery.redundant': [
     'Tried and not kept, because there are enough other requests: {names}',
     'Essayé et écarté, car les autres requêtes suffisent : {names}',

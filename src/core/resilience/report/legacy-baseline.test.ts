@@ -59,6 +59,7 @@ test('a run without traffic passes only if it saw the whole project, and nothing
   const others = [
     { end: 'stopped' as const },
     { unobserved: ['api'] },
+    { notes: discoveryNotes([{ port: 'api:80', path: '/', outcome: 'unobserved' }], 2) },
     { untested: failing },
     { rows: hung({ state: 'unclear' }).rows },
   ];
