@@ -14,6 +14,12 @@ export const resilienceStart = z.strictObject({
   only: z.array(z.string().min(1).max(500)).max(500).default([]),
   /** Synthetic traffic, such as `GET web:8000/orders`. If empty, Orrery looks for requests. */
   requests: requestInputs,
+  /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
+  reads: requestInputs.optional(),
+  /** Destinations that the audit leaves out, such as `db: events`. */
+  ignoredDestinations: z.array(z.string().min(1).max(500)).max(100).optional(),
+  /** For stores whose credentials the project's containers do not show. */
+  storeLogin: z.strictObject({ user: z.string().optional(), password: z.string().optional() }).optional(),
   /** First rebuilds or restarts the services that have changed, as a retest needs. */
   update: z.boolean().optional(),
   /** Whether to look for requests if there are none. It does by default. */

@@ -13,9 +13,10 @@ const FAULT_STARTS: Record<ReportedWeakness['fault'], Text> = {
   slow: ['Calls to {to} are delayed', 'Les appels vers {to} sont retardés', 'Las llamadas a {to} se retrasan'],
   hung: ['{to} stops responding', '{to} cesse de répondre', '{to} deja de responder'],
   refused: ['{to} refuses connections', '{to} refuse les connexions', '{to} rechaza las conexiones'],
-  cut: ['Responses of {to} are cut', 'Les réponses de {to} sont coupées', 'Las respuestas de {to} se cortan'],
+  cut: ['Calls to {to} are cut', 'Les appels vers {to} sont coupés', 'Las llamadas a {to} se cortan'],
   restarted: ['{to} is restarted', '{to} est redémarré', '{to} se reinicia'],
   stop: ['{to} is about to be stopped', '{to} va être arrêté', '{to} va a detenerse'],
+  kill: ['{to} is about to be killed', '{to} va être tué', '{to} va a ser matado'],
   start: [
     '{to} is restarted while its dependencies refuse connections',
     '{to} redémarre pendant que ses dépendances refusent les connexions',
@@ -79,7 +80,7 @@ export function weaknessSequence(
   const lastMs = Math.max(...seen.map(({ atMs }) => atMs));
   // Without steps, the evidence is that nothing happened until the check ended.
   const verdictMs = seen.length === 0 ? watchedMs : Math.max(0, lastMs);
-  const hasEnded = faultMs < verdictMs && fault !== 'stop';
+  const hasEnded = faultMs < verdictMs && fault !== 'stop' && fault !== 'kill';
   const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
   const steps: Step[] = [
     { ...onFault, atMs: 0, label: t(TEXTS.fault), title: t(FAULT_STARTS[fault], { to: edge.to }) },

@@ -2,7 +2,8 @@
  * Prints the progress of the `resilience` command. Each update contains all results so far, so lines that were already
  * printed are skipped. The current step is printed whenever it changes.
  */
-import { edgeText } from '#core/resilience/edge.ts';
+import { isAuditScope } from '#core/resilience/audit/summary.ts';
+import { edgeText, isOnEdge } from '#core/resilience/edge.ts';
 import { requestLines } from '#core/resilience/facts/preflight.ts';
 import { formatRoundedMs } from '#core/resilience/message.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
@@ -29,8 +30,11 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
   return (progress) => {
     const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
-    for (const warning of warnings) if (!isDiscoveryNote(warning)) printOnce(`warning: ${englishText(warning)}`);
+    for (const warning of warnings.filter((one) => !isDiscoveryNote(one)))
+      printOnce(`${isAuditScope(warning) ? '  ' : 'warning: '}${englishText(warning)}`);
     for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
+      // The verdict of a check in progress still lacks the audit's count.
+      if (progress.running?.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
       const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
       // The key includes the port, because two connections between the same services may have the same text.
       printOnce(line, `${edge.port} ${line}`);

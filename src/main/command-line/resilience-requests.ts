@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { subject } from '#containers/tap/decoders/names.ts';
 import { checkRequestFileSize, parseHar } from '#core/input/har-requests.ts';
+import { isMarked, markHint } from '#core/input/marked-request.ts';
 import { parseRequests, refuseCount } from '#core/input/parse-requests.ts';
 import { throwUsageError } from '#core/input/parse-values.ts';
 import { REQUEST_LIMITS, splitAddress, withHeaders, type Header, type RequestSpec } from '#core/input/request-spec.ts';
@@ -27,8 +28,18 @@ export function readRequestOptions(
   const headers = headerLines.map(parseHeaderLine);
   return {
     requests: requests.map((request) => withHeaders(request, headers)),
-    notes: results.flatMap(({ note }) => note ?? []),
+    notes: [...results.flatMap(({ note }) => note ?? []), ...new Set(requests.flatMap((one) => markHint(one) ?? []))],
   };
+}
+
+/** Parses the values of `--read`, which look for the marks of `requests`. Throws `bad-usage`. */
+export function readAuditOptions(
+  values: readonly string[],
+  headerLines: readonly string[],
+  requests: readonly RequestSpec[],
+): RequestSpec[] {
+  if (values.length > 0 && !requests.some(isMarked)) throwUsageError('--read needs a --request with {value}');
+  return values.length === 0 ? [] : readRequestOptions(values, headerLines).requests;
 }
 
 function parseHeaderLine(line: string): Header {
@@ -87,10 +98,12 @@ export const servicesNamedIn = (requests: readonly RequestSpec[]): string[] => [
 
 const isServiceName = (host: string): boolean => !isLocalAddress(host) && !host.startsWith('[') && isIP(host) === 0;
 
-/** Whether a `--request` value can be printed: it names a file, or has only a path that a report would not mask. */
+/** Whether a `--request` value can be printed: it names a file, or has only a path that a report would not mask, and a mark. */
 export function isPrintable(value: string): boolean {
   if (/^@[\w./\\:-]+$/.test(value)) return true;
-  const match = /^(?:[A-Z]+ )?(?:https?:\/\/)?[\w.-]+(?::\d+)?(\/[a-z./_-]*)?$/.exec(value);
+  const match = /^(?:[A-Z]+ )?(?:https?:\/\/)?[\w.-]+(?::\d+)?(\/[a-z./_-]*)?(?:(?:\?[a-z_]+=)?\{value\})?$/.exec(
+    value,
+  );
   const path = match?.[1] ?? '';
   return match !== null && (fileNamedBy(value) !== null || subject(path, '/') === path);
 }

@@ -23,7 +23,7 @@ import type { CommandPorts, RunAction } from './ports.ts';
 import { printNothingToTest } from './resilience-offer.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
-import { isPrintable, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { isPrintable, readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
 type ResilienceArguments = OutputOptions & {
@@ -31,6 +31,8 @@ type ResilienceArguments = OutputOptions & {
   only: string[];
   request: string[];
   header: string[];
+  read: string[];
+  ignoreDestination: string[];
   update?: true;
   save?: string;
   replay?: string;
@@ -41,6 +43,7 @@ Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join(';
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored or printed.
+Writes are audited in the project's stores. Put {value} into a text field of a write, so that each can be found again.
 Each trial starts once the project has recovered from the previous one. A project that was running is restored.
 Exit codes: 0 done; 1 worse than the baseline, the run failed, or the project could not be restored; 2 bad usage;
 3 inconclusive: nothing could be evaluated, a baseline entry could not be compared, or the run was stopped.`;
@@ -64,6 +67,18 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       [],
     )
     .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
+    .option(
+      '--read <request>',
+      'count writes through the application: "GET web:8000/orders?q={value}"; repeatable',
+      collectValues,
+      [],
+    )
+    .option(
+      '--ignore-destination <name>',
+      'do not audit this table, collection or key pattern; repeatable',
+      collectValues,
+      [],
+    )
     .option('--update', 'first rebuild or restart the changed services of a running project')
     .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
     .option('--save <file>', 'keep the recording of the run in this file')
@@ -88,7 +103,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
         if (file === undefined)
           return resilience(ports, parseProjectArgument(project ?? ''), { ...options, search }, print);
         if (
-          options.only.length + options.request.length > 0 ||
+          options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
           options.faults.length < FAULT_NAMES.length ||
           options.save ||
           options.update
@@ -115,9 +130,14 @@ function parseFaults(text: string): FaultName[] {
 }
 
 /** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
-function commandFor(project: string, { request, header }: ResilienceArguments): string {
+function commandFor(project: string, { request, read, header, ignoreDestination }: ResilienceArguments): string {
   const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
-  const requests = request.map((value) => `--request ${isPrintable(value) ? quoted(value) : '…'}`);
+  const shown = (value: string): string => (isPrintable(value) ? quoted(value) : '…');
+  const requests = [
+    ...request.map((value) => `--request ${shown(value)}`),
+    ...read.map((value) => `--read ${shown(value)}`),
+    ...ignoreDestination.map((name) => `--ignore-destination ${/^[\w.:* -]+$/.test(name) ? quoted(name) : '…'}`),
+  ];
   return ['orrery resilience', quoted(project), ...requests, ...header.map(() => '--header …'), '--update'].join(' ');
 }
 
@@ -132,6 +152,7 @@ async function resilience(
   const { faults, only, search, save, update = false } = options;
   checkOutput(save);
   const { requests, notes } = readRequestOptions(options.request, options.header);
+  const reads = readAuditOptions(options.read, options.header, requests);
   for (const note of notes) ports.stderr(`${note}\n`);
   let hasReport = false;
   const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
@@ -140,6 +161,9 @@ async function resilience(
       faults,
       only,
       requests,
+      reads,
+      storeLogin: { user: process.env['ORRERY_STORE_USER'], password: process.env['ORRERY_STORE_PASSWORD'] },
+      ignoredDestinations: options.ignoreDestination,
       ...search,
       isTemporary,
       update: update && !isTemporary,

@@ -8,7 +8,7 @@ import { bodyBytes, checkedHeaders } from '../load/target-requests.ts';
 
 type OutgoingRequest = RequestBody & { method: string; headers: HttpHeaders };
 
-type SendOptions = {
+export type SendOptions = {
   /** Headers to send unless the request has one of the same name. Names are in lower case. */
   defaultHeaders: Record<string, string>;
   /**
@@ -20,6 +20,7 @@ type SendOptions = {
   signal: AbortSignal;
   /** Called as soon as the status line arrives. */
   onStatus?: (status: number | null, headers?: http.IncomingHttpHeaders) => void;
+  onData?: (chunk: Buffer) => void;
   onError?: (error: Error) => void;
 };
 
@@ -56,7 +57,7 @@ export async function probe(url: string, method: string, signal: AbortSignal): P
 
 /** Resolves with how the response ended. Throws `bad-request` for invalid headers; rejects if `signal` aborts first. */
 export function sendRequest(url: string, request: OutgoingRequest, options: SendOptions): Promise<ResponseEnd> {
-  const { defaultHeaders, deadline, signal, onStatus, onError } = options;
+  const { defaultHeaders, deadline, signal, onStatus, onData, onError } = options;
   const { promise, resolve, reject } = Promise.withResolvers<ResponseEnd>();
   const body = bodyBytes(request);
   const headers = {
@@ -83,6 +84,7 @@ export function sendRequest(url: string, request: OutgoingRequest, options: Send
     status = response.statusCode ?? null;
     onStatus?.(status, response.headers);
     response.once('end', () => resolve({ outcome: 'complete', status }));
+    if (onData) response.on('data', onData);
     response.on('error', fail).resume();
   });
   // After an upgrade or a CONNECT, the connection no longer carries HTTP, so count the response as complete and close

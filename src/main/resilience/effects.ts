@@ -7,6 +7,7 @@ import type { Action } from '#core/resilience/planning/run.ts';
 import type { RecordedEvent } from '#core/resilience/recording/events.ts';
 import type { Recorder } from '#core/resilience/recording/recorder.ts';
 import { isDown, type ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
+import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
@@ -16,6 +17,7 @@ type Context = {
   signal: AbortSignal;
   recorder: Recorder;
   traffic: SyntheticTraffic;
+  counter: AuditCounter;
   record(event: RecordedEvent): void;
 };
 
@@ -51,7 +53,7 @@ export class Effects {
   }
 
   async #perform(action: Action): Promise<unknown> {
-    const { client, signal, recorder, traffic, record } = this.#context;
+    const { client, signal, recorder, traffic, counter, record } = this.#context;
     const nodesOf = (services: string | readonly string[]): string[] =>
       [services].flat().flatMap((service) => recorder.nodesOf(service));
     switch (action.type) {
@@ -72,6 +74,7 @@ export class Effects {
           nodes: nodesOf(action.service),
           probesHealth: true,
           ...(action.newAddress && { newAddress: true }),
+          ...(action.kills && { kills: true }),
           ...(action.without && { without: nodesOf(action.without) }),
         });
       case 'identify':
@@ -95,6 +98,14 @@ export class Effects {
       }
       case 'hurry':
         return traffic.requests.forEach((request, index) => (request.isHurried = action.requests.includes(index)));
+      case 'send-writes':
+        for (const [index, request] of traffic.requests.entries())
+          request.isPaused = request.isWrite && !action.requests.includes(index);
+        return Promise.all(traffic.requests.filter(({ isPaused }) => isPaused).map((request) => request.drain()));
+      case 'send-burst':
+        return this.#sendBurst(action);
+      case 'count':
+        return record(await counter.count(action.scope, action.sinceMs));
       case 'await-ready':
         return awaitReady(client, signal);
       case 'describe-workload': {
@@ -103,6 +114,12 @@ export class Effects {
         return record({ type: 'workload', atMs: Date.now(), requests, warnings: traffic.warnings });
       }
     }
+  }
+
+  async #sendBurst({ request, count }: Extract<Action, { type: 'send-burst' }>): Promise<void> {
+    const { client, traffic, signal } = this.#context;
+    const { nodes } = await client.call('cluster.picture', undefined);
+    for (let sent = 0; sent < count; sent += 1) await traffic.requests[request]?.send(nodes, signal);
   }
 
   /** A `restart` fault, unlike a stop and a start, brings the container back even if Orrery is killed meanwhile. */

@@ -48,6 +48,8 @@ const EXPECTED: Record<string, string[]> = {
     'signup → partner false-success',
     'stock → partner retry-storm',
     'wallet → mongo repeated-write',
+    'signup → partner hung?',
+    'signup → partner cut?',
     'leaderboard start?',
   ],
   // Prometheus with Alertmanager and two exporters, unmodified.
@@ -79,6 +81,7 @@ const EXPECTED: Record<string, string[]> = {
     'retrier → ledger repeated-write',
     'stopper drops-requests',
     'swallow → db3 false-success',
+    'swallow → db3 hung?',
   ],
   'public-bugs-fixed': ['swallow start?'],
   // Caddy, HAProxy and nginx. `two` is nginx with `non_idempotent`, and `name` has a fixed upstream name.
@@ -142,7 +145,6 @@ test('a check during which a tap died is inconclusive', () => {
 });
 
 test.each([
-  ['write-twice', 'Fixed: api → db, cut: 0 of 22 writes repeated (was: writes twice).'],
   ['no-timeout', 'Fixed: api → db, hung: times out after 2.0 s (was: no timeout).'],
   ['drops-on-stop', 'Fixed: api, stop: finishes 24 requests (was: drops requests).'],
 ])('the fix of %s is described by the observation that rules it out', (defect, line) => {

@@ -3,7 +3,8 @@ import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
-import type { RequestOffer } from '#contract/resilience-schema.ts';
+import type { RequestOffer, ResilienceStart } from '#contract/resilience-schema.ts';
+import { isMarked } from '#core/input/marked-request.ts';
 import type { RequestSpec } from '#core/input/request-spec.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { Runner, type Input, type RunnerOptions } from '#core/resilience/planning/runner.ts';
@@ -12,11 +13,12 @@ import { Recorder } from '#core/resilience/recording/recorder.ts';
 import { buildReport } from '#core/resilience/report/build-report.ts';
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { lockForRun } from '../store/project-lock.ts';
+import { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
 import { findRequests } from './find-requests.ts';
 import { identifyCallers, weakConnections } from './identify-callers.ts';
-import { startTraffic } from './synthetic-traffic.ts';
+import { readRequestsOf, startTraffic, type Project } from './synthetic-traffic.ts';
 
 const STEP_MS = 250;
 /** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
@@ -30,6 +32,11 @@ export type ResilienceOptions = RunnerOptions & {
   faults: readonly FaultName[];
   /** Requests to repeat throughout the run, such as `GET web:8000/orders`. */
   requests: readonly (string | RequestSpec)[];
+  /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
+  reads?: readonly (string | RequestSpec)[] | undefined;
+  /** Destinations that the audit leaves out, such as `db: events`. */
+  ignoredDestinations?: readonly string[] | undefined;
+  storeLogin?: ResilienceStart['storeLogin'];
   /** Whether to look for requests if none is named. The default is true. */
   findsRequests?: boolean | undefined;
   /** As in `ResilienceStart`. */
@@ -84,6 +91,41 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
   }
 }
 
+/** Starts the user's requests, and returns what executes the runner's effects on them and on the project. */
+async function startWorkload(
+  { client, requests, reads = [], storeLogin, ignoredDestinations = [] }: ResilienceOptions,
+  project: Project,
+  recorder: Recorder,
+  record: (...events: Input[]) => void,
+): Promise<Effects> {
+  const counter = new AuditCounter(
+    client,
+    readRequestsOf(reads, (await project.snapshot()).nodes),
+    project.closed,
+    storeLogin,
+  );
+  const traffic = await startTraffic(project, requests, {
+    onUncaptured: (request) => record(...recorder.ownRequest(request, Date.now())),
+    onWrite(request) {
+      const { mark, end } = counter.beginWrite(traffic.requests.indexOf(request));
+      return { mark, end: (status, location) => record(end(status, location)) };
+    },
+  });
+  recorder.targets = traffic.requests.map(({ target }) => target);
+  const writers = traffic.requests.flatMap(({ isWrite, spec }, own) =>
+    isWrite ? { own, isMarked: isMarked(spec) } : [],
+  );
+  if (writers.length > 0)
+    record({
+      type: 'audit',
+      atMs: Date.now(),
+      prefix: counter.prefix,
+      requests: writers,
+      ignored: [...ignoredDestinations],
+    });
+  return new Effects({ client, signal: project.closed, recorder, traffic, counter, record });
+}
+
 async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
   const { client, signal, onProgress, onEvents } = options;
   const [runner, recorder] = [new Runner(options), new Recorder()];
@@ -91,11 +133,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   const first = await client.call('cluster.picture', undefined);
   record(...recorder.snapshot(first, Date.now()));
   const project = { snapshot: () => client.call('cluster.picture', undefined), closed };
-  const traffic = await startTraffic(project, options.requests, (request) =>
-    record(...recorder.ownRequest(request, Date.now())),
-  );
-  recorder.targets = traffic.requests.map(({ target }) => target);
-  const effects = new Effects({ client, signal: closed, recorder, traffic, record });
+  const effects = await startWorkload(options, project, recorder, record);
   let streamError: unknown = null;
   const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
     for await (const item of stream) record(...toEvents(item));

@@ -1,20 +1,19 @@
 /** Sends one of the user's requests repeatedly, and keeps the recent responses. */
 import { randomBytes } from 'node:crypto';
 import { formatTraceparent } from '#algorithms/trace-context.ts';
-import { subject } from '#containers/tap/decoders/names.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import { hasCredentials, splitAddress, type RequestSpec } from '#core/input/request-spec.ts';
-import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/input/request-targets.ts';
+import { isWrite, withMark } from '#core/input/marked-request.ts';
 import type { ObservedRequest } from '#core/compose/requests.ts';
 import { OUTSIDE } from '#core/compose/traffic.ts';
 import { HOST } from '#core/resilience/edge.ts';
 import { isLoginLocation } from '#core/resilience/facts/preflight.ts';
 import type { OwnRequest } from '#core/resilience/recording/events.ts';
-import { serviceOf, type OwnTarget } from '#core/resilience/recording/recorder.ts';
+import type { OwnTarget } from '#core/resilience/recording/recorder.ts';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import { median } from '#core/statistics.ts';
-import { sendRequest } from '../requests/http-client.ts';
+import { maskedPath, type ProjectRequest } from './project-request.ts';
 
 /** Maximum number of repetitions of one request in flight. The limit keeps a hang from turning into an overload. */
 const MAX_IN_FLIGHT = 20;
@@ -24,6 +23,7 @@ const MAX_IN_FLIGHT = 20;
 const TIMEOUT_MS = 60_000;
 /** An event stream never ends, so it is closed this long after its status line. */
 const STREAM_MS = 1_000;
+const DRAIN_MS = 10_000;
 const RESPONSES_KEPT = 200;
 /**
  * The delay between requests is their normal latency times this factor, so that even a service with a single worker can
@@ -35,42 +35,46 @@ const LATENCY_SAMPLES = 5;
 
 const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 
+/** Receives what the taps cannot report. */
+export type Observer = {
+  /** Each repetition that no tap can read, when it begins and when it ends. */
+  onUncaptured(request: ObservedRequest): void;
+  /** Gives a write its mark, and returns the function that reports its end. */
+  onWrite(request: RepeatedRequest): { mark: string; end(status: number | null, location: string | null): void };
+};
+
 export class RepeatedRequest {
-  readonly #spec: RequestSpec;
-  readonly #target: RequestTarget;
-  readonly #report: (request: ObservedRequest) => void;
+  readonly #request: ProjectRequest;
+  readonly #observer: Partial<Observer>;
   /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
   readonly target: OwnTarget;
+  readonly isWrite: boolean;
   /** While set, it is sent in quick succession. */
   isHurried = false;
-  inFlight = 0;
+  /** While set, it is not repeated. */
+  isPaused = false;
+  readonly #inFlight = new Map<AbortController, Promise<void>>();
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
   #error: string | null = null;
   #fixedPauseMs: number | null = null;
 
-  /** `report` receives each repetition that no tap can read, when it begins and when it ends. */
-  constructor(
-    spec: RequestSpec,
-    target: RequestTarget,
-    nodes: readonly NodeSnapshot[],
-    report: (request: ObservedRequest) => void,
-  ) {
-    [this.#spec, this.#target, this.#report] = [spec, target, report];
-    const node = nodes.find((one) =>
-      target.service === null ? one.service?.hostNetwork : one.node === target.service,
-    );
-    const service = node === undefined ? HOST : serviceOf(node);
+  constructor(request: ProjectRequest, observer: Partial<Observer>) {
+    [this.#request, this.#observer, this.isWrite] = [request, observer, isWrite(request.spec)];
+    const { service, spec, target } = request;
     const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
     this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
   }
 
-  /** Names the request without secrets: the path is masked like any observed path, and query values are left out. */
+  get spec(): RequestSpec {
+    return this.#request.spec;
+  }
+
   get label(): string {
-    const { path, query } = splitAddress(this.#spec.address);
-    const parameter = /^\?([a-z_]{1,12})=[^=]/i.exec(query)?.[1];
-    const shownQuery = query.length <= 1 ? '' : parameter === undefined ? '?…' : `?${parameter}=…`;
-    const { service, port } = this.#target;
-    return `${this.#spec.method} ${service ?? 'localhost'}:${port}${maskedPath(path)}${shownQuery}`;
+    return this.#request.label;
+  }
+
+  get inFlight(): number {
+    return this.#inFlight.size;
   }
 
   /**
@@ -89,12 +93,12 @@ export class RepeatedRequest {
 
   evidenceSince(startMs: number): OwnRequest {
     const recent = this.#responses.filter(({ atMs }) => atMs >= startMs);
-    const { address, headers } = this.#spec;
+    const { address, headers } = this.spec;
     const hasHost = Object.keys(headers).some((name) => name.toLowerCase() === 'host');
     return {
       request: this.label,
-      hasCredentials: hasCredentials(this.#spec),
-      isRedacted: hasCredentials(this.#spec) || hasHost || splitAddress(address).query !== '',
+      hasCredentials: hasCredentials(this.spec),
+      isRedacted: hasCredentials(this.spec) || hasHost || splitAddress(address).query !== '',
       // Fall back to the last response, because a very slow request may have had no response since `startMs`.
       responses: (recent.length > 0 ? recent : this.#responses.slice(-1)).map(
         ({ status, location, isLoginRedirect }) => ({ status, location, isLoginRedirect }),
@@ -105,25 +109,36 @@ export class RepeatedRequest {
 
   /** Sends the request once, unless too many are already in flight. Never rejects. */
   async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
-    const hostPort = hostPortOf(this.#target, nodes);
-    if (hostPort === null) this.#error = `${this.#target.service} is down`;
-    if (hostPort === null || this.inFlight >= MAX_IN_FLIGHT) return;
-    const sentMs = performance.now();
+    if (!this.#request.isReachable(nodes)) return void (this.#error = `${this.#request.target.service} is down`);
+    if (this.inFlight >= MAX_IN_FLIGHT) return;
     const disconnect = new AbortController();
+    const exchange = this.#exchange(nodes, signal, disconnect).finally(() => this.#inFlight.delete(disconnect));
+    this.#inFlight.set(disconnect, exchange);
+    return exchange;
+  }
+
+  /** Resolves when no repetition is in flight. Those that still hang after `DRAIN_MS` are closed. */
+  async drain(): Promise<void> {
+    const pending = [...this.#inFlight];
+    const timer = setTimeout(() => pending.forEach(([disconnect]) => disconnect.abort()), DRAIN_MS);
+    await Promise.all(pending.map(([, exchange]) => exchange));
+    clearTimeout(timer);
+  }
+
+  async #exchange(nodes: readonly NodeSnapshot[], signal: AbortSignal, disconnect: AbortController): Promise<void> {
+    const sentMs = performance.now();
     let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
     const traceId = this.target.tracePrefix + randomHex(12);
     const end = this.#begin(traceId);
+    const write = this.isWrite ? this.#observer.onWrite?.(this) : undefined;
     let [isRefused, isStream] = [false, false];
-    this.inFlight += 1;
+    let [location, finalStatus]: [string | null, number | null] = [null, null];
     try {
-      const { url, hostHeader } = destinationOf(this.#spec, this.#target, hostPort, nodes);
-      const { outcome, status } = await sendRequest(url, this.#spec, {
-        // Put the trace id header first, because only the start of a long request is captured.
+      const copy = write === undefined ? this.spec : withMark(this.spec, write.mark);
+      const { outcome, status } = await this.#request.send(copy, nodes, {
+        // The trace id header comes first, because only the start of a long request is captured.
         defaultHeaders: {
           [TRACEPARENT_HEADER]: formatTraceparent({ traceId, parentId: randomHex(8), sampled: false }),
-          ...(hostHeader !== null && { host: hostHeader }),
-          accept: '*/*',
-          'user-agent': 'node',
         },
         signal: AbortSignal.any([signal, disconnect.signal]),
         onError: (error: NodeJS.ErrnoException) => {
@@ -131,21 +146,22 @@ export class RepeatedRequest {
           isRefused = error.code === 'ECONNREFUSED';
         },
         onStatus: (status, headers = {}) => {
-          if (status !== null) this.#record(status, headers.location, performance.now() - sentMs);
+          if (status !== null) location = this.#record(status, headers.location, performance.now() - sentMs);
           if (!headers['content-type']?.startsWith('text/event-stream')) return;
           isStream = true;
           clearTimeout(timer);
           timer = setTimeout(() => disconnect.abort(), STREAM_MS);
         },
       });
-      if (outcome === 'complete' && status !== null) end(status >= 500 ? 'error' : 'answered', status);
+      finalStatus = outcome === 'complete' ? status : null;
+      if (finalStatus !== null) end(finalStatus >= 500 ? 'error' : 'answered', finalStatus);
       else end(isRefused ? 'refused' : 'reset');
     } catch (error) {
       end(isStream ? 'answered' : 'gave-up');
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
     } finally {
       clearTimeout(timer);
-      this.inFlight -= 1;
+      if (!isRefused) write?.end(finalStatus, location);
     }
   }
 
@@ -159,7 +175,7 @@ export class RepeatedRequest {
       port: this.target.port,
       seenBy: 'callee',
       protocol: 'http',
-      command: `${this.#spec.method} ${maskedPath(splitAddress(this.#spec.address).path)}`,
+      command: `${this.spec.method} ${maskedPath(splitAddress(this.spec.address).path)}`,
       outcome: 'waiting',
       callerPort: Number.parseInt(trace.slice(-4), 16),
       askedUs,
@@ -169,43 +185,25 @@ export class RepeatedRequest {
       trace,
       isW3cTrace: true,
     };
-    this.#report(request);
+    this.#observer.onUncaptured?.(request);
     // The end is rounded up, so that the request encloses the calls that it caused.
     return (outcome, status) =>
-      this.#report({ ...request, outcome, endedUs: (Date.now() + 1) * 1_000, ...(status && { status }) });
+      this.#observer.onUncaptured?.({
+        ...request,
+        outcome,
+        endedUs: (Date.now() + 1) * 1_000,
+        ...(status && { status }),
+      });
   }
 
-  #record(status: number, locationHeader: string | undefined, latencyMs: number): void {
+  /** Returns the masked path that a redirect leads to. */
+  #record(status: number, locationHeader: string | undefined, latencyMs: number): string | null {
     const target = status >= 300 && status < 400 ? locationHeader : undefined;
     const location = target === undefined ? null : maskedPath(URL.parse(target, 'http://host')?.pathname ?? '');
     const response = { atMs: Date.now(), latencyMs, status, location, isLoginRedirect: isLoginLocation(target ?? '') };
     this.#responses = [...this.#responses.slice(1 - RESPONSES_KEPT), response];
+    return location;
   }
-}
-
-const maskedPath = (path: string): string => subject(path.replace(/;.*/, ''), '/') || '/';
-
-/**
- * Returns the URL to connect to. `hostHeader` keeps the host name from the user's URL, because proxies use that name
- * for routing and sites use it for redirects.
- */
-function destinationOf(
-  { address }: RequestSpec,
-  target: RequestTarget,
-  hostPort: number,
-  nodes: readonly NodeSnapshot[],
-) {
-  const { scheme, userinfo, host, port, path, query } = splitAddress(address);
-  // For a program on this machine, use `localhost`, which tries both IPv4 and IPv6. For a container, use 127.0.0.1,
-  // unless its port is published on another address.
-  const connectTo =
-    publishedHostOf(target, nodes) ??
-    (host.startsWith('127.') && isLocalAddress(host) ? host : target.service === null ? 'localhost' : '127.0.0.1');
-  const keepsName = isLocalAddress(host) && host !== '' && host !== '::1';
-  return {
-    url: `${scheme ?? 'http'}://${userinfo}${connectTo}:${hostPort}${path}${query}`,
-    hostHeader: keepsName ? [host, port ?? []].flat().join(':') : null,
-  };
 }
 
 function describeError(error: unknown): string {

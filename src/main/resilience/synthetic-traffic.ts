@@ -1,13 +1,13 @@
 /** Synthetic traffic: repeats the user's requests for the whole of a resilience run. */
-import { setTimeout as delay } from 'node:timers/promises';
-import type { ObservedRequest } from '#core/compose/requests.ts';
+import { setImmediate, setTimeout as delay } from 'node:timers/promises';
 import { parseRequests, refuseCount } from '#core/input/parse-requests.ts';
 import { throwUsageError } from '#core/input/parse-values.ts';
 import { REQUEST_LIMITS, splitAddress, type RequestSpec } from '#core/input/request-spec.ts';
 import { findTarget } from '#core/input/request-targets.ts';
 import type { PreflightMessage } from '#core/resilience/facts/preflight.ts';
 import type { ClusterSnapshot, NodeSnapshot } from '#core/state/cluster-snapshot.ts';
-import { RepeatedRequest } from './synthetic-traffic-request.ts';
+import { ProjectRequest } from './project-request.ts';
+import { RepeatedRequest, type Observer } from './synthetic-traffic-request.ts';
 
 /** Duration of one round, in which each request is sent once. A round takes longer if the project responds slowly. */
 const ROUND_MS = 200;
@@ -21,18 +21,31 @@ const JITTER = 0.2;
 const HURRIED_IN_FLIGHT = 8;
 
 export type SyntheticTraffic = { requests: RepeatedRequest[]; warnings: PreflightMessage[] };
-type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
-type Report = (request: ObservedRequest) => void;
+export type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
+
+const specsOf = (inputs: readonly (string | RequestSpec)[]): RequestSpec[] =>
+  inputs.flatMap((input) => (typeof input === 'string' ? parseRequests(input) : input));
+
+/** The requests of `--read`. Throws `bad-usage` if one does not go to the project. */
+export const readRequestsOf = (
+  inputs: readonly (string | RequestSpec)[],
+  nodes: readonly NodeSnapshot[],
+): ProjectRequest[] =>
+  specsOf(inputs).map((spec) => {
+    const target = findTarget(spec, nodes);
+    return 'problem' in target
+      ? throwUsageError(`a request cannot be sent: ${target.problem}`)
+      : new ProjectRequest(spec, target, nodes);
+  });
 
 /** Repeats the requests until the project is closed. Text is parsed with `parseRequests`. Throws `bad-usage`. */
 export async function startTraffic(
   project: Project,
   inputs: readonly (string | RequestSpec)[],
-  report: Report = () => undefined,
+  observer: Partial<Observer> = {},
 ): Promise<SyntheticTraffic> {
-  const specs = inputs.flatMap((input) => (typeof input === 'string' ? parseRequests(input) : input));
   const { nodes } = await project.snapshot();
-  const traffic = selectRequests(specs, nodes, report);
+  const traffic = selectRequests(specsOf(inputs), nodes, observer);
   if (traffic.requests.length > 0) repeat(project, traffic.requests, nodes).catch(() => undefined);
   return traffic;
 }
@@ -44,7 +57,7 @@ export async function startTraffic(
 function selectRequests(
   specs: readonly RequestSpec[],
   nodes: readonly NodeSnapshot[],
-  report: Report,
+  observer: Partial<Observer>,
 ): SyntheticTraffic {
   const [explicit, fromHar]: [RepeatedRequest[], RepeatedRequest[]] = [[], []];
   const skipped: { port: string; problem: string }[] = [];
@@ -52,7 +65,9 @@ function selectRequests(
     const target = findTarget(spec, nodes);
     // The target has a `problem` if the request cannot be sent to the project.
     if (!('problem' in target))
-      (spec.source === 'har' ? fromHar : explicit).push(new RepeatedRequest(spec, target, nodes, report));
+      (spec.source === 'har' ? fromHar : explicit).push(
+        new RepeatedRequest(new ProjectRequest(spec, target, nodes), observer),
+      );
     else if (spec.source !== 'har') throwUsageError(`a request cannot be sent: ${target.problem}`);
     else {
       const { port, scheme } = splitAddress(spec.address);
@@ -80,18 +95,20 @@ function selectRequests(
 /** Sends the requests in turn, round after round, until the project is closed. Never rejects. */
 async function repeat(project: Project, requests: readonly RepeatedRequest[], initial: readonly NodeSnapshot[]) {
   const { closed: signal } = project;
+  // The observer learns of the requests before the first is sent.
+  await setImmediate();
   const gapMs = Math.max(MIN_GAP_MS, ROUND_MS / requests.length);
   let [nodes, turn] = [initial, 0];
   while (!signal.aborted) {
     // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
     // by time.
     for (const request of requests) {
-      request.send(nodes, signal).catch(() => undefined);
+      if (!request.isPaused) request.send(nodes, signal).catch(() => undefined);
       const pauseMs = Math.max(gapMs, Math.min(request.pauseMs, MAX_ROUND_MS / requests.length));
       const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
       for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
         await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
-        const hurried = requests.filter(({ isHurried }) => isHurried);
+        const hurried = requests.filter(({ isHurried, isPaused }) => isHurried && !isPaused);
         if (hurried.reduce((sum, { inFlight }) => sum + inFlight, 0) < HURRIED_IN_FLIGHT)
           hurried[(turn += 1) % hurried.length]?.send(nodes, signal).catch(() => undefined);
       }

@@ -25,6 +25,8 @@ export type ProofTotal = { store: string; name: string; stored: number; acknowle
 export type Proof = {
   /** Such as `POST /orders`. */
   request: string;
+  /** When the fault ended. */
+  faultMs: number;
   destinations: ProofDestination[];
   writes: ProofWrite[];
   totals: ProofTotal[];

@@ -5,7 +5,6 @@
 import { SERIAL_DIGITS } from '#protocol/store-reading.ts';
 
 export { SERIAL_DIGITS };
-export const MARK_PLACEHOLDER = '{value}';
 
 /** `prefix` consists of lower-case letters and digits. */
 export const markOf = (prefix: string, serial: number): string => prefix + String(serial).padStart(SERIAL_DIGITS, '0');
@@ -43,3 +42,6 @@ export type Reading = {
 
 /** What to read: `all`, or only the marks of some places and some numbers, which is much quicker. */
 export type ReadingScope = 'all' | { marks: Place[]; numbers: (Place & { field: string | null })[] };
+
+export const numberKey = (number: Pick<Place, 'store' | 'name'> & { field: string | null }): string =>
+  number.field === null ? placeKey(number) : `${placeKey(number)}.${number.field}`;

@@ -4,6 +4,9 @@
  */
 import type { Text } from '../../texts.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { Destination } from '../audit/destinations.ts';
+import type { TalliedWrite, Tally } from '../audit/tally.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, FaultName } from '../recording/events.ts';
@@ -13,7 +16,7 @@ import type { MessageBatch } from '../recording/timeline.ts';
 export const NETWORK_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'cut'];
 
 /** Something that was observed, and that could have refuted a claim. */
-export type Witness = Call | MessageBatch | EventOf<'started' | 'exited'>;
+export type Witness = Call | MessageBatch | EventOf<'started' | 'exited' | 'write'>;
 
 type Holds = {
   is: 'holds';
@@ -64,6 +67,17 @@ type Unobservable = { is: 'unobservable'; reason: ResilienceMessage };
 
 export type Result = Holds | Violated | NotApplicable | Inconclusive | Unobservable;
 
+/** What refutes a claim about stored writes. */
+export type Discrepancy = {
+  description: ResilienceMessage;
+  label?: ResilienceMessage;
+  /** The marked writes that show it. */
+  writes: readonly TalliedWrite[];
+  /** The destinations that lack writes, which may yet arrive, and those that are wrong for good. */
+  lacking: readonly Destination[];
+  wrong: readonly Destination[];
+};
+
 export type Claim = {
   /** The name of its weak spot. Scripts use it. */
   kind: string;
@@ -79,6 +93,8 @@ export type Claim = {
   /** `resilience.title.KIND`, `resilience.kind.KIND`, `resilience.remedy.KIND`, and its other messages. */
   texts: Record<string, Text>;
   evaluate(facts: CheckFacts): Result;
+  /** For a claim about stored writes: what refutes it in the counts, if anything. Asked again after each later count. */
+  audit?(tally: Tally, check: AuditedCheck): Discrepancy | null;
 };
 
 /** A pass. `describe` gets the number of witnesses. Without any witness, the result is inconclusive instead. */

@@ -8,9 +8,11 @@ import { failsWhenSlow } from './fails-when-slow.ts';
 import { falseSuccess } from './false-success.ts';
 import { healthCheckLies } from './health-check-lies.ts';
 import { ignoresStop } from './ignores-stop.ts';
+import { lostWork } from './lost-work.ts';
 import { misleadingStatus } from './misleading-status.ts';
 import { noRecovery } from './no-recovery.ts';
 import { noTimeout } from './no-timeout.ts';
+import { partialWrite } from './partial-write.ts';
 import { poolLeak } from './pool-leak.ts';
 import { repeatedWrite } from './repeated-write.ts';
 import { retryStorm } from './retry-storm.ts';
@@ -18,7 +20,9 @@ import { retryStorm } from './retry-storm.ts';
 /** All claims, in the order of harm: wrong data, outages that last, outages that end, waste. */
 export const CLAIMS: readonly Claim[] = [
   falseSuccess,
+  lostWork,
   repeatedWrite,
+  partialWrite,
   callerEnds,
   poolLeak,
   noRecovery,

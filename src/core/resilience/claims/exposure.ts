@@ -39,7 +39,7 @@ export const patienceMs = ({ known, fault }: CheckFacts): number =>
 /** The calls that the fault affected. */
 export const affectedCalls = (facts: CheckFacts): Call[] =>
   facts.fault === 'cut'
-    ? servedCalls(facts.timeline, facts.edge, facts.during).filter(({ isCut }) => isCut)
+    ? servedCalls(facts.timeline, facts.edge, facts.during).filter(({ isCut, isUnserved }) => isCut || isUnserved)
     : facts.calls.filter((call) => !facts.bypassesFault(call));
 
 /**
@@ -79,7 +79,7 @@ export function messagesFlow({ timeline, edge, usage: { traffic }, during }: Che
 
 export function exposure(facts: CheckFacts): Result {
   const { fault, edge, timeline, trial, usage } = facts;
-  if (fault === 'restarted' || fault === 'stop' || fault === 'start') {
+  if (fault === 'restarted' || fault === 'stop' || fault === 'start' || fault === 'kill') {
     // A service may crash and be restarted before its signal, which is not the restart under test.
     const sinceMs = isService(edge) ? (trial.phases.signalled ?? Infinity) : trial.atMs;
     const hasRestarted = timeline.startedMs(edge.to) >= sinceMs;

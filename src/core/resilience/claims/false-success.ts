@@ -1,82 +1,57 @@
-/** Claim: a request that normally writes gets a success only if its write is accepted, at once or after the fault. */
+/**
+ * Claim: a write that is acknowledged is stored. The audit decides that. Without it, packets can show that a write never
+ * arrived, but not that it did.
+ */
 import { hasFailed } from '../../compose/requests.ts';
-import { edgeOf, isOnEdge } from '../edge.ts';
-import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isNowhere, type Tally } from '../audit/tally.ts';
+import { edgeOf } from '../edge.ts';
+import { isDatabase, isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import { namesOf } from '../facts/operations.ts';
 import { typicalCount } from '../facts/usage.ts';
-import { commitsOf } from '../facts/writes.ts';
+import { commitsOf, isWriteRequest, mayWrite } from '../facts/writes.ts';
 import { message } from '../message.ts';
-import type { Call } from '../recording/events.ts';
-import type { TimeRange } from '../recording/timeline.ts';
-import { awaitsRecovery, holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
+import { FAULT_NAMES, type Call } from '../recording/events.ts';
+import {
+  inconclusive,
+  notApplicable,
+  unobservable,
+  violated,
+  type Claim,
+  type Discrepancy,
+  type Result,
+} from './claim.ts';
+import { withoutAudit } from './cut-writes.ts';
 import { RECOVERY_MS } from './no-recovery.ts';
 
 /** A kind of request writes if this fraction of its requests do. */
 const MIN_WRITE_RATIO = 0.8;
-const SAFE_METHOD = /^(?:GET|HEAD|OPTIONS) /;
-/** Writes that hand work to another service. Losing one is never a side effect. */
-const ENQUEUES = /^(?:[LR]PUSH|XADD|ZADD|EVAL)/i;
-const EXPIRES = /^(?:P?EXPIRE|P?SETEX)/i;
 
 const isWrite = ({ write }: Call): boolean => write !== undefined;
 
 export const falseSuccess: Claim = {
   kind: 'false-success',
-  faults: ['refused', 'cut'],
-  neverWaits: ['cut'],
+  faults: FAULT_NAMES,
+  neverWaits: FAULT_NAMES.filter((fault) => fault !== 'refused'),
   evaluate(facts) {
-    if (facts.fault === 'cut') return ignoredCommits(facts);
-    const { usage, during, after, edge, timeline, normal } = facts;
-    const writers = facts.requests.filter(
-      (request) =>
-        (usage.parents.get(nameOf(request))?.writeRatio ?? 0) >= MIN_WRITE_RATIO &&
-        request.startMs >= during.startMs &&
-        !isInFlightAt(request, during.endMs),
-    );
-    const acknowledged = writers.filter((request) => !hasFailed(request) && (request.status ?? 500) < 300);
-    // If writes got through, the fault was not in force, and the check is inconclusive for that reason.
-    const wasBypassed = facts.calls.some(
-      (call) => isWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call),
-    );
-    if (writers.length === 0 || wasBypassed) return notApplicable('no request that writes has met the fault');
-    if (acknowledged.length === 0) return holds(writers);
-    if (after === null) return awaitsRecovery();
-    const lost = acknowledged.filter((request) => !isSideEffect(facts, nameOf(request)));
-    const names = [...new Set((lost.length > 0 ? lost : acknowledged).map(nameOf))].join(', ');
-    if (lost.length === 0) return holds(acknowledged, () => message('resilience.said.side-write', { names }));
-
-    const isNewWrite = (call: Call): boolean =>
-      isWrite(call) && !hasFailed(call) && !normal.usage(call)?.roles.has(nameOf(call));
-    const elsewhere = timeline.outbound(edge.from, during).find((call) => !isOnEdge(edge, call) && isNewWrite(call));
-    if (elsewhere !== undefined)
-      return holds(acknowledged, () => message('resilience.said.writes-elsewhere', { to: elsewhere.to }));
-    const madeUp =
-      surplusWrites(facts, { ...after, endMs: after.endMs - REPORTED_WITHIN_MS }) / expectedWrites(facts, lost);
-    if (madeUp >= MIN_WRITE_RATIO) return holds(acknowledged, () => message('resilience.said.writes-later'));
-    const unsure = message('resilience.said.writes-unsure');
-    if (after.endMs - after.startMs < RECOVERY_MS)
-      return inconclusive(unsure, { awaits: 'recovery', isContrary: true });
-    // One batch may hold many writes, and packets do not show how many.
-    if (madeUp > 0 || timeline.seen(edge, after, 'callee').some(isNewWrite))
-      return inconclusive(unsure, { isContrary: true });
-    const description = message('resilience.weak.false-success', {
-      ...edgeOf(edge),
-      names,
-      count: lost.length,
-      status: lost[0]?.status ?? 200,
-    });
-    const [example] = lost;
-    const attempts = facts.calls.filter(
-      ({ startMs }) => startMs >= (example?.startMs ?? 0) && startMs <= (example?.endMs ?? 0),
-    );
-    return violated(description, 'connection', [...lost.slice(0, 1), ...attempts.slice(0, 2)]);
+    if (facts.isAudited) return notApplicable('the audit decides');
+    if (facts.fault === 'cut') return ignoredCommits(facts) ?? withoutAudit(facts);
+    return facts.fault === 'refused' || facts.fault === 'hung'
+      ? duringOutage(facts)
+      : notApplicable('packets show lost writes only under an outage');
   },
+  audit: (tally, { isWorker }) => (isWorker ? null : storedNowhere(tally)),
   texts: {
     'resilience.title.false-success': ['False success', 'Faux succès', 'Éxito falso'],
     'resilience.kind.false-success': [
       'succeeds without its write',
       'réussit sans son écriture',
       'tiene éxito sin su escritura',
+    ],
+    'resilience.weak.false-success.audit': [
+      '{count} of {total} acknowledged {request} were never stored in {places}',
+      '{count} {request} acquittés sur {total} n’ont jamais été stockés dans {places}',
+      '{count} de {total} {request} confirmados nunca se guardaron en {places}',
     ],
     'resilience.weak.false-success': [
       '{from} responded with {status} to {count} × {names}, but {to} never got their writes',
@@ -93,6 +68,12 @@ export const falseSuccess: Claim = {
       'Transmettez l’erreur au client, ou conservez l’écriture pour la répéter plus tard.',
       'Transmita el error al cliente, o conserve la escritura y repítala más tarde.',
     ],
+    'resilience.said.write-unseen': [
+      '{names} succeeds without {to}, and its write was not seen; name it with --request and a mark to audit it',
+      '{names} réussit sans {to}, et son écriture n’a pas été vue ; indiquez-la avec --request et une marque pour l’auditer',
+      '{names} tiene éxito sin {to}, y no se vio su escritura; indíquela con --request y una marca para auditarla',
+    ],
+    // Reports of earlier releases have the following.
     'resilience.said.side-write': [
       'drops a secondary write: {names}',
       'abandonne une écriture secondaire : {names}',
@@ -112,24 +93,112 @@ export const falseSuccess: Claim = {
   },
 };
 
+/** A write that waits in a queue is `lost-work`, and so is one that some destination has. */
+function storedNowhere(tally: Tally): Discrepancy | null {
+  const { acknowledged, marked, totals, name: request } = tally;
+  const writes = acknowledged.filter(
+    (write) => write.missing.length > 0 && isNowhere(write) && tally.waitingIn(write).length === 0,
+  );
+  const lacking = marked.length > 0 ? marked : totals.map(({ destination }) => destination);
+  const count = marked.length > 0 ? writes.length : tally.absentFromAllTotals;
+  if (count === 0) return null;
+  const values = { count, total: acknowledged.length, request, places: lacking.map(({ key }) => key).join(', ') };
+  return { description: message('resilience.weak.false-success.audit', values), writes, lacking, wrong: [] };
+}
+
+function duringOutage(facts: CheckFacts): Result {
+  const { usage, during, edge, timeline, normal } = facts;
+  const succeeding = facts.upstream.filter(
+    ({ result, ended }) => isWriteRequest(result.name) && ended.some((request) => !normal.fails(request)),
+  );
+  const writes = usage.calls.filter((call) => mayWrite(call) && facts.roleOf(call) !== 'background');
+  if (succeeding.length === 0 || writes.length === 0) return notApplicable('no request that may write here succeeded');
+  if (facts.calls.some((call) => mayWrite(call) && call.startMs >= during.startMs && facts.bypassesFault(call)))
+    return notApplicable('the fault was not in force');
+  const lost = facts.fault === 'refused' ? lostWrites(facts) : null;
+  if (lost !== null) return lost;
+  // A hung callee still gets the writes, and so may another replica.
+  const usual = new Set(writes.map(nameOf));
+  const arrived = timeline.edges
+    .filter(({ from, port }) => from === edge.from && port === edge.port)
+    .flatMap((one) => timeline.seen(one, { ...during, endMs: during.endMs + REPORTED_WITHIN_MS }, 'callee'))
+    .filter((call) => call.startMs < during.endMs && usual.has(nameOf(call)) && !hasFailed(call));
+  const count = succeeding.flatMap(({ ended }) => ended.filter((request) => !normal.fails(request))).length;
+  if (arrived.length >= MIN_WRITE_RATIO * count) return unobservable(message('resilience.unseen.writes'));
+  const names = namesOf(succeeding.map(({ result: { name } }) => ({ name })));
+  return inconclusive(message('resilience.said.write-unseen', { names, to: edge.to }), { isFinal: true });
+}
+
+/** Null unless the packets show that the main writes of acknowledged requests reached no service, then or later. */
+function lostWrites(facts: CheckFacts): Result | null {
+  const { usage, during, after, edge, timeline, normal } = facts;
+  const lost = facts.requests.filter(
+    (request) =>
+      isMainWrite(facts, nameOf(request)) &&
+      request.startMs >= during.startMs &&
+      !isInFlightAt(request, during.endMs) &&
+      !normal.fails(request),
+  );
+  const [example] = lost;
+  const isNewWrite = (call: Call): boolean =>
+    isWrite(call) && !hasFailed(call) && !normal.usage(call)?.roles.has(nameOf(call));
+  if (example === undefined || after === null) return null;
+  // The caller may have kept the writes somewhere else, or sent them later, also as one batch.
+  if (
+    timeline.outbound(edge.from, { ...during, endMs: after.endMs }).some(isNewWrite) ||
+    hasSurplusWrites(facts, after.startMs)
+  )
+    return null;
+  if (after.endMs - after.startMs < RECOVERY_MS)
+    return inconclusive(message('resilience.said.writes-unsure'), { awaits: 'recovery', isContrary: true });
+  const names = [...new Set(lost.map(nameOf))].join(', ');
+  const values = { ...edgeOf(usage), names, count: lost.length, status: example.status ?? 200 };
+  const attempts = facts.calls.filter(({ startMs }) => startMs >= example.startMs && startMs <= (example.endMs ?? 0));
+  return violated(message('resilience.weak.false-success', values), 'connection', [example, ...attempts.slice(0, 2)]);
+}
+
+/** Whether the request's writes on this connection are its purpose: they go to a database, or it has no others. */
+function isMainWrite({ usage, normal }: CheckFacts, request: string): boolean {
+  const others = normal.usages.filter((other) => other !== usage && other.from === usage.from);
+  return (
+    isWriteRequest(request) &&
+    (usage.parents.get(request)?.writeRatio ?? 0) >= MIN_WRITE_RATIO &&
+    (isDatabase(usage.protocol) || !others.some(({ parents }) => parents.get(request)?.samples.flat().some(mayWrite)))
+  );
+}
+
+/** Whether the callee has accepted more writes since the fault than the requests of that time account for. */
+function hasSurplusWrites(facts: CheckFacts, healedMs: number): boolean {
+  const { timeline, edge, during, usage, nowMs } = facts;
+  const range = { startMs: healedMs, endMs: nowMs - REPORTED_WITHIN_MS };
+  const accepted = timeline
+    .seen(edge, range, 'callee')
+    .filter((call) => isWrite(call) && !hasFailed(call) && facts.roleOf(call) !== 'background');
+  const expected = timeline
+    .inbound(edge.from, { ...range, startMs: during.startMs })
+    .filter((request) => isInFlightAt(request, healedMs) && !hasFailed(request))
+    .reduce((sum, request) => sum + typicalCount(usage.parents.get(nameOf(request)), isWrite), 0);
+  return accepted.length > expected;
+}
+
 /**
  * `refused` fails a transaction at its first statement, so only `cut` shows what follows a failed COMMIT. The caller cannot
  * know that this one arrived. If it reports success without another call, it does so for a COMMIT that was lost, too.
  */
-function ignoredCommits(facts: CheckFacts): Result {
-  const { timeline, edge, during, after, nowMs } = facts;
-  if (after === null) return awaitsRecovery();
+function ignoredCommits(facts: CheckFacts): Result | null {
+  const { timeline, edge, during, after, nowMs, normal } = facts;
+  if (after === null) return null;
   const range = { ...during, endMs: nowMs };
   const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
-  const failed = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit : []));
-  if (failed.length === 0) return notApplicable('no COMMIT failed');
-  const failedMs = failed.map(({ startMs }) => startMs);
+  const failedMs = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit.startMs : []));
   // Linking is costly, so it is limited to the successful requests that were in flight at a failed COMMIT.
   const suspects = facts.requests.filter(
     (request) =>
-      (request.status ?? 500) < 300 && failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
+      isWriteRequest(nameOf(request)) &&
+      !normal.fails(request) &&
+      failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
   );
-  if (suspects.length === 0) return holds(failed);
+  if (suspects.length === 0) return null;
   const links = facts.link(
     timeline.outbound(edge.from, {
       startMs: suspects[0]?.startMs ?? 0,
@@ -144,12 +213,11 @@ function ignoredCommits(facts: CheckFacts): Result {
       hasFailed(last) &&
       calls.find((call) => commits.has(call)) === last &&
       !linked.some(([, { isDoubtful }]) => isDoubtful) &&
-      (request.status ?? 500) < 300 &&
-      !isSideEffect(facts, nameOf(request));
+      suspects.includes(request);
     return isIgnored ? { request, last } : [];
   });
   const [first] = ignored;
-  if (first === undefined) return holds(failed);
+  if (first === undefined) return null;
   // One alone may be a wrong link.
   if (ignored.length === 1) return inconclusive(message('resilience.said.writes-unsure'));
   const description = message('resilience.weak.false-success.commit', {
@@ -159,40 +227,4 @@ function ignoredCommits(facts: CheckFacts): Result {
     status: first.request.status ?? 200,
   });
   return violated(description, 'connection', [first.request, first.last]);
-}
-
-/** Whether the request's writes on this connection are beside its main work: a cache, a session, a rate limit, a metric. */
-function isSideEffect({ usage, normal }: CheckFacts, request: string): boolean {
-  const commands = (usage.parents.get(request)?.samples ?? []).flat().map(nameOf);
-  if (SAFE_METHOD.test(request) || usage.protocol === 'memcached') return true;
-  if (!['redis', 'http', 'http2'].includes(usage.protocol) || commands.some((name) => ENQUEUES.test(name)))
-    return false;
-  const others = normal.usages
-    .filter((other) => other !== usage && other.from === usage.from)
-    .flatMap(({ parents }) => parents.get(request) ?? []);
-  // A call to another service is the main work, unless the request also writes somewhere else.
-  return usage.protocol === 'redis'
-    ? others.length > 0 || commands.some((name) => EXPIRES.test(name))
-    : others.some(({ writeRatio }) => writeRatio > 0);
-}
-
-const expectedWrites = ({ usage }: CheckFacts, requests: readonly Call[]): number =>
-  requests.reduce((sum, request) => sum + typicalCount(usage.parents.get(nameOf(request)), isWrite), 0);
-
-/** How many more of the requests' usual writes the callee accepted than the requests of that period account for. */
-function surplusWrites(facts: CheckFacts, range: TimeRange): number {
-  const { timeline, edge, during } = facts;
-  const accepted = timeline
-    .seen(edge, range, 'callee')
-    .filter((call) => isWrite(call) && !hasFailed(call) && facts.roleOf(call) !== 'background');
-  const requests = timeline
-    .inbound(edge.from, { ...range, startMs: during.startMs })
-    .filter((request) => isInFlightAt(request, range.startMs));
-  return (
-    accepted.length -
-    expectedWrites(
-      facts,
-      requests.filter((request) => !hasFailed(request)),
-    )
-  );
 }

@@ -1,4 +1,5 @@
 /** Describes what a fault did to the requests that use the connection. That is expected behaviour, not a weak spot. */
+import { isService } from '../edge.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import { elapsedMs, isInFlightAt } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
@@ -102,10 +103,8 @@ function missingMessages({
   normal,
   during,
   after,
-  fault,
 }: CheckFacts): ResilienceMessage[] {
-  if (after === null || fault === 'stop' || fault === 'start' || isRare(traffic) || traffic.flows.join() !== 'sent')
-    return [];
+  if (after === null || isService(edge) || isRare(traffic) || traffic.flows.join() !== 'sent') return [];
   const countIn = (range: typeof during): number =>
     timeline.messages(edge, 'sent', range).reduce((sum, { count }) => sum + count, 0);
   const expected =

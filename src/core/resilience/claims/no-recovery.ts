@@ -12,7 +12,7 @@ import { operationKey } from '../facts/usage.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import { awaitsRecovery, holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
+import { awaitsRecovery, holds, inconclusive, NETWORK_FAULTS, violated, type Claim, type Result } from './claim.ts';
 import { affectedCalls, faultWitnesses } from './exposure.ts';
 
 /** Covers a backoff or an open circuit breaker of 30 s. */
@@ -281,7 +281,7 @@ export function lostLoginsOf(
   { timeline, normal, fault }: Pick<CheckFacts, 'timeline' | 'normal' | 'fault'>,
   lately: TimeRange,
 ): ResilienceMessage | null {
-  if (fault !== 'restarted' && fault !== 'stop' && fault !== 'start') return null;
+  if (NETWORK_FAULTS.includes(fault)) return null;
   const origins = normal.usages.filter(({ from }) => from === OUTSIDE).flatMap((usage) => usage.origins);
   const lost = origins.flatMap((origin) => {
     const [before, during] = [

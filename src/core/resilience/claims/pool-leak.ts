@@ -25,6 +25,7 @@ export const poolLeak: Claim = {
       return holds(connections, (resets) =>
         fault === 'cut' ? message('resilience.said.resets', { count: resets }) : [],
       );
+    if (facts.known.has('no-recovery')) return notApplicable('the caller also gives up after other faults');
     const requests = timeline.inbound(edge.from, after);
     const isSilent = timeline.calls(edge, after).every(isHousekeeping);
     // A caller that gave up at its first errors has no leak. Under `hung`, leaked connections stay open without any.

@@ -1,11 +1,15 @@
-/** Claim: a write whose response is lost is not sent again, unless repeating it is harmless. */
+/**
+ * Claim: no write is stored more often than normal. The audit decides that. Without it, packets can show that a write was
+ * sent and accepted twice, but not that it took effect only once.
+ */
 import { edgeOf, type ServiceEdge } from '../edge.ts';
-import { isOpaque, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isDatabase, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commitsOf, servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
-import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
+import { FAULT_NAMES, type Call } from '../recording/events.ts';
+import { awaitsRecovery, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
+import { uncutWrites, withoutAudit } from './cut-writes.ts';
 
 /** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
 const MIN_SURPLUS = 3;
@@ -16,52 +20,69 @@ const RETRY_MS = 3_000;
 
 export const repeatedWrite: Claim = {
   kind: 'repeated-write',
-  faults: ['cut'],
+  faults: FAULT_NAMES,
   evaluate(facts) {
-    const { usage, timeline, edge, during, after, nowMs } = facts;
-    const usual = commitsOf(usage.calls);
-    if (usual.size === 0) {
-      const mayWrite =
-        isOpaque(usage.protocol) && [...usage.parents.keys()].some((name) => /^(?:POST|PATCH) /.test(name));
-      return mayWrite
-        ? inconclusive(message('resilience.said.writes-hidden'))
-        : notApplicable('no write was seen in normal operation');
-    }
-    // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
-    const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
-    const accepted = [edge, ...alternativesOf(facts)].flatMap((one) =>
-      [...commitsOf(servedCalls(timeline, one, { ...during, endMs: nowMs }))].flatMap(([write, commit]) => {
-        const decisive = inTransaction.has(nameOf(write)) ? commit : write;
-        return decisive?.outcome === 'answered' && write.outcome === 'answered'
-          ? { write, isCut: decisive.isCut === true }
-          : [];
-      }),
-    );
-    const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
-    const count = cut.size;
-    if (count === 0) return inconclusive(message('resilience.said.no-write-cut'), { awaits: 'fault' });
-    const once = message('resilience.said.written-once', { count });
-    if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS)
-      return inconclusive(once, { awaits: 'recovery' });
-    const names = new Set([...cut].map(nameOf));
-    const writes = accepted
-      .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
-      .toSorted((a, b) => a.startMs - b.startMs);
-    return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut) ?? holds([...cut], () => once);
+    if (facts.fault !== 'cut') return notApplicable('packets show repeated writes only under `cut`');
+    if (facts.isAudited) return uncutWrites(facts) ?? notApplicable('the audit decides');
+    return sentTwice(facts) ?? withoutAudit(facts);
+  },
+  audit(tally, { hasSurvivor }) {
+    const writes = tally.writes.filter(({ surplus }) => surplus.length > 0);
+    // Unless a retry was seen, a single step of a counter may be the work of a rare job.
+    const totals = tally.totals.filter(({ surplus }) => surplus > (hasSurvivor ? 0 : 1));
+    const wrong = [...new Set([...writes.flatMap(({ surplus }) => surplus), ...totals.map((one) => one.destination)])];
+    const [total] = totals;
+    if (wrong.length === 0) return null;
+    const [request, places] = [tally.name, wrong.map(({ key }) => key).join(', ')];
+    const description =
+      writes.length > 0 || total === undefined
+        ? message('resilience.weak.repeated-write.audit', {
+            count: writes.length,
+            total: tally.writes.length,
+            request,
+            places,
+          })
+        : message('resilience.weak.repeated-write.total', {
+            request,
+            places,
+            count: total.surplus,
+          });
+    return { description, writes, lacking: [], wrong };
   },
   texts: {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],
     'resilience.kind.repeated-write': ['writes twice', 'écrit deux fois', 'escribe dos veces'],
+    'resilience.weak.repeated-write.audit': [
+      '{count} of {total} {request} were stored more than once in {places}',
+      '{count} {request} sur {total} ont été stockés plusieurs fois dans {places}',
+      '{count} de {total} {request} se guardaron más de una vez en {places}',
+    ],
+    'resilience.weak.repeated-write.total': [
+      '{places} counted {count} more {request} than had been sent',
+      '{places} a compté {count} {request} de plus que le nombre envoyé',
+      '{places} contó {count} {request} más de los enviados',
+    ],
     'resilience.weak.repeated-write': [
-      'When the response is lost, {from} sends {name} twice, and {to} accepts it twice',
-      'Quand la réponse se perd, {from} envoie {name} deux fois, et {to} l’accepte deux fois',
-      'Cuando se pierde la respuesta, {from} envía {name} dos veces, y {to} lo acepta dos veces',
+      'When the response is lost, {from} sends {name} twice, and {to} accepts it twice. Audit the request to see whether it is stored twice',
+      'Quand la réponse se perd, {from} envoie {name} deux fois, et {to} l’accepte deux fois. Auditez la requête pour voir si elle est stockée deux fois',
+      'Cuando se pierde la respuesta, {from} envía {name} dos veces, y {to} lo acepta dos veces. Audite la petición para ver si se guarda dos veces',
     ],
     'resilience.remedy.repeated-write': [
-      'Do not retry a write that may have arrived, or give it an idempotency key.',
-      'Ne répétez pas une écriture qui a pu arriver, ou donnez-lui une clé d’idempotence.',
-      'No reintente una escritura que puede haber llegado, o dele una clave de idempotencia.',
+      'Give the write an idempotency key before its first attempt, and let a unique constraint reject the second copy. A message or a job may always arrive twice, so keep resending those, and make the consumer idempotent.',
+      'Donnez à l’écriture une clé d’idempotence avant sa première tentative, et laissez une contrainte d’unicité rejeter la seconde copie. Un message ou une tâche peut toujours arriver deux fois : continuez à les renvoyer, et rendez le consommateur idempotent.',
+      'Dé a la escritura una clave de idempotencia antes del primer intento, y deje que una restricción de unicidad rechace la segunda copia. Un mensaje o una tarea siempre puede llegar dos veces: siga reenviándolos, y haga idempotente al consumidor.',
     ],
+    'resilience.said.may-repeat': [
+      '{name} may have been repeated',
+      '{name} a peut-être été répété',
+      'puede que {name} se haya repetido',
+    ],
+    'resilience.said.sent-twice': [
+      '{name} was sent twice, and only {to} knows whether it took effect twice; audit it with a mark and --read',
+      '{name} a été envoyé deux fois, et seul {to} sait s’il a agi deux fois ; auditez-le avec une marque et --read',
+      '{name} se envió dos veces, y solo {to} sabe si tuvo efecto dos veces; audítelo con una marca y --read',
+    ],
+    // Reports of earlier releases have the following.
     'resilience.said.written-once': [
       '0 of {count} writes repeated',
       '0 écriture répétée sur {count}',
@@ -76,11 +97,6 @@ export const repeatedWrite: Claim = {
       'writes cannot be seen in this protocol',
       'les écritures ne sont pas visibles dans ce protocole',
       'las escrituras no se ven en este protocolo',
-    ],
-    'resilience.said.may-repeat': [
-      '{name} may have been repeated',
-      '{name} a peut-être été répété',
-      'puede que {name} se haya repetido',
     ],
   },
 };
@@ -101,15 +117,45 @@ const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceE
       ),
   );
 
-const twice = ({ edge }: CheckFacts, calls: Call[]): Result =>
-  violated(
-    message('resilience.weak.repeated-write', { ...edgeOf(edge), name: nameOf(calls.at(-1) as Call) }),
-    'connection',
-    calls,
-    {
-      topic: 'repeated-write',
-    },
+/** Null unless a write whose response was cut seems to have been accepted again, or the check has to wait for that. */
+function sentTwice(facts: CheckFacts): Result | null {
+  const { usage, timeline, edge, during, after, nowMs } = facts;
+  const usual = commitsOf(usage.calls);
+  if (usual.size === 0) return null;
+  // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
+  const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
+  const accepted = [edge, ...alternativesOf(facts)].flatMap((one) =>
+    [...commitsOf(servedCalls(timeline, one, { ...during, endMs: nowMs }))].flatMap(([write, commit]) => {
+      const decisive = inTransaction.has(nameOf(write)) ? commit : write;
+      return decisive?.outcome === 'answered' && write.outcome === 'answered'
+        ? { write, isCut: decisive.isCut === true }
+        : [];
+    }),
   );
+  const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
+  const unmet = message('resilience.said.no-write-cut');
+  if (cut.size === 0) return after === null ? inconclusive(unmet, { awaits: 'fault' }) : null;
+  if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS) return awaitsRecovery();
+  const names = new Set([...cut].map(nameOf));
+  const writes = accepted
+    .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
+    .toSorted((a, b) => a.startMs - b.startMs);
+  return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut);
+}
+
+/**
+ * A store that accepts a plain write twice has it twice. A service may recognise the second copy by a key in its body,
+ * unless other writes have the very same content.
+ */
+function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
+  const last = calls.at(-1) as Call;
+  const values = { ...edgeOf(edge), name: nameOf(last) };
+  const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
+  const hasNoKey = usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
+  return isStore || hasNoKey
+    ? violated(message('resilience.weak.repeated-write', values), 'connection', calls, { topic: 'repeated-write' })
+    : inconclusive(message('resilience.said.sent-twice', values), { isContrary: true, isFinal: true });
+}
 
 function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
   const { usage, timeline, edge, during, nowMs } = facts;

@@ -23,7 +23,7 @@ export type RequestKind = {
 };
 
 /** All successful statuses, including 304 Not Modified, compare equal. */
-const classOf = (status: number): number => (status < 300 || status === 304 ? 200 : status);
+export const classOf = (status: number): number => (status < 300 || status === 304 ? 200 : status);
 
 export function commonStatus(requests: readonly Call[]): number | null {
   const statuses = requests.flatMap(({ status }) => status ?? []);

@@ -1,17 +1,29 @@
-/** Finds the writes that must not be repeated, and the call that makes each of them permanent. Pure. */
+/** What packets show of writes. That can suggest a lost or a repeated one, and never rules one out. Pure. */
 import { isSetupCommand } from '#protocol/setup-commands.ts';
 import { OUTSIDE } from '../../compose/traffic.ts';
-import { median } from '../../statistics.ts';
 import type { ServiceEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
-import { nameOf } from './calls.ts';
-import type { Usage } from './usage.ts';
+import { isBlockingRead, isBroker, isHousekeeping, isInFlightAt, nameOf } from './calls.ts';
+import type { CheckFacts } from './check-facts.ts';
 
-/** A longer pause separates two runs of a job. */
-const JOB_GAP_MS = 50;
+/** Commands that plainly store nothing. Any other may, such as a script, a gRPC call, or a statement without a name. */
+const READ =
+  /^(?:SELECT|[HM]?GET\w*|HMGET|HEAD|OPTIONS|EXISTS|P?TTL|[LSXZH](?:LEN|CARD|RANGE\w*|MEMBERS|SCAN)|find|mg)(?: |$)/i;
 const COMMIT = /^(?:COMMIT|END|EXEC)$/i;
 const BOUNDARY = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|BEGIN|START|MULTI)\b/i;
+
+export const mayWrite = (call: Call): boolean =>
+  call.write !== undefined ||
+  !(
+    READ.test(nameOf(call)) ||
+    isHousekeeping(call) ||
+    isBlockingRead(call) ||
+    isSetupCommand(call.protocol, call.command)
+  );
+
+/** Whether a request or an operation of this name asks for a change. */
+export const isWriteRequest = (name: string): boolean => /^(?:POST|PUT|PATCH|DELETE) /.test(name);
 
 /** For each write that changes its result when repeated, the COMMIT that follows it on its connection, or null. */
 export function commitsOf(calls: readonly Call[]): Map<Call, Call | null> {
@@ -20,8 +32,9 @@ export function commitsOf(calls: readonly Call[]): Map<Call, Call | null> {
   for (const call of calls.toReversed()) {
     const boundary = nextBoundary.get(call.callerPort);
     const commit = boundary && COMMIT.test(nameOf(boundary)) ? boundary : null;
-    // A PUBLISH in a transaction only announces the transaction's other writes.
-    if (call.write === 'once' && !(commit !== null && call.command === 'PUBLISH')) commits.set(call, commit);
+    // Earlier recordings also mark publishes, which a producer is meant to send again.
+    if (call.write === 'once' && !isBroker(call.protocol) && !nameOf(call).endsWith('PUBLISH'))
+      commits.set(call, commit);
     if (BOUNDARY.test(nameOf(call))) nextBoundary.set(call.callerPort, call);
   }
   return new Map([...commits].reverse());
@@ -35,28 +48,23 @@ export const servedCalls = (timeline: Timeline, edge: ServiceEdge, range: TimeRa
       edge.to === OUTSIDE && call.outcome === 'reset' ? { ...call, outcome: 'answered', isCut: true } : call,
     );
 
-/**
- * The number of the round trip, in a typical request or job that has such a write, whose loss leaves the caller unsure.
- * It is counted as the tap does.
- */
-export function decisiveCallNumber({ parents, calls, roles }: Usage): number {
-  const jobs: Call[][] = [];
-  for (const call of calls.filter((one) => roles.get(nameOf(one)) === 'background')) {
-    const job = jobs.at(-1);
-    if (call.startMs - (job?.at(-1)?.endMs ?? -Infinity) < JOB_GAP_MS) job?.push(call);
-    else jobs.push([call]);
-  }
-  const requests = [...parents.values()].flatMap(({ samples }) => samples);
-  return Math.round(median(requests.flatMap(roundTripsToWrite)) ?? median(jobs.flatMap(roundTripsToWrite)) ?? 1);
-}
-
-/** Empty if the calls have no such write. */
-function roundTripsToWrite(calls: readonly Call[]): number[] {
-  return [...commitsOf(calls)].slice(0, 1).map(([write, commit]) => {
-    const counted = calls
-      .slice(0, calls.indexOf(commit ?? write) + 1)
-      .filter(({ protocol, command }) => !isSetupCommand(protocol, command));
-    // Pipelined calls are sent together.
-    return Math.max(1, new Set(counted.map(({ callerPort, startMs }) => `${callerPort} ${startMs}`)).size);
-  });
+/** A write request that succeeded although its call was cut. It may have been stored twice, or not at all. */
+export function survivorOfCut(facts: CheckFacts): Call | undefined {
+  const { timeline, edge, during, upstream, normal } = facts;
+  const requests = upstream.flatMap(({ begun }) => begun);
+  const succeeded = (request: Call): boolean => request.endMs !== null && !normal.fails(request);
+  const inFlight = servedCalls(timeline, edge, during)
+    .filter((call) => (call.isCut || call.isUnserved) && mayWrite(call) && facts.roleOf(call) !== 'background')
+    .map(({ startMs }) => requests.filter((request) => request.startMs <= startMs && isInFlightAt(request, startMs)));
+  // A failed request accounts for one cut. Whichever request made a call that is left over, it succeeded.
+  const failed = new Set(requests.filter((request) => !succeeded(request)));
+  return inFlight
+    .filter(
+      (candidates) =>
+        !candidates
+          .toSorted((a, b) => (a.endMs ?? Infinity) - (b.endMs ?? Infinity))
+          .some((request) => failed.delete(request)),
+    )
+    .flat()
+    .find((request) => succeeded(request) && isWriteRequest(nameOf(request)));
 }

@@ -4,7 +4,6 @@ import { OVERDUE_MS } from '../claims/exposure.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
-import { decisiveCallNumber } from '../facts/writes.ts';
 import type { FaultName } from '../recording/events.ts';
 
 type FaultDefinition = {
@@ -22,10 +21,11 @@ export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
   refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 9_000 },
   // Long enough for a request that makes about 140 calls in a row.
   slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 14_000 },
-  cut: { summary: 'a call is served, then its connection is reset', maxMs: 20_000, typicalMs: 10_000 },
+  cut: { summary: 'each call in turn is reset, before and after it is served', maxMs: 30_000, typicalMs: 10_000 },
   restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
   stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 5_000 },
   start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
+  kill: { summary: 'a service is killed while audited writes are in flight', maxMs: 0, typicalMs: 9_000 },
 };
 
 /** A network fault expires this long after its planned end, so that it cannot outlive a crash of Orrery. */
@@ -48,8 +48,7 @@ export const linkFault = ({ from, to, port }: ServiceEdge, forMs: number, effect
 export function effectOf(fault: FaultName, usage: Usage): Partial<LinkSpec> {
   if (fault === 'hung') return { hangShare: 1 };
   if (fault === 'refused') return { refusalShare: 1 };
-  // A request ends at its first cut, so its earlier calls must pass for its write to be reached.
-  if (fault === 'cut') return { cutShare: 1 / decisiveCallNumber(usage) };
+  if (fault === 'cut') return { cutShare: 1, cutsInTurn: true };
   // A subscriber sends nothing that could be delayed, so the callee's messages are.
   const isSubscriber = usage.traffic.flows.every((flow) => flow === 'pushed');
   return isSubscriber

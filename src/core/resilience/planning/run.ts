@@ -3,6 +3,7 @@
  * whenever it has to wait. It reads no clock and does no I/O: it looks at the recording, and asks for effects. Pure.
  */
 import type { FaultSpec } from '../../faults/fault.ts';
+import type { ReadingScope } from '../audit/reading.ts';
 import type { Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { RecordedEvent } from '../recording/events.ts';
@@ -18,12 +19,18 @@ export type Action =
    * Stops the service as Compose would, and starts it. Ends when it is ready. Also starts a service that is down. The
    * services in `without` are stopped meanwhile.
    */
-  | { type: 'restart'; service: string; newAddress?: true; without?: string[] }
+  | { type: 'restart'; service: string; newAddress?: true; without?: string[]; kills?: true }
   /** Records which programs make the calls. */
   | { type: 'identify'; connections: readonly Usage[] }
   | { type: 'check-health'; trial: number }
   /** Sends these of the user's requests in quick succession, until an empty list follows. */
   | { type: 'hurry'; requests: number[] }
+  /** Sends only these of the user's write requests from now on. Ends when the others have none in flight. */
+  | { type: 'send-writes'; requests: number[] }
+  /** Sends one write request a number of times, one after the other. */
+  | { type: 'send-burst'; request: number; count: number }
+  /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
+  | { type: 'count'; scope: ReadingScope; sinceMs: number }
   | { type: 'await-ready' }
   /** Freezes the rate of the user's requests, and records their responses. */
   | { type: 'describe-workload'; sinceMs: number };

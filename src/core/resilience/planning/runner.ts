@@ -3,14 +3,16 @@
  * returns the effects to execute and the events to record. The simulator drives it just as `src/main` does. Pure.
  */
 import { OrreryError } from '#protocol/errors.ts';
+import { OUTSIDE } from '../../compose/traffic.ts';
 import { lostLoginsOf } from '../claims/no-recovery.ts';
-import { connectionKey, edgeFilter, edgeText, HOST } from '../edge.ts';
+import { connectionKey, edgeFilter, edgeText, HOST, isService } from '../edge.ts';
 import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, type Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { FaultName, RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../report/build-report.ts';
+import { countWrites, learn, recount, sampling } from './count-writes.ts';
 import { observe } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
 import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
@@ -111,12 +113,16 @@ export class Runner {
 
   *#perform(): Procedure {
     const run = this.#run;
+    const { audit } = run.assessment;
+    // The numbers in the stores before the observation show which of them the writes move.
+    if (audit.writers.length > 0) run.start({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
     const { normal, plan, faults } = run.assessment;
     if (normal === null || plan === null) return;
     this.#requireWork();
     this.#addresses = new Map([...run.timeline.services].map(([service, { addresses }]) => [service, addresses]));
-    this.#waiting = jobsOf(normal, plan, faults);
+    if (audit.writers.length > 0) yield* learn(run);
+    this.#enqueue(jobsOf(normal, plan, faults));
     run.step = 'trying';
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
       this.#startJobs(normal);
@@ -127,7 +133,19 @@ export class Runner {
     this.#waiting = [];
     const { end, note, broken } = this.#interrupt ?? this.#halt ?? { end: 'complete', note: null };
     if (note !== null) run.record({ type: 'note', note });
-    run.record({ type: 'ended', end, leftWorking: yield* this.#leave(normal, broken) });
+    const leftWorking = yield* this.#leave(normal, broken);
+    if (audit.writers.length > 0) yield* recount(run, () => this.#interrupt !== null);
+    run.record({ type: 'ended', end, leftWorking });
+  }
+
+  #enqueue(jobs: readonly Job[]): void {
+    const { audit, writePath } = this.assessment;
+    const writes = audit.destinations.length > 0 ? 'audited' : 'sent';
+    const path = [...writePath];
+    const operations = path.flatMap(({ origins }) => origins.filter(({ from }) => from !== OUTSIDE).map(operationKey));
+    const needsWrites = (job: Job): boolean =>
+      job.usages.some((usage) => writePath.has(usage)) || operations.some((key) => job.operations.has(key));
+    this.#waiting.push(...jobs.map((job): Job => (needsWrites(job) ? { ...job, writes } : job)));
   }
 
   #requireWork(): void {
@@ -170,26 +188,31 @@ export class Runner {
       normal.range.startMs,
       ...this.#finished.flatMap((one) => (areInConflict(one.job, job) ? one.calmMs : [])),
     );
+    if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
     let abnormal = yield* restore(run, job, yield* settle(run, job, calmMs));
-    const trials = abnormal.length > 0 ? [] : yield* this.#inject(job);
+    const injecting = job.fault === 'cut' && job.writes ? sampling(run, this.#inject(job)) : this.#inject(job);
+    const trials = abnormal.length > 0 ? [] : yield* injecting;
     if (run.restarter === job) run.restarter = null;
     const healedMs = run.assessment.healedMs(trials.at(-1) ?? 0) ?? run.nowMs;
     if (trials.length > 0) abnormal = yield* this.#recover(normal, job, trials, healedMs);
     if (abnormal.length > 0) this.#giveUp(job, abnormal);
+    if (job.writes === 'audited') yield* countWrites(run, trials[0] ?? null);
+    else if (job.writes && ![...this.#running.keys()].some((other) => other !== job && other.writes))
+      run.start({ type: 'send-writes', requests: [] });
     const lastRepairMs = run.timeline.repairs.findLast(({ service }) => job.services.has(service))?.atMs ?? 0;
     this.#finished.push({ job, tookMs: run.nowMs - startMs, calmMs: Math.max(healedMs, lastRepairMs) });
     const doubtful = job.isAlone
       ? []
       : job.subjects.filter((subject) => run.assessment.deservesRepeat(subject, job.fault));
-    if (doubtful.length > 0) this.#waiting.push({ ...jobOf(normal, job.fault, doubtful), isAlone: true });
-    if (job.fault === 'start' && !job.isAlone) this.#waiting.push(...(yield* startWithoutNames(run, normal, job)));
+    if (doubtful.length > 0) this.#enqueue([{ ...jobOf(normal, job.fault, doubtful), isAlone: true }]);
+    if (job.fault === 'start' && !job.isAlone) this.#enqueue(yield* startWithoutNames(run, normal, job));
   }
 
   /** Runs the job's trial, and returns its id. A service that has moved is then restarted again, which is a trial too. */
   *#inject(job: Job): Procedure<number[]> {
     const run = this.#run;
     const trial = new TrialRun(run, job);
-    const releases = job.fault === 'stop' || job.fault === 'start';
+    const releases = job.subjects.some(isService);
     if (releases) run.restarter = null;
     yield* trial.perform();
     if (job.fault !== 'restarted' || !this.#hasMoved(job.restarts ?? '')) return [trial.id];
@@ -264,6 +287,8 @@ export class Runner {
     yield* run.until(() => !run.hasEffectsInFlight);
     yield* run.perform({ type: 'heal', trial: null });
     if (this.#options.isTemporary) return null;
+    const { writers } = run.assessment.audit;
+    if (writers.length > 0) yield* run.perform({ type: 'send-writes', requests: writers });
     const moved = (): string[] => [...this.#addresses.keys()].filter((service) => this.#hasMoved(service));
     if (this.#interrupt !== null) yield* repair(run, this, withReason(moved(), 'address'));
     const services = new Set(

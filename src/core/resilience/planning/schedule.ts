@@ -27,6 +27,8 @@ export type Job = {
   isAlone?: true;
   /** For `start`: dependencies that are stopped, instead of refusing connections. */
   without?: string[];
+  /** Set if it needs the user's write requests. `audited`: they are counted, so no other job may share them. */
+  writes?: 'sent' | 'audited';
 };
 
 /** More faults at once would slow a small machine, and distort the measurements. Rare traffic costs nothing. */
@@ -73,14 +75,14 @@ function importance({ usages, restarts, fault }: Job): number {
   return usages.some(({ parents }) => parents.size > 0) ? 0 : 1;
 }
 
-export function jobsOf(normal: Normal, { rows, services }: Plan, faults: readonly FaultName[]): Job[] {
+export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, faults: readonly FaultName[]): Job[] {
   // The drivers of data stores are the clients that most often lack a timeout.
   const deepestFirst = rows.toReversed();
   return (Object.keys(FAULTS) as FaultName[])
     .filter((fault) => faults.includes(fault))
     .flatMap((fault) => {
       const subjects = SERVICE_FAULTS.some((one) => one === fault)
-        ? services.map(serviceSubject)
+        ? (fault === 'kill' ? killed : services).map(serviceSubject)
         : deepestFirst.flatMap(({ usage: { from, to, port }, faults: applying }) =>
             applying.includes(fault) ? { from, to, port } : [],
           );
@@ -94,6 +96,7 @@ export function jobsOf(normal: Normal, { rows, services }: Plan, faults: readonl
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => [...a].some((item) => b.has(item));
 
 export function areInConflict(a: Job, b: Job): boolean {
+  if (a.writes === 'audited' && b.writes === 'audited') return true;
   if ((a.isAlone || b.isAlone) && overlap(a.services, b.services)) return true;
   if (b.services.has(a.restarts ?? '') || a.services.has(b.restarts ?? '')) return true;
   const isChain = a.usages.some((one) =>
@@ -127,6 +130,7 @@ const INTERVALS: Record<FaultName, number> = {
   restarted: 0.8,
   stop: 0,
   start: 1.2,
+  kill: 0,
 };
 
 export function expectedMs({ fault, subjects, usages }: Job, typicalMs = FAULTS[fault].typicalMs): number {

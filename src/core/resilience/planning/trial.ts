@@ -1,11 +1,12 @@
 /** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
+import { ownsOf, writePath } from '../audit/write-path.ts';
 import { awaitedBy } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
-import { operationKey, typicalCount, type Usage } from '../facts/usage.ts';
+import { typicalCount, type Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
 import { effectOf, FAULTS, linkFault } from './faults.ts';
@@ -39,7 +40,9 @@ export class TrialRun {
     else if (fault === 'restarted')
       this.#fail(yield* this.#run.perform({ type: 'restart', service: restarts, ...(newAddress && { newAddress }) }));
     else
-      yield* exclusively(this.#run, this.#job, () => (fault === 'stop' ? this.#stop(restarts) : this.#start(restarts)));
+      yield* exclusively(this.#run, this.#job, () =>
+        fault === 'start' ? this.#start(restarts) : this.#stop(restarts),
+      );
     if (fault === 'restarted') this.#enter('healing');
     this.#enter('healed');
     let open = this.#subjects;
@@ -59,14 +62,14 @@ export class TrialRun {
     yield* this.#heal();
   }
 
-  /** Delays the service's calls, so that the stop meets requests in flight. */
+  /** Delays the service's calls, so that the stop or the kill meets requests and jobs in flight. */
   *#stop(service: string): Procedure {
     const run = this.#run;
     const { usages, normal } = this.#facts();
-    const busy = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
-    const own = busy.flatMap(({ origins }) =>
-      origins.flatMap((origin) => normal.kind(operationKey(origin))?.requests[0]?.own ?? []),
-    );
+    const writers = this.#job.writes === 'audited' ? run.assessment.audit.writers : [];
+    const path = writePath(normal, writers);
+    const busy = usages.filter((usage) => (usage.parents.size > 0 || path.has(usage)) && !isRare(usage.traffic));
+    const own = [...busy.flatMap(({ origins }) => origins.flatMap((origin) => ownsOf(normal, origin))), ...writers];
     const delays = busy
       .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy, own.length > 0) }))
       .filter(({ delayMs }) => delayMs > 0);
@@ -82,7 +85,7 @@ export class TrialRun {
     yield* run.until(hasControlEnded, CONTROL_MS);
     const signalMs = run.nowMs;
     this.#enter('signalled');
-    const restart = run.start({ type: 'restart', service });
+    const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
     yield* run.until(
       () =>
         run.outcomes.has(restart) ||

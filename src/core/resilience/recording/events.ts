@@ -9,7 +9,7 @@ import type { ResilienceMessage } from '../message.ts';
 export const RECORDING_VERSION = 1;
 
 export const CONNECTION_FAULTS = ['slow', 'hung', 'refused', 'restarted', 'cut'] as const;
-export const SERVICE_FAULTS = ['stop', 'start'] as const;
+export const SERVICE_FAULTS = ['stop', 'start', 'kill'] as const;
 export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
@@ -102,6 +102,21 @@ const ownRequest = z.object({
 });
 export type OwnRequest = z.infer<typeof ownRequest>;
 
+const place = { store: text, name: text, kind: z.enum(['table', 'collection', 'keys', 'request']) };
+
+/** What has changed in the stores since they were last read. A place that is listed was read, also without changes. */
+const count = {
+  startMs: ms,
+  /** Set if every place was searched, not only the destinations. */
+  isSearch: flag,
+  stores: z.array(text),
+  /** Each change is a serial number, and how often the place now holds its mark. */
+  marks: z.array(z.object({ ...place, expires: flag, changes: z.array(z.tuple([z.number(), z.number()])) })),
+  /** `offset` is the difference from the number's first reading, because its value is the user's data. */
+  numbers: z.array(z.object({ ...place, field: text.nullable(), offset: z.number() })),
+  unread: z.array(z.object({ store: text, name: text.nullable(), cause: text })),
+};
+
 const event = <Type extends string, Fields extends z.ZodRawShape>(type: Type, fields: Fields) =>
   z.object({ type: z.literal(type), atMs: ms, ...fields });
 const trial = z.number();
@@ -124,6 +139,24 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('workload', { requests: z.array(ownRequest), warnings: z.array(note) }),
   /** The period of normal operation, from `startMs` until now, has ended. */
   event('observed', { startMs: ms }),
+  /** The user's requests that write, by their index, and the patterns of the destinations to leave out. */
+  event('audit', {
+    prefix: text,
+    requests: z.array(z.object({ own: z.number(), isMarked: z.boolean() })),
+    ignored: z.array(text),
+  }),
+  /** One copy of such a request has ended. `status` is null without a whole response. */
+  event('write', {
+    serial: z.number(),
+    own: z.number(),
+    startMs: ms,
+    status: z.number().nullable(),
+    location: text.nullable(),
+  }),
+  event('counted', count),
+  /** The writes since the last such event have had their time to arrive. They belong to this trial, or else to learning. */
+  event('settled', { trial: trial.nullable() }),
+  event('learned', {}),
   /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it only adds to another trial. */
   event('trial', { trial, fault: z.enum(FAULT_NAMES), subjects: z.array(z.object(edge)), isFollowUp: flag }),
   event('phase', { trial, phase: z.enum(['injected', 'signalled', 'healing', 'healed']) }),

@@ -1,4 +1,8 @@
 /** Reduces the events of a recording to the verdicts of its checks. A live run and a replay use it alike. Pure. */
+import { Audit } from '../audit/audit.ts';
+import { AuditedCheck } from '../audit/audited-check.ts';
+import { isAudited, writePath } from '../audit/write-path.ts';
+import { withAudit } from '../claims/audit-verdict.ts';
 import { combine, verdictOf, type Attempt } from '../claims/verdict.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
 import { CheckFacts, type Trial } from '../facts/check-facts.ts';
@@ -14,13 +18,17 @@ import type { Cell } from './cell.ts';
 
 /** `services` are those that its operations pass through, and `company` those of the trials that overlapped it. */
 type TrackedTrial = Trial & { open: Set<string>; services: ReadonlySet<string>; company: Set<string> };
-type Checked = { trial: number; subject: ServiceEdge; atMs: number; attempt: Attempt };
+/** `attempt` is the verdict on the traffic. The counts of the audit complete it, if it has a `check`. */
+type Checked = { trial: number; subject: ServiceEdge; atMs: number; attempt: Attempt; check: AuditedCheck | null };
 
 /** Traffic is kept for this long after the start of the oldest trial that still needs it. */
 const RETENTION_MS = 60_000;
 
 export class Assessment {
   readonly timeline = new Timeline();
+  readonly audit = new Audit();
+  /** The connections on which the user's writes travel. */
+  writePath: ReadonlySet<Usage> = new Set();
   project = '';
   startedAtMs = 0;
   faults: FaultName[] = [];
@@ -38,13 +46,16 @@ export class Assessment {
   /** By check, a claim that the runner had no means to test. */
   readonly #unseen = new Map<string, NonNullable<Cell['unseen']>[number]>();
 
+  #audited: ReadonlySet<Usage> = new Set();
+
   get trialCount(): number {
     return this.#trials.size;
   }
 
   add(event: RecordedEvent): void {
     this.timeline.add(event);
-    const trial = 'trial' in event ? this.#trials.get(event.trial) : undefined;
+    this.audit.add(event);
+    const trial = 'trial' in event ? this.#trials.get(event.trial ?? 0) : undefined;
     if (event.type === 'began')
       [this.project, this.startedAtMs, this.faults, this.only] = [event.project, event.atMs, event.faults, event.only];
     else if (event.type === 'workload') this.workload = event;
@@ -54,7 +65,9 @@ export class Assessment {
     else if (event.type === 'observed') {
       this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
       this.plan = planOf(this.timeline, this.normal, this.only);
-    } else if (event.type === 'trial') this.#begin(event);
+      this.writePath = writePath(this.normal, this.audit.writers);
+    } else if (event.type === 'learned' || event.type === 'settled') this.#followAudit();
+    else if (event.type === 'trial') this.#begin(event);
     else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
     else if (trial === undefined) return;
     else if (event.type === 'phase') trial.phases[event.phase] = event.atMs;
@@ -68,7 +81,7 @@ export class Assessment {
     if (normal === null || trial === undefined || first === undefined)
       throw new Error(`${edgeText(subject)} has no such check`);
     const context = { timeline, normal, trial, subject, nowMs, known: this.known(subject, id), company: trial.company };
-    return new CheckFacts(context, [first, ...others]);
+    return new CheckFacts({ ...context, audited: this.#audited }, [first, ...others]);
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
@@ -99,13 +112,14 @@ export class Assessment {
     const last = this.#checked
       .get(connectionKey(subject))
       ?.findLast(({ attempt }) => attempt.cell.fault === fault && !attempt.isFollowUp);
-    if (!last?.attempt.doubt || last.attempt.doubt.isFinal) return false;
+    const doubt = last && this.#completed(last).doubt;
+    if (!last || !doubt || doubt.isFinal) return false;
     const wasAlone = this.#trials.get(last.trial)?.company.has(subject.from) !== true;
     return !(
       this.#usagesOf(subject)
         .slice(0, 1)
         .every(({ traffic }) => isRare(traffic)) &&
-      (wasAlone || last.attempt.doubt.isUnused)
+      (wasAlone || doubt.isUnused)
     );
   }
 
@@ -125,9 +139,30 @@ export class Assessment {
   }
 
   #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {
-    return (this.#checked.get(connectionKey(subject)) ?? []).flatMap(({ attempt }) =>
-      attempt.cell.fault === fault ? attempt : [],
+    return (this.#checked.get(connectionKey(subject)) ?? []).flatMap((checked) =>
+      checked.attempt.cell.fault === fault ? this.#completed(checked) : [],
     );
+  }
+
+  #completed({ trial, attempt, check }: Checked): Attempt {
+    const { audit, timeline } = this;
+    const period = audit.periodOf(trial);
+    // The second restart of a service is counted together with the first.
+    if (check === null || (period === undefined && (attempt.isFollowUp || !check.isAudited))) return attempt;
+    const sinceMs = audit.ledger.periods[(period?.index ?? 0) - 1]?.endMs ?? 0;
+    const wasRepaired = timeline.repairs.some(({ atMs }) => atMs >= sinceMs && atMs <= (period?.endMs ?? 0));
+    return withAudit(attempt, { audit, check, trial, wasRepaired });
+  }
+
+  /** A count can show that a destination is none, which changes what later checks may rely on. */
+  #followAudit(): void {
+    const { normal, plan, audit } = this;
+    if (normal === null || plan === null) return;
+    const audited = [...this.writePath].filter((usage) => isAudited(normal, audit, usage));
+    this.#audited = new Set(audited);
+    if (audit.requests.length > 0)
+      plan.killed ??= plan.services.filter((service) => audited.some(({ from }) => from === service));
+    this.version += 1;
   }
 
   #usagesOf(subject: ServiceEdge): Usage[] {
@@ -172,8 +207,10 @@ export class Assessment {
   #end(trial: TrackedTrial, { trial: id, subject, atMs }: EventOf<'check-ended'>): void {
     const key = connectionKey(subject);
     if (!trial.open.delete(key) || this.#usagesOf(subject).length === 0) return;
-    const attempt = verdictOf(this.facts(id, subject, atMs));
-    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt }]);
+    const facts = this.facts(id, subject, atMs);
+    const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit.writers);
+    const attempt = verdictOf(facts);
+    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check }]);
     this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
     this.version += 1;
   }

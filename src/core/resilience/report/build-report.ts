@@ -1,6 +1,7 @@
 /** Builds the report of a run, or of a recording. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { longestBlockMs } from '../advice/timeout-value.ts';
+import { auditSummaryOf, describeAudit } from '../audit/summary.ts';
 import { connectionKey, edgeFilter, edgeOf, edgeText, HOST, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { checkRequest, servicesReached } from '../facts/preflight.ts';
 import { isIdle, isRare } from '../facts/traffic-pattern.ts';
@@ -49,6 +50,7 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     ({ failure, atMs }) =>
       failure !== undefined && atMs <= (normal?.range.endMs ?? 0) && atMs >= (normal?.range.endMs ?? 0) - 3_000,
   );
+  const audit = auditSummaryOf(assessment.audit);
   const report: ResilienceReport = {
     version: REPORT_VERSION,
     project,
@@ -58,13 +60,18 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     only,
     requests: requests.map(({ check }) => check),
     rows,
-    services: (plan?.services ?? []).map((service) => ({ service, cells: cellsOf(serviceSubject(service)) })),
+    services: (plan?.services ?? []).map((service) => ({
+      service,
+      ...(plan?.killed?.includes(service) && { isKilled: true }),
+      cells: cellsOf(serviceSubject(service)),
+    })),
     untested,
     silent: [...timeline.services.values()].flatMap(({ service, isUp }) =>
       isUp && !connected.has(service) ? service : [],
     ),
     unobserved: [...new Set(failures.map(({ service, failure }) => `${service} (${failure})`))],
     callers,
+    ...(audit && { audit }),
     ...(ended && { end: ended.end, leftWorking: ended.leftWorking }),
     notes: [],
   };
@@ -73,6 +80,7 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     ...report,
     notes: [
       ...warnings,
+      ...(audit ? describeAudit(audit, ended !== null) : []),
       ...notesOn(report),
       ...repairsIn(assessment),
       ...assessment.notes,

@@ -2,9 +2,9 @@
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { CONNECTION_FAULTS, FAULT_NAMES, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { isInconclusive, unseenIn } from './cell.ts';
-import { checksOf, weaknessesOf, type ResilienceReport, type Untested } from './report.ts';
+import { checksOf, faultsOf, weaknessesOf, type ResilienceReport, type Untested } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
 /**
@@ -33,7 +33,10 @@ export const FIRST_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'r
 
 export function coverageOf(report: ResilienceReport): Coverage {
   const { rows, services, faults, untested = [] } = report;
-  const known = services === undefined ? FIRST_FAULTS : FAULT_NAMES;
+  const known =
+    services === undefined
+      ? FIRST_FAULTS
+      : [...CONNECTION_FAULTS, ...faultsOf(services.find(({ isKilled }) => isKilled) ?? {})];
   const perConnection = CONNECTION_FAULTS.filter((fault) => known.includes(fault));
   // Connections within a replicated store are not application calls, so they do not count as skipped checks.
   const gaps = untested.filter((link) => !isStoreLink(link));
@@ -43,11 +46,11 @@ export function coverageOf(report: ResilienceReport): Coverage {
   const checks =
     whole.flatMap((row) => row.faults ?? perConnection).length +
     gaps.length * perConnection.length +
-    new Set(callers).size * SERVICE_FAULTS.length;
+    [...new Set(callers)].flatMap((name) => faultsOf(services?.find(({ service }) => service === name) ?? {})).length;
   // Planned checks that never ran count as inconclusive. Merged runs did not plan every combination of their choices.
   const combinations = [
     ...rows.flatMap((row) => row.faults ?? perConnection),
-    ...(services ?? []).flatMap(() => SERVICE_FAULTS),
+    ...(services ?? []).flatMap(faultsOf),
   ].filter((fault) => faults.includes(fault)).length;
   const planned = report.isMerged ? checksOf(report).length : combinations;
   const judged = checksOf(report).filter(({ cell }) => !isInconclusive(cell)).length;

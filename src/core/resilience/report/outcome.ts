@@ -1,4 +1,5 @@
 /** The overall result of a run, from which its exit code follows. Pure. */
+import { isAuditBlocked } from '../audit/summary.ts';
 import type { BaselineComparison } from './baseline.ts';
 import { coverageOf } from './coverage.ts';
 import { invalidatesRun } from '../facts/preflight.ts';
@@ -20,6 +21,8 @@ export function outcomeOf(
   if (report.requests?.some(invalidatesRun)) return 'inconclusive';
   // The run is inconclusive if a container was not observed, because its connections may be missing from the report.
   if ((report.unobserved ?? []).length > 0) return 'inconclusive';
+  // Whoever marks a write relies on its audit.
+  if (report.audit !== undefined && isAuditBlocked(report.audit)) return 'inconclusive';
   return comparison !== null && (comparison.notCompared.length > 0 || comparison.compared === 0)
     ? 'inconclusive'
     : 'done';

@@ -7,13 +7,13 @@ import { sequenceSvg } from '../../sequence/export-svg.ts';
 import { sequenceInEnglish } from '../../sequence/texts.ts';
 import { weaknessSequence } from '../../sequence/weakness-sequence.ts';
 import { settingsFor } from '../advice/settings.ts';
-import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from './cell.ts';
 import { fixesOf } from './comparison.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from './coverage.ts';
 import { outcomeOf } from './outcome.ts';
 import { checkOptions, fixLine } from './report-text.ts';
-import { findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { faultsOf, findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
 const STATES: Record<CellState, { name: string; className: string }> = {
@@ -49,7 +49,8 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     section(
       'Checks',
-      matrix('Connection', CONNECTION_FAULTS, connections) + matrix('Service', SERVICE_FAULTS, callers),
+      matrix('Connection', CONNECTION_FAULTS, connections) +
+        matrix('Service', faultsOf(services.find(({ isKilled }) => isKilled) ?? {}), callers),
     ),
     responses.length === 0 ? '' : section('Requests', table(['Request', 'Status without a fault'], responses, false)),
   ]);

@@ -1,6 +1,7 @@
 /** A resilience report, as it is displayed, stored and printed as JSON. */
 import type { TapProtocol } from '#protocol/tap.ts';
 import type { IdentifiedCaller } from '../advice/settings.ts';
+import type { AuditSummary } from '../audit/summary.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isFailing, namesOf } from '../facts/operations.ts';
@@ -8,7 +9,7 @@ import type { RequestCheck } from '../facts/preflight.ts';
 import type { TrafficPattern } from '../facts/traffic-pattern.ts';
 import type { Origin } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import type { FaultName } from '../recording/events.ts';
+import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import type { Cell, Weakness } from './cell.ts';
 
 export const REPORT_VERSION = 1;
@@ -26,8 +27,11 @@ export type ConnectionRow = ServiceEdge & {
   cells: Cell[];
 };
 
-/** A service that calls others, with the checks of its own stop and start. */
-type ServiceRow = { service: string; cells: Cell[] };
+/** A service that calls others, with the checks of its own stop and start. `isKilled`: `kill` applies to it too. */
+type ServiceRow = { service: string; isKilled?: true; cells: Cell[] };
+
+export const faultsOf = ({ isKilled }: Pick<ServiceRow, 'isKilled'>): FaultName[] =>
+  SERVICE_FAULTS.filter((fault) => fault !== 'kill' || isKilled);
 
 /**
  * A connection that was seen but not tested, with the reason. `broker` and `one-way` occur only in reports that earlier
@@ -88,6 +92,8 @@ export type ResilienceReport = {
    * spot.
    */
   callers?: IdentifiedCaller[];
+  /** Set if the user's requests write. */
+  audit?: AuditSummary;
   notes: ResilienceMessage[];
 };
 

@@ -1,5 +1,6 @@
 /** Messages of a resilience report in English, French and Spanish. Stored reports refer to the keys. Pure. */
 import { translator, type Text } from '../../texts.ts';
+import { auditTexts } from '../audit/texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
@@ -10,6 +11,7 @@ import { trafficTexts } from './traffic-texts.ts';
 export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...Object.fromEntries(CLAIMS.flatMap(({ texts }) => Object.entries(texts))),
   ...trafficTexts,
+  ...auditTexts,
   ...preflightTexts,
   ...discoveryTexts,
   ...repairTexts,

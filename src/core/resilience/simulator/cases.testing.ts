@@ -32,7 +32,7 @@ const withCache =
         { to: 'db', command: 'SELECT products', timeoutMs, cached: 0.7 },
       ],
       'POST /login': [
-        { to: 'db', command: 'UPDATE users', write: 'idempotent', timeoutMs },
+        { to: 'db', command: 'INSERT logins', write: 'once', stores: { table: 'logins' }, timeoutMs },
         { to: 'cache', command: 'SET', write: 'idempotent', timeoutMs, ...set },
       ],
     };
@@ -109,6 +109,11 @@ export const CALL_DEFECTS: Case[] = [
   row('exits after a failed start', 'start', 'fails-at-start', shop({ api: { atStart: 'exits' } })),
 ];
 
+/** Only the audit can clear a write that succeeds although its call failed. */
+export const audited =
+  (model: Case['model']): Case['model'] =>
+  (pace) => ({ ...model(pace), audit: { isMarked: true } });
+
 export const ALL = 'slow hung refused restarted cut stop start';
 export const CALL_CONTROLS: Case[] = [
   row('is plain', ALL, '', shop()),
@@ -125,13 +130,20 @@ export const CALL_CONTROLS: Case[] = [
     'repeats only reads and upserts',
     'cut',
     '',
-    shop({
-      read: { attempts: 2, retriesResets: true },
-      write: { attempts: 2, retriesResets: true, write: 'idempotent' },
-    }),
+    audited(
+      shop({
+        read: { attempts: 2, retriesResets: true },
+        write: { attempts: 2, retriesResets: true, write: 'idempotent', stores: { table: 'orders', isUnique: true } },
+      }),
+    ),
   ),
-  row('makes up its writes', 'refused', '', shop({ write: { onError: 'defer' } })),
-  row('works without its cache and its sessions', 'refused hung', '', withCache({ onError: 'ignore' })),
+  row(
+    'makes up its writes',
+    'refused',
+    '',
+    audited(shop({ write: { onError: 'defer', stores: { table: 'orders' } } })),
+  ),
+  row('works without its cache and its sessions', 'refused hung', '', audited(withCache({ onError: 'ignore' }))),
   row('opens a circuit breaker for 30 s', 'refused cut', '', shop({ api: { breakerMs: 30_000 } })),
   row('caches names for 30 s', 'restarted', '', shop({ api: { dnsCacheMs: 30_000 } })),
   row('checks its dependencies', 'refused hung', '', shop({ api: { healthCheck: 'dependencies' } })),

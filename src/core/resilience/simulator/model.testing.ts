@@ -27,6 +27,8 @@ export type Step = {
   transaction?: 'checked' | 'unchecked';
   /** A statement that each connection prepares once. A tap cannot name it on a connection that predates the capture. */
   isPrepared?: boolean;
+  /** Adds a row for its request. `isUnique`: at most one. `keeps`: older rows beyond this number are removed. */
+  stores?: { table: string; isUnique?: boolean; keeps?: number };
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
   publish?: 'confirmed' | 'one-way';
 };
@@ -38,6 +40,15 @@ export type Subscription = {
   onLoss?: 'resubscribes' | 'reconnects' | 'idles' | 'exits';
   /** The calls for each message. */
   steps?: Step[];
+};
+
+/** A worker that takes the rows of a table as its jobs. A job that fails is handed out again after `retryMs`. */
+export type QueueConsumer = {
+  to: string;
+  queue: string;
+  steps: Step[];
+  acknowledges?: 'first' | 'after';
+  retryMs?: number;
 };
 
 export type ServiceModel = {
@@ -52,6 +63,9 @@ export type ServiceModel = {
   failsEvery?: number;
   jobs?: { everyMs: number; steps: Step[] }[];
   subscription?: Subscription;
+  consumer?: QueueConsumer;
+  /** It keeps its rows only in memory. */
+  forgets?: boolean;
   /** Its calls carry the id of the request that caused them. */
   isTraced?: boolean;
   /** Each failed call loses one of this many connections for good. */
@@ -82,9 +96,14 @@ export type Overload = {
   addressLagMs: number;
 };
 
+/** `unreadable` names the stores for which Orrery has no password. */
+export type AuditModel = { isMarked: boolean; ignored?: string[]; unreadable?: string[] };
+
 export type ProjectModel = {
   services: Record<string, ServiceModel>;
   /** Requests from outside. */
   requests: { to: string; command: string; everyMs: number }[];
   overload?: Overload;
+  /** Set if the user has named the POST requests, so that they are audited. */
+  audit?: AuditModel;
 };

@@ -3,16 +3,14 @@ import { OUTSIDE } from '../../compose/traffic.ts';
 import type { FaultSpec } from '../../faults/fault.ts';
 import type { Call } from '../recording/events.ts';
 import { Future, resultOf, type Task } from './clock.testing.ts';
+import type { Cutter } from './cutter.testing.ts';
 import type { Step } from './model.testing.ts';
 import type { Process } from './process.testing.ts';
 import type { EndReport } from './tap.testing.ts';
 import type { World } from './world.testing.ts';
 
-/** The calls that prepare a connection or a transaction, which a `cut` lets pass. */
-const SETUP = /^(?:PING|BEGIN|LISTEN|SUBSCRIBE|consume)\b/;
-
 export type LinkSpec = Extract<FaultSpec, { kind: 'link' }>;
-export type LinkFault = { spec: LinkSpec; calls: number; cuts: number; healed: Future<void> };
+export type LinkFault = { spec: LinkSpec; cutter: Cutter; healed: Future<void> };
 
 /** `timeout`: the client has moved on, and left the socket open. */
 export type Reply = { outcome: Call['outcome'] | 'timeout'; status?: number };
@@ -93,19 +91,16 @@ export class Network {
       yield* callee.serve(message, delayMs);
       return;
     }
+    const cut = faults.find(({ spec }) => spec.cutShare)?.cutter.decide(message.step.command, clock.nowMs);
+    if (cut === 'before') {
+      endAtCallee({ outcome: 'reset' }, { isUnserved: true });
+      return clock.after(0.2, () => respond({ outcome: 'reset' }));
+    }
     const reply = yield* callee.serve(message, delayMs);
     const hang = faults.find(({ spec }) => spec.hangShare);
     if (hang) yield* resultOf(hang.healed);
-    const isCut = cuts(faults, message);
+    const isCut = cut === 'after';
     endAtCallee(reply, isCut ? { isCut } : {});
     clock.after(0.2, () => respond(isCut ? { outcome: 'reset' } : reply));
   }
-}
-
-/** Whether a `cut` drops the response to this call. The cuts are evenly spaced, starting with the first call. */
-function cuts(faults: readonly LinkFault[], { step }: Message): boolean {
-  const cut = SETUP.test(step.command) ? undefined : faults.find(({ spec }) => spec.cutShare);
-  if (cut === undefined || cut.cuts >= (cut.spec.cutShare ?? 0) * ++cut.calls) return false;
-  cut.cuts += 1;
-  return true;
 }

@@ -38,10 +38,11 @@ export class Process {
 
   *run(): Task {
     const { clock } = this.#world;
-    const { jobs = [], subscription } = this.model;
+    const { jobs = [], subscription, consumer } = this.model;
     if (this.startedMs > -Infinity) yield* this.#boot();
     this.isListening = true;
     for (const { everyMs, steps } of jobs) this.spawn(this.#job(everyMs, steps));
+    if (consumer) this.spawn(this.#world.stores.consume(this, consumer));
     if (subscription) this.spawn(subscribe(this.#world, this, subscription));
     for (; ; yield* clock.sleep(1_000))
       while (this.#deferred[0] && isServed(yield* this.client.attempt(this.#deferred[0].step, this.#deferred[0].cause)))
@@ -81,17 +82,19 @@ export class Process {
     return reply;
   }
 
-  /** Makes the calls of a job or a message, unless the process is stopping. */
-  *work(steps: readonly Step[], cause?: Cause): Task {
-    if (!this.isListening) return;
+  /** Makes the calls of a job or a message, unless the process is stopping. Returns whether they succeeded. */
+  *work(steps: readonly Step[], cause?: Cause, computeMs = 0): Task<boolean> {
+    if (!this.isListening) return false;
     this.#busy += 1;
-    yield* this.#perform(steps, cause);
+    if (computeMs > 0) yield* this.#world.clock.sleep(computeMs);
+    const failure = yield* this.#perform(steps, cause);
     this.#busy -= 1;
+    return failure === null;
   }
 
   get #steps(): Step[] {
-    const { routes = {}, jobs = [], subscription } = this.model;
-    return [...Object.values(routes).flat(), ...jobs.flatMap(({ steps }) => steps), ...(subscription?.steps ?? [])];
+    const { routes = {}, jobs = [], subscription, consumer } = this.model;
+    return [...Object.values(routes), ...[...jobs, subscription, consumer].map((one) => one?.steps ?? [])].flat();
   }
 
   *#boot(): Task {
@@ -113,13 +116,15 @@ export class Process {
     for (yield* clock.sleep(machine.random() * everyMs); ; yield* clock.sleep(everyMs)) yield* this.work(steps);
   }
 
-  *#handle({ step, cause }: Message, delayMs: number, done: Future<Reply>): Task {
+  *#handle(message: Message, delayMs: number, done: Future<Reply>): Task {
+    const { step, cause } = message;
     const { clock, machine } = this.#world;
     const { routes, statuses, workMs = 2, failsEvery } = this.model;
     const coldMs = routes ? machine.coldMs(this.startedMs) : 0;
     yield* clock.sleep((step.takesMs ?? machine.workMs(workMs)) + coldMs + delayMs);
     const fails = failsEvery !== undefined && this.#world.count(`${this.service} ${step.command}`) % failsEvery === 0;
     const failure = fails ? 500 : yield* this.#perform(routes?.[step.command] ?? [], cause);
+    if (failure === null) this.#world.stores.apply(message);
     if (failure === null && step.publish) publish(this.#world, this, cause);
     const status = failure ?? statuses?.[step.command] ?? 200;
     done.resolve({ outcome: status >= 500 ? 'error' : 'answered', status });

@@ -30,7 +30,8 @@ function* execute(world: World, action: Action): Task {
   } else if (action.type === 'heal') {
     for (const trial of action.trial === null ? [...faults.keys()] : [action.trial]) world.heal(trial);
   } else if (action.type === 'restart') {
-    yield* world.stop(action.service);
+    if (action.kills) world.exit(action.service, 137, true);
+    else yield* world.stop(action.service);
     yield* clock.sleep(700);
     world.start(action.service, action.newAddress);
     yield* clock.sleep(world.machine.overload?.addressLagMs ?? 0);
@@ -39,6 +40,16 @@ function* execute(world: World, action: Action): Task {
       [...world.processes.keys()].map((service) => [service, world.isHealthy(service)]),
     );
     inbox.push({ type: 'health', atMs: clock.nowMs, trial: action.trial, results });
+  } else if (action.type === 'send-writes') {
+    world.stores.paused.clear();
+    for (const own of world.writers) if (!action.requests.includes(own)) world.stores.paused.add(own);
+    if (action.requests.length === 0) yield* world.stores.drain();
+  } else if (action.type === 'send-burst') {
+    for (let sent = 0; sent < action.count; sent += 1) yield* world.visit(action.request);
+  } else if (action.type === 'count') {
+    world.stores.count(action);
+  } else if (action.type === 'describe-workload') {
+    world.describeWorkload();
   } else if (action.type === 'hurry') {
     world.hurried.clear();
     for (const index of action.requests) world.hurried.add(index);

@@ -2,10 +2,12 @@
 import { OUTSIDE } from '../../compose/traffic.ts';
 import type { Input } from '../planning/runner.ts';
 import { Clock, Future, type Task } from './clock.testing.ts';
+import { Cutter } from './cutter.testing.ts';
 import { Machine } from './machine.testing.ts';
-import type { ProjectModel, ServiceModel, Step } from './model.testing.ts';
+import type { ProjectModel, ServiceModel } from './model.testing.ts';
 import { Network, type LinkFault, type LinkSpec } from './network.testing.ts';
 import { Process } from './process.testing.ts';
+import { Stores } from './stores.testing.ts';
 import { Tap } from './tap.testing.ts';
 
 const GRACE_MS = 10_000;
@@ -24,18 +26,23 @@ export class World {
   readonly network = new Network(this);
   readonly tap = new Tap(this);
   readonly machine: Machine;
+  readonly stores: Stores;
+  /** The indexes of the user's requests that write. */
+  readonly writers: number[];
   readonly #model: ProjectModel;
   readonly #counts = new Map<unknown, number>();
 
   constructor(model: ProjectModel, seed: number) {
     const { clock, inbox } = this;
     [this.#model, this.machine] = [model, new Machine(clock, seed, model.overload)];
+    this.writers = model.requests.flatMap(({ command }, own) => (model.audit && command.startsWith('POST') ? own : []));
+    this.stores = new Stores(this, model.audit, this.writers);
     for (const service of Object.keys(model.services)) this.#launch(new Process(this, service, 1, -Infinity));
-    for (const [own, { to, command, everyMs }] of model.requests.entries())
+    for (const [own, { everyMs }] of model.requests.entries())
       clock.spawn(
         this.machine.repeat(
           () => (this.hurried.has(own) ? HURRIED_MS : everyMs),
-          () => clock.spawn(this.#visit({ to, command, timeoutMs: 60_000 }, own)),
+          () => this.stores.paused.has(own) || clock.spawn(this.visit(own)),
         ),
       );
     if (model.overload)
@@ -80,6 +87,7 @@ export class World {
     this.network.closeAll(({ from, to }) => from === service || to === service);
     this.inbox.push({ type: 'exited', atMs: this.clock.nowMs, service, exitCode, isRequested });
     this.#describe(process);
+    this.stores.exited(service);
     if (!isRequested && process.model.restart === 'always')
       this.clock.after(600, () => this.processes.get(service) === process && this.start(service));
   }
@@ -91,7 +99,7 @@ export class World {
   }
 
   inject(trial: number, spec: LinkSpec): void {
-    this.faults.set(trial, [...(this.faults.get(trial) ?? []), { spec, calls: 0, cuts: 0, healed: new Future() }]);
+    this.faults.set(trial, [...(this.faults.get(trial) ?? []), { spec, cutter: new Cutter(), healed: new Future() }]);
     if (spec.refusalShare) this.network.closeAll(({ from, to }) => spec.from.includes(from) && spec.to.includes(to));
   }
 
@@ -123,9 +131,21 @@ export class World {
     });
   }
 
+  /** The user's requests, as a run records them after its observation. */
+  describeWorkload(): void {
+    const requests = this.#model.requests.map(({ to, command }) => ({
+      request: command.replace(' ', ` ${to}:8000`),
+      ...{ hasCredentials: false, isRedacted: false, error: null },
+      responses: [{ status: 200, location: null, isLoginRedirect: false }],
+    }));
+    if (this.#model.audit) this.inbox.push({ type: 'workload', atMs: this.clock.nowMs, requests, warnings: [] });
+  }
+
   /** Sends one copy of a user's request. */
-  *#visit(step: Step, own: number): Task {
-    const cause = { id: this.count(OUTSIDE) };
-    yield* this.network.call(null, { from: OUTSIDE, step, socket: this.network.open(), cause, own });
+  *visit(own: number): Task {
+    const { to = '', command = '' } = this.#model.requests[own] ?? {};
+    const [cause, step] = [{ id: this.count(OUTSIDE) }, { to, command, timeoutMs: 60_000 }];
+    const sending = this.network.call(null, { from: OUTSIDE, step, socket: this.network.open(), cause, own });
+    yield* this.writers.includes(own) ? this.stores.write(own, cause, sending) : sending;
   }
 }

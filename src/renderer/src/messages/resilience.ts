@@ -170,6 +170,7 @@ export const resilience = {
   'resilience.fault.cut': ['Cut', 'Coupé', 'Cortado'],
   'resilience.fault.stop': ['Stop', 'Arrêt', 'Parada'],
   'resilience.fault.start': ['Start', 'Démarrage', 'Arranque'],
+  'resilience.fault.kill': ['Kill', 'Arrêt brutal', 'Matar'],
   'resilience.fault.restarted': ['Restarted', 'Redémarré', 'Reiniciado'],
   'resilience.hint.slow': [
     'Requests arrive 200 ms late.',
@@ -187,14 +188,19 @@ export const resilience = {
     'Las conexiones nuevas se rechazan y las abiertas se cortan.',
   ],
   'resilience.hint.cut': [
-    'A call is served, then its connection is reset.',
-    'Un appel est traité, puis sa connexion est coupée.',
-    'Se atiende una llamada y luego se corta su conexión.',
+    'Each call in turn is reset, before and after it is served.',
+    'Chaque appel est coupé à son tour, avant et après son traitement.',
+    'Cada llamada se corta por turno, antes y después de atenderse.',
   ],
   'resilience.hint.stop': [
     'The service is stopped while requests are in flight.',
     'Le service est arrêté pendant que des requêtes sont en cours.',
     'El servicio se detiene con peticiones en curso.',
+  ],
+  'resilience.hint.kill': [
+    'The service is killed while audited writes are in flight.',
+    'Le service est tué pendant que des écritures auditées sont en cours.',
+    'Se mata el servicio mientras hay escrituras auditadas en curso.',
   ],
   'resilience.hint.start': [
     'The service starts before its dependencies.',

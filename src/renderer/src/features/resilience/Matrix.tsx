@@ -6,7 +6,7 @@ import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '#core/resilience/recording/events.ts';
 import { describeCell, type Cell, type CellState } from '#core/resilience/report/cell.ts';
 import { edgeLabel } from '#core/resilience/report/coverage.ts';
-import { describeOrigins, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { describeOrigins, faultsOf, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { joinMessages } from '#core/resilience/report/texts.ts';
 import { t, type MessageKey } from '../../messages/i18n.ts';
 import type { Icon } from '../../ui/drawn-icon.tsx';
@@ -35,12 +35,17 @@ export function Matrix({ report, progress }: Props) {
     applying: row.faults,
     about: joinMessages(describeOrigins(row), translate),
   }));
-  const services = (report.services ?? []).map(({ service, cells }) => ({ edge: serviceSubject(service), cells }));
+  const services = (report.services ?? []).map((row) => ({
+    edge: serviceSubject(row.service),
+    cells: row.cells,
+    applying: faultsOf(row),
+  }));
+  const serviceFaults = SERVICE_FAULTS.filter((fault) => services.some(({ applying }) => applying.includes(fault)));
   const run = { report, progress };
   return (
     <>
       <Checks title={t('resilience.tab-connections')} faults={CONNECTION_FAULTS} subjects={connections} {...run} />
-      <Checks title={t('resilience.services')} faults={SERVICE_FAULTS} subjects={services} {...run} />
+      <Checks title={t('resilience.services')} faults={serviceFaults} subjects={services} {...run} />
     </>
   );
 }

@@ -1,0 +1,116 @@
+/** What the audit keeps of a check. The last count may come long after the check's traffic has been forgotten. Pure. */
+import { hasFailed } from '../../compose/requests.ts';
+import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
+import { isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Usage } from '../facts/usage.ts';
+import { mayWrite, survivorOfCut } from '../facts/writes.ts';
+import type { Call, FaultName } from '../recording/events.ts';
+import type { TimeRange } from '../recording/timeline.ts';
+import type { EvidenceStep } from '../report/cell.ts';
+import type { Destination } from './destinations.ts';
+import type { Write } from './ledger.ts';
+import { writersOn } from './write-path.ts';
+
+/** Bounds the memory that a retry storm takes. */
+const CALLS_MAX = 2_000;
+/** A job that follows a write usually makes its calls within this time. */
+const JOB_MS = 3_000;
+
+export class AuditedCheck {
+  readonly fault: FaultName;
+  readonly edge: ServiceEdge;
+  readonly during: TimeRange;
+  readonly isAudited: boolean;
+  /** Whether the fault hit work for which no write request waits. */
+  readonly isWorker: boolean;
+  /** Whether a write request succeeded although its call was cut, as after a retry. */
+  readonly hasSurvivor: boolean;
+  readonly #rivals: { usage: Usage; isWorker: boolean }[];
+  readonly #signalMs: number | undefined;
+  readonly #calls: Call[];
+  readonly #events: EvidenceStep[];
+
+  constructor(facts: CheckFacts, writers: readonly number[]) {
+    const { fault, edge, during, trial, timeline, normal, usages, nowMs } = facts;
+    [this.fault, this.edge, this.during, this.isAudited] = [fault, edge, during, facts.isAudited];
+    const isWorker = (usage: Usage): boolean => writersOn(normal, usage, writers).length === 0;
+    const own = isService(edge)
+      ? normal.usages.filter(({ from, to }) => from === edge.from || to === edge.from)
+      : usages.slice(0, 1);
+    this.isWorker = own.every(isWorker);
+    this.#rivals = trial.subjects
+      .flatMap((one) => normal.usage(one) ?? [])
+      .map((usage) => ({ usage, isWorker: isWorker(usage) }));
+    this.hasSurvivor = fault === 'cut' && survivorOfCut(facts) !== undefined;
+    this.#signalMs = trial.phases.signalled;
+    const range = { startMs: during.startMs - REPORTED_WITHIN_MS, endMs: nowMs };
+    this.#calls = (isService(edge) ? usages : usages.slice(0, 1))
+      .flatMap((usage) => timeline.seen(usage, range, fault === 'cut' ? 'callee' : 'caller'))
+      .filter((call) => mayWrite(call) || hasFailed(call) || call.isCut)
+      .toSorted((a, b) => a.startMs - b.startMs)
+      .slice(0, CALLS_MAX);
+    const exits = timeline.exits.filter(({ service, atMs }) => service === edge.to && atMs >= trial.atMs).slice(0, 1);
+    this.#events = [
+      ...(this.#signalMs === undefined || fault === 'kill'
+        ? []
+        : [{ type: 'signal', service: edge.to, atMs: this.since(this.#signalMs) } as const]),
+      ...exits.map(
+        ({ service, atMs, exitCode }) => ({ type: 'exit', service, atMs: this.since(atMs), exitCode }) as const,
+      ),
+    ];
+  }
+
+  since(atMs: number): number {
+    return Math.round(atMs - this.during.startMs);
+  }
+
+  /** Whether the write, or a job that follows it, was in flight under the fault. */
+  isMetBy({ startMs, atMs }: Write, lagMs: number): boolean {
+    const faultStartMs =
+      this.fault === 'stop' || this.fault === 'kill' ? (this.#signalMs ?? Infinity) : this.during.startMs;
+    return startMs <= this.during.endMs && atMs + (this.isWorker ? lagMs + JOB_MS : 0) >= faultStartMs;
+  }
+
+  /**
+   * One restart tests all callers of a service, and they share its writes. A discrepancy belongs to the caller that
+   * fills the destination, or else to one for which the request waits.
+   */
+  isBlamedFor(destinations: readonly Destination[]): boolean {
+    const fills = ({ usage, isWorker }: { usage: Usage; isWorker: boolean }): boolean =>
+      destinations.every(
+        ({ place, lagMs }) =>
+          place.store === usage.to &&
+          (usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
+            (isWorker && lagMs > 0)),
+      );
+    const blamed = this.#rivals.find(fills) ?? this.#rivals.find(({ isWorker }) => !isWorker) ?? this.#rivals[0];
+    return blamed === undefined || isOnEdge(blamed.usage, this.edge);
+  }
+
+  /** The request of one write, and the first call that the fault hit meanwhile, with the attempt that followed it. */
+  stepsOf(write: Write, request: Pick<Call, 'from' | 'to'> & { name: string }): EvidenceStep[] {
+    const untilMs = write.atMs + (this.isWorker ? JOB_MS : 0);
+    const near = this.#calls.filter((call) => call.startMs >= write.startMs && call.startMs <= untilMs);
+    const isHit = (call: Call): boolean => hasFailed(call) || call.isCut === true || isInFlightAt(call, untilMs);
+    const hit = near.find((call) => isHit(call) && mayWrite(call)) ?? near.find(isHit);
+    const again =
+      hit && near.find((call) => call.startMs > hit.startMs && nameOf(call) === nameOf(hit) && !isHit(call));
+    const calls = [hit ?? [], again ?? []].flat().map((call): EvidenceStep => {
+      const { from, to, startMs, endMs, outcome, status, isCut } = call;
+      const end = { endMs: endMs === null ? null : this.since(endMs), outcome, ...(status && { status }) };
+      return { type: 'call', from, to, name: nameOf(call), atMs: this.since(startMs), ...end, ...(isCut && { isCut }) };
+    });
+    const { status } = write;
+    const outcome = status === null ? 'reset' : status >= 500 ? 'error' : 'answered';
+    const own: EvidenceStep = {
+      type: 'call',
+      ...request,
+      atMs: this.since(write.startMs),
+      endMs: this.since(write.atMs),
+      outcome,
+      ...(status !== null && { status }),
+    };
+    return [own, ...calls, ...this.#events].toSorted((a, b) => a.atMs - b.atMs);
+  }
+}

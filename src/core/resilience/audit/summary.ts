@@ -1,0 +1,88 @@
+/** What a report says about the audit itself: where each write request is stored, or why it was not audited. Pure. */
+import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
+import type { Audit } from './audit.ts';
+import type { AuditedRequest, Destination } from './destinations.ts';
+import type { Unread } from './reading.ts';
+
+/** Stored, and printed as JSON. */
+export type AuditSummary = {
+  /** Every mark of the run begins with it. */
+  prefix: string;
+  /** How many writes were sent. */
+  writes: number;
+  requests: {
+    request: string;
+    isMarked: boolean;
+    /** `amount` is the number of copies of a write, or for a counter what each write adds. */
+    destinations: { name: string; amount: number; lagMs: number; isCounter: boolean }[];
+    /** The places that the request reaches, and that were left out. */
+    rejected: AuditedRequest['rejected'];
+  }[];
+  unread: Unread[];
+};
+
+export function auditSummaryOf({ ledger, requests }: Audit): AuditSummary | null {
+  if (ledger.setup === null || requests.length === 0) return null;
+  const describe = ({ key, amount, lagMs, counter }: Destination) => ({
+    name: key,
+    amount,
+    lagMs: Math.round(lagMs),
+    isCounter: counter !== null,
+  });
+  const unread = new Map([...ledger.unsearched, ...ledger.unread].map((one) => [JSON.stringify(one), one]));
+  return {
+    prefix: ledger.setup.prefix,
+    writes: ledger.writes.size,
+    requests: requests.map(({ own, isMarked, destinations, rejected }) => ({
+      request: ledger.nameOf(own),
+      isMarked,
+      destinations: destinations.map(describe),
+      rejected,
+    })),
+    unread: [...unread.values()],
+  };
+}
+
+/** Whether a marked request could not be audited, perhaps only because a store could not be read. */
+export const isAuditBlocked = ({ requests, unread }: AuditSummary): boolean =>
+  unread.length > 0 && requests.some(({ isMarked, destinations }) => isMarked && destinations.length === 0);
+
+const NAMES_MAX = 5;
+const listOf = (names: readonly string[]): string =>
+  [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? [`+${names.length - NAMES_MAX}`] : [])].join(', ');
+
+/** The number of writes is given only once it is final. */
+export function describeAudit(
+  { prefix, writes, requests, unread }: AuditSummary,
+  hasEnded: boolean,
+): ResilienceMessage[] {
+  const failures = [...Map.groupBy(unread, ({ store, cause }) => `${store} ${cause}`).values()].map((group) => {
+    const names = listOf(group.map(({ store, name }) => (name === null ? store : `${store}: ${name}`)));
+    return message('resilience.audit.not-read', { names, cause: group[0]?.cause ?? '' });
+  });
+  const count = requests.some(({ isMarked }) => isMarked) ? 'resilience.audit.marks' : 'resilience.audit.writes';
+  return [...requests.flatMap(describeRequest), ...failures, ...(hasEnded ? [message(count, { writes, prefix })] : [])];
+}
+
+function describeRequest({
+  request,
+  isMarked,
+  destinations,
+  rejected,
+}: AuditSummary['requests'][number]): ResilienceMessage[] {
+  const places = destinations.map(({ name, amount, lagMs, isCounter }) => {
+    const size = isCounter ? `${amount > 0 ? '+' : ''}${Number(amount.toFixed(6))}` : `×${amount}`;
+    return `${name} (${size}${lagMs === 0 ? '' : `, ${formatRoundedMs(lagMs)}`})`;
+  });
+  const left = [...Map.groupBy(rejected, ({ reason }) => reason)].map(([reason, group]) =>
+    message(`resilience.audit.${reason}`, { request, names: listOf(group.map(({ key }) => key)) }),
+  );
+  if (places.length > 0)
+    return [message('resilience.audit.destinations', { request, places: places.join(', ') }), ...left];
+  const cause = rejected.length > 0 ? 'no-destination' : isMarked ? 'not-found' : 'unmarked';
+  return [message(`resilience.audit.${cause}`, { request, mark: '{value}' }), ...left];
+}
+
+/** Whether a note only says what the audit covers, and so is no warning. */
+export const isAuditScope = ({ text }: ResilienceMessage): boolean =>
+  /^resilience\.audit\.(?:destinations|ignored|temporary)$/.test(text);

@@ -1,0 +1,173 @@
+/** Sets the writes of one period against what the destinations hold. The audit's claims read only this. Pure. */
+import { maxOf } from '../facts/calls.ts';
+import type { Audit } from './audit.ts';
+import type { AuditedRequest, Destination } from './destinations.ts';
+import type { Ledger, Period, Write } from './ledger.ts';
+
+/** A write that has not arrived this long after the recovery is missing. Until then it is late. */
+export const ARRIVAL_MS = 60_000;
+/** A destination that has changed within this time may still be working through a backlog. */
+export const BACKLOG_MS = 10_000;
+
+export type TalliedWrite = Write & {
+  isAcknowledged: boolean;
+  /** Its copies in each of the `marked` destinations. */
+  stored: number[];
+  /** The destinations that lack it, and those that have it too often. */
+  missing: Destination[];
+  surplus: Destination[];
+};
+
+/** A counter's movement, in writes. `deficit` and `surplus` are what lies outside of the possible range. */
+export type Total = { destination: Destination } & Record<
+  'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus',
+  number
+>;
+
+export class Tally {
+  readonly request: AuditedRequest;
+  readonly marked: Destination[];
+  readonly writes: TalliedWrite[];
+  readonly totals: Total[];
+  /** The destinations that a restart emptied, with the number of earlier writes that each lost. */
+  readonly wiped: { destination: Destination; count: number }[];
+  /** The destinations that were not read after the period's last write. */
+  readonly unread: Destination[];
+  readonly #ledger: Ledger;
+  readonly #period: Period;
+
+  constructor(audit: Audit, request: AuditedRequest, period: Period) {
+    const { ledger } = audit;
+    [this.request, this.#ledger, this.#period] = [request, ledger, period];
+    const own = period.writes.filter((write) => write.own === request.own);
+    const wasRead = ({ key, counter }: Destination): boolean =>
+      counter === null
+        ? own.every(({ atMs }) => atMs <= (ledger.holdings.get(key)?.readMs ?? 0))
+        : ledger.movement(key, period) !== null;
+    const read = request.destinations.filter(wasRead);
+    this.unread = request.destinations.filter((destination) => !read.includes(destination));
+    this.wiped = read.flatMap((destination) => {
+      const count = audit.wipedIn(destination, period);
+      return count === 0 ? [] : { destination, count };
+    });
+    const intact = read.filter((destination) => !this.wiped.some((one) => one.destination === destination));
+    this.marked = intact.filter(({ counter }) => counter === null);
+    this.writes = own.map((write) => this.#tallied(write));
+    this.totals = intact.flatMap((destination) => (destination.counter ? totalOf(audit, destination, period) : []));
+  }
+
+  /** Such as `POST /orders`. */
+  get name(): string {
+    return this.#ledger.nameOf(this.request.own);
+  }
+
+  get acknowledged(): TalliedWrite[] {
+    return this.writes.filter(({ isAcknowledged }) => isAcknowledged);
+  }
+
+  /** How many acknowledged writes every counter lacks. */
+  get absentFromAllTotals(): number {
+    return this.totals.length === 0 ? 0 : Math.min(...this.totals.map(({ deficit }) => deficit));
+  }
+
+  /** Whether nothing more is expected to arrive. */
+  get isComplete(): boolean {
+    const isWhole = (write: TalliedWrite): boolean =>
+      write.missing.length === 0 || (!write.isAcknowledged && isNowhere(write));
+    return (
+      this.unread.length === 0 &&
+      this.writes.every(isWhole) &&
+      this.totals.every(({ deficit }) => deficit === 0) &&
+      this.unevenTotals.length === 0
+    );
+  }
+
+  /** The row counts, if they differ from each other. Other numbers are left out: a sequence may have gaps. */
+  get unevenTotals(): Total[] {
+    const rows = this.totals.filter(({ destination }) => destination.counter?.field === null && !destination.isQueue);
+    const comparable = rows.filter(({ acknowledged }) => acknowledged === rows[0]?.acknowledged);
+    return comparable.some(({ stored }) => stored !== rows[0]?.stored) ? comparable : [];
+  }
+
+  /** Whether what the destination lacks has had its time since the recovery, and is not just behind a backlog. */
+  isOverdue({ key, counter }: Destination): boolean {
+    const state = counter === null ? this.#ledger.holdings.get(key) : this.#period.gauges.get(key);
+    if (state === undefined || state.readMs - recoveredMs(this.#period) < ARRIVAL_MS) return false;
+    const lastSerial = this.#period.writes.at(-1)?.serial ?? Infinity;
+    const isOvertaken = 'peaks' in state && [...state.peaks.keys()].some((serial) => serial > lastSerial);
+    return isOvertaken || state.readMs - state.changedMs >= BACKLOG_MS;
+  }
+
+  /** The queues, outboxes and lists of failed jobs that hold the write. A place that keeps every write is none of these. */
+  waitingIn({ serial }: Write): string[] {
+    const { destinations, rejected } = this.request;
+    const keepsAll = (key: string): boolean =>
+      destinations.some((one) => one.key === key && !one.isQueue) ||
+      rejected.some((one) => one.key === key && one.reason !== 'uneven');
+    return [...this.#ledger.holdings].flatMap(([key, { counts }]) => (counts.has(serial) && !keepsAll(key) ? key : []));
+  }
+
+  #tallied(write: Write): TalliedWrite {
+    const stored = this.marked.map(({ key }) => {
+      const holdings = this.#ledger.holdings.get(key);
+      // A write that a later restart removed had arrived. That loss belongs to the restart.
+      return holdings?.counts.get(write.serial) ?? holdings?.peaks.get(write.serial)?.count ?? 0;
+    });
+    return {
+      ...write,
+      isAcknowledged: this.request.isAcknowledged(write),
+      stored,
+      missing: this.marked.filter(({ amount }, index) => (stored[index] ?? 0) < amount),
+      surplus: this.marked.filter(({ amount, isQueue }, index) => (stored[index] ?? 0) > amount && !isQueue),
+    };
+  }
+}
+
+/** The writes of a period go on until the project has recovered. */
+export const recoveredMs = ({ writes }: Period): number => maxOf(writes.map(({ atMs }) => atMs));
+
+export const isNowhere = ({ stored }: TalliedWrite): boolean => stored.every((count) => count === 0);
+
+export const talliesOf = (audit: Audit, period: Period): Tally[] =>
+  audit.requests.flatMap((request) => (request.destinations.length === 0 ? [] : new Tally(audit, request, period)));
+
+/** A counter grows by at least the acknowledged writes, and by at most all writes. Several requests may share it. */
+function totalOf(audit: Audit, destination: Destination, period: Period): Total {
+  const { key, amount, isQueue } = destination;
+  const { requests, ledger } = audit;
+  const rangeOf = (writes: readonly Write[], mayArrive: (write: Write) => boolean) => {
+    const sums = { acknowledged: 0, low: 0, high: 0 };
+    for (const write of writes) {
+      const request = requests.find(({ own }) => own === write.own);
+      const share = (request?.destinations.find((other) => other.key === key)?.amount ?? 0) / amount;
+      if (request?.isAcknowledged(write)) sums.acknowledged += share;
+      else if (mayArrive(write)) sums[share < 0 ? 'low' : 'high'] += share;
+    }
+    return sums;
+  };
+  const storedIn = (one: Period): number => (ledger.movement(key, one) ?? 0) / amount;
+  const { acknowledged, low, high } = rangeOf(period.writes, () => true);
+  // What the period before still lacked, or had left without a response, may arrive in this one.
+  const previous = ledger.periods[period.index - 1] ?? period;
+  const before = rangeOf(previous.writes, ({ status }) => status === null);
+  const owed = previous.trial === null ? 0 : Math.max(0, before.acknowledged + before.high - storedIn(previous));
+  const stored = storedIn(period);
+  // The limit holds at every moment. Writes that fail later cannot hide a double that an earlier reading shows.
+  const startOffset = previous.gauges.get(key)?.offset ?? 0;
+  const surpluses = period.samples.flatMap(({ key: other, offset, atMs }) => {
+    if (other !== key || audit.movesBothWays(key)) return [];
+    const sent = rangeOf(
+      period.writes.filter(({ startMs }) => startMs <= atMs),
+      () => true,
+    );
+    return (offset - startOffset) / amount - sent.acknowledged - sent.high;
+  });
+  return {
+    destination,
+    stored: Math.round(stored),
+    acknowledged: Math.round(acknowledged),
+    failed: Math.round(high - low),
+    deficit: Math.max(0, Math.round(acknowledged + low - stored)),
+    surplus: isQueue ? 0 : Math.max(0, Math.round(maxOf(surpluses, stored - acknowledged - high) - owed)),
+  };
+}

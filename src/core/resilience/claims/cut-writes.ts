@@ -1,0 +1,44 @@
+/** What the claims about writes share under `cut`: whether it met the writes, and what remains unknown without the audit. */
+import { maxOf, nameOf } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { isWriteRequest, mayWrite, servedCalls, survivorOfCut } from '../facts/writes.ts';
+import { message } from '../message.ts';
+import { inconclusive, notApplicable, unobservable, type Result } from './claim.ts';
+import { affectedCalls } from './exposure.ts';
+
+/** A call belongs to every write if it is at least this frequent, relative to the most frequent one that may write. */
+const MIN_POSITION_RATIO = 0.3;
+
+/** Null once each call that may write has been cut both before and after it was served. */
+export function uncutWrites({ timeline, edge, during, usage }: CheckFacts): Result | null {
+  const served = servedCalls(timeline, edge, during).filter(mayWrite);
+  // A statement that was prepared before the capture has its name on a new connection.
+  const usual = [...Map.groupBy(usage.calls.filter(mayWrite), nameOf)].filter(([name]) => name !== '?');
+  const most = maxOf(usual.map(([, { length }]) => length));
+  const positions = [...usual, ...Map.groupBy(served, nameOf)].flatMap(([name, { length }]) =>
+    name !== '?' && length >= MIN_POSITION_RATIO * Math.max(most, 1) && (most > 0 || length > 2) ? name : [],
+  );
+  const uncut = [...new Set(positions)].filter((name) => {
+    const calls = served.filter((call) => nameOf(call) === name);
+    return !calls.some(({ isCut }) => isCut) || !calls.some(({ isUnserved }) => isUnserved);
+  });
+  return uncut.length === 0
+    ? null
+    : inconclusive(message('resilience.said.uncut', { names: uncut.slice(0, 3).join(', ') }), { awaits: 'fault' });
+}
+
+/** Without the audit, nothing clears a write. */
+export function withoutAudit(facts: CheckFacts): Result {
+  const { upstream, usage } = facts;
+  if (affectedCalls(facts).length === 0) return notApplicable('no call was cut');
+  const survivor = survivorOfCut(facts);
+  if (survivor !== undefined)
+    return inconclusive(message('resilience.said.cut-unseen', { name: nameOf(survivor) }), { isFinal: true });
+  const hasWriters = upstream.some(({ result }) => isWriteRequest(result.name));
+  const hasWrites = usage.calls.some((call) =>
+    facts.roleOf(call) === 'background' ? call.write !== undefined : hasWriters && mayWrite(call),
+  );
+  return hasWrites
+    ? unobservable(message('resilience.unseen.writes'))
+    : notApplicable('the connection carries no write');
+}

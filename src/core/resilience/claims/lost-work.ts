@@ -1,0 +1,93 @@
+/** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
+import { ARRIVAL_MS, isNowhere, type Tally } from '../audit/tally.ts';
+import { message, timed } from '../message.ts';
+import { FAULT_NAMES } from '../recording/events.ts';
+import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
+
+export const lostWork: Claim = {
+  kind: 'lost-work',
+  faults: FAULT_NAMES,
+  neverWaits: FAULT_NAMES,
+  evaluate: () => notApplicable('the audit decides'),
+  audit: (tally, { isWorker }) =>
+    removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker),
+  texts: {
+    'resilience.title.lost-work': ['Lost or stuck work', 'Travail perdu ou bloqué', 'Trabajo perdido o atascado'],
+    'resilience.kind.lost-work': ['loses work', 'perd du travail', 'pierde trabajo'],
+    'resilience.kind.lost-work.waiting': [
+      'work stays waiting',
+      'du travail reste en attente',
+      'queda trabajo en espera',
+    ],
+    'resilience.weak.lost-work': [
+      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, they are not there, and wait in no store that was read',
+      '{count} {request} acquittés sur {total} n’ont jamais atteint {places} : {time} après la reprise, ils n’y sont pas, et n’attendent dans aucun stockage lu',
+      '{count} de {total} {request} confirmados nunca llegaron a {places}: {time} después de la recuperación no están allí, ni esperan en ningún almacén leído',
+    ],
+    'resilience.weak.lost-work.waiting': [
+      '{count} of {total} acknowledged {request} have not reached {places} {time} after the recovery; {waiting} of them are still in {queues}',
+      '{count} {request} acquittés sur {total} n’ont pas atteint {places} {time} après la reprise ; {waiting} d’entre eux sont encore dans {queues}',
+      '{count} de {total} {request} confirmados no han llegado a {places} {time} después de la recuperación; {waiting} de ellos siguen en {queues}',
+    ],
+    'resilience.weak.lost-work.total': [
+      '{places} lacks {count} of {total} acknowledged {request}, {time} after the recovery',
+      'Il manque à {places} {count} {request} acquittés sur {total}, {time} après la reprise',
+      'A {places} le faltan {count} de {total} {request} confirmados, {time} después de la recuperación',
+    ],
+    'resilience.weak.lost-work.restart': [
+      'The restart removed {count} × {request} from {places}, which had stored them before',
+      'Le redémarrage a supprimé {count} × {request} de {places}, qui les avait stockés auparavant',
+      'El reinicio eliminó {count} × {request} de {places}, que ya los había guardado',
+    ],
+    'resilience.remedy.lost-work': [
+      'Store the job in the same transaction as the write (an outbox), or fail the request. Acknowledge a job only when it is done, retry it after an error, and keep it in a store that survives a restart.',
+      'Stockez la tâche dans la même transaction que l’écriture (outbox), ou faites échouer la requête. N’acquittez une tâche qu’une fois terminée, réessayez-la après une erreur, et conservez-la dans un stockage qui survit à un redémarrage.',
+      'Guarde la tarea en la misma transacción que la escritura (outbox), o haga fallar la petición. Confirme una tarea solo cuando termine, reinténtela tras un error, y consérvela en un almacén que sobreviva a un reinicio.',
+    ],
+  },
+};
+
+function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
+  if (first === undefined) return null;
+  const { destination, count } = first;
+  const description = message('resilience.weak.lost-work.restart', { count, request, places: destination.key });
+  return { description, writes: [], lacking: [], wrong: [destination] };
+}
+
+/** A write that is nowhere at all is a `false-success`, unless a worker had taken it over. */
+function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
+  const { acknowledged, name: request } = tally;
+  const isWaiting = (write: (typeof acknowledged)[number]): boolean => tally.waitingIn(write).length > 0;
+  const writes = acknowledged.filter(
+    (write) => write.missing.length > 0 && (isWorker || !isNowhere(write) || isWaiting(write)),
+  );
+  if (writes.length === 0) return null;
+  const lacking = [...new Set(writes.flatMap(({ missing }) => missing))];
+  const waiting = writes.filter(isWaiting);
+  const values = {
+    count: writes.length,
+    total: acknowledged.length,
+    request,
+    places: lacking.map(({ key }) => key).join(', '),
+    waiting: waiting.length,
+    queues: [...new Set(waiting.flatMap((write) => tally.waitingIn(write)))].slice(0, 2).join(', '),
+  };
+  return {
+    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, ARRIVAL_MS, values),
+    ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
+    writes,
+    lacking,
+    wrong: [],
+  };
+}
+
+/** What a counter lacks beyond the writes that are missing everywhere. */
+function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
+  const { marked, totals, acknowledged, name: request } = tally;
+  const nowhere = marked.length > 0 ? acknowledged.filter(isNowhere).length : tally.absentFromAllTotals;
+  const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
+  if (total === undefined) return null;
+  const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };
+  const description = timed('resilience.weak.lost-work.total', ARRIVAL_MS, values);
+  return { description, writes: [], lacking: [total.destination], wrong: [] };
+}

@@ -1,0 +1,48 @@
+/** Turns the readings of the stores into events, which hold only what has changed. Pure. */
+import { numberKey, placeKey, type Place, type Reading } from '../audit/reading.ts';
+import type { EventOf } from './events.ts';
+
+type Counted = EventOf<'counted'>;
+
+export class CountRecorder {
+  readonly #marks = new Map<string, { place: Place; counts: Map<number, number> }>();
+  readonly #firstValues = new Map<string, number>();
+  readonly #searchedStores = new Set<string>();
+
+  record(reading: Reading, isSearch: boolean, startMs: number, atMs: number): Counted {
+    const { stores, unread } = reading;
+    const wasRead = ({ store, name, kind }: Place): boolean =>
+      (kind === 'request' || stores.includes(store)) &&
+      !unread.some((one) => one.store === store && (one.name ?? name) === name);
+    const found = new Set(reading.marks.map(placeKey));
+    // A search lists only the places that hold a mark, so any other has become empty.
+    const emptied = [...this.#marks].flatMap(([key, { place }]) =>
+      isSearch && !found.has(key) ? { ...place, serials: [], expires: false } : [],
+    );
+    const marks = [...reading.marks, ...emptied].filter(wasRead).map((one) => this.#changesIn(one));
+    const numbers = reading.numbers.filter(wasRead).flatMap(({ store, name, kind, field, value }) => {
+      const key = numberKey({ store, name, field });
+      const isNew = !this.#firstValues.has(key);
+      if (isNew) this.#firstValues.set(key, value);
+      const offset = value - (this.#firstValues.get(key) ?? 0);
+      const mayCount = !isSearch || offset !== 0 || (isNew && this.#searchedStores.has(store));
+      return mayCount ? { store, name, kind, field, offset } : [];
+    });
+    // The numbers of a store that the first search missed are all new at the next.
+    if (isSearch) for (const store of [...stores, ...unread.map((one) => one.store)]) this.#searchedStores.add(store);
+    return { type: 'counted', atMs, startMs, ...(isSearch && { isSearch }), stores, marks, numbers, unread };
+  }
+
+  #changesIn({ store, name, kind, serials, expires }: Reading['marks'][number]): Counted['marks'][number] {
+    const place = { store, name, kind };
+    const before = this.#marks.get(placeKey(place))?.counts ?? new Map<number, number>();
+    const counts = new Map(
+      [...Map.groupBy(serials, (serial) => serial)].map(([serial, { length }]) => [serial, length]),
+    );
+    this.#marks.set(placeKey(place), { place, counts });
+    const changes = [...new Set([...before.keys(), ...counts.keys()])]
+      .filter((serial) => before.get(serial) !== counts.get(serial))
+      .map((serial): [number, number] => [serial, counts.get(serial) ?? 0]);
+    return { ...place, ...(expires && { expires }), changes };
+  }
+}

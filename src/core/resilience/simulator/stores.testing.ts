@@ -1,0 +1,128 @@
+/** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
+import type { Action } from '../planning/run.ts';
+import { CountRecorder } from '../recording/count-recorder.ts';
+import { placeKey, type Place, type Reading } from '../audit/reading.ts';
+import type { Task } from './clock.testing.ts';
+import type { AuditModel, QueueConsumer, Step } from './model.testing.ts';
+import type { Cause, Message, Reply } from './network.testing.ts';
+import type { Process } from './process.testing.ts';
+import type { World } from './world.testing.ts';
+
+/** A job that a worker has taken is given to another after this time. */
+const LOCK_MS = 5_000;
+/** How long a job computes before its first call. */
+const JOB_MS = 300;
+
+/** `cause` is the request that wrote it. A job is not handed out before `lockedUntilMs`. */
+type Row = { cause: Cause; lockedUntilMs: number };
+
+export class Stores {
+  /** The indexes of the write requests that are not being sent. */
+  readonly paused = new Set<number>();
+  readonly #world: World;
+  readonly #model: AuditModel | undefined;
+  readonly #tables = new Map<string, { place: Place; rows: Row[] }>();
+  /** The writes of open transactions, by the caller's port. */
+  readonly #uncommitted = new Map<number, Message>();
+  readonly #recorder = new CountRecorder();
+  #inFlight = 0;
+
+  constructor(world: World, model: AuditModel | undefined, writers: readonly number[]) {
+    [this.#world, this.#model] = [world, model];
+    if (model === undefined) return;
+    const requests = writers.map((own) => ({ own, isMarked: model.isMarked }));
+    world.inbox.push({ type: 'audit', atMs: world.clock.nowMs, prefix: 'zq', requests, ignored: model.ignored ?? [] });
+  }
+
+  rowsOf(store: string, name: string): Row[] {
+    const kind = this.#world.modelOf(store).protocol === 'redis' ? 'keys' : 'table';
+    const table = this.#tables.get(placeKey({ store, name })) ?? { place: { store, name, kind }, rows: [] };
+    this.#tables.set(placeKey({ store, name }), table);
+    return table.rows;
+  }
+
+  /** Applies a call that the callee has served. */
+  apply(message: Message): void {
+    const { step, socket, cause } = message;
+    if (step.transaction) return void this.#uncommitted.set(socket.port, message);
+    const { to, stores } = step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
+    this.#uncommitted.delete(socket.port);
+    if (stores === undefined || cause === undefined) return;
+    const rows = this.rowsOf(to, stores.table);
+    if (!(stores.isUnique && rows.some((row) => row.cause === cause))) rows.push({ cause, lockedUntilMs: 0 });
+    rows.splice(0, rows.length - (stores.keeps ?? Infinity));
+  }
+
+  exited(service: string): void {
+    if (!this.#world.modelOf(service).forgets) return;
+    for (const { place, rows } of this.#tables.values()) if (place.store === service) rows.length = 0;
+  }
+
+  /** Sends one copy of a write request, and records its response. */
+  *write(own: number, cause: Cause, send: Task<Reply>): Task {
+    const { clock, inbox } = this.#world;
+    const startMs = clock.nowMs;
+    this.#inFlight += 1;
+    const { outcome, status = null } = yield* send;
+    this.#inFlight -= 1;
+    if (outcome !== 'refused')
+      inbox.push({ type: 'write', atMs: clock.nowMs, serial: cause.id, own, startMs, status, location: null });
+  }
+
+  *drain(): Task {
+    while (this.#inFlight > 0) yield* this.#world.clock.sleep(20);
+  }
+
+  count({ scope }: Extract<Action, { type: 'count' }>): void {
+    const { clock, inbox, processes } = this.#world;
+    const { isMarked, unreadable = [] } = this.#model ?? {};
+    const all = [...processes.values()].filter(
+      ({ model }) => model.protocol === 'postgres' || model.protocol === 'redis',
+    );
+    const stores = all.flatMap(({ service, isListening }) =>
+      isListening && !unreadable.includes(service) ? service : [],
+    );
+    const isIn = (places: readonly Place[], place: Place): boolean =>
+      places.some((one) => placeKey(one) === placeKey(place));
+    const tables = [...this.#tables.values()].filter(({ place }) => stores.includes(place.store));
+    const reading: Reading = {
+      stores,
+      marks: tables
+        .filter(({ place, rows }) => isMarked && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)))
+        .map(({ place, rows }) => ({ ...place, serials: rows.map(({ cause }) => cause.id), expires: false })),
+      numbers: tables
+        .filter(({ place }) => scope === 'all' || isIn(scope.numbers, place))
+        .map(({ place, rows }) => ({ ...place, field: null, value: rows.length })),
+      unread: all.flatMap(({ service }) =>
+        stores.includes(service) ? [] : { store: service, name: null, cause: 'denied' },
+      ),
+    };
+    inbox.push(this.#recorder.record(reading, scope === 'all', clock.nowMs, clock.nowMs));
+  }
+
+  /** Polls a queue, and works on each of its jobs. */
+  *consume(process: Process, consumer: QueueConsumer): Task {
+    const { clock } = this.#world;
+    const poll: Step = { to: consumer.to, command: 'EVALSHA', timeoutMs: 1_000 };
+    const rows = this.rowsOf(consumer.to, consumer.queue);
+    for (; ; yield* clock.sleep(150)) {
+      if (!process.isListening || !(yield* process.client.perform(poll))) continue;
+      for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs)) {
+        row.lockedUntilMs = clock.nowMs + LOCK_MS;
+        process.spawn(this.#run(process, consumer, rows, row));
+      }
+    }
+  }
+
+  *#run(
+    process: Process,
+    { steps, acknowledges = 'after', retryMs = 1_000 }: QueueConsumer,
+    rows: Row[],
+    row: Row,
+  ): Task {
+    const remove = (): unknown => rows.includes(row) && rows.splice(rows.indexOf(row), 1);
+    if (acknowledges === 'first') remove();
+    if (yield* process.work(steps, row.cause, JOB_MS)) remove();
+    else row.lockedUntilMs = this.#world.clock.nowMs + retryMs;
+  }
+}
