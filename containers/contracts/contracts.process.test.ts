@@ -21,6 +21,7 @@ const CHANGED: Record<Release, RegExp[]> = {
   // The default depends on the machine's memory.
   a295cf7c: [/settings\.maximum: /],
   '9c288f00': [/settings\.maximum: /],
+  c42178da: [],
 };
 
 /** The calls inject a random loss of 1%, which now and then drops a heartbeat. */
