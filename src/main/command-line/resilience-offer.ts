@@ -1,7 +1,6 @@
 /** Prints what a `resilience` run without `--request` has tried, and the links that the user can name. */
 import type { RequestOffer, ResilienceRun } from '#contract/resilience-schema.ts';
-import { isDiscoveryNote } from '#core/resilience/report/discovery-notes.ts';
-import type { ResilienceReport } from '#core/resilience/report/report.ts';
+import { isDiscoveryNote, unreachedIn } from '#core/resilience/report/discovery-notes.ts';
 import { englishText } from '#core/resilience/report/texts.ts';
 import type { CommandPorts } from './ports.ts';
 
@@ -13,11 +12,6 @@ const ALIGNED_MAX = 60;
  */
 const asWords = (text: string): string =>
   text.match(/[\p{Lu}\p{Ll}\p{Lo}\p{Nd}](?:[\p{Lu}\p{Ll}\p{Lo}\p{Nd}\p{Mn}\p{Mc}.-])*/gu)?.join(' ') ?? '';
-
-/** The services that only further requests can reach. */
-const unreachedIn = ({ untested = [], silent = [] }: Pick<ResilienceReport, 'untested' | 'silent'>): string[] => [
-  ...new Set([...untested.flatMap(({ to, reason }) => (reason === 'rare' ? to : [])), ...silent]),
-];
 
 /** The offer as options that can be pasted, after an empty line. Empty if the run had named requests. */
 export function offerLines(offer: RequestOffer | undefined, report: Parameters<typeof unreachedIn>[0]): string[] {

@@ -1,5 +1,6 @@
 /** What a run without named requests has tried, as notes of its report. Pure. */
 import { message, type ResilienceMessage } from '../message.ts';
+import type { ResilienceReport } from './report.ts';
 
 const OUTCOMES = [
   'kept',
@@ -39,3 +40,11 @@ export function hasUnfollowedLinks({ notes }: { notes: readonly ResilienceMessag
   const has = (kind: string): boolean => notes.some(({ text }) => text === `resilience.discovery.${kind}`);
   return has('links') && !has('unobserved');
 }
+
+/** The services that only further requests can reach. */
+export const unreachedIn = ({
+  untested = [],
+  silent = [],
+}: Pick<ResilienceReport, 'untested' | 'silent'>): string[] => [
+  ...new Set([...untested.flatMap(({ to, reason }) => (reason === 'rare' ? to : [])), ...silent]),
+];

@@ -105,6 +105,11 @@ export const resilience = {
     'Un lien coché est demandé de nombreuses fois : ne choisissez que ceux qui ne modifient aucune donnée.',
     'Un enlace marcado se solicita muchas veces, así que elija solo los que no cambian datos.',
   ],
+  'resilience.reach': [
+    'To test the connections to {names}, add requests that use them.',
+    'Pour tester les connexions vers {names}, ajoutez des requêtes qui les utilisent.',
+    'Para probar las conexiones a {names}, añada peticiones que las usen.',
+  ],
   'resilience.links-offered': [
     '{count, plural, one {# link} other {# links}} to choose from',
     '{count, plural, one {# lien} other {# liens}} au choix',

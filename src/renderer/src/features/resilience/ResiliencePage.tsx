@@ -8,6 +8,7 @@ import { useEffect } from 'react';
 import { baselineText } from '#core/resilience/report/baseline.ts';
 import { mergeReports } from '#core/resilience/report/comparison.ts';
 import { coverageOf } from '#core/resilience/report/coverage.ts';
+import { unreachedIn } from '#core/resilience/report/discovery-notes.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
 import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { checksOf, type ResilienceReport } from '#core/resilience/report/report.ts';
@@ -103,6 +104,7 @@ function Controls({ project }: { project: string }) {
   // A stream may skip the last update of a failed run, whose notes say what was tried.
   const pending = progress === null ? (run?.report?.notes ?? unfinished?.warnings) : progress.warnings;
   const warnings = (unfinished === null ? report?.notes.filter(isAboutRequests) : pending) ?? [];
+  const unreached = unfinished === null && report !== null ? unreachedIn(report).join(', ') : '';
   return (
     <>
       {progress === null ? <Toolbar choice={choice} report={report} /> : <Running progress={progress} />}
@@ -118,6 +120,11 @@ function Controls({ project }: { project: string }) {
           </div>
         )}
       </details>
+      {unreached !== '' && (
+        <p className={`dotted ${styles['warning']}`} data-tone="dim">
+          {t('resilience.reach', { names: unreached })}
+        </p>
+      )}
       {warnings.map((warning) => (
         <p
           key={translate(warning)}
