@@ -2,22 +2,14 @@
  * Verdicts on recorded runs of real containers. `orders-*` and `minority-*` are small Node services on PostgreSQL or HTTP, each
  * with one planted defect or none. The other recordings are described where they are listed.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/resilience/edge.ts';
 import { baselineText, compareWithBaseline, readBaseline } from '#core/resilience/report/baseline.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
-import { fixesOf, mergeReports, withFixes } from '#core/resilience/report/comparison.ts';
-import { coverageOf } from '#core/resilience/report/coverage.ts';
-import { outcomeOf } from '#core/resilience/report/outcome.ts';
-import { fixLine } from '#core/resilience/report/report-text.ts';
 import { checksOf, weaknessesOf } from '#core/resilience/report/report.ts';
-import { readRecording } from './recording-file.ts';
-
-const FOLDER = path.join(import.meta.dirname, 'recordings');
-const eventsOf = (name: string) => readRecording(readFileSync(path.join(FOLDER, `${name}.jsonl.gz`)), name);
-const reportOf = (name: string) => replay(eventsOf(name));
+import { eventsOf, FOLDER, reportOf } from './recordings.testing.ts';
 
 /** The weak spots of each recording, then its inconclusive checks. Every other check has a verdict. */
 const EXPECTED: Record<string, string[]> = {
@@ -109,6 +101,22 @@ const EXPECTED: Record<string, string[]> = {
   ferry: ['barge → dock caller-ends', 'ferry → dock no-recovery'],
   // The tap of `pilot`, which has no timeout, is killed during the first attempt.
   'ferry-dead-tap': ['pilot → dock no-timeout'],
+  // Django's `SELECT 1` before each request has no timeout, whereas new connections have one.
+  'django-pre-ping': ['api → db no-timeout'],
+  // The same code, in which a failed BEGIN leaks its client. Only after `hung` does `refused` meet enough connections.
+  'drizzle-leak': ['api → db pool-leak'],
+  'drizzle-leak-unmet': [],
+  // A correct LISTEN client, whose only query is a ping that was prepared before the capture.
+  'listener-prepared-ping': [],
+  // The consumer reconnects at the broker's new address, and does not consume again.
+  'amqp-no-resubscribe': ['worker → rabbitmq no-recovery'],
+  // The same subscriber, which gives up after about 20 s.
+  'nats-long-restart': ['worker → nats no-recovery'],
+  'nats-short-restart': [],
+  // On an overloaded machine, Redmine runs its migrations, listens 16 s later, and then takes seconds for a request.
+  'redmine-slow-start': ['redmine start?'],
+  // One query at the start, and then only `select now()`. The recording ends before the first fault.
+  'typeorm-startup-query': [],
 };
 
 test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('%s', (name) => {
@@ -120,7 +128,7 @@ test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('
       .toSorted(),
     ...inconclusive.map(({ edge, cell }) => `${edgeText(edge)} ${cell.fault}?`),
   ]).toEqual(EXPECTED[name]);
-  expect(checksOf(report).length).toBeGreaterThan(0);
+  expect(checksOf(report).length > 0).toBe(name !== 'typeorm-startup-query');
   const baseline = readBaseline(Buffer.from(baselineText(report)), name);
   expect(compareWithBaseline(baseline, report)).toMatchObject({ worse: [], notCompared: [] });
 });
@@ -142,39 +150,6 @@ test('a check during which a tap died is inconclusive', () => {
   expect(replay(firstAttempt).rows[0]?.cells).toMatchObject([
     { state: 'unclear', weaknesses: [], said: [{ text: 'resilience.said.gap' }] },
   ]);
-});
-
-test.each([
-  ['no-timeout', 'Fixed: api → db, hung: times out after 2.0 s (was: no timeout).'],
-  ['drops-on-stop', 'Fixed: api, stop: finishes 24 requests (was: drops requests).'],
-])('the fix of %s is described by the observation that rules it out', (defect, line) => {
-  const fixed = reportOf('orders-none');
-  const broken = { ...reportOf(`orders-${defect}`), project: fixed.project };
-  expect(fixesOf(withFixes(broken, fixed)).map(fixLine)).toEqual([line]);
-});
-
-test('a weak spot is not fixed while another fault still shows it', () => {
-  const [crash, control] = [reportOf('orders-crash'), reportOf('orders-none')];
-  const previous = { ...crash, project: control.project };
-  expect(fixesOf(withFixes(previous, control))).toHaveLength(1);
-  const crashes = checksOf(crash).map(({ cell }) => ({ ...cell, fault: 'cut' as const }));
-  const rows = control.rows.map((row) => ({
-    ...row,
-    cells: row.cells.flatMap((cell) => (cell.fault === 'cut' ? crashes : cell)),
-  }));
-  expect(fixesOf(withFixes(previous, { ...control, rows }))).toEqual([]);
-});
-
-test('a weak spot stays if the next run did not send the request that showed it', () => {
-  const renamed = JSON.stringify(eventsOf('orders-none')).replaceAll('POST /', 'GET /other');
-  const next = replay(JSON.parse(renamed));
-  const previous = { ...reportOf('orders-write-twice'), project: next.project };
-  expect(fixesOf(withFixes(previous, next))).toEqual([]);
-  const merged = mergeReports(previous, { ...next, only: ['api -> db'] });
-  expect(weaknessesOf(merged).map(({ kind }) => kind)).toEqual(['repeated-write']);
-  const baseline = readBaseline(Buffer.from(baselineText(previous)), 'base.json');
-  expect(compareWithBaseline(baseline, next).fixed).toEqual([]);
-  expect(compareWithBaseline(baseline, reportOf('orders-none')).fixed).toHaveLength(1);
 });
 
 test('a service that is killed with a request still in flight does not pass its stop', () => {
@@ -209,18 +184,4 @@ test('a proxy does not pass its start if the restart without its upstream did no
   expect(replay(unmoved).services?.find(({ service }) => service === 'name')?.cells).toMatchObject([
     { fault: 'start', state: 'unclear' },
   ]);
-});
-
-test('checks that neither of two merged runs selected are skipped, not inconclusive', () => {
-  const merged = mergeReports(reportOf('cinema-hung'), reportOf('cinema-refused'));
-  expect(coverageOf(merged)).toMatchObject({ judged: 6, inconclusive: 0 });
-});
-
-test('a baseline fails on a new kind of weak spot only if it was saved by a release that knew the kind', () => {
-  const current = readBaseline(Buffer.from(baselineText(reportOf('orders-none'))), 'base.json');
-  const earlier = { resilience: current.resilience, connections: current.connections };
-  const outcomes = (name: string) =>
-    [earlier, current].map((baseline) => outcomeOf(reportOf(name), compareWithBaseline(baseline, reportOf(name))));
-  expect(outcomes('orders-crash')).toEqual(['done', 'failed']);
-  expect(outcomes('orders-no-timeout')).toEqual(['failed', 'failed']);
 });

@@ -64,6 +64,7 @@ export function withAudit(attempt: Attempt, context: AuditContext): Attempt {
       said:
         cell.state === 'unclear' ? (isWeak ? [] : cell.said) : [...cell.said, ...(isCleared && !isWeak ? basis : [])],
       weaknesses: [...weaknesses, ...others],
+      held: [...(cell.held ?? []), ...cleared.map(({ kind }) => kind)],
       ruledOut: {
         ...cell.ruledOut,
         ...Object.fromEntries(cleared.map(({ kind }) => [kind, basis[0] as ResilienceMessage])),

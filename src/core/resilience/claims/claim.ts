@@ -11,9 +11,30 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, FaultName } from '../recording/events.ts';
 import type { MessageBatch } from '../recording/timeline.ts';
+import type { Exposure } from '../report/cell.ts';
 
 /** The faults on a connection's packets. */
 export const NETWORK_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'cut'];
+
+/** The names of the weak spots. Scripts use them. */
+export type WeaknessKind =
+  | 'false-success'
+  | 'repeated-write'
+  | 'lost-work'
+  | 'partial-write'
+  | 'caller-ends'
+  | 'pool-leak'
+  | 'no-recovery'
+  | 'fails-at-start'
+  | 'crashes'
+  | 'misleading-status'
+  | 'no-timeout'
+  | 'drops-requests'
+  | 'retry-storm'
+  | 'health-check-lies'
+  | 'cache-needed'
+  | 'fails-when-slow'
+  | 'ignores-stop';
 
 /** Something that was observed, and that could have refuted a claim. */
 export type Witness = Call | MessageBatch | EventOf<'started' | 'exited' | 'write'>;
@@ -39,6 +60,8 @@ export type Violated = {
    * services. This decides which concurrent faults could be the real cause.
    */
   restsOn: 'connection' | 'caller' | 'operations';
+  /** The measures of the fault on which it depends. A fault that is clearly milder in one of them cannot show a fix. */
+  dependsOn?: (keyof Exposure)[];
   /** The requests and calls that show it. */
   counterexample: readonly Call[];
 };
@@ -79,11 +102,10 @@ export type Discrepancy = {
 };
 
 export type Claim = {
-  /** The name of its weak spot. Scripts use it. */
-  kind: string;
+  kind: WeaknessKind;
   faults: readonly FaultName[];
   /** The claims whose violation would only be a symptom of this one's. */
-  supersedes?: readonly string[];
+  supersedes?: readonly WeaknessKind[];
   /** Set if the caller has to be restarted after a violation. */
   needsRestart?: true;
   /** Set if it rests on container events alone, so that a gap in the capture does not matter. */
@@ -121,7 +143,7 @@ export const violated = (
   description: ResilienceMessage,
   restsOn: Violated['restsOn'],
   counterexample: readonly Call[],
-  details: Pick<Violated, 'label' | 'topic' | 'remedy'> = {},
+  details: Pick<Violated, 'label' | 'topic' | 'remedy' | 'dependsOn'> = {},
 ): Violated => ({ is: 'violated', description, restsOn, counterexample, ...details });
 
 export const inconclusive = (

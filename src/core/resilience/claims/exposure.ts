@@ -1,6 +1,6 @@
 /** The condition of every pass: the fault was in force, and enough of the connection's traffic met it. Pure. */
 import { isService } from '../edge.ts';
-import { isBlockingRead, isInFlightAt, isOpaque, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isBlockingRead, isFailedConnect, isInFlightAt, isOpaque, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { TRANSITION_MS } from '../facts/recovery.ts';
@@ -60,6 +60,12 @@ export function faultWitnesses(facts: CheckFacts): Witness[] {
     ...timeline.messages(edge, 'sent', around),
     ...timeline.messages(edge, 'pushed', around),
   ];
+}
+
+/** One call for each open connection that the fault met. */
+export function brokenConnections(facts: CheckFacts): Call[] {
+  const calls = affectedCalls(facts).filter((call) => !isFailedConnect(call));
+  return [...new Map(calls.map((call) => [call.callerPort, call])).values()];
 }
 
 export function firstUseMs(facts: CheckFacts): number | null {

@@ -14,7 +14,10 @@ export const misleadingStatus: Claim = {
     const ended = upstream.flatMap((sample) => sample.ended);
     if (ended.length === 0) return notApplicable('no request has ended');
     const misleading = upstream.filter(({ result: { status } }) => status && !TRUTHFUL.includes(status.during));
-    if (misleading.length === 0) return holds(ended);
+    if (misleading.length === 0)
+      return upstream.some(({ result }) => result.state === 'stalls')
+        ? notApplicable('requests get no status')
+        : holds(ended);
     const names = namesOf(misleading.map(({ result }) => result));
     const examples = misleading.flatMap(({ failed }) => failed.filter(({ status = 500 }) => status < 500).slice(0, 1));
     return violated(message('resilience.weak.misleading-status', { ...edgeOf(edge), names }), 'operations', examples);

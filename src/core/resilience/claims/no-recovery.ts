@@ -186,7 +186,7 @@ const hasReached = ({ timeline, edge, nowMs }: CheckFacts, sinceMs: number): boo
 
 type Symptom = '' | '.address' | '.silent' | '.connected' | '.subscription' | '.resubscribe' | '.publisher';
 
-function unrecovered({ edge }: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
+function unrecovered({ edge, fault }: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
   const waitedMs = after.endMs - after.startMs;
   const description = timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge));
   if (symptom === '.address')
@@ -203,6 +203,8 @@ function unrecovered({ edge }: CheckFacts, after: TimeRange, symptom: Symptom, e
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
+    // A client may give up after a number of attempts, and the length of a restart depends on the machine.
+    dependsOn: fault === 'restarted' ? ['outageMs'] : [],
   });
 }
 

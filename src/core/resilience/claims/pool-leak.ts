@@ -1,13 +1,21 @@
 /** Claim: a failed call costs the caller nothing for good. A pool that loses a client with each error runs out. */
 import { edgeOf } from '../edge.ts';
 import { hasFailedBy, isFailedConnect, isHousekeeping } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
 import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
 import { awaitsRecovery, holds, NETWORK_FAULTS, notApplicable, violated, type Claim } from './claim.ts';
-import { affectedCalls } from './exposure.ts';
+import { affectedCalls, brokenConnections } from './exposure.ts';
 import { hasHadItsTime } from './no-recovery.ts';
 
 /** A caller that has opened this many connections in turn does reconnect. */
 const MIN_CONNECTIONS = 3;
+
+/** Whether the caller went on after its first errors. Under `hung`, leaked connections stay open without any. */
+function outlivedFirstErrors({ during }: CheckFacts, broken: readonly Call[]): boolean {
+  const firstErrorMs = broken.find((call) => call.isCut || hasFailedBy(call, during.endMs))?.endMs ?? -Infinity;
+  return broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
+}
 
 export const poolLeak: Claim = {
   kind: 'pool-leak',
@@ -17,24 +25,19 @@ export const poolLeak: Claim = {
   evaluate(facts) {
     const { after, recovery, timeline, edge, fault } = facts;
     if (after === null || recovery === null) return awaitsRecovery();
-    const broken = affectedCalls(facts).filter((call) => !isFailedConnect(call));
-    const connections = [...new Map(broken.map((call) => [call.callerPort, call])).values()];
-    const count = connections.length;
-    if (count === 0) return notApplicable('the fault met no open connection');
+    const connections = brokenConnections(facts);
+    if (connections.length === 0) return notApplicable('the fault met no open connection');
     if (!recovery.missing.includes('calls'))
-      return holds(connections, (resets) =>
-        fault === 'cut' ? message('resilience.said.resets', { count: resets }) : [],
-      );
+      return holds(connections, (count) => (fault === 'cut' ? message('resilience.said.resets', { count }) : []));
     if (facts.known.has('no-recovery')) return notApplicable('the caller also gives up after other faults');
+    const broken = affectedCalls(facts).filter((call) => !isFailedConnect(call));
     const requests = timeline.inbound(edge.from, after);
-    const isSilent = timeline.calls(edge, after).every(isHousekeeping);
-    // A caller that gave up at its first errors has no leak. Under `hung`, leaked connections stay open without any.
-    const firstErrorMs = broken.find((call) => call.isCut || hasFailedBy(call, facts.during.endMs))?.endMs ?? -Infinity;
-    const hasSurvived = broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
-    if (count < MIN_CONNECTIONS || !hasSurvived || !isSilent || requests.length === 0 || !hasHadItsTime(facts))
+    const hasRunOut = requests.length > 0 && timeline.calls(edge, after).every(isHousekeeping) && hasHadItsTime(facts);
+    if (connections.length < MIN_CONNECTIONS || !outlivedFirstErrors(facts, broken) || !hasRunOut)
       return notApplicable('the calls have stopped for another reason, which `no-recovery` reports');
-    const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count });
-    return violated(description, 'connection', [...broken.slice(-2), ...requests.slice(-1)]);
+    const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count: connections.length });
+    const examples = [...broken.slice(-2), ...requests.slice(-1)];
+    return violated(description, 'connection', examples, { dependsOn: ['connections'] });
   },
   texts: {
     'resilience.title.pool-leak': ['Pool leak', 'Fuite du pool', 'Fuga del pool'],

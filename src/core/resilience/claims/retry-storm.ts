@@ -2,13 +2,13 @@
 import { median } from '../../statistics.ts';
 import { edgeOf } from '../edge.ts';
 import { backoffsMs, isAttempt } from '../facts/caller-timing.ts';
-import { elapsedMs, hasFailedBy, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
+import { elapsedMs, hasFailedBy, isInFlightAt, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { typicalCount, widthOf } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { indexAt } from '../recording/timeline.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
 import { faultWitnesses } from './exposure.ts';
 
 /** Clients with a retry limit usually make at most this many attempts. */
@@ -30,6 +30,8 @@ export const retryStorm: Claim = {
   evaluate(facts) {
     const { edge, during } = facts;
     const failed = facts.calls.filter((call) => isAttempt(call) && hasFailedBy(call, during.endMs));
+    if (failed.length === 0 && facts.calls.some((call) => isInFlightAt(call, during.endMs)))
+      return notApplicable('the calls wait, so none could be retried');
     if (failed.length <= MAX_ATTEMPTS) return holds(faultWitnesses(facts));
     const series = [...requestSeries(facts, failed), ...jobSeries(facts, failed)];
     const storm = series.find(({ backoffMs }) => backoffMs < MIN_BACKOFF_MS);

@@ -7,10 +7,10 @@ import { callerTiming } from '../facts/caller-timing.ts';
 import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import type { Cell, EvidenceStep, Weakness } from '../report/cell.ts';
+import type { Cell, Conditions, EvidenceStep, Exposure, Weakness } from '../report/cell.ts';
 import { inconclusive, type Claim, type Inconclusive, type Result, type Violated } from './claim.ts';
 import { CLAIMS } from './claims.ts';
-import { exposure } from './exposure.ts';
+import { brokenConnections, exposure } from './exposure.ts';
 import { impactOf } from './impact.ts';
 
 /** The verdict of one attempt at a check. `doubt` is why it is inconclusive. */
@@ -104,6 +104,8 @@ export function verdictOf(facts: CheckFacts): Attempt {
     operations: facts.operations.map(({ result }) => result),
     patience: patience && { ...patience, ...(lacksTimeout && { givesUpAfterMs: null }) },
     recoveredMs: facts.recovery?.recoveredMs ?? null,
+    held: disqualified === null ? heldKinds(outcomes, facts) : [],
+    exposure: exposureOf(facts),
     ruledOut: Object.fromEntries(
       outcomes.flatMap(({ claim, result }) =>
         claim && result.is === 'holds' ? result.basis.slice(0, 1).map((first) => [claim.kind, first]) : [],
@@ -118,11 +120,33 @@ export function verdictOf(facts: CheckFacts): Attempt {
   return { cell, doubt: isSettled ? null : doubt, needsRestart, isFollowUp: facts.trial.isFollowUp === true };
 }
 
-function weaknessOf(
-  { kind }: Claim,
-  { description, label, topic, remedy, counterexample }: Violated,
-  facts: CheckFacts,
-): Weakness {
+const exposureOf = (facts: CheckFacts): Exposure => ({
+  connections: brokenConnections(facts).length,
+  outageMs: Math.round(facts.faultMs),
+});
+
+/** The claims that hold under enough exposure. A caller that has crashed shows nothing about its traffic. */
+function heldKinds(outcomes: readonly Outcome[], { exits }: CheckFacts): string[] {
+  if (outcomes.some(({ claim, result }) => claim === null && result.is !== 'holds')) return [];
+  const hasCrashed = exits.length > 0 && outcomes.some(({ result }) => result.is === 'violated');
+  return outcomes.flatMap(({ claim, result }) =>
+    claim && result.is === 'holds' && (!hasCrashed || claim.needsNoCapture) ? claim.kind : [],
+  );
+}
+
+function conditionsOf({ needsRestart }: Claim, { dependsOn = [] }: Violated, facts: CheckFacts): Conditions {
+  const { earlierFaults, timeline, edge } = facts;
+  // Damage that lasts may have built up over the earlier faults.
+  const isLasting = needsRestart === true || timeline.staysDown(edge.from);
+  return {
+    ...Object.fromEntries(dependsOn.map((measure) => [measure, exposureOf(facts)[measure]])),
+    ...(isLasting && earlierFaults.length > 0 && { earlierFaults }),
+  };
+}
+
+function weaknessOf(claim: Claim, violation: Violated, facts: CheckFacts): Weakness {
+  const [{ kind }, { description, label, topic, remedy, counterexample }] = [claim, violation];
+  const shownBy = conditionsOf(claim, violation, facts);
   const { during, trial, nowMs, timeline, edge } = facts;
   const since = (atMs: number): number => Math.round(atMs - during.startMs);
   const calls = counterexample.map((call): EvidenceStep => {
@@ -152,6 +176,7 @@ function weaknessOf(
     ...(topic && { topic }),
     ...(remedy && { remedy }),
     evidence,
+    ...(Object.keys(shownBy).length > 0 && { shownBy }),
   };
 }
 

@@ -38,6 +38,8 @@ export type CheckContext = {
   nowMs: number;
   /** The kinds of weak spots that earlier checks found on this subject. */
   known: ReadonlySet<string>;
+  /** The faults that this subject has met since the caller last started. */
+  earlierFaults: FaultName[];
   /** The services that the operations of concurrent trials pass through. */
   company: ReadonlySet<string>;
   /** The connections on which the audit would see a lost or a repeated write. */
@@ -51,6 +53,7 @@ export class CheckFacts {
   readonly fault: FaultName;
   readonly edge: ServiceEdge;
   readonly known: ReadonlySet<string>;
+  readonly earlierFaults: FaultName[];
   readonly company: ReadonlySet<string>;
   /** The connection under test. For a service or an idle connection, the caller's connections with traffic follow. */
   readonly usages: Usage[];
@@ -65,10 +68,9 @@ export class CheckFacts {
   readonly isAudited: boolean;
   readonly #derived = new Map<string, unknown>();
 
-  constructor(
-    { timeline, normal, trial, subject, nowMs, known, company, audited }: CheckContext,
-    usages: [Usage, ...Usage[]],
-  ) {
+  constructor(context: CheckContext, usages: [Usage, ...Usage[]]) {
+    const { timeline, normal, trial, subject, nowMs, known, company, audited } = context;
+    this.earlierFaults = context.earlierFaults;
     [this.timeline, this.normal, this.trial, this.fault, this.edge] = [timeline, normal, trial, trial.fault, subject];
     [this.known, this.company, this.nowMs, this.usages, this.usage] = [known, company, nowMs, usages, usages[0]];
     this.isAudited = (isService(subject) ? usages : usages.slice(0, 1)).some((usage) => audited.has(usage));

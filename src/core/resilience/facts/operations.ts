@@ -15,6 +15,8 @@ export type OperationResult = Omit<Origin, 'share'> & {
   /** Median latency of the requests that use the connection, before and during the fault. */
   beforeMs: number | null;
   duringMs: number | null;
+  /** The 90th percentile of the latency during the fault. Missing from reports that earlier releases stored. */
+  highMs?: number;
   /** Failure ratio during the fault, 0 to 1. */
   failed: number;
   /** The most common HTTP status before the fault, and that of the failures during it. Set only if that is below 500. */
@@ -86,6 +88,7 @@ export function sampleOperation(
     state,
     beforeMs,
     duringMs,
+    highMs: ended.map((one) => elapsedMs(one)).toSorted((a, b) => a - b)[Math.floor(0.9 * ended.length)] ?? 0,
     failed: failed.length / Math.max(1, ended.length),
     ...status,
   };

@@ -19,6 +19,8 @@ export type Origin = {
   share: number;
   /** Mean number of calls on the connection per request that uses it. */
   calls: number;
+  /** The most calls that one request made. Missing from reports that earlier releases stored. */
+  mostCalls?: number;
 };
 
 /** A kind of request to the caller that uses the connection. */
@@ -135,6 +137,7 @@ function originsOf(timeline: Timeline, paths: readonly Call[][], range: TimeRang
       to: root.to,
       share: Math.min(1, count / total),
       calls: group.length / count,
+      mostCalls: maxOf([...Map.groupBy(group, (one) => one.root).values()].map(({ length }) => length)),
     };
     return { origin, root, count, isOwn };
   });

@@ -35,6 +35,35 @@ test('a sound project is restarted only by the faults that restart it', () => {
   expect(events.filter(({ type }) => type === 'repair' || type === 'exited')).toEqual([]);
 });
 
+test('a repair is noted with its reason, and spares the database', () => {
+  const { report } = run({ api: { givesUpAfter: 2 } }, ['refused']);
+  expect(joinMessages(report.notes)).toBe('Orrery restarted api once, because it did not recover from a fault');
+});
+
+test('a service whose requests succeed without their calls is not restarted', () => {
+  const intercept: SimulationOptions['intercept'] = (inputs, _, { assessment }) =>
+    inputs.map((input) =>
+      input.type === 'calls' && assessment.normal !== null
+        ? { ...input, calls: input.calls.filter(({ to }) => to !== 'db') }
+        : input,
+    );
+  const { report, events } = run({}, ['slow'], { intercept });
+  expect([events.filter(({ type }) => type === 'repair'), report.end]).toEqual([[], 'complete']);
+  expect(joinMessages(report.notes)).toMatch(/^Traffic on api → db was not as before the faults/);
+});
+
+test('a start that is not repeated without names, because the program is unknown, says so and shows no fix', () => {
+  const startOf = (dependsOn: string[]) => {
+    const intercept: SimulationOptions['intercept'] = (inputs) =>
+      inputs.map((input) =>
+        input.type === 'service' ? { ...input, service: { ...input.service, dependsOn } } : input,
+      );
+    return run({}, ['start'], { intercept }).report.services?.[0]?.cells[0];
+  };
+  expect(startOf([])).toMatchObject({ state: 'fine', held: [], unseen: [{ kind: 'fails-at-start' }] });
+  expect(startOf(['db'])).toMatchObject({ state: 'fine', held: ['fails-at-start'] });
+});
+
 test('a pass states its basis', () => {
   expect(textsOf(run({}, ['slow']).report)).toEqual([expect.stringMatching(/^slower: .*0 of \d\d requests failed$/)]);
 });

@@ -80,14 +80,22 @@ export class Assessment {
     const [{ normal, timeline }, trial, [first, ...others]] = [this, this.#trials.get(id), this.#usagesOf(subject)];
     if (normal === null || trial === undefined || first === undefined)
       throw new Error(`${edgeText(subject)} has no such check`);
+    const earlierFaults = (this.#checked.get(connectionKey(subject)) ?? [])
+      .filter(({ atMs, attempt }) => atMs > timeline.startedMs(subject.from) && attempt.cell.fault !== trial.fault)
+      .map(({ attempt }) => attempt.cell.fault);
     const context = { timeline, normal, trial, subject, nowMs, known: this.known(subject, id), company: trial.company };
-    return new CheckFacts({ ...context, audited: this.#audited }, [first, ...others]);
+    return new CheckFacts({ ...context, earlierFaults: [...new Set(earlierFaults)], audited: this.#audited }, [
+      first,
+      ...others,
+    ]);
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
     const cell = combine(this.#attemptsAt(subject, fault));
     const unseen = this.#unseen.get(`${connectionKey(subject)} ${fault}`);
-    return cell && unseen ? { ...cell, unseen: [...(cell.unseen ?? []), unseen] } : cell;
+    if (cell === null || unseen === undefined) return cell;
+    const held = (cell.held ?? []).filter((kind) => kind !== unseen.kind);
+    return { ...cell, held, unseen: [...(cell.unseen ?? []), unseen] };
   }
 
   /** The kinds of weak spots that the subject's checks have found, apart from those of trial `except`. */

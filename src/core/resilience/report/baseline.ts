@@ -7,13 +7,22 @@ import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import { decodeText, detectEncoding } from '../../records/file-encoding.ts';
 import { exceeds, TOLERANCES } from '../../statistics.ts';
-import { connectionKey, edgeFilter, isService, normalizeEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
+import {
+  connectionKey,
+  edgeFilter,
+  edgeText,
+  isService,
+  normalizeEdge,
+  serviceSubject,
+  type ServiceEdge,
+} from '../edge.ts';
+import { maxOf } from '../facts/calls.ts';
 import { isFailing, type OperationResult } from '../facts/operations.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import type { Cell, CellState } from './cell.ts';
-import { covers, fixOf, isFixed, isShown, requestsOf, type Fix } from './comparison.ts';
+import { cellsOf, requestsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from './comparison.ts';
 import { FIRST_FAULTS, isStoreLink } from './coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from './report.ts';
 
@@ -23,6 +32,8 @@ const entrySchema = z.object({
   weaknesses: z.array(z.string()).default([]),
   /** Latency that the fault added to the slowest operation, ms. */
   addedMs: z.number().nullable().default(null),
+  /** The top of its range within that run: for a slow request, or for the one with the most calls. */
+  addedUpToMs: z.number().optional(),
   /** The caller's timeout. */
   givesUpAfterMs: z.number().nullable().default(null),
   recoveredMs: z.number().nullable().default(null),
@@ -30,6 +41,17 @@ const entrySchema = z.object({
   unaffected: z.array(z.string()).optional(),
   /** For a weak spot: the requests that showed it. Only a run that sends them again can call it fixed. */
   requests: z.array(z.string()).optional(),
+  /** By kind of weak spot, what else it took to show it. */
+  shownBy: z
+    .record(
+      z.string(),
+      z.object({
+        connections: z.number().exactOptional(),
+        outageMs: z.number().exactOptional(),
+        earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
+      }),
+    )
+    .optional(),
 });
 type BaselineEntry = z.infer<typeof entrySchema>;
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
@@ -55,7 +77,7 @@ const keyOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : conn
 
 /** Builds a baseline from a report. Inconclusive checks are left out, because they have no result to compare with. */
 function baselineOf(report: ResilienceReport): Baseline {
-  const entriesOf = (ofServices: boolean) => {
+  const sectionOf = (ofServices: boolean) => {
     const checks = checksOf(report).filter(({ edge, cell }) => isService(edge) === ofServices && isConclusive(cell));
     const groups = [...Map.groupBy(checks, ({ edge }) => keyOf(edge))].toSorted(([a], [b]) => (a < b ? -1 : 1));
     return Object.fromEntries(
@@ -67,8 +89,8 @@ function baselineOf(report: ResilienceReport): Baseline {
   };
   return {
     resilience: REPORT_VERSION,
-    connections: entriesOf(false),
-    ...(report.services && { services: entriesOf(true) }),
+    connections: sectionOf(false),
+    ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
   };
 }
@@ -125,9 +147,34 @@ export type BaselineComparison = {
   added: BaselineDifference[];
   /** Weak spots of the baseline that are gone. */
   fixed: Fix[];
+  /** Those that this run neither shows nor shows to be fixed. */
+  unconfirmed: Unconfirmed[];
   /** Whether the baseline predates some of this run's faults or weak spots, and so should be written again. */
   isOutdated: boolean;
 };
+
+function entriesOf({
+  connections,
+  services,
+}: Baseline): (edge: ServiceEdge, fault: FaultName) => BaselineEntry | undefined {
+  const saved = Object.entries({ ...connections, ...services });
+  const byKey = new Map(saved.map(([key, faults]) => [normalizeEdge(key), faults]));
+  return (edge, fault) => byKey.get(normalizeEdge(keyOf(edge)))?.[fault];
+}
+
+/** An entry without `requests` is too old to tell whether this run repeats it. */
+function retestBaseline(baseline: Baseline, report: ResilienceReport) {
+  const entryOf = entriesOf(baseline);
+  const retested = checksOf(report).flatMap(({ edge, cell }) => {
+    const { requests, weaknesses = [], shownBy } = entryOf(edge, cell.fault) ?? {};
+    if (requests === undefined) return [];
+    return weaknesses.map((kind) => {
+      const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
+      return { edge, cell, kind, reason };
+    });
+  });
+  return sortRetested(report, retested);
+}
 
 export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
   const result: BaselineComparison = {
@@ -136,26 +183,20 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     notCompared: [],
     excluded: 0,
     added: [],
-    fixed: [],
+    ...retestBaseline(baseline, report),
     isOutdated: false,
   };
   const saved = Object.entries({ ...baseline.connections, ...baseline.services });
-  const byKey = new Map(saved.map(([key, faults]) => [normalizeEdge(key), faults]));
+  const entryOf = entriesOf(baseline);
   for (const { edge, cell } of checksOf(report).filter((check) => isConclusive(check.cell))) {
     const check = { edge: keyOf(edge), fault: cell.fault };
-    const before = byKey.get(normalizeEdge(check.edge))?.[cell.fault];
+    const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
     const unknown =
       baseline.services === undefined ? cell.weaknesses.filter(({ kind }) => !isFirstKind(kind, cell.fault)) : [];
     const known = { ...cell, weaknesses: cell.weaknesses.filter((weakness) => !unknown.includes(weakness)) };
     const said = findRegression(before ?? NO_ENTRY, known, toEntry(report, edge, known));
     result.isOutdated ||= baseline.services === undefined && (unknown.length > 0 || !FIRST_FAULTS.includes(cell.fault));
-    if (before?.requests !== undefined && covers(cell, before.requests))
-      result.fixed.push(
-        ...before.weaknesses.flatMap((kind) =>
-          isFixed(cell, kind) && !isShown(report, edge, kind) ? fixOf(edge, cell, kind) : [],
-        ),
-      );
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
     else if (unknown.length > 0)
@@ -196,7 +237,7 @@ function whyNotCompared(report: ResilienceReport, key: string, fault: FaultName)
 
 /** Summarizes a comparison, such as "Nothing is worse than base.json; checks compared: 4; could not be compared: 2". */
 export function describeComparison(
-  { compared, worse, notCompared, excluded, added, isOutdated }: BaselineComparison,
+  { compared, worse, notCompared, excluded, added, unconfirmed, isOutdated }: BaselineComparison,
   file: string,
 ): ResilienceMessage[] {
   const kind = worse.length > 0 ? 'worse' : compared === 0 ? 'nothing' : 'same';
@@ -206,6 +247,10 @@ export function describeComparison(
     ...(['not-compared', 'excluded', 'new'] as const).flatMap((name) =>
       counts[name] === 0 ? [] : message(`resilience.comparison.${name}`, { count: counts[name] }),
     ),
+    ...unconfirmed.flatMap(({ edge, fault, reason }) => [
+      message('resilience.comparison.unconfirmed', { edge: edgeText(edge), fault }),
+      reason,
+    ]),
     ...(isOutdated ? [message('resilience.comparison.outdated')] : []),
   ];
 }
@@ -224,7 +269,9 @@ function findRegression(before: BaselineEntry, cell: Cell, after: BaselineEntry)
     // The baseline stores no added latency for a check that was `fine`, so compare with 0.
     const previous = field === 'addedMs' && before.state === 'fine' ? 0 : before[field];
     const current = after[field];
-    if (previous !== null && current !== null && exceeds(current, previous, TOLERANCES.regression))
+    // A median jumps if an operation has a fast and a slow path, so it is compared with the top of the earlier range.
+    const highest = field === 'addedMs' ? (before.addedUpToMs ?? previous) : previous;
+    if (previous !== null && current !== null && exceeds(current, highest ?? previous, TOLERANCES.regression))
       return message(`resilience.worse.${field}`, { now: formatRoundedMs(current), before: formatRoundedMs(previous) });
   }
   return null;
@@ -240,12 +287,21 @@ const operationsIn = ({ operations }: Cell, isSelected: (operation: OperationRes
     .map(({ from, to, name }) => `${from} → ${to} ${name}`)
     .toSorted();
 
+/** The top of the range of an operation's added latency. Each call in a row adds the same delay. */
+function addedUpToMs({ beforeMs, duringMs, highMs = 0, calls, mostCalls = calls }: OperationResult): number {
+  if (beforeMs === null || duringMs === null) return 0;
+  return Math.round(Math.max(highMs - beforeMs, ((duringMs - beforeMs) * mostCalls) / calls || 0));
+}
+
 function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): BaselineEntry {
   const traffic = rows.find((row) => connectionKey(row) === connectionKey(edge))?.traffic;
   const { state, weaknesses, operations, patience, recoveredMs } = cell;
   const added = operations.flatMap(({ beforeMs, duringMs }) =>
     beforeMs === null || duringMs === null ? [] : [Math.round(duringMs - beforeMs)],
   );
+  const isSlower = state === 'slower' && added.length > 0;
+  const upToMs = maxOf(operations.map(addedUpToMs));
+  const shownBy = weaknesses.flatMap((one) => (one.shownBy ? [[one.kind, one.shownBy] as const] : []));
   const rounded = (ms: number | null | undefined): number | null =>
     ms === null || ms === undefined ? null : Math.round(ms);
   const unaffected =
@@ -253,11 +309,13 @@ function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): Bas
   return {
     state,
     weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),
-    addedMs: state === 'slower' && added.length > 0 ? Math.max(...added) : null,
+    addedMs: isSlower ? Math.max(...added) : null,
+    ...(isSlower && upToMs > Math.max(...added) && { addedUpToMs: upToMs }),
     givesUpAfterMs: rounded(patience?.givesUpAfterMs),
     // Omit the recovery time for rare traffic. It is mostly the wait for the next request, and differs from run to run.
     recoveredMs: isService(edge) || (traffic !== undefined && isRare(traffic)) ? null : rounded(recoveredMs),
     ...(unaffected.length > 0 && { unaffected }),
     ...(state === 'weak' && { requests: requestsOf(cell) }),
+    ...(shownBy.length > 0 && { shownBy: Object.fromEntries(shownBy) }),
   };
 }

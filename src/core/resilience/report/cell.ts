@@ -26,6 +26,15 @@ export type EvidenceStep = { atMs: number } & (
   | { type: 'exit'; service: string; exitCode: number | null }
 );
 
+/** How hard a fault hit, where that varies between runs: the open connections that it met, and its duration. */
+export type Exposure = { connections: number; outageMs: number };
+
+/**
+ * What it took to show a weak spot, and so what it takes to show its fix. `earlierFaults` had hit the same connection
+ * since the caller's start. `requests` came from outside; if it is missing, they are those of the cell.
+ */
+export type Conditions = Partial<Exposure> & { earlierFaults?: FaultName[]; requests?: string[] };
+
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
 export type Weakness = {
   kind: string;
@@ -37,6 +46,7 @@ export type Weakness = {
   topic?: SettingTopic;
   /** The counterexample. The fault ended at `faultMs`, and the check at `watchedMs`. */
   evidence?: { steps: EvidenceStep[]; faultMs: number; watchedMs: number };
+  shownBy?: Conditions;
   /** The writes that were counted, if the audit found it. */
   proof?: Proof;
 };
@@ -56,6 +66,9 @@ export type Cell = Verdict & {
   operations: OperationResult[];
   patience: CallerTiming | null;
   recoveredMs: number | null;
+  /** The kinds of weak spots whose claims hold. */
+  held?: string[];
+  exposure?: Exposure;
   /** By kind of weak spot, the observation that rules it out. */
   ruledOut?: Record<string, ResilienceMessage>;
   /** The claims that could not be observed, each with the reason. */
@@ -66,6 +79,8 @@ export type Cell = Verdict & {
   otherAttempts?: Omit<Verdict, 'weaknesses'>[];
   /** The weak spots that an earlier run found here, and this one does not. */
   fixed?: Weakness[];
+  /** Those that this run neither shows nor shows to be fixed, each with the reason. */
+  unconfirmed?: { kind: string; reason: ResilienceMessage }[];
 };
 
 export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state === 'unclear';

@@ -221,6 +221,22 @@ test('a check that was fine and now adds seconds of latency is worse', () => {
   expect([slowedBy(30), slowedBy(6_000)]).toEqual([0, 1]);
 });
 
+test('added latency is compared with the range that it had within the run of the baseline', () => {
+  const slowed = (change: Partial<Cell['operations'][number]>) =>
+    report([
+      row('store', { ...cell('slower'), operations: [{ beforeMs: 10, calls: 2, ...change }] as Cell['operations'] }),
+    ]);
+  const isWorse = (before: Parameters<typeof slowed>[0], duringMs: number): boolean =>
+    compareWithBaseline(read(baselineText(slowed({ duringMs: 410, ...before }))), slowed({ duringMs })).worse.length >
+    0;
+  expect([{}, { highMs: 1_000 }, { mostCalls: 5 }].map((before) => isWorse(before, 1_010))).toEqual([
+    true,
+    false,
+    false,
+  ]);
+  expect(isWorse({ highMs: 1_000, mostCalls: 5 }, 2_000)).toBe(true);
+});
+
 test('a named request that never got a response makes the run inconclusive', () => {
   const rows = [row('store', cell('fine'))];
   const requests = [{ problem: 'no-response' }] as RequestCheck[];

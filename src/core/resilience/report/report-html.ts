@@ -9,10 +9,9 @@ import { weaknessSequence } from '../../sequence/weakness-sequence.ts';
 import { settingsFor } from '../advice/settings.ts';
 import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from './cell.ts';
-import { fixesOf } from './comparison.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from './coverage.ts';
 import { outcomeOf } from './outcome.ts';
-import { checkOptions, fixLine } from './report-text.ts';
+import { checkOptions, retestLines } from './report-text.ts';
 import { faultsOf, findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
@@ -44,7 +43,7 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     `<h1>${escapeText(title)}</h1>`,
     `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
     `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
-    ...[...new Set([...fixesOf(report).map(fixLine), ...comparison])].map(paragraph),
+    ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
     ...remarks,
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     section(
@@ -73,7 +72,7 @@ function findingHtml(report: ResilienceReport, group: FindingGroup, number: numb
       ...weaknesses.map(weaknessHtml),
       paragraph(`Fix: ${englishText(remedy)}`),
       ...[...settings].map(paragraph),
-      `<p>Check: <code>${escapeText(`${command} ${checkOptions(weaknesses)}`)}</code></p>`,
+      `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`,
     ].join(''),
   );
 }

@@ -3,9 +3,9 @@ import { settingsFor } from '../advice/settings.ts';
 import { isService } from '../edge.ts';
 import { message } from '../message.ts';
 import { describeCell, type Cell } from './cell.ts';
-import { fixesOf } from './comparison.ts';
+import { fixesOf, unconfirmedIn } from './comparison.ts';
 import { coverageOf, summaryOf } from './coverage.ts';
-import { fixLine } from './report-text.ts';
+import { fixLine, unconfirmedLine } from './report-text.ts';
 import { remedyFor, weaknessesOf, type ResilienceReport } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
@@ -39,6 +39,7 @@ export function reportJson(report: ResilienceReport) {
     services: services.map((row) => ({ ...row, cells: row.cells.map(cellJson) })),
     notes: notes.map(englishText),
     fixed: fixesOf(report).map(fixLine),
+    unconfirmed: unconfirmedIn(report).map(unconfirmedLine),
     weaknesses: weaknessesOf(report).map((weakness) => {
       const { edge, fault, kind, said, remedy, evidence } = weakness;
       const subject = { edge, ...(isService(edge) && { service: edge.from }) };

@@ -1,12 +1,12 @@
 /** Renders a report for a terminal: the findings first, then what the requests depend on, and what was not tested. Pure. */
 import { settingsFor } from '../advice/settings.ts';
-import { edgeText, isService, type ServiceEdge } from '../edge.ts';
+import { edgeText, isService } from '../edge.ts';
 import { isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from './cell.ts';
-import { fixesOf, type Fix } from './comparison.ts';
+import { checksToRepeat, fixesOf, unconfirmedIn, type Fix, type Unconfirmed, type WeakSpot } from './comparison.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from './coverage.ts';
-import { checksOf, findingsOf, type FindingGroup, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { checksOf, findingsOf, type FindingGroup, type ResilienceReport } from './report.ts';
 import { englishText, joinMessages } from './texts.ts';
 
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
@@ -37,7 +37,7 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
     );
   });
   const sections = [
-    fixesOf(report).map(fixLine),
+    retestLines(report),
     [`${headlineOf(report)}.`],
     ...findingsOf(report).map((group, index) => findingLines(report, group, index + 1, options)),
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
@@ -52,6 +52,15 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
 
 export const fixLine = ({ edge, fault, now, was }: Fix): string =>
   `Fixed: ${edgeText(edge)}, ${fault}: ${englishText(now)} (was: ${englishText(was)}).`;
+
+export const unconfirmedLine = ({ edge, fault, was, reason }: Unconfirmed): string =>
+  `Fix not confirmed: ${edgeText(edge)}, ${fault}: ${englishText(reason)} (was: ${englishText(was)}).`;
+
+/** What became of the weak spots of the run before. */
+export const retestLines = (report: ResilienceReport): string[] => [
+  ...fixesOf(report).map(fixLine),
+  ...unconfirmedIn(report).map(unconfirmedLine),
+];
 
 const cellText = (cell: Cell): string => joinMessages(describeCell(cell));
 
@@ -81,15 +90,15 @@ function findingLines(
     ...[...seen, ...also].map((text, index) => line(index === 0 ? 'Seen:' : '', text)),
     ...[englishText(remedy), ...settings].map((text, index) => line(index === 0 ? 'Fix:' : '', text)),
     // The command is not wrapped, so that it can be pasted.
-    `   Check: ${command} ${checkOptions(weaknesses)}`,
+    `   Check: ${command} ${checkOptions(report, weaknesses)}`,
   ];
 }
 
-/** The options that select these weak spots' checks. Double quotes work in every shell. */
-export function checkOptions(weaknesses: readonly Pick<ReportedWeakness, 'edge' | 'fault'>[]): string {
-  const nameOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`);
-  const only = new Set(weaknesses.map(({ edge }) => `--only ${nameOf(edge)}`));
-  return `${[...only].join(' ')} --faults ${[...new Set(weaknesses.map(({ fault }) => fault))].join(',')}`;
+/** The options that repeat what led to these weak spots. Double quotes work in every shell. */
+export function checkOptions(report: ResilienceReport, weakSpots: readonly WeakSpot[]): string {
+  const { edges, faults } = checksToRepeat(report, weakSpots);
+  const only = new Set(edges.map((edge) => `--only ${isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`}`));
+  return `${[...only].join(' ')} --faults ${faults.join(',')}`;
 }
 
 /** For each request from upstream, the services without which it fails. */

@@ -63,6 +63,37 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ],
   'resilience.origins.passes': ['uses it: {names}', 'l’utilise : {names}', 'la usa: {names}'],
 
+  'resilience.unconfirmed.requests': [
+    'this run did not test {names}',
+    'ce test n’a pas couvert {names}',
+    'esta prueba no cubrió {names}',
+  ],
+  'resilience.unconfirmed.faults': [
+    'it showed after {names}, which this run left out',
+    'il est apparu après {names}, que ce test a omis',
+    'apareció tras {names}, que esta prueba omitió',
+  ],
+  'resilience.unconfirmed.connections': [
+    'it showed after errors on {before} connections, and this fault met {now}',
+    'il est apparu après des erreurs sur {before} connexions, et cette panne en a touché {now}',
+    'apareció tras errores en {before} conexiones, y este fallo alcanzó {now}',
+  ],
+  'resilience.unconfirmed.outage': [
+    'it showed after an outage of {before}, and this one lasted {now}',
+    'il est apparu après une panne de {before}, et celle-ci a duré {now}',
+    'apareció tras una caída de {before}, y esta duró {now}',
+  ],
+  'resilience.unconfirmed.hidden': [
+    'another weak spot may hide it',
+    'un autre point faible peut le masquer',
+    'otro punto débil puede ocultarlo',
+  ],
+  'resilience.unconfirmed.untested': [
+    'the check saw nothing that could have shown it',
+    'la vérification n’a rien vu qui aurait pu le montrer',
+    'la comprobación no vio nada que hubiera podido mostrarlo',
+  ],
+
   'resilience.worse.weak': ['new weak spot: {kinds}', 'nouveau point faible : {kinds}', 'nuevo punto débil: {kinds}'],
   'resilience.worse.fails': ['requests now fail', 'des requêtes échouent désormais', 'ahora fallan peticiones'],
   'resilience.worse.addedMs': [
@@ -222,6 +253,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'could not be compared: {count}',
     'comparaison impossible : {count}',
     'no se pudieron comparar: {count}',
+  ],
+  'resilience.comparison.unconfirmed': [
+    'fix not confirmed: {edge}, {fault}',
+    'correction non confirmée : {edge}, {fault}',
+    'corrección sin confirmar: {edge}, {fault}',
   ],
   'resilience.comparison.excluded': [
     'not selected: {count}',

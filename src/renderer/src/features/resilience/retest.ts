@@ -2,28 +2,18 @@
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/resilience/edge.ts';
-import { isInconclusive, type Cell } from '#core/resilience/report/cell.ts';
-import { fixOf } from '#core/resilience/report/comparison.ts';
+import type { Cell } from '#core/resilience/report/cell.ts';
+import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/resilience/report/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
-import { joinMessages } from '#core/resilience/report/texts.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 
 export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
-type WeakSpot = { edge: ServiceEdge; kind: string };
 
-const checksShowing = (report: ResilienceReport, weakSpot: WeakSpot) =>
-  checksOf(report).filter(({ edge, cell }) =>
-    cell.weaknesses.some(({ kind }) => weakSpotKey({ edge, kind }) === weakSpotKey(weakSpot)),
-  );
-
-/** Selects every check that showed the weak spot, because it is fixed only when none of them does. */
+/** Selects every check that showed the weak spot, because it is fixed only when none of them does, and what led to them. */
 export function retestOf(report: ResilienceReport, weakSpot: WeakSpot): Checks {
-  const checks = checksShowing(report, weakSpot);
-  return {
-    faults: [...new Set(checks.map(({ cell }) => cell.fault))],
-    only: [...new Set(checks.map(({ edge }) => (isService(edge) ? edge.from : connectionKey(edge))))],
-  };
+  const { edges, faults } = checksToRepeat(report, [weakSpot]);
+  return { faults, only: [...new Set(edges.map((edge) => (isService(edge) ? edge.from : connectionKey(edge))))] };
 }
 
 export const describeChanges = (changes: ProjectChanges | undefined): string =>
@@ -36,12 +26,12 @@ export function describeRetest(report: ResilienceReport, run: ResilienceRun | un
   if (!run?.report) return t('resilience.retest.missed');
   if (checksShowing(run.report, weakSpot).length > 0) return t('resilience.retest.fails');
   const remaining = new Set(checksShowing(report, weakSpot).map(({ edge, cell }) => connectionKey(edge) + cell.fault));
-  const unclear = checksOf(run.report).find(
-    ({ edge, cell }) => isInconclusive(cell) && remaining.has(connectionKey(edge) + cell.fault),
-  );
-  return unclear === undefined
+  const doubt = checksOf(run.report)
+    .flatMap(({ edge, cell }) => (remaining.has(connectionKey(edge) + cell.fault) ? (cell.unconfirmed ?? []) : []))
+    .find(({ kind }) => kind === weakSpot.kind);
+  return doubt === undefined
     ? t('resilience.retest.missed')
-    : t('resilience.retest.unclear', { reason: joinMessages(unclear.cell.said, translate) });
+    : t('resilience.retest.unclear', { reason: translate(doubt.reason) });
 }
 
 export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: string };
