@@ -30,6 +30,28 @@ function numberAt(bytes: Buffer, type: number, start: number): number {
   return Number(new BSON.Decimal128(bytes.subarray(start, start + 16)).toString());
 }
 
+/** Where the value of a field begins, given where the field does. */
+function startOfValue(bytes: Buffer, at: number): number {
+  let end = at + 1;
+  while (bytes[end]) end += 1;
+  return end + 1;
+}
+
+/** Calls `visit` with the type of each field of a document or array, and where the field and its value begin. */
+export function forEachField(
+  bytes: Buffer,
+  documentStart: number,
+  visit: (type: number, at: number, start: number) => void,
+): void {
+  for (let at = documentStart + 4, type = bytes[at]; type; type = bytes[at]) {
+    const start = startOfValue(bytes, at);
+    visit(type, at, start);
+    at = endOfValue(bytes, type, start);
+  }
+}
+
+export const nameAt = (bytes: Buffer, at: number, start: number): string => bytes.toString('latin1', at + 1, start - 1);
+
 export class BsonSums {
   readonly #prefix: string;
   readonly #top = newField();
@@ -38,8 +60,8 @@ export class BsonSums {
     this.#prefix = prefix;
   }
 
-  add(document: Buffer): void {
-    this.#addFields(this.#top, document, 0, 1);
+  add(bytes: Buffer, documentStart = 0): void {
+    this.#addFields(this.#top, bytes, documentStart, 1);
   }
 
   /** By path, such as `total.cents`. */
@@ -56,17 +78,13 @@ export class BsonSums {
   }
 
   #addFields(parent: Field, bytes: Buffer, documentStart: number, depth: number): void {
-    for (let at = documentStart + 4, type = bytes[at]; type; type = bytes[at]) {
-      let start = at + 1;
-      while (bytes[start]) start += 1;
-      start += 1;
+    forEachField(bytes, documentStart, (type, at, start) => {
       const isNumber = type === INT32 || type === DOUBLE || type === INT64 || type === DECIMAL;
       const isEmbedded = type === DOCUMENT && depth < DEPTH_MAX;
-      const field = isNumber || isEmbedded ? this.#fieldOf(parent, bytes.toString('latin1', at + 1, start - 1)) : null;
+      const field = isNumber || isEmbedded ? this.#fieldOf(parent, nameAt(bytes, at, start)) : null;
       if (field !== null && isNumber) field.sum = (field.sum ?? 0) + numberAt(bytes, type, start);
       if (field !== null && isEmbedded) this.#addFields(field, bytes, start, depth + 1);
-      at = endOfValue(bytes, type, start);
-    }
+    });
   }
 
   /** Null for a key, whose sum means nothing. */

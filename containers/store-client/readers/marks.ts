@@ -44,6 +44,11 @@ export class MarkSearch {
     return matches === null ? [] : [...new Set(matches.flatMap((match) => this.#serialOf(match) ?? []))];
   }
 
+  /** Where in the text a mark may begin. */
+  positionsIn(text: string): number[] {
+    return Array.from(text.matchAll(this.#expression), ({ index }) => index);
+  }
+
   #serialOf(match: string): number | null {
     const encoding = this.#encodings.find(({ needle }) => match.startsWith(needle));
     const isPlain = match.toLowerCase().startsWith(this.prefix);

@@ -2,10 +2,12 @@
  * Reads MongoDB. No query can search all fields of a document, so the documents are scanned here, as raw BSON. MongoDB has
  * no read-only sessions: this file sends only commands that read.
  */
+import { setImmediate } from 'node:timers/promises';
 import { MongoClient, MongoServerError, type CollectionInfo, type Db, type Document } from 'mongodb';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
-import { BsonSums } from './bson-numbers.ts';
+import { BsonSums, forEachField, nameAt } from './bson-numbers.ts';
+import type { MarkSearch } from './marks.ts';
 import {
   CONNECTION_LOST,
   FORBIDDEN,
@@ -105,6 +107,48 @@ async function expires(db: Db, { name, options = {} }: Listed): Promise<boolean>
   return indexes.some((index) => index.expireAfterSeconds !== undefined);
 }
 
+/** A reply's `cursor`, and where each of its documents begins. */
+type Batch = { bytes: Buffer; id: bigint; starts: number[] };
+
+function batchOf({ cursor }: Document): Batch {
+  const raw = cursor as Uint8Array;
+  const batch: Batch = { bytes: Buffer.from(raw.buffer, raw.byteOffset, raw.length), id: 0n, starts: [] };
+  forEachField(batch.bytes, 0, (_, at, start) => {
+    const name = nameAt(batch.bytes, at, start);
+    if (name === 'id') batch.id = batch.bytes.readBigInt64LE(start);
+    if (name.endsWith('Batch')) forEachField(batch.bytes, start, (_type, _at, document) => batch.starts.push(document));
+  });
+  return batch;
+}
+
+/** Passes on all documents, in batches. The library's cursor would take several times as long. */
+async function scan(db: Db, collection: string, visit: (batch: Batch) => void): Promise<void> {
+  const endsAtMs = Date.now() + STATEMENT_TIMEOUT_MS;
+  // Ending the session also ends a cursor that is still open.
+  await using session = db.client.startSession();
+  const request = async (command: Document) =>
+    batchOf(await db.command({ ...command, batchSize: BATCH_DOCUMENTS }, { session, raw: true }));
+  for (let batch = await request({ find: collection, ...LIMITED }); ;) {
+    if (batch.id === 0n) return visit(batch);
+    // `maxTimeMS` counts only the server's share of the time.
+    if (Date.now() > endsAtMs) throw TOO_SLOW;
+    const visited = batch;
+    // The server prepares the next batch while this one is searched.
+    [batch] = await Promise.all([
+      request({ getMore: batch.id, collection }),
+      setImmediate().then(() => visit(visited)),
+    ]);
+  }
+}
+
+function serialsIn({ bytes, starts }: Batch, search: MarkSearch): number[] {
+  const text = bytes.toString('latin1');
+  const marked = new Set(
+    search.positionsIn(text).flatMap((position) => starts.findLast((start) => start <= position) ?? []),
+  );
+  return [...marked].flatMap((start) => search.serialsIn(text.slice(start, start + bytes.readInt32LE(start))));
+}
+
 async function readCollection(db: Db, listed: Listed, { search, fields, prefix }: Wanted): Promise<TableContent> {
   const collection = db.collection(listed.name);
   const content: TableContent = { serials: [], numbers: new Map(), expires: await expires(db, listed) };
@@ -113,18 +157,13 @@ async function readCollection(db: Db, listed: Listed, { search, fields, prefix }
     content.numbers.set(null, await collection.countDocuments({}, LIMITED));
     return content;
   }
-  const [sums, endsAtMs] = [new BsonSums(prefix), Date.now() + STATEMENT_TIMEOUT_MS];
+  const sums = new BsonSums(prefix);
   let count = 0;
-  await using cursor = collection.find({}, { ...LIMITED, raw: true, batchSize: BATCH_DOCUMENTS });
-  while (await cursor.hasNext()) {
-    // `maxTimeMS` counts only the server's share of the time.
-    if (Date.now() > endsAtMs) throw TOO_SLOW;
-    for (const document of cursor.readBufferedDocuments() as unknown as Buffer[]) {
-      count += 1;
-      if (search !== null) content.serials.push(...search.serialsIn(document.toString('latin1')));
-      if (needsSums) sums.add(document);
-    }
-  }
+  await scan(db, listed.name, (batch) => {
+    count += batch.starts.length;
+    if (search !== null) content.serials = content.serials.concat(serialsIn(batch, search));
+    if (needsSums) for (const start of batch.starts) sums.add(batch.bytes, start);
+  });
   content.numbers = new Map<string | null, number>([[null, count], ...sums.sums()]);
   return content;
 }

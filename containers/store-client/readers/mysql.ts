@@ -30,7 +30,10 @@ const FLOAT_TYPE = /^(float|double)$/;
 /** In these character sets, a letter takes several bytes. */
 const WIDE_CHARSET = /^(ucs2|utf16|utf32)/;
 
-const [UNKNOWN_DATABASE, UNKNOWN_TABLE] = [1049, 1146];
+/** Looking into base64 makes a search three times as slow. It is for queues, which are small. */
+const BASE64_TABLE_BYTES_MAX = 32 * 1024 * 1024;
+
+const [UNKNOWN_DATABASE, UNKNOWN_TABLE, UNKNOWN_SETTING] = [1049, 1146, 1193];
 /** By the server's error number. */
 const PROBLEMS: [Unreadable, number[]][] = [
   [LOGIN_REJECTED, [1045, 1698, 1820, 1862, 3118, 4151]],
@@ -113,18 +116,20 @@ async function select<Row extends unknown[]>(server: StoreServer, sql: string, t
 const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
 type Column = [table: string, name: string, type: string, charset: string | null];
+type Source = { from: string; columns: Column[]; bytes: number };
 
-async function serialsIn(server: StoreServer, from: string, columns: readonly Column[], search: MarkSearch) {
+async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, search: MarkSearch) {
   const serials: number[] = [];
-  // Read as Latin-1, any bytes are valid and are compared without regard to case, whatever the column's collation.
-  const texts = columns.map(([, name, , charset]) =>
-    WIDE_CHARSET.test(charset ?? '')
-      ? `CONVERT(${quote(name)} USING latin1)`
-      : `CONVERT(CAST(${quote(name)} AS BINARY) USING latin1)`,
-  );
-  const conditions = texts.map((text) =>
-    [search.prefix, ...search.encodedPrefixes].map((needle) => `${text} LIKE '%${needle}%'`).join(' OR '),
-  );
+  const texts = columns
+    .filter(([, , type]) => TEXT_TYPE.test(type))
+    .map(([, name, , charset]) =>
+      WIDE_CHARSET.test(charset ?? '') ? `CONVERT(${quote(name)} USING latin1)` : quote(name),
+    )
+    // Read as Latin-1, any bytes are valid and are compared without regard to case, whatever the column's collation.
+    .map((text) => `CONVERT(CAST(${text} AS BINARY) USING latin1)`);
+  if (texts.length === 0) return serials;
+  const needles = [search.prefix, ...(bytes > BASE64_TABLE_BYTES_MAX ? [] : search.encodedPrefixes)];
+  const conditions = texts.map((text) => needles.map((needle) => `LOCATE('${needle}', ${text})`).join(' OR '));
   const values = texts.map((text, index) => `IF(${conditions[index]}, ${text}, '')`);
   const sql = `SELECT ${values.join(', ')} FROM ${from} WHERE ${conditions.join(' OR ')}`;
   await pool.use(server, RESPONSE_TIMEOUT_MS, (connection) =>
@@ -149,13 +154,17 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
     const usable = own.filter(
       ([, name]) => !keys.some((key) => key[0] === table && key[1] === name) && !isKeyName(name),
     );
-    const read = contentReader(server, `${quote(database)}.${quote(table)}`, own, usable);
+    const read = contentReader(
+      server,
+      { from: `${quote(database)}.${quote(table)}`, columns: own, bytes: Number(bytes) },
+      usable,
+    );
     return { database, schema: null, table, bytes: Number(bytes), read };
   });
 }
 
-function contentReader(server: StoreServer, from: string, columns: Column[], summable: Column[]): Table['read'] {
-  const texts = columns.filter(([, , type]) => TEXT_TYPE.test(type));
+function contentReader(server: StoreServer, source: Source, summable: Column[]): Table['read'] {
+  const { from } = source;
   const sums = new Map<string, string>();
   for (const [, name, type] of summable) {
     if (EXACT_TYPE.test(type)) sums.set(name, `sum(${quote(name)})`);
@@ -167,8 +176,12 @@ function contentReader(server: StoreServer, from: string, columns: Column[], sum
     try {
       // Fails if the user may read only some columns. The others would not even be listed.
       await select(server, `SELECT * FROM ${from} LIMIT 0`);
-      const serials = wanted.search && texts.length > 0 ? await serialsIn(server, from, texts, wanted.search) : [];
-      return { serials, numbers: await sqlNumbers(wanted, sums, selectRow), expires: false };
+      // A statement uses only one core, so the two scans run side by side.
+      const [serials, numbers] = await Promise.all([
+        wanted.search === null ? [] : serialsIn(server, source, wanted.search),
+        sqlNumbers(wanted, sums, selectRow),
+      ]);
+      return { serials, numbers, expires: false };
     } catch (error) {
       if (numberOf(error) === UNKNOWN_TABLE) return null;
       throw error;
@@ -216,17 +229,26 @@ async function hasSource(server: StoreServer): Promise<boolean> {
   return rows.length > 0;
 }
 
+/** The status variables of a Galera member; null for any other server. Listing them is slow, so a setting is read first. */
+async function galeraStatus(server: StoreServer): Promise<Map<string, string> | null> {
+  const [[isOn] = []] = await select(server, 'SELECT @@wsrep_on', GREETING_TIMEOUT_MS).catch((error: unknown) =>
+    numberOf(error) === UNKNOWN_SETTING ? [] : Promise.reject(error),
+  );
+  if (!Number(isOn)) return null;
+  return new Map(await select<[string, string]>(server, `SHOW GLOBAL STATUS LIKE 'wsrep%'`, GREETING_TIMEOUT_MS));
+}
+
 export const reader: StoreReader = {
   async role(server) {
+    const galera = await galeraStatus(server);
+    if (galera !== null) {
+      // Every member accepts writes and has all data. The first one stands for them.
+      const status = galera.get('wsrep_local_index') === '0' ? 'primary' : 'replica';
+      return { status, cluster: galera.get('wsrep_cluster_state_uuid') ?? null };
+    }
     const [[readOnly] = []] = await select(server, 'SELECT @@read_only', GREETING_TIMEOUT_MS);
-    const isReadOnly = !['0', 'OFF'].includes(String(readOnly));
-    const sql = `SHOW GLOBAL STATUS WHERE variable_name IN ('wsrep_local_index', 'wsrep_cluster_state_uuid')`;
-    const galera = new Map(await select<[string, string]>(server, sql, GREETING_TIMEOUT_MS));
-    const cluster = galera.get('wsrep_cluster_state_uuid') || null;
-    // Every member of a Galera cluster accepts writes and has all data. The first one stands for them.
-    const isReplica =
-      cluster === null ? isReadOnly || (await hasSource(server)) : galera.get('wsrep_local_index') !== '0';
-    return { status: isReplica ? 'replica' : 'primary', cluster };
+    const isReplica = !['0', 'OFF'].includes(String(readOnly)) || (await hasSource(server));
+    return { status: isReplica ? 'replica' : 'primary', cluster: null };
   },
   databases: catalog.databases,
   read: (request) => readTables(catalog, request),

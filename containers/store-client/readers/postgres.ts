@@ -38,7 +38,10 @@ const SESSION = [
   .map((setting) => `SET ${setting}; `)
   .join('')
   // Compiling a search takes longer than it saves. The setting exists since version 11.
-  .concat(`SELECT set_config(name, 'off', false) FROM pg_settings WHERE name = 'jit'`);
+  .concat(`SELECT set_config('jit', 'off', false) WHERE current_setting('jit', true) IS NOT NULL`);
+
+/** Transaction ids wrap around at this number. */
+const XID_RANGE = 2 ** 32;
 
 /** `kind` tells how a column is read. Types that cannot hold letters, and arrays of them, have none. */
 const COLUMNS = `
@@ -52,11 +55,20 @@ const COLUMNS = `
     JOIN pg_type e ON e.oid = CASE WHEN t.typcategory = 'A' AND t.typelem <> 0 THEN t.typelem ELSE t.oid END
   WHERE a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped`;
 
-/** The size with all partitions, from the statistics: measuring it would wait for a table's lock. */
-const BYTES = `
+/**
+ * The table's size with all partitions, and whether all its rows have a usable `xmin`. The size is from the statistics:
+ * measuring it would wait for the table's lock.
+ */
+const STORAGE = `
   WITH RECURSIVE family (id) AS (SELECT c.oid UNION SELECT inhrelid FROM pg_inherits JOIN family ON inhparent = id)
-  SELECT sum(greatest(member.relpages, 0)::float8 + coalesce(toast.relpages, 0)) * current_setting('block_size')::int
-  FROM family JOIN pg_class member ON member.oid = id LEFT JOIN pg_class toast ON toast.oid = member.reltoastrelid`;
+  SELECT json_build_object(
+    'bytes', sum(greatest(m.relpages, 0)::float8 + coalesce(toast.relpages, 0)) * current_setting('block_size')::int,
+    'hasVersions', bool_and(m.relkind IN ('r', 'p') AND coalesce(am.amname, 'heap') = 'heap')
+      AND NOT EXISTS (SELECT FROM pg_extension WHERE extname IN ('citus', 'timescaledb')),
+    'incarnation', concat_ws(' ', pg_postmaster_start_time(), current_database(), string_agg(id::text, ' ' ORDER BY id)),
+    'oldestRunning', txid_snapshot_xmin(txid_current_snapshot()) % ${XID_RANGE})
+  FROM family JOIN pg_class m ON m.oid = id LEFT JOIN pg_class toast ON toast.oid = m.reltoastrelid
+    LEFT JOIN pg_am am ON am.oid = m.relam`;
 
 /** A partition is read through its parent, and so is an inheriting table that adds no column. */
 const TABLES = `
@@ -66,7 +78,9 @@ const TABLES = `
       OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND attinhcount = 0 AND NOT attisdropped))`;
 
 type Column = { name: string; kind: 'text' | 'integer' | 'decimal' | null };
-type TableRow = [schema: string, table: string, columns: Column[] | null, bytes: number];
+/** `incarnation` changes with a restart of the server, and when the table or a partition is replaced. */
+type Storage = { bytes: number; hasVersions: boolean; incarnation: string; oldestRunning: number };
+type TableRow = [schema: string, table: string, columns: Column[] | null, storage: Storage];
 
 const codeOf = (error: unknown): string => {
   const cause = causeOf(error);
@@ -142,16 +156,37 @@ const inDatabase = (server: StoreServer, database: string): StoreServer => ({
   login: { ...server.login, database },
 });
 
-/** Selects the marks of each row that has any. `LIKE` picks the rows, because it is much quicker than a regular expression. */
-function searchOf(from: string, columns: readonly Column[], search: MarkSearch): string {
+/**
+ * By table: a transaction id such that no older row has a mark. An unchanged row cannot gain one, and a changed row gets a
+ * new `xmin`. So only the first search of a table has to look at the text of all rows.
+ */
+const horizons = new Map<string, { incarnation: string; xid: number }>();
+
+/** `LIKE` picks the rows, because it is much quicker than a regular expression. */
+async function serialsIn(server: StoreServer, from: string, columns: Column[], storage: Storage, search: MarkSearch) {
+  const { hasVersions, incarnation, oldestRunning } = storage;
+  const key = JSON.stringify([server.node, server.port, server.login.database, from, search.prefix]);
+  const horizon = horizons.get(key);
+  const isRecent =
+    hasVersions && horizon?.incarnation === incarnation ? `age(xmin) <= age('${horizon.xid}'::xid)` : 'true';
   const texts = columns.map(({ name }) => `${pg.escapeIdentifier(name)}::text COLLATE "C"`);
   const needles = [search.prefix, ...search.encodedPrefixes].map((needle) => `'%${needle.toLowerCase()}%'`);
-  const conditions = texts.map((text) => `lower(${text}) LIKE ANY (ARRAY[${needles.join(', ')}])`);
+  const mayMatch = texts.map((text) => `lower(${text}) LIKE ANY (ARRAY[${needles.join(', ')}])`).join(' OR ');
   const matches = `regexp_matches(array_to_string(ARRAY[${texts.join(', ')}], ' '), '${search.pattern}', 'g')`;
-  return `SELECT ARRAY(SELECT (${matches})[1]) FROM ${from} WHERE ${conditions.join(' OR ')}`;
+  const rows = await select<[string[], string]>(
+    server,
+    `SELECT ARRAY(SELECT (${matches})[1]), ${hasVersions ? 'xmin' : '0'}::text FROM ${from} WHERE ${isRecent} AND (${mayMatch})`,
+  );
+  // The subtraction is modulo the range, as PostgreSQL compares transaction ids.
+  const xid = rows.reduce(
+    (oldest, [, xmin]) => (((Number(xmin) - oldest) | 0) < 0 ? Number(xmin) : oldest),
+    oldestRunning,
+  );
+  horizons.set(key, { incarnation, xid });
+  return rows.flatMap(([found]) => search.serialsIn(found.join(' ')));
 }
 
-function tableOf(server: StoreServer, database: string, [schema, table, all, bytes]: TableRow): Table {
+function tableOf(server: StoreServer, database: string, [schema, table, all, storage]: TableRow): Table {
   const from = `${pg.escapeIdentifier(schema)}.${pg.escapeIdentifier(table)}`;
   const texts = (all ?? []).filter(({ kind }) => kind === 'text');
   const summed = (all ?? []).filter(({ name, kind }) => kind !== null && kind !== 'text' && !isKeyName(name));
@@ -160,8 +195,7 @@ function tableOf(server: StoreServer, database: string, [schema, table, all, byt
   const sums = new Map(summed.map((column) => [column.name, sumOf(column)]));
   const read: Table['read'] = async (wanted) => {
     const { search } = wanted;
-    const rows = search && texts.length > 0 ? await select<[string[]]>(server, searchOf(from, texts, search)) : [];
-    const serials = rows.flatMap(([matches]) => search?.serialsIn(matches.join(' ')) ?? []);
+    const serials = search && texts.length > 0 ? await serialsIn(server, from, texts, storage, search) : [];
     const selectRow = async (expressions: string) => (await select(server, `SELECT ${expressions} FROM ${from}`))[0];
     return { serials, numbers: await sqlNumbers(wanted, sums, selectRow), expires: false };
   };
@@ -169,7 +203,7 @@ function tableOf(server: StoreServer, database: string, [schema, table, all, byt
     database,
     schema,
     table,
-    bytes,
+    bytes: storage.bytes,
     read: (wanted) =>
       read(wanted).catch((error: unknown) => (codeOf(error) === UNKNOWN_TABLE ? null : Promise.reject(error))),
   };
@@ -193,11 +227,11 @@ const catalog: Catalog = {
     return (await select<[string]>(server, text)).flat();
   },
   async tables(server, database) {
-    const text = `SELECT n.nspname, c.relname, (${COLUMNS}), (${BYTES}) ${TABLES} ORDER BY 1, 2`;
+    const text = `SELECT n.nspname, c.relname, (${COLUMNS}), (${STORAGE}) ${TABLES} ORDER BY 1, 2`;
     return { tables: await tablesIn(server, database, { text }), isComplete: true };
   },
   async table(server, { database, schema, table }) {
-    const text = `SELECT n.nspname, c.relname, (${COLUMNS}), 0 ${TABLES} AND n.nspname = $1 AND c.relname = $2`;
+    const text = `SELECT n.nspname, c.relname, (${COLUMNS}), (${STORAGE}) ${TABLES} AND n.nspname = $1 AND c.relname = $2`;
     return (await tablesIn(server, database, { name: 'table', text, values: [schema, table] }))[0] ?? null;
   },
 };

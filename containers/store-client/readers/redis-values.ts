@@ -15,7 +15,7 @@ export type ValueVisitor = {
 
 const PAGE_ELEMENTS = 1_000;
 /** A larger value is read in small pages, because its elements may be large. */
-const SMALL_VALUE_BYTES = 4 * 1024 * 1024;
+const SMALL_VALUE_BYTES = 64 * 1024 * 1024;
 const SMALL_PAGE_ELEMENTS = 100;
 const STRING_PAGE_BYTES = 1024 * 1024;
 /** Pages of a string overlap by more than the length of a mark. */

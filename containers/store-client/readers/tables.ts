@@ -8,14 +8,18 @@ import {
   OUT_OF_TIME,
   PARTLY_FORBIDDEN,
   STORE_BUDGET_MS,
+  TOO_SLOW,
   Unreadable,
   type StoreReader,
 } from './reader.ts';
 
 const GIB = 1024 ** 3;
 /** A search of the whole store skips larger tables. A table that is requested by name has only the timeout. */
-export const TABLE_BYTES_MAX = 2 * GIB;
+const TABLE_BYTES_MAX = GIB;
 const TOO_LARGE = new Unreadable('place', `it is larger than ${TABLE_BYTES_MAX / GIB} GiB`);
+
+/** The tables whose search has timed out, by store and name. Trying them again would delay every search of the store. */
+const tooSlow = new Set<string>();
 
 /** `schema` is null in systems that have none. */
 export type TablePath = { database: string; schema: string | null; table: string };
@@ -83,7 +87,12 @@ class TableReading {
       const name = nameOf(table, home, this.#catalog);
       await this.#attempt(name, async () => {
         if (table.bytes > TABLE_BYTES_MAX) throw TOO_LARGE;
-        const content = await table.read({ prefix, search: this.#search, fields: 'all' });
+        const key = JSON.stringify([this.#request.store, name]);
+        if (tooSlow.has(key)) throw TOO_SLOW;
+        const content = await table.read({ prefix, search: this.#search, fields: 'all' }).catch((error: unknown) => {
+          if (explain(this.#catalog, error) === TOO_SLOW) tooSlow.add(key);
+          throw error;
+        });
         if (content === null) return;
         const { serials, numbers, expires } = content;
         if (serials.length > 0) this.result.marks.push({ name, serials, expires });

@@ -145,10 +145,27 @@ test('a user who may read only some tables gets the others listed, and the serve
   }
 });
 
+test('a later search finds old marks, changed rows, and a transaction that was open during the one before', async () => {
+  const marked = async () => serialsByName(await stores.read({ marks: [table('notes')], numbers: [] }))['notes'];
+  const insert = (text: string) => `INSERT INTO notes VALUES ('${text}')`;
+  await psql('primary', 'shop', 'CREATE TABLE notes (note text)', insert('plain'));
+  const untilChanged = `DO $$ BEGIN WHILE EXISTS (SELECT FROM notes WHERE note = 'plain') LOOP PERFORM pg_sleep(0.05); END LOOP; END $$`;
+  const slow = psql('primary', 'shop', 'BEGIN', insert(mark(1)), untilChanged, 'COMMIT');
+  const waiting = `SELECT count(*) FROM pg_stat_activity WHERE query LIKE 'DO %'`;
+  await expect.poll(() => psql('primary', 'shop', waiting)).toBe('1');
+  await psql('primary', 'shop', insert(mark(2)));
+  expect(await marked()).toEqual([2]);
+  await psql('primary', 'shop', `UPDATE notes SET note = '${mark(3)}' WHERE note = 'plain'`);
+  await slow;
+  expect(await marked()).toEqual([1, 2, 3]);
+  await psql('primary', 'shop', 'VACUUM (FULL, FREEZE) notes');
+  expect(await marked()).toEqual([1, 2, 3]);
+});
+
 test('a wrong password is reported with the remedy, and without the password', async () => {
   const reading = await openAuditStores(client, PREFIX, closed.signal, { password: 'wr0ng' }).read('all');
   expect(reading.stores).toEqual([]);
-  const cause = 'it rejected the given login; give a login with --user and --password, or ORRERY_STORE_PASSWORD';
+  const cause = 'it rejected the given login; give a login in ORRERY_STORE_USER and ORRERY_STORE_PASSWORD';
   expect(reading.unread).toContainEqual({ store: 'primary', name: null, cause });
 });
 

@@ -5,6 +5,7 @@
 import { OrreryError } from '#protocol/errors.ts';
 import type { Login, StoreResult } from '#protocol/store-client.ts';
 import type { ReadableSystem, ReadFailure, ServerProbe, ServerScope } from '#protocol/store-reading.ts';
+import type { ProjectContainer } from '#core/compose/container.ts';
 import type { Place, Reading, ReadingScope } from '#core/resilience/audit/reading.ts';
 import { ReadableServers, type ReadableProject, type ReadableServer } from './readable-servers.ts';
 import type { StoreClient } from './store-client.ts';
@@ -16,7 +17,7 @@ const KINDS: Record<ReadableSystem, Place['kind']> = {
   redis: 'keys',
 };
 
-const LOGIN_HINT = 'give a login with --user and --password, or ORRERY_STORE_PASSWORD';
+const LOGIN_HINT = 'give a login in ORRERY_STORE_USER and ORRERY_STORE_PASSWORD';
 
 /** How to reach a server that has accepted a login. */
 type Access = Omit<Extract<ServerProbe, { login: number }>, 'login'> & { port: number; login: Login };
@@ -48,6 +49,8 @@ export class ProjectReader {
   readonly #withoutData: ReadableServer[] = [];
   /** Why each service that is in no store could not be read, as of the last search. */
   #problems = new Map<string, string>();
+  /** The servers that rejected every login, by container start. More attempts could get an account locked. */
+  readonly #denied = new Set<string>();
   #searching: Promise<void> | null = null;
   #client: Promise<StoreClient> | null = null;
   #isClosed = false;
@@ -70,7 +73,7 @@ export class ProjectReader {
       reading.unread.push({
         store,
         name: null,
-        cause: this.#problems.get(store) ?? 'it runs no store that Orrery reads',
+        cause: this.#problems.get(store) ?? 'no running store of this name was found',
       });
     const results = this.#stores.map(async (store) => {
       const own = scopeOf(store, scope);
@@ -151,7 +154,9 @@ export class ProjectReader {
   }
 
   async #probe(server: ReadableServer): Promise<Probed> {
-    const { system, logins } = server;
+    const { node, system, logins } = server;
+    const start = `${node} ${system} ${this.#containerOf(node)?.startedAtMs}`;
+    if (this.#denied.has(start)) return { server, result: this.#denial(server) };
     const result = await this.#reach(server, async (client, address): Promise<Probed['result']> => {
       const others: Exclude<Probed['result'], Access>[] = [];
       for (const port of this.#servers.portsOf(server)) {
@@ -161,6 +166,7 @@ export class ProjectReader {
       }
       return others.find((other) => 'cause' in other) ?? { status: 'no-data' };
     });
+    if (result.status === 'denied') this.#denied.add(start);
     return { server, result };
   }
 
@@ -196,8 +202,8 @@ export class ProjectReader {
     { node }: ReadableServer,
     work: (client: StoreClient, address: string) => Promise<Result>,
   ): Promise<Result | ReadFailure> {
-    const { containers, stores } = this.#project;
-    const state = containers.find((entry) => entry.node === node)?.container.state;
+    const { stores } = this.#project;
+    const state = this.#containerOf(node)?.state;
     if (state !== 'running') return failed(state === 'paused' ? 'it is paused' : 'it is not running');
     const [address] = stores.addressesOf(node);
     if (address === undefined) return failed('it has no IPv4 address in a Docker network');
@@ -209,12 +215,16 @@ export class ProjectReader {
     }
   }
 
+  #containerOf(node: string): ProjectContainer | undefined {
+    return this.#project.containers.find((entry) => entry.node === node)?.container;
+  }
+
   /** The client stays until the reader is closed: a new one could take the address of a service that a fault has stopped. */
   #clientFor(node: string): Promise<StoreClient> {
     if (this.#isClosed) throw new OrreryError('store-client-failed', { reason: 'the reader was closed' });
     if (this.#client === null) {
       const forget = () => (this.#client = null);
-      this.#client = this.#project.stores.startClient([node]);
+      this.#client = this.#project.stores.startClient([node], 'scanning');
       this.#client.then(({ ended }) => ended).then(forget, forget);
     }
     return this.#client;

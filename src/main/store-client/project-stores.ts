@@ -18,7 +18,7 @@ import type { ProjectContainer } from '#core/compose/container.ts';
 import { nodesOfStore } from '#core/failover/choose-store.ts';
 import { isLoginVariable, loginsFor, type ContainerLaunch } from '#core/failover/launch.ts';
 import type { Detection, ReplicatedStore, StoreEndpoint } from '#core/failover/store.ts';
-import type { DockerStoreClients } from '../engine/docker/docker-engine-store-clients.ts';
+import type { DockerStoreClients, StoreClientUse } from '../engine/docker/docker-engine-store-clients.ts';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { EventQueue } from '../engine/event-queue.ts';
 import { detectStores, type Candidate, type DetectOptions } from './detect-stores.ts';
@@ -196,8 +196,8 @@ export class ProjectStores {
   }
 
   /** Starts a dedicated client in the networks of these nodes. The caller must close it. */
-  startClient(nodes: readonly string[]): Promise<StoreClient> {
-    const starting = this.#start(nodes);
+  startClient(nodes: readonly string[], use: StoreClientUse = 'polling'): Promise<StoreClient> {
+    const starting = this.#start(nodes, use);
     this.#clients.add(starting);
     const forget = () => this.#clients.delete(starting);
     starting.then(({ ended }) => ended).then(forget, forget);
@@ -269,8 +269,10 @@ export class ProjectStores {
     });
   }
 
-  async #start(nodes: readonly string[]): Promise<StoreClient> {
-    const client = new StoreClient(await this.#host.start(this.#session.project.name, this.#networkContainers(nodes)));
+  async #start(nodes: readonly string[], use: StoreClientUse): Promise<StoreClient> {
+    const client = new StoreClient(
+      await this.#host.start(this.#session.project.name, this.#networkContainers(nodes), use),
+    );
     return this.connect(client, nodes).catch(async (error: unknown) => {
       await client.close();
       throw error;

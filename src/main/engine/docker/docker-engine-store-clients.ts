@@ -18,7 +18,13 @@ import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } f
  */
 export const STORE_CLIENT_LABEL = 'dev.orrery.store-client';
 
-const MEMORY_BYTES = 192 * 1024 * 1024;
+/** What a client is for. One that scans whole stores creates much garbage, and holds large replies. */
+export type StoreClientUse = 'polling' | 'scanning';
+
+const RESOURCES: Record<StoreClientUse, { flags: string[]; memoryBytes: number }> = {
+  polling: { flags: LOW_MEMORY_FLAGS, memoryBytes: 192 * 1024 * 1024 },
+  scanning: { flags: ['--max-semi-space-size=16'], memoryBytes: 512 * 1024 * 1024 },
+};
 const SECRET_BYTES_MAX = 4_096;
 /** A store client's address is chosen from this many addresses at the end of the subnet. */
 const TOP_ADDRESSES = 32;
@@ -36,7 +42,8 @@ export class DockerStoreClients {
   }
 
   /** Starts a client in the networks of `containers`. Throws `store-client-failed` if they have none. */
-  async start(project: string, containers: readonly string[]): Promise<StoreClientProcess> {
+  async start(project: string, containers: readonly string[], use: StoreClientUse): Promise<StoreClientProcess> {
+    const { flags, memoryBytes } = RESOURCES[use];
     const { client, image, labels } = this.#options;
     const { docker, call } = client;
     const [first] = await this.#networksOf(containers);
@@ -47,7 +54,7 @@ export class DockerStoreClients {
     const container = await call(
       docker.createContainer({
         ...base,
-        Cmd: [...LOW_MEMORY_FLAGS, 'store-client'],
+        Cmd: [...flags, 'store-client'],
         User: '10001:10001',
         NetworkingConfig: { EndpointsConfig: { [network]: await this.#endpointIn(...first) } },
         // Point DNS at loopback, so that looking up a stopped container's name fails immediately instead of being
@@ -56,8 +63,8 @@ export class DockerStoreClients {
           ...base.HostConfig,
           NetworkMode: network,
           Dns: ['127.0.0.1'],
-          Memory: MEMORY_BYTES,
-          MemorySwap: MEMORY_BYTES,
+          Memory: memoryBytes,
+          MemorySwap: memoryBytes,
         },
       }),
     );
