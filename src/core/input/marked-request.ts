@@ -1,4 +1,5 @@
 /** Puts a mark into a request wherever the user wrote `{value}`, and says which requests write. Pure. */
+import { inEnglish, type Text, type Translate } from '../texts.ts';
 import { bodyOf, splitAddress, type RequestSpec } from './request-spec.ts';
 import { fromByteString, toByteString } from './shell-words.ts';
 
@@ -34,19 +35,37 @@ export function withMark(request: RequestSpec, mark: string): RequestSpec {
 /** Names of fields that usually hold free text. */
 const FREE_TEXT = /(?:^|[_[.-])(?:title|subject|note|text|comment|message|content|body|description|name)s?\]?$/i;
 
+const HINTS = {
+  unmarked: [
+    '{method} to {host} has no {mark}, so its writes can be counted only in total.',
+    '{method} vers {host} n’a pas de {mark} : ses écritures ne peuvent être comptées qu’au total.',
+    '{method} a {host} no tiene {mark}, así que sus escrituras solo se pueden contar en total.',
+  ],
+  anyField: [
+    'Put {mark} into one of its text fields.',
+    'Mettez {mark} dans l’un de ses champs de texte.',
+    'Ponga {mark} en uno de sus campos de texto.',
+  ],
+  field: [
+    'Mark each with {example} in its body.',
+    'Marquez chacune avec {example} dans son corps.',
+    'Marque cada una con {example} en su cuerpo.',
+  ],
+} satisfies Record<string, Text>;
+
 /**
  * Advice for a write without `{value}`. Where a body has one text field, or one whose name suggests free text, it names
  * that field. It never quotes a value.
  */
-export function markHint(request: RequestSpec): string | null {
+export function markHint(request: RequestSpec, t: Translate = inEnglish): string | null {
   if (!isWrite(request) || isMarked(request)) return null;
   const { fields, isJson } = textFieldsOf(fromByteString(bytesOf(request) ?? ''));
   const likely = fields.length === 1 ? fields : fields.filter((field) => FREE_TEXT.test(field));
   const [field = ''] = likely;
-  const start = `${request.method} to ${splitAddress(request.address).host} has no {value}, so its writes can be counted only in total.`;
-  if (likely.length !== 1 || !/^[\w.[\]-]{1,40}$/.test(field))
-    return `${start} Put {value} into one of its text fields.`;
-  return `${start} Mark each with ${isJson ? `"${field}":"{value}"` : `${field}={value}`} in its body.`;
+  const example = isJson ? `"${field}":"{value}"` : `${field}={value}`;
+  const values = { method: request.method, host: splitAddress(request.address).host, mark: '{value}', example };
+  const isPlain = likely.length === 1 && /^[\w.[\]-]{1,40}$/.test(field);
+  return `${t(HINTS.unmarked, values)} ${t(isPlain ? HINTS.field : HINTS.anyField, values)}`;
 }
 
 function textFieldsOf(body: string): { fields: string[]; isJson: boolean } {
