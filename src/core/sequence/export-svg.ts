@@ -1,13 +1,20 @@
-/** A sequence diagram as a self-contained SVG document, which also serves as an inline image in HTML reports. */
+/** Diagrams as self-contained SVG documents, which also serve as inline images in HTML reports. */
+import type { Proof } from '../resilience/audit/proof.ts';
 import { describeRow, drawBackground, drawHeader, drawLegend, drawRow } from './draw.ts';
 import { layOut } from './layout.ts';
 import { COLOURS, type Palette } from './palette.ts';
+import { describeColumn, drawAxes, drawColumn, drawProofLegend, drawSelection } from './proof-draw.ts';
+import { firstWrongWrite, layOutProof } from './proof-layout.ts';
+import { proofTexts } from './proof-texts.ts';
 import type { Sequence } from './sequence.ts';
 import { drawText } from './shapes.ts';
 import { element, serialize, type SvgElement } from './svg-element.ts';
 import { wrapText } from './text-fit.ts';
+import type { TranslateSequence } from './texts.ts';
 
 const WIDTH = 1_160;
+/** With its margins it fills an HTML report, so that its small signs are not scaled. */
+const PROOF_WIDTH = 926;
 const MARGIN = 16;
 const TITLE_SIZE = 16;
 const TITLE_LINE_HEIGHT = 24;
@@ -44,6 +51,33 @@ export function sequenceSvg(sequence: Sequence): string {
       ...drawRow(row, layout, palette),
     ),
   );
+  const titleLines = title.flatMap((line, index) => drawText([line], 0, index * TITLE_LINE_HEIGHT, titleStyle));
+  return svgDocument({ title: sequence.title, width, height }, [
+    groupAt(MARGIN, titleLines),
+    groupAt(headerTop, drawHeader(layout, palette)),
+    groupAt(bodyTop, [...drawBackground(layout, palette), element('g', { role: 'list' }, ...rows)]),
+    groupAt(legendTop, legend.elements),
+  ]);
+}
+
+/** The timeline of a proof. Its first wrong write is outlined, because the report draws that one's diagram. */
+export function proofSvg(proof: Proof, t: TranslateSequence): string {
+  const layout = layOutProof(proof, PROOF_WIDTH, t);
+  const legend = drawProofLegend(layout, palette, t);
+  const columns = layout.strips.flatMap((strip) => strip.columns);
+  const drawings = columns.map((column) =>
+    element('g', {}, element('title', {}, describeColumn(column, proof, t)), ...drawColumn(column, layout, palette)),
+  );
+  const first = firstWrongWrite(proof);
+  const outline = columns.flatMap((column) => (column.write === first ? drawSelection(column, layout, palette) : []));
+  const size = { width: layout.width + 2 * MARGIN, height: legend.height + 2 * MARGIN };
+  return svgDocument({ title: t(proofTexts.title, { request: proof.request }), ...size }, [
+    groupAt(MARGIN, [...drawings, ...drawAxes(layout, palette, t), ...outline, ...legend.elements]),
+  ]);
+}
+
+function svgDocument(frame: { title: string; width: number; height: number }, content: readonly SvgElement[]): string {
+  const { title, width, height } = frame;
   const attributes = {
     xmlns: 'http://www.w3.org/2000/svg',
     class: 'sequence',
@@ -51,20 +85,9 @@ export function sequenceSvg(sequence: Sequence): string {
     width,
     height,
     role: 'group',
-    'aria-label': sequence.title,
+    'aria-label': title,
     'font-family': 'Inter, Helvetica, Arial, Liberation Sans, sans-serif',
   };
-  const titleLines = title.flatMap((line, index) => drawText([line], 0, index * TITLE_LINE_HEIGHT, titleStyle));
-  return serialize(
-    element(
-      'svg',
-      attributes,
-      element('style', {}, STYLE),
-      element('rect', { width, height, rx: 8, fill: palette('raised') }),
-      groupAt(MARGIN, titleLines),
-      groupAt(headerTop, drawHeader(layout, palette)),
-      groupAt(bodyTop, [...drawBackground(layout, palette), element('g', { role: 'list' }, ...rows)]),
-      groupAt(legendTop, legend.elements),
-    ),
-  );
+  const ground = element('rect', { width, height, rx: 8, fill: palette('raised') });
+  return serialize(element('svg', attributes, element('style', {}, STYLE), ground, ...content));
 }

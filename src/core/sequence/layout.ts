@@ -104,7 +104,7 @@ type RowSpace = { top: number; laneWidth: number; explanationWidth: number };
 
 function layOutRow(step: Step, zeroMs: number, { top, laneWidth, explanationWidth }: RowSpace): RowLayout {
   const [start, end] = [step.atMs, step.endMs ?? step.atMs].map((atMs) => formatOffset(atMs - zeroMs));
-  const time = start === end ? [`${start}`] : [`${start}`, `${end}`];
+  const time = step.when === undefined && start !== end ? [`${start}`, `${end}`] : [step.when ?? `${start}`];
   const label = wrapText(step.label, { width: laneWidth - 2 * BAND_MARGIN, fontSize: FONT_SIZE.small, linesMax: 2 });
   // Wrap the title to 94% of the width, because it may be drawn in bold, which is wider.
   const title = wrapText(step.title, { width: explanationWidth * 0.94, fontSize: FONT_SIZE.title, linesMax: 3 });

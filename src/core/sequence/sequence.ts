@@ -20,6 +20,8 @@ type StepBase = {
   atMs: number;
   /** End time of a step that represents a period or several events. */
   endMs?: number;
+  /** Shown in place of the time, for a step of which only the order is known. */
+  when?: string;
   /** One or two words, drawn between the participants' lifelines. */
   label: string;
   /** What happened, as a sentence in the explanation column. */

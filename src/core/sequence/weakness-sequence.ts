@@ -1,10 +1,15 @@
 /** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
-import { edgeText, isService } from '../resilience/edge.ts';
+import { OUTSIDE } from '../compose/traffic.ts';
+import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
+import { placeKey } from '../resilience/audit/reading.ts';
+import { edgeText, isService, type ServiceEdge } from '../resilience/edge.ts';
 import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
 import type { EvidenceStep } from '../resilience/report/cell.ts';
 import type { ReportedWeakness } from '../resilience/report/report.ts';
 import type { Text } from '../texts.ts';
-import { lanesOf, type Lane, type Sequence, type Span, type Step } from './sequence.ts';
+import { firstWrongWrite, signsOf } from './proof-layout.ts';
+import { proofTexts } from './proof-texts.ts';
+import { lanesOf, type ArrowStyle, type Lane, type Sequence, type Span, type Step } from './sequence.ts';
 import type { TranslateSequence } from './texts.ts';
 
 type Call = Extract<EvidenceStep, { type: 'call' }>;
@@ -35,6 +40,14 @@ const TEXTS = {
     '{to} a traité l’appel, mais sa réponse a été perdue',
     '{to} atendió la llamada, pero su respuesta se perdió',
   ],
+  dropped: ['response dropped', 'réponse perdue', 'respuesta perdida'],
+  unserved: [
+    'The connection was reset before {to} served the call',
+    'La connexion a été coupée avant que {to} ne traite l’appel',
+    'La conexión se cortó antes de que {to} atendiera la llamada',
+  ],
+  kill: ['SIGKILL', 'SIGKILL', 'SIGKILL'],
+  killed: ['{to} was killed', '{to} a été tué', 'Se mató a {to}'],
   reset: ['reset', 'coupé', 'cortada'],
   refused: ['refused', 'refusé', 'rechazada'],
   failed: ['The call failed after {time}', 'L’appel a échoué après {time}', 'La llamada falló tras {time}'],
@@ -58,60 +71,126 @@ const TEXTS = {
   failure: ['failure', 'échec', 'error'],
 } satisfies Record<string, Text>;
 
-/** Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. */
+/**
+ * Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. Of a
+ * weak spot with a proof, the diagram follows one `write`, and ends with what the stores hold of it.
+ */
 export function weaknessSequence(
-  { edge, fault, said, evidence }: ReportedWeakness,
+  weakness: ReportedWeakness,
   t: TranslateSequence,
   translate: (said: ResilienceMessage) => string,
+  write = weakness.proof && firstWrongWrite(weakness.proof),
 ): Sequence | null {
+  const { edge, fault, said, evidence, proof } = weakness;
   if (evidence === undefined) return null;
   const { faultMs, watchedMs } = evidence;
-  const calls = evidence.steps.filter((step) => step.type === 'call');
+  const events = write === undefined ? evidence.steps : (write.steps ?? bareSteps(write, evidence.steps));
+  const calls = events.filter((step) => step.type === 'call');
   // The evidence shows a call that the fault held back as it was when the fault ended.
   const lastSeenMs = ({ atMs, endMs }: Call): number =>
     endMs ?? (fault === 'hung' && atMs < faultMs ? faultMs : watchedMs);
-  const exchanges = calls.map((call) => callSteps(call, lastSeenMs(call), t));
+  // Under `cut`, a proof has the callee's view, in which a served call has its own outcome.
+  const isCalleeView = (call: Call): boolean =>
+    write !== undefined && fault === 'cut' && call.from === edge.from && call.to !== OUTSIDE;
+  const exchanges = calls.map((call) => callSteps(call, lastSeenMs(call), isCalleeView(call), t));
+  const kill = fault === 'kill' ? events.find(({ type }) => type === 'exit') : undefined;
   // Within one millisecond, a call ends before the request that waits for it.
   const seen = [
     ...exchanges.flatMap((steps) => steps.slice(0, 1)),
     ...exchanges.toReversed().flatMap((steps) => steps.slice(1)),
-    ...evidence.steps.flatMap((step) => (step.type === 'call' ? [] : processStep(step, t))),
+    ...events.flatMap((step) => (step.type === 'call' || step === kill ? [] : processStep(step, t))),
   ];
-  const lastMs = Math.max(...seen.map(({ atMs }) => atMs));
+  const startMs = kill?.atMs ?? 0;
   // Without steps, the evidence is that nothing happened until the check ended.
-  const verdictMs = seen.length === 0 ? watchedMs : Math.max(0, lastMs);
+  const verdictMs = seen.length === 0 ? watchedMs : Math.max(startMs, ...seen.map(({ atMs }) => atMs));
   const hasEnded = faultMs < verdictMs && fault !== 'stop' && fault !== 'kill';
   const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
+  const [label, title] = kill ? [TEXTS.kill, TEXTS.killed] : [TEXTS.fault, FAULT_STARTS[fault]];
+  const verdict: Step[] =
+    proof && write
+      ? storedSteps(write, proof, verdictMs + 2, t)
+      : [
+          {
+            kind: 'note',
+            lane: edge.from,
+            tone: 'error',
+            atMs: verdictMs,
+            label: t(TEXTS.weak),
+            title: translate(said),
+          },
+        ];
   const steps: Step[] = [
-    { ...onFault, atMs: 0, label: t(TEXTS.fault), title: t(FAULT_STARTS[fault], { to: edge.to }) },
+    { ...onFault, atMs: startMs, label: t(label), title: t(title, { to: edge.to }) },
     ...(hasEnded ? [{ ...onFault, atMs: faultMs, label: t(TEXTS.end), title: t(TEXTS.ended) }] : []),
     ...seen,
-    { kind: 'note', lane: edge.from, tone: 'error', atMs: verdictMs, label: t(TEXTS.weak), title: translate(said) },
+    ...verdict,
   ];
-  const clients = calls.flatMap(({ from, to }) => (to === edge.to && !isService(edge) ? [] : from));
-  const ids = new Set([...clients.filter((id) => id !== edge.from), ...calls.map(({ from }) => from)]);
-  for (const id of [edge.from, edge.to, ...steps.flatMap(lanesOf)]) ids.add(id);
   const spans: Span[] = [
-    { kind: 'fault', lanes: [edge.to], fromMs: 0, toMs: hasEnded ? faultMs : null },
+    // The stores are counted after the fault.
+    { kind: 'fault', lanes: [edge.to], fromMs: startMs, toMs: hasEnded ? faultMs : write ? verdictMs + 1 : null },
     ...calls.map(({ from, atMs, endMs }): Span => ({ kind: 'busy', lanes: [from], fromMs: atMs, toMs: endMs })),
   ];
   return {
-    title: `${edgeText(edge)}: ${translate(said)}`,
+    title: `${edgeText(edge)}: ${write ? `${proof?.request}, ${write.mark}` : translate(said)}`,
     zeroMs: 0,
-    lanes: [...ids].map((id): Lane => ({ id, title: id, kind: id.startsWith('(') ? 'client' : 'node' })),
+    lanes: lanesFor(edge, calls, steps),
     steps,
     spans,
     legend: {
       success: t('sequence.operation.response'),
       failure: t(TEXTS.failure),
+      unknown: t(TEXTS.dropped),
       fault: t('sequence.legend.fault'),
       busy: t('sequence.legend.busy'),
     },
   };
 }
 
+/** Upstream comes first. */
+function lanesFor(edge: ServiceEdge, calls: readonly Call[], steps: readonly Step[]): Lane[] {
+  const upstream = calls.filter(({ from, to }) => from !== edge.from && (to !== edge.to || isService(edge)));
+  const ids = new Set([
+    ...upstream.map(({ from }) => from),
+    ...upstream.flatMap(({ from, to }) => (from === OUTSIDE ? to : [])),
+    ...calls.map(({ from }) => from),
+    edge.from,
+    edge.to,
+    ...steps.flatMap(lanesOf),
+  ]);
+  return [...ids].map((id) => ({ id, title: id, kind: id.startsWith('(') ? 'client' : 'node' }));
+}
+
+/** The steps of a write whose calls were not kept: its own request, and the signal and exit that `model` has. */
+function bareSteps({ atMs, endMs, status }: ProofWrite, model: readonly EvidenceStep[]): EvidenceStep[] {
+  const outcome = status === null ? 'reset' : status >= 500 ? 'error' : 'answered';
+  return model.flatMap((step): EvidenceStep[] => {
+    if (step.type !== 'call') return [step];
+    const { type, from, to, name } = step;
+    return from === OUTSIDE ? [{ type, from, to, name, atMs, endMs, outcome, ...(status !== null && { status }) }] : [];
+  });
+}
+
+/** A note for each destination, with how often it holds the write. */
+function storedSteps(write: ProofWrite, proof: Proof, atMs: number, t: TranslateSequence): Step[] {
+  const [, ...signs] = signsOf(write, proof);
+  return proof.destinations.map((destination, index): Step => {
+    const [sign = 'missing', count = 0] = [signs[index], write.stored[index]];
+    const values = { place: placeKey(destination), mark: write.mark ?? '', count };
+    return {
+      kind: 'note',
+      lane: destination.store,
+      tone: sign === 'stored' ? 'success' : 'error',
+      atMs,
+      when: t(proofTexts.counted),
+      label: t(proofTexts[sign]),
+      title: t(count === 0 ? proofTexts.lacks : proofTexts.holds, values),
+      ...(sign !== 'stored' && { reason: t(proofTexts.expected, { count: destination.copies }) }),
+    };
+  });
+}
+
 /** The request, and how it ended or that it had not ended by `atMs`. */
-function callSteps(call: Call, atMs: number, t: TranslateSequence): Step[] {
+function callSteps(call: Call, atMs: number, isCalleeView: boolean, t: TranslateSequence): Step[] {
   const { from, to, name, outcome, status, isCut } = call;
   const values = { from, to, name, time: formatRoundedMs(atMs - call.atMs) };
   const request: Step = {
@@ -123,7 +202,7 @@ function callSteps(call: Call, atMs: number, t: TranslateSequence): Step[] {
     label: name,
     title: t(TEXTS.call, values),
   };
-  const reply = (style: 'success' | 'failure', label: string, title: Text): Step[] => [
+  const reply = (style: ArrowStyle, label: string, title: Text): Step[] => [
     request,
     { kind: 'arrow', from: to, to: from, style, atMs, label, title: t(title, values) },
   ];
@@ -131,7 +210,8 @@ function callSteps(call: Call, atMs: number, t: TranslateSequence): Step[] {
     request,
     { kind: 'wait', lane: from, atMs, label: t(label), title: t(title, values) },
   ];
-  if (isCut) return reply('failure', t(TEXTS.reset), TEXTS.cut);
+  if (isCut) return reply('unknown', t(TEXTS.dropped), TEXTS.cut);
+  if (isCalleeView && outcome === 'reset') return reply('failure', t(TEXTS.reset), TEXTS.unserved);
   switch (outcome) {
     case 'sent':
       return [request];

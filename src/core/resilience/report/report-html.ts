@@ -3,7 +3,8 @@
  * output is left out, because it may hold secrets. Pure.
  */
 import { escapeText, htmlPage, paragraph, section, table } from '../../report/html-page.ts';
-import { sequenceSvg } from '../../sequence/export-svg.ts';
+import { proofSvg, sequenceSvg } from '../../sequence/export-svg.ts';
+import { firstWrongWrite, totalsTable } from '../../sequence/proof-layout.ts';
 import { sequenceInEnglish } from '../../sequence/texts.ts';
 import { weaknessSequence } from '../../sequence/weakness-sequence.ts';
 import { settingsFor } from '../advice/settings.ts';
@@ -58,11 +59,11 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
 function findingHtml(report: ResilienceReport, group: FindingGroup, number: number, command: string): string {
   const { title, remedy, weaknesses } = group;
   const weaknessHtml = (weakness: ReportedWeakness, index: number): string => {
-    const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
+    const evidence = evidenceHtml(weakness);
     const open = index === 0 ? ' open' : '';
     return [
       paragraph(`Seen: ${englishText(weakness.said)}.`),
-      sequence === null ? '' : `<details${open}><summary>Evidence</summary>${sequenceSvg(sequence)}</details>`,
+      evidence === '' ? '' : `<details${open}><summary>Evidence</summary>${evidence}</details>`,
     ].join('');
   };
   const settings = new Set(weaknesses.flatMap((one) => settingsFor(report, one).map(({ sentence }) => sentence)));
@@ -75,6 +76,17 @@ function findingHtml(report: ResilienceReport, group: FindingGroup, number: numb
       `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`,
     ].join(''),
   );
+}
+
+function evidenceHtml(weakness: ReportedWeakness): string {
+  const { proof } = weakness;
+  const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
+  const totals = proof && totalsTable(proof, sequenceInEnglish);
+  return [
+    proof && firstWrongWrite(proof) ? proofSvg(proof, sequenceInEnglish) : '',
+    sequence === null ? '' : sequenceSvg(sequence),
+    totals?.rows.length ? table(totals.head, totals.rows) : '',
+  ].join('');
 }
 
 function matrix(subject: string, faults: readonly FaultName[], rows: { label: string; cells: Cell[] }[]): string {

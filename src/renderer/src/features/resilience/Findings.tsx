@@ -1,6 +1,6 @@
 /** The findings of a resilience report: what was fixed, and each weak spot with its fix, evidence and retest. */
 import { Button } from '@mantine/core';
-import { useMemo, useState } from 'react';
+import { useState } from 'react';
 import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.ts';
@@ -15,12 +15,11 @@ import {
   type ResilienceReport,
 } from '#core/resilience/report/report.ts';
 import { joinMessages } from '#core/resilience/report/texts.ts';
-import { weaknessSequence } from '#core/sequence/weakness-sequence.ts';
 import { onSingleClick } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../ui/layout.tsx';
-import { SequenceDiagram } from '../sequence/SequenceDiagram.tsx';
 import { Age } from './Age.tsx';
+import { Evidence, hasEvidence } from './Evidence.tsx';
 import { retest, useResilience } from './resilience-store.ts';
 import { isAboutRequests, translate } from './resilience-view.ts';
 import { describeChanges, describeRetest, fixedIn, type FixedSpot } from './retest.ts';
@@ -98,7 +97,6 @@ function WeakSpot({ report, state: { progress, run }, weakness, isSingle }: Weak
   const { edge, fault, said, topic } = weakness;
   const isRetested = useResilience(({ retested }) => retested === weakSpotKey(weakness));
   const [showsEvidence, setShowsEvidence] = useState(isSingle);
-  const sequence = useMemo(() => weaknessSequence(weakness, t, translate), [weakness]);
   const cell = checksOf(report).find((check) => isOnEdge(check.edge, edge) && check.cell.fault === fault)?.cell;
   const output = topic === 'caller-ends' ? run?.outputs[edge.from] : undefined;
   return (
@@ -131,7 +129,7 @@ function WeakSpot({ report, state: { progress, run }, weakness, isSingle }: Weak
         </div>
       </div>
       <div className="row">
-        {sequence !== null && (
+        {hasEvidence(weakness) && (
           <Button variant="subtle" aria-expanded={showsEvidence} onClick={() => setShowsEvidence(!showsEvidence)}>
             {t('resilience.evidence')}
           </Button>
@@ -144,7 +142,7 @@ function WeakSpot({ report, state: { progress, run }, weakness, isSingle }: Weak
           {t('resilience.retest')}
         </Button>
       </div>
-      {showsEvidence && sequence !== null && <SequenceDiagram sequence={sequence} layoutWidthMax={2_000} />}
+      {showsEvidence && hasEvidence(weakness) && <Evidence weakness={weakness} />}
     </article>
   );
 }

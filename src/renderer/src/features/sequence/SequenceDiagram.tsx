@@ -1,27 +1,16 @@
 /** Shows a sequence diagram at the width of its container. Hover and the arrow keys reveal each step's details. */
 import { Button } from '@mantine/core';
 import { useElementSize } from '@mantine/hooks';
-import { createElement, useMemo, useState, type KeyboardEvent, type ReactNode } from 'react';
+import { useMemo, useState } from 'react';
 import { IconDownload } from 'virtual:icons';
 import { describeRow, drawBackground, drawHeader, drawLegend, drawRow } from '#core/sequence/draw.ts';
 import { sequenceSvg } from '#core/sequence/export-svg.ts';
 import { layOut, type SequenceLayout } from '#core/sequence/layout.ts';
-import type { Palette } from '#core/sequence/palette.ts';
 import type { Sequence } from '#core/sequence/sequence.ts';
-import type { SvgElement } from '#core/sequence/svg-element.ts';
 import { t } from '../../messages/i18n.ts';
 import { saveFile } from '../../save-file.ts';
 import styles from './sequence.module.css';
-
-const palette: Palette = (name) => `var(--${name})`;
-
-const camelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
-
-function toReact(node: SvgElement | string, key: number): ReactNode {
-  if (typeof node === 'string') return node;
-  const props = Object.fromEntries(Object.entries(node.attributes).map(([name, value]) => [camelCase(name), value]));
-  return createElement(node.tag, { ...props, key }, ...node.children.map(toReact));
-}
+import { moveFocus, palette, toReact } from './svg-view.ts';
 
 type Props = {
   sequence: Sequence;
@@ -100,16 +89,6 @@ function Rows({ layout, activeIndex, onActivate }: RowsProps) {
       ))}
     </svg>
   );
-}
-
-function moveFocus(event: KeyboardEvent<SVGGElement>): void {
-  const rows = [...(event.currentTarget.parentElement?.querySelectorAll<SVGGElement>('[role="listitem"]') ?? [])];
-  const index = rows.indexOf(event.currentTarget);
-  const targets: Record<string, number> = { ArrowUp: index - 1, ArrowDown: index + 1, Home: 0, End: rows.length - 1 };
-  const target = targets[event.key];
-  if (target === undefined) return;
-  event.preventDefault();
-  rows[target]?.focus();
 }
 
 /**
