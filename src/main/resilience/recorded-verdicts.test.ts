@@ -148,3 +148,8 @@ describe('the start without names', () => {
     expect(startOf((trial, atMs) => ({ type: 'trial-failed', atMs, trial, reason }))).toBe('unclear');
   });
 });
+
+test('the idle connections of a service that does no work are listed as not tested, because nothing could show recovery', () => {
+  const { rows, untested } = reportOf('directus-idle');
+  expect([rows, untested]).toMatchObject([[], [{ reason: 'rare' }, { reason: 'rare' }]]);
+});

@@ -117,7 +117,10 @@ const EXPECTED: Record<string, string[]> = {
   'redmine-slow-start': ['redmine start?'],
   // One query at the start, and then only `select now()`. The recording ends before the first fault.
   'typeorm-startup-query': [],
+  // Two open connections, and no traffic at all.
+  'directus-idle': [],
 };
+const WITHOUT_CHECKS = new Set(['typeorm-startup-query', 'directus-idle']);
 
 test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('%s', (name) => {
   const report = reportOf(name);
@@ -128,7 +131,7 @@ test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('
       .toSorted(),
     ...inconclusive.map(({ edge, cell }) => `${edgeText(edge)} ${cell.fault}?`),
   ]).toEqual(EXPECTED[name]);
-  expect(checksOf(report).length > 0).toBe(name !== 'typeorm-startup-query');
+  expect(checksOf(report).length > 0).toBe(!WITHOUT_CHECKS.has(name));
   const baseline = readBaseline(Buffer.from(baselineText(report)), name);
   expect(compareWithBaseline(baseline, report)).toMatchObject({ worse: [], notCompared: [] });
 });

@@ -1,81 +1,86 @@
 /** Claim: a service that is told to stop finishes every request that it has accepted. */
 import { elapsedMs, hasResponse, isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
+import type { Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, unobservable, violated, type Claim } from './claim.ts';
-import { stopOf } from './ignores-stop.ts';
+import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
+import { stopOf, type Stop } from './ignores-stop.ts';
 
 /** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
 const SIGNAL_MS = 150;
 /** A server that drains rejects new requests faster than this. */
 const REJECTION_MS = 150;
 
+/** The calls for requests that the service left unfinished: it closed them, or they outlived every request. */
+function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs, exitMs }: Stop): Call[] {
+  const { timeline, normal, during } = facts;
+  // A request whose end no tap reported is recorded as reset at the exit, so it may have finished.
+  const requests = facts.inbound.filter(({ outcome, endMs }) => outcome !== 'reset' || endMs === exitMs);
+  const outlivesItsRequest = (call: Call): boolean =>
+    normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
+    !requests.some(({ startMs, endMs }) => startMs <= call.startMs && (endMs ?? Infinity) >= (call.endMs ?? Infinity));
+  return (['caller', 'callee'] as const)
+    .flatMap((end) => served.flatMap((usage) => timeline.seen(usage, { ...during, endMs: exitMs }, end)))
+    .filter((call) => normal.usage(call)?.roles.get(nameOf(call)) !== 'background' && isInFlightAt(call, signalMs))
+    .filter((call) => call.outcome === 'gave-up' || outlivesItsRequest(call));
+}
+
+const callDuring = (request: Call, calls: readonly Call[]): Call | undefined =>
+  calls.find(({ startMs }) => request.startMs <= startMs && isInFlightAt(request, startMs));
+
+/**
+ * Whether the service had accepted the request and failed it. One without a response may only have waited in the kernel's
+ * queue, or crossed the closing of an idle connection. `before` are the requests that ended before the signal.
+ */
+function isDropped(request: Call, normal: Normal, signalMs: number, before: Call[], unfinished: Call[]): boolean {
+  const { startMs, status, outcome, from, callerPort } = request;
+  if (hasResponse(request)) return normal.fails(request) && (startMs <= signalMs || elapsedMs(request) > REJECTION_MS);
+  // A connection that it had served before, and that was busy at the signal, is no queue.
+  const isOnServedConnection =
+    startMs < signalMs - SIGNAL_MS && before.some((one) => one.from === from && one.callerPort === callerPort);
+  const wasBrokenOff = outcome === 'reset' && (status !== undefined || isOnServedConnection);
+  return wasBrokenOff || callDuring(request, unfinished) !== undefined;
+}
+
+function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Stop): Result {
+  const [{ timeline, normal, edge }, { signalMs, exitMs }] = [facts, stop];
+  const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
+  const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
+  if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
+  const unfinished = unfinishedCalls(facts, served, stop);
+  // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
+  const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
+  const lateMs = exitMs - signalMs >= graceMs ? signalMs + graceMs / 2 : Infinity;
+  const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
+  const [first] = dropped;
+  if (first !== undefined) {
+    const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
+    const example = [first, callDuring(first, unfinished) ?? []].flat();
+    return violated(description, 'connection', example, { topic: 'drops-requests' });
+  }
+  const finished = met.filter(({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS);
+  return finished.length === 0
+    ? inconclusive(message('resilience.said.none-in-flight'))
+    : holds(finished, (count) => message('resilience.said.finishes', { count }));
+}
+
 export const dropsRequests: Claim = {
   kind: 'drops-requests',
   faults: ['stop'],
   evaluate(facts) {
-    const { timeline, normal, edge, usages, nowMs } = facts;
+    const { normal, edge, usages, nowMs } = facts;
     const stop = stopOf(facts);
     const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
     if (stop === null) return inconclusive(message('resilience.said.not-restarted'));
     if (served.length === 0 && facts.isAudited) return notApplicable('the audit judges the work in progress');
     if (served.length === 0)
       return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
-    const noneMet = message('resilience.said.none-in-flight');
-    if (nowMs - stop.exitMs < REPORTED_WITHIN_MS) return inconclusive(noneMet, { awaits: 'recovery' });
-    const { signalMs, exitMs } = stop;
-    const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
-    const met = begun.filter((request) => isInFlightAt(request, signalMs));
-    const before = begun.filter((request) => !isInFlightAt(request, signalMs));
-    if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
-
-    // A request whose end no tap reported is recorded as reset at the exit.
-    const mayHaveFinished = ({ outcome, endMs }: Call): boolean => outcome !== 'reset' || endMs === exitMs;
-    const outlivesItsRequest = (call: Call): boolean =>
-      normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
-      !facts.inbound.some(
-        (request) =>
-          mayHaveFinished(request) &&
-          request.startMs <= call.startMs &&
-          (request.endMs ?? Infinity) >= (call.endMs ?? Infinity),
-      );
-    // A request without a response may only have waited in the kernel's queue, or crossed the closing of an idle
-    // connection. That the service had accepted one shows in a call that it left unfinished, or in the start of a
-    // response. A connection that it had served before, and that was busy at the signal, is no queue either.
-    const unfinished = (['caller', 'callee'] as const)
-      .flatMap((end) =>
-        served.flatMap((usage) =>
-          timeline
-            .seen(usage, { ...facts.during, endMs: exitMs }, end)
-            .filter((call) => usage.roles.get(nameOf(call)) !== 'background'),
-        ),
-      )
-      .filter((call) => isInFlightAt(call, signalMs) && (call.outcome === 'gave-up' || outlivesItsRequest(call)));
-    const unfinishedOf = (request: Call): Call[] =>
-      unfinished.filter(({ startMs }) => request.startMs <= startMs && isInFlightAt(request, startMs));
-    const wasAccepted = ({ status, startMs, from, callerPort }: Call): boolean =>
-      status !== undefined ||
-      (startMs < signalMs - SIGNAL_MS && before.some((one) => one.from === from && one.callerPort === callerPort));
-    const isDropped = (request: Call): boolean =>
-      hasResponse(request)
-        ? normal.fails(request) && (request.startMs <= signalMs || elapsedMs(request) > REJECTION_MS)
-        : (request.outcome === 'reset' && wasAccepted(request)) || unfinishedOf(request).length > 0;
-    // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
-    const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
-    const lateMs = exitMs - signalMs >= graceMs ? signalMs + graceMs / 2 : Infinity;
-    const dropped = met.filter((request) => request.startMs <= lateMs && isDropped(request));
-    if (dropped.length > 0) {
-      const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
-      const example = dropped.slice(0, 1).flatMap((request) => [request, ...unfinishedOf(request).slice(0, 1)]);
-      return violated(description, 'connection', example, { topic: 'drops-requests' });
-    }
-    const finished = met.filter(
-      (request) => request.outcome === 'answered' && (request.endMs ?? 0) > signalMs + SIGNAL_MS,
-    );
-    return finished.length === 0
-      ? inconclusive(noneMet)
-      : holds(finished, (count) => message('resilience.said.finishes', { count }));
+    return nowMs - stop.exitMs < REPORTED_WITHIN_MS
+      ? inconclusive(message('resilience.said.none-in-flight'), { awaits: 'recovery' })
+      : finishesRequests(facts, served, stop);
   },
   texts: {
     'resilience.title.drops-requests': [

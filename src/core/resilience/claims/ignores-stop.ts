@@ -10,8 +10,11 @@ const KILLED = 137;
 /** The stop signal is sent, and the exit is timed, within this time. */
 const TIMING_MS = 1_000;
 
-/** When Orrery asked for the stop, and the exit that followed; null until then. */
-export function stopOf({ timeline, trial, edge }: CheckFacts): { signalMs: number; exitMs: number; exit: Exit } | null {
+/** When Orrery asked for the stop, and the exit that followed. */
+export type Stop = { signalMs: number; exitMs: number; exit: Exit };
+
+/** Null until the exit. */
+export function stopOf({ timeline, trial, edge }: CheckFacts): Stop | null {
   const signalMs = trial.phases.signalled ?? Infinity;
   const exit = timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
   return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exit };

@@ -102,8 +102,9 @@ export const describeCell = ({
 }: Verdict & Pick<Cell, 'otherAttempts' | 'unseen'>): ResilienceMessage[] => [
   ...weaknesses.map(labelOf),
   ...said,
-  ...(otherAttempts.length > 0 && state !== 'weak' && state !== 'unclear'
-    ? [message('resilience.said.repeated'), ...otherAttempts.flatMap((attempt) => attempt.said.slice(0, 1))]
-    : []),
+  ...(state === 'weak' || state === 'unclear' ? [] : otherAttempts.filter(isInconclusive)).flatMap((attempt) => [
+    message('resilience.said.repeated'),
+    ...attempt.said,
+  ]),
   ...unseenIn({ unseen }),
 ];
