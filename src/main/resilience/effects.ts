@@ -97,7 +97,10 @@ export class Effects {
         });
       }
       case 'hurry':
-        return traffic.requests.forEach((request, index) => (request.isHurried = action.requests.includes(index)));
+        return traffic.requests.forEach(
+          (request, index) =>
+            (request.haste = action.requests.includes(index) ? (action.floods && request.isWrite ? 3 : 1) : 0),
+        );
       case 'send-writes':
         for (const [index, request] of traffic.requests.entries())
           request.isPaused = request.isWrite && !action.requests.includes(index);

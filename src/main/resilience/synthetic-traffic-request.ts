@@ -49,8 +49,8 @@ export class RepeatedRequest {
   /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
   readonly target: OwnTarget;
   readonly isWrite: boolean;
-  /** While set, it is sent in quick succession. */
-  isHurried = false;
+  /** While above 0, it is sent in quick succession, this many copies at a time. */
+  haste = 0;
   /** While set, it is not repeated. */
   isPaused = false;
   readonly #inFlight = new Map<AbortController, Promise<void>>();

@@ -108,9 +108,11 @@ async function repeat(project: Project, requests: readonly RepeatedRequest[], in
       const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
       for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
         await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
-        const hurried = requests.filter(({ isHurried, isPaused }) => isHurried && !isPaused);
-        if (hurried.reduce((sum, { inFlight }) => sum + inFlight, 0) < HURRIED_IN_FLIGHT)
-          hurried[(turn += 1) % hurried.length]?.send(nodes, signal).catch(() => undefined);
+        const hurried = requests.filter(({ haste, isPaused }) => haste > 0 && !isPaused);
+        const next = hurried[(turn += 1) % hurried.length];
+        const room = HURRIED_IN_FLIGHT - hurried.reduce((sum, { inFlight }) => sum + inFlight, 0);
+        for (let copy = 0; copy < Math.min(room, next?.haste ?? 0); copy += 1)
+          next?.send(nodes, signal).catch(() => undefined);
       }
     }
     // Read the nodes again, because a restarted service may be published on a different port.

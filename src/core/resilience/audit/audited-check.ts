@@ -1,16 +1,18 @@
 /** What the audit keeps of a check. The last count may come long after the check's traffic has been forgotten. Pure. */
 import { hasFailed } from '../../compose/requests.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
-import { isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
 import { mayWrite, survivorOfCut } from '../facts/writes.ts';
 import type { Call, FaultName } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
 import type { EvidenceStep } from '../report/cell.ts';
+import type { Audit } from './audit.ts';
 import type { Destination } from './destinations.ts';
 import type { Write } from './ledger.ts';
-import { writersOn } from './write-path.ts';
+import type { Tally } from './tally.ts';
+import { outletsAmong, writersOn } from './write-path.ts';
 
 /** Bounds the memory that a retry storm takes. */
 const CALLS_MAX = 2_000;
@@ -28,10 +30,13 @@ export class AuditedCheck {
   readonly hasSurvivor: boolean;
   readonly #rivals: { usage: Usage; isWorker: boolean }[];
   readonly #signalMs: number | undefined;
+  /** Whether the service was delivering a result when it was stopped or killed. */
+  readonly #wasDelivering: boolean;
   readonly #calls: Call[];
   readonly #events: EvidenceStep[];
 
-  constructor(facts: CheckFacts, writers: readonly number[]) {
+  constructor(facts: CheckFacts, audit: Audit) {
+    const { writers } = audit;
     const { fault, edge, during, trial, timeline, normal, usages, nowMs } = facts;
     [this.fault, this.edge, this.during, this.isAudited] = [fault, edge, during, facts.isAudited];
     const isWorker = (usage: Usage): boolean => writersOn(normal, usage, writers).length === 0;
@@ -51,6 +56,14 @@ export class AuditedCheck {
       .toSorted((a, b) => a.startMs - b.startMs)
       .slice(0, CALLS_MAX);
     const exits = timeline.exits.filter(({ service, atMs }) => service === edge.to && atMs >= trial.atMs).slice(0, 1);
+    this.#wasDelivering = outletsAmong(usages, audit)
+      .flatMap((usage) => timeline.seen(usage, range, 'callee'))
+      .some(
+        (call) =>
+          mayWrite(call) &&
+          call.startMs <= (exits[0]?.atMs ?? 0) &&
+          (call.endMs ?? Infinity) >= (this.#signalMs ?? Infinity),
+      );
     this.#events = [
       ...(this.#signalMs === undefined || fault === 'kill'
         ? []
@@ -65,11 +78,15 @@ export class AuditedCheck {
     return Math.round(atMs - this.during.startMs);
   }
 
-  /** Whether the write, or a job that follows it, was in flight under the fault. */
-  isMetBy({ startMs, atMs }: Write, lagMs: number): boolean {
-    const faultStartMs =
-      this.fault === 'stop' || this.fault === 'kill' ? (this.#signalMs ?? Infinity) : this.during.startMs;
-    return startMs <= this.during.endMs && atMs + (this.isWorker ? lagMs + JOB_MS : 0) >= faultStartMs;
+  /** Whether writes, or the jobs that follow them, were in progress under the fault. */
+  isMetBy(tally: Tally): boolean {
+    const isMoment = this.fault === 'stop' || this.fault === 'kill';
+    const [startMs, endMs] = isMoment
+      ? [this.#signalMs ?? Infinity, this.during.endMs]
+      : [this.during.startMs, this.during.endMs];
+    if (isMoment && this.isWorker) return this.#wasDelivering || tally.hadBacklogAt(startMs);
+    const lagMs = this.isWorker ? JOB_MS + maxOf(tally.request.destinations.map((one) => one.lagMs)) : 0;
+    return tally.writes.some((write) => write.startMs <= endMs && write.atMs + lagMs >= startMs);
   }
 
   /**

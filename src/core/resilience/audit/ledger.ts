@@ -95,6 +95,11 @@ export class Ledger {
     return foundMs <= (first?.atMs ?? Infinity) ? 0 : foundMs - write.atMs;
   }
 
+  /** When the last reading began that had ended by this time. */
+  readingBefore(atMs: number): number {
+    return this.#readings.findLast((reading) => reading.atMs <= atMs)?.startMs ?? -Infinity;
+  }
+
   #count({ atMs, startMs, isSearch, stores, marks, numbers, unread }: EventOf<'counted'>): void {
     for (const store of stores) this.stores.add(store);
     this.unread = unread;

@@ -9,6 +9,9 @@ export const ARRIVAL_MS = 60_000;
 /** A destination that has changed within this time may still be working through a backlog. */
 export const BACKLOG_MS = 10_000;
 
+/** An older reading says nothing about a moment. */
+const READING_AGE_MS = 1_500;
+
 export type TalliedWrite = Write & {
   isAcknowledged: boolean;
   /** Its copies in each of the `marked` destinations. */
@@ -96,6 +99,25 @@ export class Tally {
     const lastSerial = this.#period.writes.at(-1)?.serial ?? Infinity;
     const isOvertaken = 'peaks' in state && [...state.peaks.keys()].some((serial) => serial > lastSerial);
     return isOvertaken || state.readMs - state.changedMs >= BACKLOG_MS;
+  }
+
+  /** Whether a reading just before this time lacked writes that would normally have arrived by then. */
+  hadBacklogAt(atMs: number): boolean {
+    const ledger = this.#ledger;
+    const readMs = ledger.readingBefore(atMs);
+    return (
+      atMs - readMs < READING_AGE_MS &&
+      this.request.destinations.some(({ key, counter, amount, lagMs, place }) => {
+        const due = this.acknowledged.filter((write) => write.atMs + lagMs < readMs);
+        // The application is not read while it is under a fault.
+        if (place.kind === 'request') return false;
+        if (counter === null)
+          return due.some(({ serial }) => (ledger.holdings.get(key)?.peaks.get(serial)?.atMs ?? Infinity) > atMs);
+        const start = ledger.periods[this.#period.index - 1]?.gauges.get(key)?.offset ?? 0;
+        const { offset = start } = this.#period.samples.findLast((one) => one.key === key && one.atMs <= atMs) ?? {};
+        return (offset - start) / amount < due.length;
+      })
+    );
   }
 
   /** The queues, outboxes and lists of failed jobs that hold the write. A place that keeps every write is none of these. */

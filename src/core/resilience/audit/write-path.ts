@@ -62,3 +62,11 @@ export function isAudited(normal: Normal, audit: Audit, usage: Usage): boolean {
   const handsOver = consumersOf(usage.to).length > 0 && usage.calls.some(mayWrite);
   return places.some(({ store }) => reached.has(store)) || (audit.ledger.stores.has(usage.to) && !handsOver);
 }
+
+/** The connections on which a service delivers its results, as opposed to that on which it waits for work. */
+export function outletsAmong(usages: readonly Usage[], { destinations }: Audit): Usage[] {
+  const writing = usages.filter(({ calls }) => calls.some(mayWrite));
+  const storing = writing.filter(({ to }) => destinations.some(({ place, isQueue }) => place.store === to && !isQueue));
+  const calling = writing.filter((usage) => !mayConsume(usage));
+  return storing.length + calling.length > 0 ? [...new Set([...storing, ...calling])] : writing;
+}

@@ -100,11 +100,7 @@ function gapIn(tallies: readonly Tally[], check: AuditedCheck): Inconclusive | n
     const { destination, stored, acknowledged, failed } = ahead;
     return inconclusive(message('resilience.audit.ahead', { name: destination.key, stored, acknowledged, failed }));
   }
-  const isMet = tallies.some(({ writes, request }) => {
-    const lagMs = maxOf(request.destinations.map((destination) => destination.lagMs));
-    return writes.some((write) => check.isMetBy(write, lagMs));
-  });
-  return isMet ? null : inconclusive(message('resilience.said.no-write-cut'));
+  return tallies.some((tally) => check.isMetBy(tally)) ? null : inconclusive(message('resilience.said.no-write-cut'));
 }
 
 function basisOf(tallies: readonly Tally[]): ResilienceMessage[] {

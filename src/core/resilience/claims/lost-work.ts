@@ -1,14 +1,20 @@
 /** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
 import { ARRIVAL_MS, isNowhere, type Tally } from '../audit/tally.ts';
+import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { message, timed } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
-import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
+import { awaitsRecovery, notApplicable, type Claim, type Discrepancy } from './claim.ts';
 
 export const lostWork: Claim = {
   kind: 'lost-work',
   faults: FAULT_NAMES,
-  neverWaits: FAULT_NAMES,
-  evaluate: () => notApplicable('the audit decides'),
+  evaluate({ isAudited, trial, nowMs }) {
+    // The last calls before a stop or a kill show whether a job was in progress.
+    const isUnreported = nowMs - (trial.phases.healing ?? nowMs) < REPORTED_WITHIN_MS;
+    return isAudited && trial.phases.signalled !== undefined && isUnreported
+      ? awaitsRecovery()
+      : notApplicable('the audit decides');
+  },
   audit: (tally, { isWorker }) =>
     removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker),
   texts: {

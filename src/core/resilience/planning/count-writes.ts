@@ -90,6 +90,12 @@ function awaitsMarks({ assessment: { audit }, nowMs }: Run): boolean {
   );
 }
 
+/** Shows how far the destinations are behind the writes at this moment. */
+export function* countOnce(run: Run): Procedure {
+  const scope = scopeOf(run.assessment.audit.destinations);
+  yield* run.perform({ type: 'count', scope, sinceMs: Infinity });
+}
+
 /** Reads the counters throughout a procedure. They hold no marks, so a double shows only until other writes fail. */
 export function* sampling<Result>(run: Run, procedure: Procedure<Result>): Procedure<Result> {
   const counters = run.assessment.audit.destinations.filter(({ counter }) => counter !== null);

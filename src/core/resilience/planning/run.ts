@@ -23,8 +23,8 @@ export type Action =
   /** Records which programs make the calls. */
   | { type: 'identify'; connections: readonly Usage[] }
   | { type: 'check-health'; trial: number }
-  /** Sends these of the user's requests in quick succession, until an empty list follows. */
-  | { type: 'hurry'; requests: number[] }
+  /** Sends these of the user's requests in quick succession, until an empty list follows. `floods`: three times as quick. */
+  | { type: 'hurry'; requests: number[]; floods?: true }
   /** Sends only these of the user's write requests from now on. Ends when the others have none in flight. */
   | { type: 'send-writes'; requests: number[] }
   /** Sends one write request a number of times, one after the other. */

@@ -1,6 +1,6 @@
 /** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
-import { ownsOf, writePath } from '../audit/write-path.ts';
+import { outletsAmong, ownsOf } from '../audit/write-path.ts';
 import { awaitedBy } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
@@ -9,6 +9,7 @@ import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { typicalCount, type Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
+import { countOnce } from './count-writes.ts';
 import { effectOf, FAULTS, linkFault } from './faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
@@ -20,6 +21,8 @@ const HEALTH_CHECK_AFTER_MS = 23_000;
 const STRETCH_MS = 800;
 /** Maximum wait for the requests that show whether the service tolerates that. */
 const CONTROL_MS = 5_000;
+/** A worker whose results take longer than this is busy without any help. */
+const QUICK_JOB_MS = 2_000;
 /** Covers a `stop_grace_period` far above the default. */
 const STOP_MS = 120_000;
 
@@ -66,9 +69,22 @@ export class TrialRun {
   *#stop(service: string): Procedure {
     const run = this.#run;
     const { usages, normal } = this.#facts();
-    const writers = this.#job.writes === 'audited' ? run.assessment.audit.writers : [];
-    const path = writePath(normal, writers);
-    const busy = usages.filter((usage) => (usage.parents.size > 0 || path.has(usage)) && !isRare(usage.traffic));
+    const { audit, writePath } = run.assessment;
+    const writers = this.#job.writes === 'audited' ? audit.writers : [];
+    const outlets =
+      writers.length === 0
+        ? []
+        : outletsAmong(
+            usages.filter((usage) => writePath.has(usage)),
+            audit,
+          );
+    const busy = usages.filter(
+      (usage) => (usage.parents.size > 0 || outlets.includes(usage)) && !isRare(usage.traffic),
+    );
+    // A quick worker is idle most of the time, unless its jobs arrive much faster than usual.
+    const floods =
+      outlets.some(({ parents }) => parents.size === 0) &&
+      audit.destinations.every(({ lagMs }) => lagMs < QUICK_JOB_MS);
     const own = [...busy.flatMap(({ origins }) => origins.flatMap((origin) => ownsOf(normal, origin))), ...writers];
     const delays = busy
       .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy, own.length > 0) }))
@@ -76,13 +92,14 @@ export class TrialRun {
     yield* this.#inject(
       delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
     );
-    run.start({ type: 'hurry', requests: [...new Set(own)] });
+    run.start({ type: 'hurry', requests: [...new Set(own)], ...(floods && { floods }) });
     // The first requests are the control: if they fail, the cause is the delay and not the stop.
     const controlEndMs = run.nowMs + STRETCH_MS;
     const hasControlEnded = (): boolean =>
       this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
     yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS + REPORTED_WITHIN_MS);
     yield* run.until(hasControlEnded, CONTROL_MS);
+    if (writers.length > 0) yield* countOnce(run);
     const signalMs = run.nowMs;
     this.#enter('signalled');
     const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });

@@ -216,7 +216,7 @@ export class Assessment {
     const key = connectionKey(subject);
     if (!trial.open.delete(key) || this.#usagesOf(subject).length === 0) return;
     const facts = this.facts(id, subject, atMs);
-    const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit.writers);
+    const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit);
     const attempt = verdictOf(facts);
     this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check }]);
     this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
