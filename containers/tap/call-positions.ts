@@ -2,6 +2,7 @@
  * Names a call's position in the request or job that makes it. The tap sees no request boundaries, so a position is a
  * kind of call: its command, and what tells it from other uses of that command. Pure.
  */
+import { isReadCommand } from '../protocol/read-commands.ts';
 import { isSetupCommand } from '../protocol/setup-commands.ts';
 import type { TapProtocol } from '../protocol/tap.ts';
 import { textAt, type DecodedRequests } from './decoders/decoder.ts';
@@ -30,17 +31,6 @@ const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s|\)|$
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;
 const COMMIT = /^(?:COMMIT|END|EXEC|commit|commitTransaction)\b/;
 const ROLLBACK = /^(?:ROLLBACK|DISCARD)\b/;
-const HTTP_READ = /^(?:GET|HEAD|OPTIONS) /;
-const READS: Partial<Record<TapProtocol, RegExp>> = {
-  http: HTTP_READ,
-  http2: HTTP_READ,
-  fastcgi: HTTP_READ,
-  redis:
-    /^(?:[HM]?GET|HMGET|HGETALL|H?EXISTS|P?TTL|TYPE|KEYS|[HSZ]?SCAN|[HLX]LEN|[SZ]CARD|[LXZ](?:REV)?RANGE\w*|SMEMBERS|SISMEMBER|ZSCORE|ZCOUNT|XREAD)$/,
-  mongodb: /^(?:find|aggregate|count|distinct|getMore|list\w+)\b/,
-  memcached: /^(?:gets?|mg)$/,
-  kafka: /^(?:Fetch|ListOffsets|OffsetFetch)\b/,
-};
 /** A method frame with `basic.ack`, and PUBACK. */
 const ACKNOWLEDGEMENTS: Partial<Record<TapProtocol, (payload: Uint8Array) => boolean>> = {
   amqp: (payload) => payload[0] === 1 && u16(payload, 7) === 60 && u16(payload, 9) === 80,
@@ -114,7 +104,7 @@ function roleOf(protocol: TapProtocol, decoded: DecodedRequests, index: number):
   const command = decoded.commands?.[index] ?? '';
   if (isSetup(protocol, decoded, index)) return BEGIN.test(command) ? 'begin' : 'setup';
   const query = decoded.queries?.[index];
-  const isRead = query ? SQL_READ.test(query.redacted) : READS[protocol]?.test(command);
+  const isRead = query ? SQL_READ.test(query.redacted) : isReadCommand(protocol, command);
   return isRead === true ? 'read' : 'write';
 }
 

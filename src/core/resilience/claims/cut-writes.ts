@@ -1,7 +1,7 @@
 /** What the claims about writes share under `cut`: whether it met the writes, and what remains unknown without the audit. */
 import { maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import { isWriteRequest, mayWrite, servedCalls, survivorOfCut } from '../facts/writes.ts';
+import { commitsOf, isWriteRequest, mayWrite, servedCalls, survivorOfCut } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import { inconclusive, notApplicable, unobservable, type Result } from './claim.ts';
 import { affectedCalls } from './exposure.ts';
@@ -18,9 +18,21 @@ export function uncutWrites({ timeline, edge, during, usage }: CheckFacts): Resu
   const positions = [...usual, ...Map.groupBy(served, nameOf)].flatMap(([name, { length }]) =>
     name !== '?' && length >= MIN_POSITION_RATIO * Math.max(most, 1) && (most > 0 || length > 2) ? name : [],
   );
+  // A tap cuts only one side of a message without a response, and of a statement in which it sees no write.
+  const all = [...usage.calls, ...served];
+  const isSql = usage.protocol === 'postgres' || usage.protocol === 'mysql';
+  const writes = [...commitsOf(all).values()].some((commit) => commit !== null);
+  const needsBothSides = (name: string): boolean =>
+    all.some(
+      (call) =>
+        nameOf(call) === name &&
+        call.outcome !== 'sent' &&
+        (!isSql || call.write !== undefined || (writes && name === 'COMMIT')),
+    );
   const uncut = [...new Set(positions)].filter((name) => {
     const calls = served.filter((call) => nameOf(call) === name);
-    return !calls.some(({ isCut }) => isCut) || !calls.some(({ isUnserved }) => isUnserved);
+    const sides = [calls.some(({ isCut }) => isCut), calls.some(({ isUnserved }) => isUnserved)];
+    return needsBothSides(name) ? sides.includes(false) : !sides.includes(true);
   });
   return uncut.length === 0
     ? null

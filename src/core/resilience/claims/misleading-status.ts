@@ -4,8 +4,8 @@ import { namesOf } from '../facts/operations.ts';
 import { message } from '../message.ts';
 import { holds, NETWORK_FAULTS, notApplicable, violated, type Claim } from './claim.ts';
 
-/** These tell the client to retry later. */
-const TRUTHFUL = [408, 429];
+/** These tell the client to retry later, or that a dependency has failed. */
+const TRUTHFUL = [408, 424, 429];
 
 export const misleadingStatus: Claim = {
   kind: 'misleading-status',

@@ -1,4 +1,5 @@
 /** What packets show of writes. That can suggest a lost or a repeated one, and never rules one out. Pure. */
+import { isReadCommand } from '#protocol/read-commands.ts';
 import { isSetupCommand } from '#protocol/setup-commands.ts';
 import { OUTSIDE } from '../../compose/traffic.ts';
 import type { ServiceEdge } from '../edge.ts';
@@ -7,16 +8,15 @@ import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { isBlockingRead, isBroker, isHousekeeping, isInFlightAt, nameOf } from './calls.ts';
 import type { CheckFacts } from './check-facts.ts';
 
-/** Commands that plainly store nothing. Any other may, such as a script, a gRPC call, or a statement without a name. */
-const READ =
-  /^(?:SELECT|[HM]?GET\w*|HMGET|HEAD|OPTIONS|EXISTS|P?TTL|[LSXZH](?:LEN|CARD|RANGE\w*|MEMBERS|SCAN)|find|mg)(?: |$)/i;
 const COMMIT = /^(?:COMMIT|END|EXEC)$/i;
 const BOUNDARY = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|BEGIN|START|MULTI)\b/i;
 
+/** A statement without a name may write, and so may any encrypted call. */
 export const mayWrite = (call: Call): boolean =>
   call.write !== undefined ||
   !(
-    READ.test(nameOf(call)) ||
+    nameOf(call).startsWith('SELECT') ||
+    isReadCommand(call.protocol, call.command) ||
     isHousekeeping(call) ||
     isBlockingRead(call) ||
     isSetupCommand(call.protocol, call.command)
@@ -45,7 +45,9 @@ export const servedCalls = (timeline: Timeline, edge: ServiceEdge, range: TimeRa
   timeline
     .seen(edge, range, 'callee')
     .map((call) =>
-      edge.to === OUTSIDE && call.outcome === 'reset' ? { ...call, outcome: 'answered', isCut: true } : call,
+      edge.to === OUTSIDE && call.outcome === 'reset' && !call.isUnserved
+        ? { ...call, outcome: 'answered', isCut: true }
+        : call,
     );
 
 /** A write request that succeeded although its call was cut. It may have been stored twice, or not at all. */
