@@ -33,6 +33,8 @@ type ResilienceArguments = OutputOptions & {
   header: string[];
   read: string[];
   ignoreDestination: string[];
+  user?: string;
+  password?: string;
   update?: true;
   save?: string;
   replay?: string;
@@ -79,6 +81,11 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       collectValues,
       [],
     )
+    .option(
+      '--user <name>',
+      "the user with which the audit reads a store, if the project's environment does not show one",
+    )
+    .option('--password <password>', "that user's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
     .option('--update', 'first rebuild or restart the changed services of a running project')
     .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
     .option('--save <file>', 'keep the recording of the run in this file')
@@ -130,12 +137,17 @@ function parseFaults(text: string): FaultName[] {
 }
 
 /** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
-function commandFor(project: string, { request, read, header, ignoreDestination }: ResilienceArguments): string {
+function commandFor(
+  project: string,
+  { request, read, header, ignoreDestination, user, password }: ResilienceArguments,
+): string {
   const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
   const shown = (value: string): string => (isPrintable(value) ? quoted(value) : '…');
   const requests = [
     ...request.map((value) => `--request ${shown(value)}`),
     ...read.map((value) => `--read ${shown(value)}`),
+    ...(user === undefined ? [] : [`--user ${/^[\w.-]+$/.test(user) ? user : '…'}`]),
+    ...(password === undefined ? [] : ['--password …']),
     ...ignoreDestination.map((name) => `--ignore-destination ${/^[\w.:* -]+$/.test(name) ? quoted(name) : '…'}`),
   ];
   return ['orrery resilience', quoted(project), ...requests, ...header.map(() => '--header …'), '--update'].join(' ');
@@ -162,7 +174,7 @@ async function resilience(
       only,
       requests,
       reads,
-      storeLogin: { user: process.env['ORRERY_STORE_USER'], password: process.env['ORRERY_STORE_PASSWORD'] },
+      storeLogin: { user: options.user, password: options.password || process.env['ORRERY_STORE_PASSWORD'] },
       ignoredDestinations: options.ignoreDestination,
       ...search,
       isTemporary,
