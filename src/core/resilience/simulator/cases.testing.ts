@@ -5,6 +5,7 @@ import type { ProjectModel, ServiceModel, Step } from './model.testing.ts';
 
 /** What varies between runs of one case. */
 export type Pace = { everyMs: number; workMs: number; timeoutMs: number };
+export const CALM: Pace = { everyMs: 350, workMs: 20, timeoutMs: 2_000 };
 /** `kinds` are the weak spots that the `faults` must find; none for a correct caller. */
 export type Case = { name: string; faults: FaultName[]; kinds: string[]; model(pace: Pace): ProjectModel };
 
@@ -96,6 +97,12 @@ export const CALL_DEFECTS: Case[] = [
   row('swallows a failed write', 'refused', 'false-success', shop({ write: { onError: 'ignore' } })),
   row('swallows one in four', 'refused', 'false-success', shop({ write: { rarely: { every: 4, onError: 'ignore' } } })),
   row('repeats a write after a reset', 'cut', 'repeated-write', shop({ write: { attempts: 2, retriesResets: true } })),
+  row(
+    'does so with trace ids',
+    'cut',
+    'repeated-write',
+    shop({ write: { attempts: 2, retriesResets: true }, api: { isTraced: true } }),
+  ),
   row('leaks its pool', 'cut', 'pool-leak', shop({ api: { leakyPool: 10 } })),
   row('stops reconnecting', 'refused', 'no-recovery', shop({ api: { givesUpAfter: 5 } })),
   row('resolves the name once', 'restarted', 'no-recovery', shop({ api: { dnsCacheMs: Infinity } })),

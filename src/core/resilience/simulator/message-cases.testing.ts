@@ -39,6 +39,21 @@ const readings =
     requests: [],
   });
 
+/** A worker that listens for PostgreSQL's notifications. Its only query is a prepared ping. */
+const notifications =
+  (onLoss: NonNullable<Subscription['onLoss']>) =>
+  ({ everyMs, workMs, timeoutMs }: Pace): ProjectModel => ({
+    services: {
+      api: { workMs, routes: { 'GET /ring': [{ to: 'db', command: 'NOTIFY', publish: 'confirmed', timeoutMs }] } },
+      listener: {
+        subscription: { to: 'db', command: 'LISTEN', onLoss },
+        jobs: [{ everyMs: 1_000, steps: [{ to: 'db', command: 'SELECT', isPrepared: true, timeoutMs }] }],
+      },
+      db: { protocol: 'postgres' },
+    },
+    requests: [{ to: 'api', command: 'GET /ring', everyMs }],
+  });
+
 export const MESSAGE_DEFECTS: Case[] = [
   row(
     'reconnects without subscribing again',
@@ -47,6 +62,7 @@ export const MESSAGE_DEFECTS: Case[] = [
     orders({ subscription: { onLoss: 'reconnects' } }),
   ),
   row('does so after a restart', 'restarted', 'no-recovery', readings({}, { onLoss: 'reconnects' })),
+  row('does so, and goes on pinging', 'refused', 'no-recovery', notifications('reconnects')),
   row('does not reconnect as a subscriber', 'refused', 'no-recovery', readings({}, { onLoss: 'idles' })),
   row('exits as a subscriber', 'restarted', 'caller-ends', orders({ subscription: { onLoss: 'exits' } })),
   row('stops publishing', 'refused', 'no-recovery', readings({ givesUpAfter: 3 })),
@@ -56,6 +72,7 @@ export const MESSAGE_DEFECTS: Case[] = [
 export const MESSAGE_CONTROLS: Case[] = [
   row('publishes with confirmations, to a subscriber', ALL, '', orders()),
   row('publishes one way, to a subscriber', ALL, '', readings()),
+  row('listens, and pings with a prepared statement', 'refused restarted', '', notifications('resubscribes')),
   row(
     'exits as a subscriber, and is restarted',
     'refused restarted',

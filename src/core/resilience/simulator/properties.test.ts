@@ -8,11 +8,10 @@ import { coverageOf } from '../report/coverage.ts';
 import { reportText } from '../report/report-text.ts';
 import { checksOf, type ResilienceReport } from '../report/report.ts';
 import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
-import { kindsIn, type Case } from './cases.testing.ts';
+import { CALM, kindsIn, type Case } from './cases.testing.ts';
 import { seededRandom } from './clock.testing.ts';
-import { simulate } from './simulate.testing.ts';
+import { needlessRepairs, simulate } from './simulate.testing.ts';
 
-const CALM = { everyMs: 350, workMs: 20, timeoutMs: 2_000 };
 const paces = fc.record({
   everyMs: fc.constantFrom(120, 200, 350),
   workMs: fc.constantFrom(2, 40, 250),
@@ -25,8 +24,9 @@ const hasNoVerdict = (report: ResilienceReport): boolean => coverageOf(report).i
 const casesOf = (cases: Case[]) => cases.map((one) => [one.name, one] as const);
 
 test.each(casesOf([...DEFECTS, ...CONTROLS]))('a caller that %s', (_, { model, faults, kinds }) => {
-  const { report } = simulate(model(CALM), { faults });
+  const { report, events } = simulate(model(CALM), { faults });
   expect(kindsIn(report)).toEqual(kinds);
+  expect(kinds.length === 0 ? needlessRepairs(events) : []).toEqual([]);
   expect(coverageOf(report)).toMatchObject({ inconclusive: 0 });
   expect(report).toMatchObject({ end: 'complete', leftWorking: true });
   // Rendering throws for a message without a text, or without one of its values.

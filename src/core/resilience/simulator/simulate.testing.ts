@@ -80,3 +80,13 @@ export function simulate(model: ProjectModel, options: SimulationOptions = {}): 
   }
   return { report: buildReport(runner.assessment, clock.nowMs), events, world, estimateMs };
 }
+
+/** The services that the run restarted as a repair, although they were running. */
+export const needlessRepairs = (events: readonly RecordedEvent[]): string[] =>
+  events.flatMap((event, index) => {
+    if (event.type !== 'repair') return [];
+    const last = events
+      .slice(0, index)
+      .findLast((one) => one.type === 'service' && one.service.service === event.service);
+    return last?.type === 'service' && last.service.isUp ? event.service : [];
+  });

@@ -1,0 +1,55 @@
+/** The verdicts against simulated callers, under conditions that make the truth hard to see. */
+import { describe, expect, test } from 'vitest';
+import type { FaultName } from '../recording/events.ts';
+import { describeCell } from '../report/cell.ts';
+import { coverageOf } from '../report/coverage.ts';
+import { checksOf } from '../report/report.ts';
+import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
+import { CALM, kindsIn, shop } from './cases.testing.ts';
+import { MIGRATIONS_MS, overloaded } from './conditions.testing.ts';
+import type { ProjectModel, Step } from './model.testing.ts';
+import { needlessRepairs, simulate } from './simulate.testing.ts';
+import { hiddenWrites } from './write-cases.testing.ts';
+
+const cellsOf = (model: ProjectModel, ...faults: FaultName[]) =>
+  checksOf(simulate(model, { faults }).report).map(({ cell }) => cell);
+
+describe.each([['on an overloaded machine', overloaded]])('%s', { tags: ['slow'] }, (_, condition) => {
+  test.each(CONTROLS)('a caller that $name has no weak spot, and is not restarted', ({ model, faults }) => {
+    const { report, events } = simulate(condition(model(CALM)), { faults });
+    expect([kindsIn(report), needlessRepairs(events)]).toEqual([[], []]);
+    expect(report).toMatchObject({ end: 'complete', leftWorking: true });
+    expect(coverageOf(report).inconclusive).toBeLessThanOrEqual(1);
+  });
+
+  test.each(DEFECTS)('a caller that $name does not pass', ({ model, faults, kinds }) => {
+    const { report } = simulate(condition(model(CALM)), { faults });
+    const isUndecided = kindsIn(report).length === 0 && coverageOf(report).inconclusive > 0;
+    expect(kindsIn(report)).toEqual(isUndecided ? [] : kinds);
+  });
+});
+
+test('a service that is slow after its start is left alone, and works only once it listens', () => {
+  const { report, events } = simulate(overloaded(shop()(CALM)), { faults: ['start', 'restarted'] });
+  expect([kindsIn(report), needlessRepairs(events), coverageOf(report).inconclusive]).toEqual([[], [], 0]);
+  const worksAfter = report.services?.[0]?.cells[0]?.ruledOut?.['fails-at-start']?.values?.['time'];
+  expect(1_000 * Number.parseFloat(String(worksAfter))).toBeGreaterThan(MIGRATIONS_MS);
+});
+
+describe.each<[string, FaultName, Partial<Step>]>([
+  ['swallows', 'refused', { onError: 'ignore' }],
+  ['repeats', 'cut', { attempts: 2, retriesResets: true }],
+])('a caller that %s a write', (_, fault, defect) => {
+  test.each(hiddenWrites(defect))('%s does not pass', (__, model) => {
+    expect(cellsOf(model(CALM), fault)).toMatchObject([{ state: 'unclear' }]);
+  });
+});
+
+test.each(hiddenWrites({}))(
+  'a correct write %s is not accused, and the report says that it was not seen',
+  (_, model) => {
+    const cells = cellsOf(model(CALM), 'refused', 'cut');
+    expect(cells).toMatchObject([{ state: 'broken' }, { state: 'broken' }]);
+    expect(cells.flatMap(describeCell)).toContainEqual(expect.objectContaining({ text: 'resilience.unseen.writes' }));
+  },
+);
