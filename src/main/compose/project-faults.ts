@@ -21,7 +21,7 @@ import type { LeaseHolder } from '../faults/pause-lease.ts';
 import { measurePauseState } from '../faults/verify-cleanup.ts';
 import type { Journal } from '../store/journal.ts';
 import type { ProjectSession } from './project-session.ts';
-import { restartInSteps, restartWithNewAddress, restartWithout } from './staged-restart.ts';
+import { hasHooks, restartNode, restartWithNewAddress, restartWithout } from './staged-restart.ts';
 
 export type ProjectFaultContext = {
   project: ProjectSession;
@@ -60,7 +60,7 @@ export function projectFaultSite(fault: string, context: ProjectFaultContext): F
             restartWithout(project, nodes, without, actor, { kills }),
           );
         if (!newAddress && hooked.length === 0) return project.act(nodes, how, actor, { kills });
-        const restart = newAddress ? restartWithNewAddress : restartInSteps;
+        const restart = newAddress ? restartWithNewAddress : restartNode;
         return withStartLease(fault, nodes, context, () =>
           project.each(nodes, (node) => restart(project, node, actor, { kills })),
         );
@@ -78,8 +78,8 @@ export function projectFaultSite(fault: string, context: ProjectFaultContext): F
 }
 
 async function nodesWithHooks(project: ProjectSession, nodes: readonly string[]): Promise<string[]> {
-  const hooks = await Promise.all(nodes.map((node) => project.hooks.of(project.container(node))));
-  return nodes.filter((_, index) => Object.values(hooks[index] ?? {}).flat().length > 0);
+  const isHooked = await Promise.all(nodes.map((node) => hasHooks(project, node)));
+  return nodes.filter((_, index) => isHooked[index]);
 }
 
 /** Runs `work`, which stops the nodes and starts them again. A watchdog starts them if Orrery is killed meanwhile. */

@@ -57,6 +57,8 @@ export class ProjectSession {
   readonly #containersByNode = new Map<string, ProjectContainer>();
   /** Kills and stops that were requested through Orrery and whose exit has not been seen yet, by node. */
   readonly #requestedExits = new Map<string, 'kill' | 'stop'>();
+  /** Who requested each stop that is in progress, by node. */
+  readonly #stopsInProgress = new Map<string, Actor>();
   /** Host ports that each host-network container listens on, by node. */
   readonly #listening = new Map<string, ServicePort[]>();
   readonly #latestContainers = new Latest<ReadonlyMap<string, ProjectContainer>>(this.#containersByNode);
@@ -173,11 +175,10 @@ export class ProjectSession {
   /** Applies an action to one container. Throws `unknown-node`, `hook-failed` and the engine's errors. */
   async do(node: string, action: ContainerAction, by: Actor, options?: HookOptions): Promise<void> {
     const container = this.container(node);
-    const requestEvent = requestEventFor(node, action, by);
-    if (requestEvent !== null) this.#options.journal.record(requestEvent);
-    if (action === 'kill' || action === 'stop') this.#requestedExits.set(node, action);
+    this.#recordRequest(node, action, by);
+    if (action === 'stop') this.#stopsInProgress.set(node, by);
     try {
-      await this.hooks.act(node, container, action, options);
+      await this.hooks.act(node, container, action, options).finally(() => this.#stopsInProgress.delete(node));
     } catch (error) {
       this.#requestedExits.delete(node);
       const hasStarted = isStart(action) && toOrreryError(error).code === 'hook-failed';
@@ -185,6 +186,12 @@ export class ProjectSession {
       throw error;
     }
     if (isStart(action)) await this.#restartNamespaceMembers(node, by);
+  }
+
+  #recordRequest(node: string, action: ContainerAction, by: Actor): void {
+    const requestEvent = requestEventFor(node, action, by);
+    if (requestEvent !== null) this.#options.journal.record(requestEvent);
+    if (action === 'kill' || action === 'stop') this.#requestedExits.set(node, action);
   }
 
   /** Restarts containers that share a namespace of the restarted `owner`. They would otherwise stay in the old one. */
@@ -338,6 +345,9 @@ export class ProjectSession {
       this.#containersByNode.set(node, container);
       for (const body of events) journal.record(body);
       if (events.some(({ type }) => type === 'node-exited')) this.#requestedExits.delete(node);
+      // If a `pre_stop` hook ends the program, the restart policy starts it again, and the stop ends that run too.
+      const by = events.some(({ type }) => type === 'node-started') ? this.#stopsInProgress.get(node) : undefined;
+      if (by !== undefined) this.#recordRequest(node, 'stop', by);
       // `networkOf` is the id of the container whose network namespace this one shares. Only that owner gets a tap.
       const networkOwner = names.get(container.networkOf ?? '');
       if (networkOwner !== undefined && events.some(({ type }) => type === 'node-started')) {

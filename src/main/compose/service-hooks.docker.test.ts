@@ -28,7 +28,10 @@ const app = {
   entrypoint: script("process.on('SIGTERM', () => process.exit(log('signal'))); log('up'); setInterval(Date, 1e9)"),
   volumes: ['.:/shared'],
   restart: 'always',
-  pre_stop: [{ command: script("log('drain'); process.exit(Number(fs.existsSync('/shared/failing')))") }],
+  pre_stop: [
+    { command: ['no-such-program'] },
+    { command: script("log('drain'); process.exit(Number(fs.existsSync('/shared/failing')))") },
+  ],
   post_start: [
     // A hook and the program start concurrently.
     { command: script("while (!fs.readFileSync('/shared/log', 'utf8').endsWith('up;'));") },

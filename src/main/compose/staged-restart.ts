@@ -3,27 +3,32 @@
  * container occupies it meanwhile.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import { OrreryError } from '#protocol/errors.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
 import type { Actor } from '#core/state/journal.ts';
-import type { ActionOptions } from '../engine/docker/docker-engine-projects.ts';
 import type { ProjectSession } from './project-session.ts';
+import type { HookOptions } from './service-hooks.ts';
 
 /** Long enough for a program to read its configuration. */
 const ABSENCE_MS = 3_000;
 
 type Address = { network: string; address: string };
 
-/** Restarts a container that has hooks. Their time hides whether it was killed, so its exit code must be seen. */
-export async function restartInSteps(
+export async function hasHooks(project: ProjectSession, node: string): Promise<boolean> {
+  return Object.values(await project.hooks.of(project.container(node))).flat().length > 0;
+}
+
+/** The time that hooks take hides whether a container was killed, so its exit code is read before it starts again. */
+export async function restartNode(
   project: ProjectSession,
   node: string,
   by: Actor,
-  options: ActionOptions,
+  options: HookOptions,
 ): Promise<void> {
+  if (!(await hasHooks(project, node))) return project.do(node, 'restart', by, options);
   await stopForRestart(project, node, by, options);
   await project.refresh();
-  await project.do(node, 'start', by);
+  await project.do(node, 'start', by, options);
 }
 
 /**
@@ -34,7 +39,7 @@ export async function restartWithNewAddress(
   project: ProjectSession,
   node: string,
   by: Actor,
-  options: ActionOptions,
+  options: HookOptions,
 ): Promise<void> {
   const dynamic = await dynamicAddresses(project, node);
   await stopForRestart(project, node, by, options);
@@ -53,7 +58,7 @@ export async function restartWithout(
   nodes: readonly string[],
   absent: readonly string[],
   by: Actor,
-  options: ActionOptions,
+  options: HookOptions,
 ): Promise<NodeOutcome[]> {
   await using undo = new AsyncDisposableStack();
   const own = await Promise.all(nodes.map((node) => dynamicAddresses(project, node)));
@@ -67,7 +72,9 @@ export async function restartWithout(
     undo.defer(await occupy(project, addresses));
   }
   for (const node of nodes) postStart.defer(() => project.hooks.run(node, project.container(node), 'post_start'));
-  const outcomes = await project.act(nodes, 'restart', by, { ...options, skips: ['post_start'] });
+  const outcomes = await project.each(nodes, (node) =>
+    restartNode(project, node, by, { ...options, skips: ['post_start'] }),
+  );
   await delay(ABSENCE_MS);
   await project.refresh();
   for (const [index, node] of nodes.entries())
@@ -76,16 +83,11 @@ export async function restartWithout(
 }
 
 /** A `pre_stop` hook that fails may have taken the service out of rotation, which a restart undoes. */
-async function stopForRestart(
-  project: ProjectSession,
-  node: string,
-  by: Actor,
-  options?: ActionOptions,
-): Promise<void> {
+async function stopForRestart(project: ProjectSession, node: string, by: Actor, options?: HookOptions): Promise<void> {
   try {
     await project.do(node, 'stop', by, options);
   } catch (error) {
-    if (toOrreryError(error).code === 'hook-failed') await project.do(node, 'restart', by, { skips: ['pre_stop'] });
+    await project.do(node, 'restart', by, { skips: [...(options?.skips ?? []), 'pre_stop'] }).catch(() => undefined);
     throw error;
   }
 }

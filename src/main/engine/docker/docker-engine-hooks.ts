@@ -1,6 +1,6 @@
 /** Runs a Compose lifecycle hook in a container. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { Hook } from '#core/compose/hooks.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 
@@ -13,7 +13,7 @@ const KILLED = 137;
 
 /**
  * Resolves with the hook's exit code; null if the container is not running, or exited meanwhile. Throws `engine-failed`
- * if the hook cannot be started or exceeds its limit.
+ * if the hook exceeds its limit.
  */
 export async function runHook(client: DockerClient, node: string, id: string, hook: Hook): Promise<number | null> {
   const currentRun = async (): Promise<string | null> => {
@@ -41,7 +41,13 @@ async function execute({ docker, call }: DockerClient, node: string, id: string,
   };
   const exec = await call(docker.getContainer(id).exec(options), { node });
   // Detached, because a process that the hook leaves in the background would keep its output open.
-  (await call(exec.start({ Detach: true }), { node })).resume();
+  try {
+    (await call(exec.start({ Detach: true }), { node })).resume();
+  } catch (error) {
+    // Compose ignores a hook that cannot be started, such as one whose program is missing.
+    if (toOrreryError(error).code === 'engine-failed') return 0;
+    throw error;
+  }
   const limit = AbortSignal.timeout(HOOK_LIMIT_MS);
   while (!limit.aborted) {
     const { Running: isRunning, ExitCode: code } = await call(exec.inspect(), { node });
