@@ -15,6 +15,7 @@ const DOT_ENV = '\uFEFF# A comment\r\nexport A=one # more\r\nB="${A}-two"\r\nC=\
 export const NAME_CASES: NameCase[] = [
   { name: 'myapp2', source: 'folder', files: {} },
   { name: 'shopv2', source: 'files', files: named('Shop.v2') },
+  { name: 'cr', source: 'files', files: { 'compose.yaml': 'x-a: 1\rname: cr' } },
   { name: 'later', source: 'files', files: { ...named('first'), 'compose.override.yaml': 'name: later' } },
   { name: 'dot', source: 'files', files: { ...named('file'), '.env': 'COMPOSE_PROJECT_NAME=dot' } },
   { name: 'listed', source: 'files', files: { '.env': 'COMPOSE_FILE=b.yaml', 'b.yaml': 'name: listed' } },

@@ -44,7 +44,7 @@ function statedName(location: ProjectLocation, env: Variables): string {
 }
 
 function nameIn(yaml: string): string {
-  const name: unknown = parseDocument(yaml, { schema: 'failsafe' }).get('name');
+  const name: unknown = parseDocument(yaml.replace(/\r\n?/g, '\n'), { schema: 'failsafe' }).get('name');
   return typeof name === 'string' ? name : '';
 }
 
