@@ -21,17 +21,27 @@ const RETRIED: Check = { fault: 'cut', traffic: visit(0, 10, { ...WRITE, isCut: 
 const SEEN = message('resilience.said.recovers');
 function attempt(cell: Partial<Cell> = {}, doubt: Attempt['doubt'] = null): Attempt {
   const empty = { weaknesses: [], operations: [], patience: null, recoveredMs: null };
-  return { cell: { fault: 'refused', state: 'fine', said: [SEEN], ...empty, ...cell }, doubt, needsRestart: false, isFollowUp: false };
+  return {
+    cell: { fault: 'refused', state: 'fine', said: [SEEN], ...empty, ...cell },
+    doubt,
+    needsRestart: false,
+    isFollowUp: false,
+  };
 }
 
 function completed({ check, before = attempt(), trial = 1, wasRepaired = false, ...counts }: Setting): Attempt {
   const facts = factsOf({ normal: ORDERS, afterMs: 0, isAudited: true, ...check });
-  return withAudit(before, { audit: auditOf(counts), check: new AuditedCheck(facts, [0]), trial, wasRepaired });
+  const audit = auditOf(counts);
+  return withAudit(before, { audit, check: new AuditedCheck(facts, audit), trial, wasRepaired });
 }
 
 function summary(setting: Setting): string {
   const { cell, doubt } = completed(setting);
-  const found = cell.weaknesses.flatMap(({ said, label, topic }) => [keyOf(said), label && keyOf(label), topic && `topic ${topic}`]);
+  const found = cell.weaknesses.flatMap(({ said, label, topic }) => [
+    keyOf(said),
+    label && keyOf(label),
+    topic && `topic ${topic}`,
+  ]);
   const doubts = [doubt && 'in doubt', doubt?.isContrary && 'contrary', doubt?.isFinal && 'final'];
   return `${cell.state}: ${[...found, ...cell.said.filter((said) => said !== SEEN).map(keyOf), ...doubts].filter(Boolean).join('; ')}`;
 }
@@ -42,27 +52,102 @@ const one = (...orders: Order[]): Counts => ({ tables: ['orders'], orders });
 const two = (...orders: Order[]): Counts => ({ tables: ['orders', 'items'], orders });
 const WHOLE = ok('orders', 'items');
 /** Three acknowledged orders and two failed ones, without marks. */
-const counted = (counters: Record<string, number>): Counts => ({ counters, orders: [ok(), ok(), ok(), failed(), failed()] });
+const counted = (counters: Record<string, number>): Counts => ({
+  counters,
+  orders: [ok(), ok(), ok(), failed(), failed()],
+});
 
 test.each<[string, Setting, string]>([
   ['each is stored once', one(ok('orders'), ok('orders'), failed()), 'fine: audit.stored-once(2)'],
-  ['one that failed is stored too', two(WHOLE, failed('orders', 'items'), failed(), failed()), 'fine: audit.stored-once(1); audit.failed-stored(1, 3)'],
-  ['two are nowhere', two(WHOLE, ok(), ok(), failed()), 'weak: weak.false-success.audit(2, 3, POST /orders, db: orders, db: items)'],
-  ['a worker lost them', { ...two(WHOLE, ok(), ok()), check: WORKER }, 'weak: weak.lost-work(2, 3, POST /orders, db: orders, db: items, 0, , 60 s); topic lost-work'],
+  [
+    'one that failed is stored too',
+    two(WHOLE, failed('orders', 'items'), failed(), failed()),
+    'fine: audit.stored-once(1); audit.failed-stored(1, 3)',
+  ],
+  [
+    'two are nowhere',
+    two(WHOLE, ok(), ok(), failed()),
+    'weak: weak.false-success.audit(2, 3, POST /orders, db: orders, db: items)',
+  ],
+  [
+    'a worker lost them',
+    { ...two(WHOLE, ok(), ok()), check: WORKER },
+    'weak: weak.lost-work(2, 3, POST /orders, db: orders, db: items, 0, , 60 s); topic lost-work',
+  ],
   ['one lacks a part', two(WHOLE, ok('orders')), 'weak: weak.lost-work(1, 2, POST /orders, db: items, 0, , 60 s)'],
-  ['one is nowhere, and one lacks a part', two(ok(), ok('orders')), 'weak: weak.false-success.audit(1, 2, POST /orders, db: orders, db: items); weak.lost-work(1, 2, POST /orders, db: items, 0, , 60 s)'],
-  ['some wait in queues', one(ok('orders', 'audit'), ok('mail'), ok('outbox', 'failed')), 'weak: weak.lost-work.waiting(2, 3, POST /orders, db: orders, 2, db: mail, db: outbox, 60 s); kind.lost-work.waiting'],
-  ['one waits, and one is lost', { ...one(ok('mail'), ok()), check: WORKER }, 'weak: weak.lost-work.waiting(2, 2, POST /orders, db: orders, 1, db: mail, 60 s); topic lost-work'],
-  ['a restart removed earlier ones', { ...one(failed()), isWiped: true }, 'weak: weak.lost-work.restart(4, POST /orders, db: orders)'],
-  ['two are stored twice', two(WHOLE, ok('orders', 'orders', 'items'), failed('orders', 'items', 'items')), 'weak: weak.repeated-write.audit(2, 3, POST /orders, db: orders, db: items); topic repeated-write'],
-  ['two that failed are stored in part', { tables: ['orders', 'items', 'stock', 'mail'], orders: [ok('orders', 'items', 'stock', 'mail'), failed('orders', 'items', 'stock'), failed('orders', 'items'), failed()] }, 'weak: weak.partial-write(2, 3, POST /orders, db: orders, db: items, db: mail, db: stock)'],
-  ['they are stored in different parts', two(failed('items'), failed('orders')), 'weak: weak.partial-write(2, 2, POST /orders, db: items, db: orders, db: items)'],
-  ['one is missing, and may yet arrive', { ...one(ok()), readMs: 30_000 }, 'unclear: audit.late; in doubt; contrary; final'],
-  ['one lacks a part that may', { ...two(ok('orders')), readMs: 30_000 }, 'unclear: audit.late; in doubt; contrary; final'],
-  ['one that failed lacks such a part', { ...two(failed('orders')), readMs: 30_000 }, 'unclear: audit.late; in doubt; contrary; final'],
-  ['one is missing after a repair', { ...one(ok()), wasRepaired: true }, 'unclear: audit.repaired; in doubt; contrary; final'],
-  ['one is stored twice after a repair', { ...one(ok('orders', 'orders')), wasRepaired: true, readMs: 30_000 }, 'weak: weak.repeated-write.audit(1, 1, POST /orders, db: orders); topic repeated-write'],
-  ['one is stored twice, and one may yet arrive', { ...one(ok('orders', 'orders'), ok()), readMs: 30_000 }, 'weak: weak.repeated-write.audit(1, 2, POST /orders, db: orders); topic repeated-write'],
+  [
+    'one is nowhere, and one lacks a part',
+    two(ok(), ok('orders')),
+    'weak: weak.false-success.audit(1, 2, POST /orders, db: orders, db: items); weak.lost-work(1, 2, POST /orders, db: items, 0, , 60 s)',
+  ],
+  [
+    'some wait in queues',
+    one(ok('orders', 'audit'), ok('mail'), ok('outbox', 'failed')),
+    'weak: weak.lost-work.waiting(2, 3, POST /orders, db: orders, 2, db: mail, db: outbox, 60 s); kind.lost-work.waiting',
+  ],
+  [
+    'one waits, and one is lost',
+    { ...one(ok('mail'), ok()), check: WORKER },
+    'weak: weak.lost-work.waiting(2, 2, POST /orders, db: orders, 1, db: mail, 60 s); topic lost-work',
+  ],
+  [
+    'a restart removed earlier ones',
+    { ...one(failed()), isWiped: true },
+    'weak: weak.lost-work.restart(4, POST /orders, db: orders)',
+  ],
+  [
+    'two are stored twice',
+    two(WHOLE, ok('orders', 'orders', 'items'), failed('orders', 'items', 'items')),
+    'weak: weak.repeated-write.audit(2, 3, POST /orders, db: orders, db: items); topic repeated-write',
+  ],
+  [
+    'two that failed are stored in part',
+    {
+      tables: ['orders', 'items', 'stock', 'mail'],
+      orders: [
+        ok('orders', 'items', 'stock', 'mail'),
+        failed('orders', 'items', 'stock'),
+        failed('orders', 'items'),
+        failed(),
+      ],
+    },
+    'weak: weak.partial-write(2, 3, POST /orders, db: orders, db: items, db: mail, db: stock)',
+  ],
+  [
+    'they are stored in different parts',
+    two(failed('items'), failed('orders')),
+    'weak: weak.partial-write(2, 2, POST /orders, db: items, db: orders, db: items)',
+  ],
+  [
+    'one is missing, and may yet arrive',
+    { ...one(ok()), readMs: 30_000 },
+    'unclear: audit.late; in doubt; contrary; final',
+  ],
+  [
+    'one lacks a part that may',
+    { ...two(ok('orders')), readMs: 30_000 },
+    'unclear: audit.late; in doubt; contrary; final',
+  ],
+  [
+    'one that failed lacks such a part',
+    { ...two(failed('orders')), readMs: 30_000 },
+    'unclear: audit.late; in doubt; contrary; final',
+  ],
+  [
+    'one is missing after a repair',
+    { ...one(ok()), wasRepaired: true },
+    'unclear: audit.repaired; in doubt; contrary; final',
+  ],
+  [
+    'one is stored twice after a repair',
+    { ...one(ok('orders', 'orders')), wasRepaired: true, readMs: 30_000 },
+    'weak: weak.repeated-write.audit(1, 1, POST /orders, db: orders); topic repeated-write',
+  ],
+  [
+    'one is stored twice, and one may yet arrive',
+    { ...one(ok('orders', 'orders'), ok()), readMs: 30_000 },
+    'weak: weak.repeated-write.audit(1, 2, POST /orders, db: orders); topic repeated-write',
+  ],
   ['none was counted', { ...one(), trial: 2 }, 'unclear: audit.uncounted; in doubt; final'],
   ['the last was not read', { ...one(ok()), readMs: 1 }, 'unclear: audit.unread(db: orders); in doubt'],
   ['none met the fault', one({ ...ok('orders'), startMs: 5_001 }), 'unclear: said.no-write-cut; in doubt'],
@@ -75,43 +160,125 @@ test.each<[string, Setting, string]>([
 test.each<[string, Setting, string]>([
   ['has the acknowledged writes', counted({ rows: 3 }), 'fine: audit.stored-in-total(3)'],
   ['has a failed one too', counted({ rows: 4 }), 'fine: audit.stored-in-total(3); audit.failed-stored(1, 2)'],
-  ['may have a retry among them', { ...counted({ rows: 4 }), check: RETRIED }, 'unclear: audit.ahead(db: rows, 4, 3, 2); in doubt'],
+  [
+    'may have a retry among them',
+    { ...counted({ rows: 4 }), check: RETRIED },
+    'unclear: audit.ahead(db: rows, 4, 3, 2); in doubt',
+  ],
   ['has none more, despite a retry', { ...counted({ rows: 3 }), check: RETRIED }, 'fine: audit.stored-in-total(3)'],
-  ['has a failed one, whose mark shows it', { ...one(ok('orders'), failed('orders')), counters: { 'stock.units': 2 }, check: RETRIED }, 'fine: audit.stored-once(1); audit.failed-stored(1, 1)'],
+  [
+    'has a failed one, whose mark shows it',
+    { ...one(ok('orders'), failed('orders')), counters: { 'stock.units': 2 }, check: RETRIED },
+    'fine: audit.stored-once(1); audit.failed-stored(1, 1)',
+  ],
   ['is one above all writes', counted({ rows: 6 }), 'unclear: audit.ahead(db: rows, 6, 3, 2); in doubt'],
-  ['is so after a retry', { ...counted({ rows: 6 }), check: RETRIED }, 'weak: weak.repeated-write.total(POST /orders, db: rows, 1); topic repeated-write'],
-  ['is two above them', counted({ rows: 7 }), 'weak: weak.repeated-write.total(POST /orders, db: rows, 2); topic repeated-write'],
-  ['is so, beside a mark that is stored twice', { ...one(ok('orders', 'orders')), counters: { 'stock.units': 3 } }, 'weak: weak.repeated-write.audit(1, 1, POST /orders, db: orders, db: stock.units); topic repeated-write'],
-  ['lacks two writes, as all others do', counted({ rows: 1, lines: 1 }), 'weak: weak.false-success.audit(2, 3, POST /orders, db: rows, db: lines)'],
-  ['lacks one that a worker had', { ...counted({ rows: 2 }), check: WORKER }, 'weak: weak.lost-work.total(POST /orders, db: rows, 1, 3, 60 s); topic lost-work'],
-  ['lacks one that another has', counted({ rows: 3, lines: 2 }), 'weak: weak.lost-work.total(POST /orders, db: lines, 1, 3, 60 s)'],
-  ['lacks one that may yet arrive', { ...counted({ rows: 3, lines: 2 }), readMs: 30_000 }, 'unclear: audit.late; in doubt; contrary; final'],
-  ['lacks one whose mark is stored', { ...one(ok('orders')), counters: { 'stock.units': 0 } }, 'weak: weak.lost-work.total(POST /orders, db: stock.units, 1, 1, 60 s)'],
-  ['lacks one whose mark is nowhere', { ...one(ok('orders'), ok('orders'), ok()), counters: { 'stock.units': 2 } }, 'weak: weak.false-success.audit(1, 3, POST /orders, db: orders)'],
-  ['has failed writes that another lacks', counted({ lines: 4, rows: 5, items: 3 }), 'weak: weak.partial-write(2, 2, POST /orders, db: rows, db: items)'],
-  ['has one that another may yet get', { ...counted({ rows: 4, items: 3 }), readMs: 30_000 }, 'unclear: audit.late; in doubt; contrary; final'],
-  ['is above all writes, unlike another', counted({ rows: 7, items: 3 }), 'weak: weak.repeated-write.total(POST /orders, db: rows, 2); topic repeated-write'],
+  [
+    'is so after a retry',
+    { ...counted({ rows: 6 }), check: RETRIED },
+    'weak: weak.repeated-write.total(POST /orders, db: rows, 1); topic repeated-write',
+  ],
+  [
+    'is two above them',
+    counted({ rows: 7 }),
+    'weak: weak.repeated-write.total(POST /orders, db: rows, 2); topic repeated-write',
+  ],
+  [
+    'is so, beside a mark that is stored twice',
+    { ...one(ok('orders', 'orders')), counters: { 'stock.units': 3 } },
+    'weak: weak.repeated-write.audit(1, 1, POST /orders, db: orders, db: stock.units); topic repeated-write',
+  ],
+  [
+    'lacks two writes, as all others do',
+    counted({ rows: 1, lines: 1 }),
+    'weak: weak.false-success.audit(2, 3, POST /orders, db: rows, db: lines)',
+  ],
+  [
+    'lacks one that a worker had',
+    { ...counted({ rows: 2 }), check: WORKER },
+    'weak: weak.lost-work.total(POST /orders, db: rows, 1, 3, 60 s); topic lost-work',
+  ],
+  [
+    'lacks one that another has',
+    counted({ rows: 3, lines: 2 }),
+    'weak: weak.lost-work.total(POST /orders, db: lines, 1, 3, 60 s)',
+  ],
+  [
+    'lacks one that may yet arrive',
+    { ...counted({ rows: 3, lines: 2 }), readMs: 30_000 },
+    'unclear: audit.late; in doubt; contrary; final',
+  ],
+  [
+    'lacks one whose mark is stored',
+    { ...one(ok('orders')), counters: { 'stock.units': 0 } },
+    'weak: weak.lost-work.total(POST /orders, db: stock.units, 1, 1, 60 s)',
+  ],
+  [
+    'lacks one whose mark is nowhere',
+    { ...one(ok('orders'), ok('orders'), ok()), counters: { 'stock.units': 2 } },
+    'weak: weak.false-success.audit(1, 3, POST /orders, db: orders)',
+  ],
+  [
+    'has failed writes that another lacks',
+    counted({ lines: 4, rows: 5, items: 3 }),
+    'weak: weak.partial-write(2, 2, POST /orders, db: rows, db: items)',
+  ],
+  [
+    'has one that another may yet get',
+    { ...counted({ rows: 4, items: 3 }), readMs: 30_000 },
+    'unclear: audit.late; in doubt; contrary; final',
+  ],
+  [
+    'is above all writes, unlike another',
+    counted({ rows: 7, items: 3 }),
+    'weak: weak.repeated-write.total(POST /orders, db: rows, 2); topic repeated-write',
+  ],
 ])('a counter that %s', (_, setting, expected) => {
   expect(summary(setting)).toBe(expected);
 });
 
 const FEW = inconclusive(message('resilience.said.few'));
 const UNCLEAR = attempt({ state: 'unclear', said: [FEW.reason] }, FEW);
-const weak = (...kinds: string[]): Attempt => attempt({ state: 'weak', weaknesses: kinds.map((kind) => ({ kind, said: message(`resilience.kind.${kind}`) })) });
+const weak = (...kinds: string[]): Attempt =>
+  attempt({ state: 'weak', weaknesses: kinds.map((kind) => ({ kind, said: message(`resilience.kind.${kind}`) })) });
 
 test.each<[string, Setting, string]>([
-  ['inconclusive, and right counts do not change that', { ...one(ok('orders')), before: UNCLEAR }, 'unclear: said.few; in doubt'],
-  ['inconclusive, and wrong counts decide', { ...one(ok()), before: UNCLEAR }, 'weak: weak.false-success.audit(1, 1, POST /orders, db: orders)'],
-  ['contrary, which a gap in the counts does not replace', { ...one(), before: { ...UNCLEAR, doubt: { ...FEW, isContrary: true } } }, 'unclear: said.few; in doubt; contrary'],
+  [
+    'inconclusive, and right counts do not change that',
+    { ...one(ok('orders')), before: UNCLEAR },
+    'unclear: said.few; in doubt',
+  ],
+  [
+    'inconclusive, and wrong counts decide',
+    { ...one(ok()), before: UNCLEAR },
+    'weak: weak.false-success.audit(1, 1, POST /orders, db: orders)',
+  ],
+  [
+    'contrary, which a gap in the counts does not replace',
+    { ...one(), before: { ...UNCLEAR, doubt: { ...FEW, isContrary: true } } },
+    'unclear: said.few; in doubt; contrary',
+  ],
   ['a weak spot, which such a gap leaves', { ...one(), before: weak('crashes') }, 'weak: kind.crashes'],
-  ['a weak spot, which the counts prove', { ...one(ok(), ok('orders', 'orders')), before: weak('crashes', 'false-success') }, 'weak: weak.false-success.audit(1, 2, POST /orders, db: orders); weak.repeated-write.audit(1, 2, POST /orders, db: orders); topic repeated-write; kind.crashes'],
+  [
+    'a weak spot, which the counts prove',
+    { ...one(ok(), ok('orders', 'orders')), before: weak('crashes', 'false-success') },
+    'weak: weak.false-success.audit(1, 2, POST /orders, db: orders); weak.repeated-write.audit(1, 2, POST /orders, db: orders); topic repeated-write; kind.crashes',
+  ],
 ])('the verdict on the traffic is %s', (_, setting, expected) => {
   expect(summary(setting)).toBe(expected);
 });
 
 test('counts rule out only the kinds that they could have shown, and did not', () => {
-  const ruledOut = (setting: Setting) => Object.keys(completed({ ...setting, before: attempt({ ruledOut: { crashes: SEEN } }) }).cell.ruledOut ?? {}).toSorted();
-  expect(ruledOut(one(ok('orders')))).toEqual(['crashes', 'false-success', 'lost-work', 'partial-write', 'repeated-write']);
+  const ruledOut = (setting: Setting) =>
+    Object.keys(
+      completed({ ...setting, before: attempt({ ruledOut: { crashes: SEEN } }) }).cell.ruledOut ?? {},
+    ).toSorted();
+  expect(ruledOut(one(ok('orders')))).toEqual([
+    'crashes',
+    'false-success',
+    'lost-work',
+    'partial-write',
+    'repeated-write',
+  ]);
   expect(ruledOut(one(ok()))).toEqual(['crashes', 'lost-work', 'partial-write', 'repeated-write']);
   expect(ruledOut({ ...one(ok('orders')), check: { isAudited: false } })).toEqual(['crashes']);
 });
@@ -119,7 +286,18 @@ test('counts rule out only the kinds that they could have shown, and did not', (
 test('a proof lists the writes, with the calls around the wrong ones', () => {
   const counts = { ...one(ok('orders'), ok(), failed()), counters: { 'stock.units': 1 } };
   const [{ proof, evidence } = expect.unreachable()] = completed(counts).cell.weaknesses;
-  const steps = [{ type: 'call', from: FRONT.from, to: 'api', name: 'POST /orders', atMs: 50, endMs: 60, outcome: 'answered', status: 201 }];
+  const steps = [
+    {
+      type: 'call',
+      from: FRONT.from,
+      to: 'api',
+      name: 'POST /orders',
+      atMs: 50,
+      endMs: 60,
+      outcome: 'answered',
+      status: 201,
+    },
+  ];
   expect(evidence).toEqual({ steps, faultMs: 5_000, watchedMs: 70 });
   expect(proof).toEqual({
     request: 'POST /orders',
@@ -141,7 +319,14 @@ test('a proof of many writes has every wrong one, a sample of the others, and a 
 });
 
 test('a total has no single write to show', () => {
-  const settings = [counted({ rows: 2 }), counted({ rows: 3, lines: 2 }), counted({ rows: 4, lines: 3 }), { ...one(failed()), isWiped: true }];
+  const settings = [
+    counted({ rows: 2 }),
+    counted({ rows: 3, lines: 2 }),
+    counted({ rows: 4, lines: 3 }),
+    { ...one(failed()), isWiped: true },
+  ];
   const weaknesses = settings.flatMap((setting) => completed(setting).cell.weaknesses);
-  expect(weaknesses.map(({ kind, evidence }) => [kind, evidence])).toEqual(['false-success', 'lost-work', 'partial-write', 'lost-work'].map((kind) => [kind, undefined]));
+  expect(weaknesses.map(({ kind, evidence }) => [kind, evidence])).toEqual(
+    ['false-success', 'lost-work', 'partial-write', 'lost-work'].map((kind) => [kind, undefined]),
+  );
 });

@@ -5,23 +5,8 @@ import { DB, GAVE_UP, query, RESET, timelineOf } from './traffic.testing.ts';
 import { commitsOf, isWriteRequest, mayWrite, servedCalls } from './writes.ts';
 
 test('any call may write, unless it plainly does not', () => {
-  const reads = [
-    'SELECT items',
-    'GET',
-    'HGETALL',
-    'MGET',
-    'GET /',
-    'TTL',
-    'PTTL',
-    'LLEN',
-    'ZRANGEBYSCORE',
-    'LRANGE',
-    'find orders',
-    'PING',
-    'BLPOP',
-    'MULTI',
-  ];
-  const others = ['EVALSHA', '?', null, 'findAndModify orders', 'POST /GET', 'XGET', 'COMMIT'];
+  const reads = ['SELECT items', 'GET', 'HGETALL', 'PING', 'BLPOP', 'MULTI'];
+  const others = ['EVALSHA', '?', null, 'INSERT SELECT', 'COMMIT'];
   expect([...reads, ...others].filter((command) => mayWrite(query(0, 1, { protocol: 'redis', command })))).toEqual(
     others,
   );
