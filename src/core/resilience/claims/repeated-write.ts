@@ -151,7 +151,8 @@ function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
   const last = calls.at(-1) as Call;
   const values = { ...edgeOf(edge), name: nameOf(last) };
   const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
-  const hasNoKey = usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
+  const hasNoKey =
+    last.hash !== undefined && usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
   return isStore || hasNoKey
     ? violated(message('resilience.weak.repeated-write', values), 'connection', calls, { topic: 'repeated-write' })
     : inconclusive(message('resilience.said.sent-twice', values), { isContrary: true, isFinal: true });

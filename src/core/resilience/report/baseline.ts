@@ -72,6 +72,12 @@ const isFirstKind = (kind: string, fault: FaultName): boolean =>
     ? fault === 'hung'
     : !['crashes', 'false-success', 'repeated-write', 'pool-leak'].includes(kind));
 
+/** Whether the release that wrote the baseline could have found this weak spot. The audit came with `requests`. */
+function knows({ services, requests }: Baseline, kind: string, fault: FaultName): boolean {
+  if (services === undefined) return isFirstKind(kind, fault);
+  return requests !== undefined || !(fault === 'kill' || kind === 'lost-work' || kind === 'partial-write');
+}
+
 const isConclusive = ({ state }: Cell): boolean => state !== 'unclear';
 const keyOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : connectionKey(edge));
 
@@ -192,11 +198,10 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const check = { edge: keyOf(edge), fault: cell.fault };
     const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
-    const unknown =
-      baseline.services === undefined ? cell.weaknesses.filter(({ kind }) => !isFirstKind(kind, cell.fault)) : [];
+    const unknown = cell.weaknesses.filter(({ kind }) => !knows(baseline, kind, cell.fault));
     const known = { ...cell, weaknesses: cell.weaknesses.filter((weakness) => !unknown.includes(weakness)) };
     const said = findRegression(before ?? NO_ENTRY, known, toEntry(report, edge, known));
-    result.isOutdated ||= baseline.services === undefined && (unknown.length > 0 || !FIRST_FAULTS.includes(cell.fault));
+    result.isOutdated ||= unknown.length > 0 || (baseline.services === undefined && !FIRST_FAULTS.includes(cell.fault));
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
     else if (unknown.length > 0)

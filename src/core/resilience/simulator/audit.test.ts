@@ -1,6 +1,7 @@
 /** The audit against simulated projects, whose stored rows are the truth. */
 import { describe, expect, test } from 'vitest';
-import type { FaultName } from '../recording/events.ts';
+import type { FaultName, RecordedEvent } from '../recording/events.ts';
+import { baselineText, compareWithBaseline, readBaseline } from '../report/baseline.ts';
 import { replay } from '../report/build-report.ts';
 import { describeCell } from '../report/cell.ts';
 import { fixesOf, withFixes } from '../report/comparison.ts';
@@ -264,4 +265,30 @@ test('no write is sent while the checks concern only reads', () => {
   ].map((event) => event?.atMs);
   expect(toMs - fromMs).toBeGreaterThan(20_000);
   expect(events.filter(({ type, atMs }) => type === 'write' && atMs > fromMs && atMs < toMs)).toEqual([]);
+});
+
+test('a baseline from before the audit lists its weak spots as new, and a later one fails on them', () => {
+  const [sound, lossy] = [{}, { acknowledges: 'first' as const }].map(
+    (consumer) => run(receipts({ consumer }), 'stop kill').report,
+  );
+  const current = readBaseline(Buffer.from(baselineText(sound!)), 'base.json');
+  const { requests: _, ...earlier } = current;
+  expect(compareWithBaseline(earlier, lossy!)).toMatchObject({ worse: [], isOutdated: true });
+  expect(outcomeOf(lossy!, compareWithBaseline(current, lossy!))).toBe('failed');
+});
+
+test('a worker that is idle at its kill does not pass it', () => {
+  const { events } = run(receipts({ consumer: { acknowledges: 'first' } }), 'kill', ['worker']);
+  // Every write arrives before the kill, and no call is in flight at it.
+  const signalMs = events.find((event) => event.type === 'phase' && event.phase === 'signalled')?.atMs ?? 0;
+  const isEarly = (atMs: number): boolean => atMs < signalMs - 2_000;
+  const idle = events.flatMap((event): RecordedEvent[] => {
+    if (event.type === 'write') return isEarly(event.atMs) ? [event] : [];
+    return event.type === 'calls'
+      ? [{ ...event, calls: event.calls.filter(({ startMs }) => isEarly(startMs)) }]
+      : [event];
+  });
+  expect(checksOf(replay(idle)).map(({ cell }) => joinMessages(describeCell(cell)))).toEqual([
+    'no write met the fault',
+  ]);
 });
