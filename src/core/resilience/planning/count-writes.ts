@@ -16,6 +16,8 @@ const RESTLESS_MS = 4_000;
 const STALLED_MS = 8_000;
 /** No backlog is waited for any longer. */
 const PATIENCE_MS = 3 * ARRIVAL_MS;
+/** How long writes are sent between two readings of the counters under `cut`. */
+const SAMPLE_MS = 1_250;
 /** The pause between readings grows with the wait, up to this. */
 const POLL_MS = 2_000;
 
@@ -96,18 +98,31 @@ export function* countOnce(run: Run): Procedure {
   yield* run.perform({ type: 'count', scope, sinceMs: Infinity });
 }
 
-/** Reads the counters throughout a procedure. They hold no marks, so a double shows only until other writes fail. */
+/**
+ * Reads the counters during a procedure, each time with no write in flight. They hold no marks, so a double shows only
+ * until a write fails: that one may or may not have been stored.
+ */
 export function* sampling<Result>(run: Run, procedure: Procedure<Result>): Procedure<Result> {
-  const counters = run.assessment.audit.destinations.filter(({ counter }) => counter !== null);
-  let count: number | null = null;
-  const isIdle = (): boolean => count === null || run.outcomes.has(count);
+  const { audit } = run.assessment;
+  let isOver = false;
+  const isWorthwhile = (): boolean =>
+    talliesOf(audit, audit.ledger.openPeriod(null, run.nowMs)).some(
+      ({ request, writes }) => !request.isMarked && writes.every(({ isAcknowledged }) => isAcknowledged),
+    );
+  const sampler = (function* (): Procedure {
+    while (!(yield* run.until(() => isOver, SAMPLE_MS)) && isWorthwhile()) {
+      yield* run.perform({ type: 'send-writes', requests: [] });
+      yield* countOnce(run);
+      yield* run.perform({ type: 'send-writes', requests: audit.writers });
+    }
+  })();
   let step = procedure.next();
   for (; !step.done; step = procedure.next()) {
-    if (counters.length > 0 && isIdle())
-      count = run.start({ type: 'count', scope: scopeOf(counters), sinceMs: Infinity });
+    sampler.next();
     yield;
   }
-  yield* run.until(isIdle);
+  isOver = true;
+  yield* sampler;
   return step.value;
 }
 

@@ -205,6 +205,10 @@ export class Runner {
       ? []
       : job.subjects.filter((subject) => run.assessment.deservesRepeat(subject, job.fault));
     if (doubtful.length > 0) this.#enqueue([{ ...jobOf(normal, job.fault, doubtful), isAlone: true }]);
+    // A worker may just have been between two jobs, so one kill is not enough to clear it.
+    const isWorker = job.subjects.some(({ from }) => !normal.serves(from));
+    const hasPassed = job.subjects.every((subject) => run.assessment.cell(subject, job.fault)?.state === 'fine');
+    if (job.fault === 'kill' && isWorker && hasPassed && !job.isFollowUp) this.#enqueue([{ ...job, isFollowUp: true }]);
     if (job.fault === 'start' && !job.isAlone) this.#enqueue(yield* startWithoutNames(run, normal, job));
   }
 

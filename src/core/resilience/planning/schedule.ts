@@ -25,6 +25,8 @@ export type Job = {
   restarts: string | null;
   /** Set on a repeat, which shares no service with another job. */
   isAlone?: true;
+  /** Set if it can only add a weak spot to the check of an earlier job. */
+  isFollowUp?: true;
   /** For `start`: dependencies that are stopped, instead of refusing connections. */
   without?: string[];
   /** Set if it needs the user's write requests. `audited`: they are counted, so no other job may share them. */

@@ -38,6 +38,7 @@ export function* startWithoutNames(run: Run, normal: Normal, job: Job): Procedur
       operations: new Set(jobs.flatMap(({ operations }) => [...operations])),
       services: new Set(jobs.flatMap((one) => [...one.services])),
       isAlone: true,
+      isFollowUp: true,
       without,
     },
   ];

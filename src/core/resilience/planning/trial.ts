@@ -32,7 +32,7 @@ export class TrialRun {
   readonly #subjects: ServiceEdge[];
   readonly id: number;
 
-  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.without !== undefined) {
+  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.isFollowUp === true) {
     [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
     run.record({ type: 'trial', trial: this.id, fault: job.fault, subjects, ...(isFollowUp && { isFollowUp }) });
   }
