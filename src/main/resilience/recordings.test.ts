@@ -62,6 +62,9 @@ const EXPECTED: Record<string, string[]> = {
   // PHP-FPM with SIGQUIT, without and with `process_control_timeout`.
   'php-fpm': ['php drops-requests'],
   'php-fpm-fixed': [],
+  // A `pre_stop` hook that drains the service, and one that only sleeps for longer than the grace period.
+  'pre-stop-drain': [],
+  'pre-stop-sleep': ['api drops-requests'],
   // Bugs from public reports, rebuilt with pg, knex, ioredis and axios-retry.
   'public-bugs': [
     'commit → db3 false-success',

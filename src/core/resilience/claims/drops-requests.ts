@@ -7,7 +7,7 @@ import type { Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
-import { stopOf, type Stop } from './ignores-stop.ts';
+import { KILLED, stopOf, type Stop } from './ignores-stop.ts';
 
 /** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
 const SIGNAL_MS = 150;
@@ -53,7 +53,9 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const unfinished = unfinishedCalls(facts, served, stop);
   // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
   const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
-  const lateMs = exitMs - signalMs >= graceMs ? signalMs + graceMs / 2 : Infinity;
+  // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
+  const wasKilled = exitMs - signalMs >= graceMs && (stop.exit.exitCode ?? KILLED) === KILLED;
+  const lateMs = wasKilled ? exitMs - graceMs / 2 : Infinity;
   const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
   const [first] = dropped;
   if (first !== undefined) {

@@ -217,7 +217,13 @@ function ignoredCommits(facts: CheckFacts): Result | null {
     return isIgnored ? { request, last } : [];
   });
   const [first] = ignored;
-  if (first === undefined) return null;
+  // If there are more writes than requests to account for them, the failed transactions were retried.
+  const sent = facts.calls.filter((call) => isWrite(call) && facts.roleOf(call) !== 'background').length;
+  const expected = facts.requests.reduce(
+    (sum, one) => sum + typicalCount(facts.usage.parents.get(nameOf(one)), isWrite),
+    0,
+  );
+  if (first === undefined || sent - expected >= ignored.length) return null;
   // One alone may be a wrong link.
   if (ignored.length === 1) return inconclusive(message('resilience.said.writes-unsure'));
   const description = message('resilience.weak.false-success.commit', {

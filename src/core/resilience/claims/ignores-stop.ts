@@ -6,7 +6,7 @@ import type { Call } from '../recording/events.ts';
 import type { Exit } from '../recording/timeline.ts';
 import { holds, inconclusive, violated, type Claim } from './claim.ts';
 
-const KILLED = 137;
+export const KILLED = 137;
 /** The stop signal is sent, and the exit is timed, within this time. */
 const TIMING_MS = 1_000;
 
