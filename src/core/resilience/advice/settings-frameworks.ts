@@ -148,7 +148,14 @@ const JOB_QUEUES: Framework[] = [
         'connection',
         '@app.task(autoretry_for=(Exception,), retry_backoff=True, max_retries=10)',
         `${CELERY_DOCS}/userguide/tasks.html#automatic-retry-for-known-exceptions`,
-        RUNS_TWICE,
+        joinNotes(
+          [
+            'on a task that fails with the call',
+            'sur une tâche qui échoue avec l’appel',
+            'en una tarea que falla con la llamada',
+          ],
+          RUNS_TWICE,
+        ),
       ),
     ],
   },

@@ -56,6 +56,7 @@ export const HTTP_CLIENTS: readonly KnownCaller[] = [
       {
         topics: ['repeated-write'],
         protocols: ['http'],
+        subject: 'connection',
         code: 'retryCondition: axiosRetry.isIdempotentRequestError',
         note: [
           'if axios-retry is used: by default it also repeats a POST after a network error. If the POST must arrive, keep the retry and send an idempotency key',

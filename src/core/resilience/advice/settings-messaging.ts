@@ -12,6 +12,7 @@ import {
 } from './settings-entry.ts';
 
 const IOREDIS_DOCS = 'https://github.com/redis/ioredis#auto-reconnect';
+const IOREDIS_OPTIONS_DOCS = 'https://github.com/redis/ioredis/blob/main/lib/redis/RedisOptions.ts';
 const NODE_REDIS_DOCS = 'https://github.com/redis/node-redis/blob/master/docs/client-configuration.md';
 
 const REDIS_CLIENTS: KnownCaller[] = [
@@ -42,13 +43,21 @@ const REDIS_CLIENTS: KnownCaller[] = [
       timeout(
         ['redis'],
         'commandTimeout: {5000 ms}',
-        'https://github.com/redis/ioredis/blob/main/lib/redis/RedisOptions.ts',
+        IOREDIS_OPTIONS_DOCS,
         joinNotes(IN_OPTIONS, [
           'a BullMQ worker needs at least 15000',
           'un worker BullMQ exige au moins 15000',
           'un worker de BullMQ necesita al menos 15000',
         ]),
       ),
+      {
+        ...timeout(['redis'], 'socketTimeout: {5000 ms}', IOREDIS_OPTIONS_DOCS, [
+          'on the worker’s client, because commandTimeout leaves the hung connection open. Its commands are then resent, so they must be idempotent',
+          'sur le client du worker, car commandTimeout laisse la connexion bloquée ouverte. Ses commandes sont alors renvoyées, et doivent donc être idempotentes',
+          'en el cliente del worker, porque commandTimeout deja abierta la conexión bloqueada. Sus comandos se reenvían entonces, así que deben ser idempotentes',
+        ]),
+        needsBlocking: true,
+      },
       {
         topics: ['no-recovery', 'retry-storm'],
         protocols: ['redis'],
@@ -75,6 +84,7 @@ const REDIS_CLIENTS: KnownCaller[] = [
       {
         topics: ['repeated-write'],
         protocols: ['redis'],
+        subject: 'connection',
         code: "if redis.call('SET', KEYS[1], 1, 'NX', 'EX', 3600) then … end",
         note: [
           'a Lua script around the write, with a unique key for each request: after a reconnect, ioredis resends the commands that got no response',

@@ -24,6 +24,7 @@ function nginxSettings(protocol: string, module: string, address: string): Setti
     {
       topics: ['repeated-write'],
       protocols: [protocol],
+      subject: 'connection',
       code: `${module}_next_upstream error timeout;`,
       note: ['without non_idempotent', 'sans non_idempotent', 'sin non_idempotent'],
       docs: `${page}#${module}_next_upstream`,

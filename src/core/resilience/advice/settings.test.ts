@@ -144,7 +144,10 @@ test('a subscriber that hears nothing is not told to reconnect', () => {
 });
 
 test('a repeated Redis write is made idempotent, and still resent', () => {
-  expect(advise('redis', { processes: ['node'], client: 'ioredis' }, 'repeated-write')).toEqual(containing("'NX'"));
+  const seen = { processes: ['node'], client: 'ioredis' };
+  expect(advise('redis', seen, 'repeated-write')).toEqual(containing("'NX'"));
+  // A job that runs again after a kill was not resent by a driver.
+  expect(advise('redis', seen, 'repeated-write', serviceSubject('api'))).toEqual([]);
 });
 
 test('lost jobs get the settings of the queue, whichever driver the connection has', () => {
@@ -211,10 +214,12 @@ test.each<[number | undefined, number]>([
     { ...EDGE, protocol: 'redis', cells: [], ...(blockMs !== undefined && { longestBlockMs: blockMs }) },
   ];
   const advice = (program: string) =>
-    settingsFor({ rows, callers: [{ ...EDGE, program, evidence: '' }] }, { edge: EDGE, topic: 'timeout' })[0];
-  expect(advice('ioredis')?.setting).toBe(`commandTimeout: ${seconds * 1_000}`);
-  expect(advice('ioredis')?.note?.includes('some calls on this connection block')).toBe(blockMs !== undefined);
-  expect(advice('redis-py')?.setting).toBe(`socket_timeout=${seconds}&socket_connect_timeout=1`);
+    settingsFor({ rows, callers: [{ ...EDGE, program, evidence: '' }] }, { edge: EDGE, topic: 'timeout' });
+  const [command, socket] = advice('ioredis');
+  expect(command?.setting).toBe(`commandTimeout: ${seconds * 1_000}`);
+  expect(command?.note?.includes('some calls on this connection block')).toBe(blockMs !== undefined);
+  expect(socket?.setting).toBe(blockMs === undefined ? undefined : `socketTimeout: ${seconds * 1_000}`);
+  expect(advice('redis-py')[0]?.setting).toBe(`socket_timeout=${seconds}&socket_connect_timeout=1`);
 });
 
 test('every placeholder is filled in, and every database timeout warns of migrations', () => {

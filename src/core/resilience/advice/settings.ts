@@ -136,7 +136,7 @@ export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }:
     return entriesOf(caller).flatMap(({ name, settings }) =>
       settings
         .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
-        .filter((one) => fits(one, row.protocol, caller.evidence))
+        .filter((one) => fits(one, row.protocol, caller.evidence) && (floorMs > 0 || !one.needsBlocking))
         .map(({ code, note, docs }) => ({
           program: name,
           evidence: caller.evidence,
