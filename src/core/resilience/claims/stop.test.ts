@@ -137,13 +137,23 @@ test.each<Row>([
   ['may have finished one whose end no tap reported', stopped([reset(1_000, 3_000), query(1_005, 1_400)]), NONE_MET],
   [
     'drops a request of the first half of its grace period',
-    stopped(reset(7_000, 12_000, { status: 200 }), 12_000),
+    stopped(reset(7_000, 12_000, { status: 200 }), 12_000, {}, 137),
     'violated: weak.drops-requests(1); connection at [7000]; topic drops-requests',
   ],
-  ['is killed with a later one', stopped(reset(7_001, 12_000, { status: 200 }), 12_000), NONE_MET],
+  ['is killed with a later one', stopped(reset(7_001, 12_000, { status: 200 }), 12_000, {}, 137), NONE_MET],
+  [
+    'ends with that one, and an unknown code',
+    stopped(reset(7_001, 12_000, { status: 200 }), 12_000, {}, null),
+    NONE_MET,
+  ],
+  [
+    'dies with it before its grace period ends',
+    stopped(reset(7_001, 11_999, { status: 200 }), 11_999, {}, 137),
+    'violated: weak.drops-requests(1); connection at [7001]; topic drops-requests',
+  ],
   [
     'exits by itself with that one',
-    stopped(reset(7_001, 11_999, { status: 200 }), 11_999),
+    stopped(reset(7_001, 12_000, { status: 200 }), 12_000),
     'violated: weak.drops-requests(1); connection at [7001]; topic drops-requests',
   ],
 ])('drops-requests: a service that %s', (_, check, summary) => {
