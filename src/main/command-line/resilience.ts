@@ -174,7 +174,10 @@ async function resilience(
       only,
       requests,
       reads,
-      storeLogin: { user: options.user, password: options.password || process.env['ORRERY_STORE_PASSWORD'] },
+      storeLogin: {
+        user: options.user || process.env['ORRERY_STORE_USER'],
+        password: options.password || process.env['ORRERY_STORE_PASSWORD'],
+      },
       ignoredDestinations: options.ignoreDestination,
       ...search,
       isTemporary,

@@ -46,7 +46,6 @@ function* poll(
 export function* learn(run: Run): Procedure {
   const { ledger, writers } = run.assessment.audit;
   yield* run.perform({ type: 'send-writes', requests: [] });
-  yield* run.until(() => !run.hasEffectsInFlight);
   yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
   let gauges: Gauge[] = counterCandidates(ledger);
   const scope = (): ReadingScope => ({

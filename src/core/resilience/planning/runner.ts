@@ -115,7 +115,7 @@ export class Runner {
     const run = this.#run;
     const { audit } = run.assessment;
     // The numbers in the stores before the observation show which of them the writes move.
-    if (audit.writers.length > 0) run.start({ type: 'count', scope: 'all', sinceMs: Infinity });
+    if (audit.writers.length > 0) yield* run.perform({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
     const { normal, plan, faults } = run.assessment;
     if (normal === null || plan === null) return;
