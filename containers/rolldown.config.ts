@@ -58,8 +58,8 @@ export default defineConfig(
       codeSplitting: false,
       // V8 keeps the source in memory, and every container of a project has a tap. Names stay, for stack traces.
       ...(program === 'tap' && { minify: { mangle: false } }),
-      // Comments and indentation are much of the database libraries, and the installed package has a size limit.
-      ...(program === 'store-client' && { minify: { mangle: false, compress: false } }),
+      // The database libraries are large, and the installed package has a size limit. Their errors need the classes' names.
+      ...(program === 'store-client' && { minify: true, keepNames: true }),
     },
   })),
 );
