@@ -15,11 +15,13 @@ export const records = {
   'records.jump': ['Go to key', 'Aller à la clé', 'Ir a la clave'],
   'records.from': ['from {key}', 'à partir de {key}', 'desde {key}'],
   'records.from-start': ['Back to the first key', 'Revenir à la première clé', 'Volver a la primera clave'],
-  'records.none': [
-    'No records yet. Write the first one.',
-    'Rien n’est stocké ici. Écrivez le premier enregistrement.',
-    'No hay nada guardado aquí. Escriba el primer registro.',
+  'records.none': ['No records yet', 'Pas encore d’enregistrement', 'Aún no hay registros'],
+  'records.none-text': [
+    'Each record is replicated across the datanodes. Add a few to see where they are placed.',
+    'Chaque enregistrement est répliqué sur les datanodes. Ajoutez-en quelques-uns pour voir où ils sont placés.',
+    'Cada registro se replica en los datanodes. Añada algunos para ver dónde se colocan.',
   ],
+  'records.add-examples': ['Add example records', 'Ajouter des exemples', 'Añadir registros de ejemplo'],
   'records.no-match': ['No key matches.', 'Aucune clé ne correspond.', 'Ninguna clave coincide.'],
   'records.loaded': ['{loaded} loaded', '{loaded} chargés', '{loaded} cargados'],
   'records.total': [

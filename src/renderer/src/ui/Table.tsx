@@ -1,8 +1,7 @@
 /** Generic table, defined by its columns. */
-import { useElementSize } from '@mantine/hooks';
-import { useEffect, useState, type ComponentProps, type Key, type MouseEvent, type ReactNode } from 'react';
+import { useEffect, type ComponentProps, type Key, type MouseEvent, type ReactNode } from 'react';
 import styles from './table.module.css';
-import { visibleRows } from './visible-rows.ts';
+import { useVisibleRows } from './visible-rows.ts';
 
 export type Column<Row> = {
   title: ReactNode;
@@ -104,22 +103,13 @@ type LongProps<Row> = {
 
 /** Virtualised table. `columns` is the number of header cells. */
 function VirtualTable<Row>({ label, head, rows, columns, row, onEnd }: LongProps<Row>) {
-  const { ref, height } = useElementSize();
-  const [scrollTop, setScrollTop] = useState(0);
-  const { first, end, before, after } = visibleRows(scrollTop, height, rows.length);
-  const isAtEnd = rows.length > 0 && height > 0 && end === rows.length;
+  const { first, end, before, after, isMeasured, scroller } = useVisibleRows(rows.length);
+  const isAtEnd = rows.length > 0 && isMeasured && end === rows.length;
   useEffect(() => {
     if (isAtEnd) onEnd?.();
   }, [isAtEnd, rows.length, onEnd]);
   return (
-    <div
-      ref={ref}
-      className={styles['scroll']}
-      tabIndex={0}
-      role="group"
-      aria-label={label}
-      onScroll={(event) => setScrollTop(event.currentTarget.scrollTop)}
-    >
+    <div {...scroller} className={styles['scroll']} tabIndex={0} role="group" aria-label={label}>
       <table className={styles['table']} aria-label={label} aria-rowcount={rows.length + 1}>
         <thead hidden={rows.length === 0}>{head}</thead>
         <tbody>

@@ -1,4 +1,7 @@
-/** Table virtualisation: computes the visible rows, plus overscan. */
+/** List virtualisation: computes the visible rows, plus overscan. */
+import { useElementSize } from '@mantine/hooks';
+import { useState, type UIEvent } from 'react';
+
 export const ROW_HEIGHT = 28;
 const OVERSCAN = 8;
 
@@ -8,9 +11,17 @@ export type RowRange = { first: number; end: number; before: number; after: numb
  * Returns which of `count` rows to render: `first` up to but excluding `end`. `before` and `after` are the heights, in
  * px, of the spacers that replace the other rows.
  */
-export function visibleRows(scrollTop: number, height: number, count: number): RowRange {
-  const top = Math.max(0, Math.floor(scrollTop / ROW_HEIGHT) - OVERSCAN);
-  const end = Math.min(count, Math.ceil((scrollTop + height) / ROW_HEIGHT) + OVERSCAN);
+export function visibleRows(scrollTop: number, height: number, count: number, rowHeight = ROW_HEIGHT): RowRange {
+  const top = Math.max(0, Math.floor(scrollTop / rowHeight) - OVERSCAN);
+  const end = Math.min(count, Math.ceil((scrollTop + height) / rowHeight) + OVERSCAN);
   const first = Math.min(top, end);
-  return { first, end, before: first * ROW_HEIGHT, after: (count - end) * ROW_HEIGHT };
+  return { first, end, before: first * rowHeight, after: (count - end) * rowHeight };
+}
+
+/** The rows to render in the scrolling element that gets `scroller` as its props. */
+export function useVisibleRows(count: number, rowHeight?: number) {
+  const { ref, height } = useElementSize<HTMLDivElement>();
+  const [scrollTop, setScrollTop] = useState(0);
+  const onScroll = (event: UIEvent): void => setScrollTop(event.currentTarget.scrollTop);
+  return { ...visibleRows(scrollTop, height, count, rowHeight), isMeasured: height > 0, scroller: { ref, onScroll } };
 }

@@ -24,7 +24,7 @@ import { Outcome } from '../../ui/StateText.tsx';
 import { Table } from '../../ui/Table.tsx';
 import { TextBox, CheckboxField } from '../../ui/fields.tsx';
 import { Dialog } from '../../ui/layout.tsx';
-import { recordsChanged } from './delete-record.ts';
+import { recordsChanged } from './record-writes.ts';
 import { exportRecords, importRows, type ExportProgress, type RowOutcome } from './transfer.ts';
 
 type ExportRun = {

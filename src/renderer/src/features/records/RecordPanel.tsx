@@ -1,6 +1,5 @@
 /** Detail panel for one record: its value, replicas and editor. */
 import { Button, CloseButton, SegmentedControl } from '@mantine/core';
-import { useElementSize } from '@mantine/hooks';
 import { useEffect, useMemo, useState } from 'react';
 import { exactJson, parseExactJson } from '#algorithms/exact-json.ts';
 import { VALUE_BYTES_MAX } from '#protocol/record-limits.ts';
@@ -18,8 +17,9 @@ import { useNowMs } from '../../stores/clock-store.ts';
 import { PropertyList } from '../../ui/PropertyList.tsx';
 import { TextArea, TextBox, CheckboxField } from '../../ui/fields.tsx';
 import { Section } from '../../ui/layout.tsx';
+import { useVisibleRows } from '../../ui/visible-rows.ts';
 import { Replicas } from './Replicas.tsx';
-import { recordsChanged } from './delete-record.ts';
+import { recordsChanged } from './record-writes.ts';
 
 /** The record shown in the detail panel. A null key opens the editor for a new record. */
 export type RecordSelection = { key: string | null };
@@ -263,7 +263,6 @@ function prettyJson(text: string): string | null {
 }
 
 const LINE_HEIGHT = 18;
-const OVERSCAN = 10;
 /**
  * Maximum characters displayed per line. Longer lines are truncated, because a browser takes seconds to lay out a 256
  * KiB line.
@@ -272,23 +271,13 @@ const LINE_LENGTH_MAX = 4_000;
 
 /** Virtualised text view, since a value may have tens of thousands of lines. */
 function LongText({ label, lines }: { label: string; lines: readonly string[] }) {
-  const { ref, height } = useElementSize();
-  const [scrollTop, setScrollTop] = useState(0);
-  const first = Math.max(0, Math.floor(scrollTop / LINE_HEIGHT) - OVERSCAN);
-  const end = Math.min(lines.length, Math.ceil((scrollTop + height) / LINE_HEIGHT) + OVERSCAN);
+  const { first, end, before, scroller } = useVisibleRows(lines.length, LINE_HEIGHT);
   const shown = lines
     .slice(first, end)
     .map((line) => (line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line));
   return (
-    <div
-      ref={ref}
-      className="code"
-      tabIndex={0}
-      role="group"
-      aria-label={label}
-      onScroll={(event) => setScrollTop(event.currentTarget.scrollTop)}
-    >
-      <div style={{ height: lines.length * LINE_HEIGHT, paddingTop: first * LINE_HEIGHT, boxSizing: 'border-box' }}>
+    <div {...scroller} className="code" tabIndex={0} role="group" aria-label={label}>
+      <div style={{ height: lines.length * LINE_HEIGHT, paddingTop: before, boxSizing: 'border-box' }}>
         <pre data-testid="record-value">{shown.join('\n')}</pre>
       </div>
     </div>

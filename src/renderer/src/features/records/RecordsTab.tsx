@@ -11,17 +11,17 @@ import { getClient } from '../../bridge.ts';
 import { failureText } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { NodeChips } from '../../parts/NodeChip.tsx';
-import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
+import { fireAndForget, onFormSubmit, onSingleClick } from '../../event-handlers.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
 import { useCluster } from '../../stores/cluster-store.ts';
 import { useRecordsVersion } from '../../stores/requests-store.ts';
 import { RowButton, Table } from '../../ui/Table.tsx';
 import { TextBox } from '../../ui/fields.tsx';
-import { Section } from '../../ui/layout.tsx';
+import { EmptyState, Section } from '../../ui/layout.tsx';
 import { primaryOf } from './Replicas.tsx';
 import { ExportDialog, ImportDialog } from './FileDialogs.tsx';
 import { RecordPanel, type RecordSelection } from './RecordPanel.tsx';
-import { deleteRecord, restoreRecord } from './delete-record.ts';
+import { addExampleRecords, deleteRecord, restoreRecord } from './record-writes.ts';
 
 export function RecordsTab() {
   const [query, setQuery] = useState<RecordQuery>({ prefix: '', contains: '', from: null });
@@ -123,7 +123,14 @@ function ListMessage({ listing, query }: { listing: Records; query: RecordQuery 
   }
   if (!loaded || records.length > 0) return null;
   const isFiltered = query.prefix !== '' || query.contains !== '' || query.from !== null;
-  return <p className="pad dim">{t(isFiltered ? 'records.no-match' : 'records.none')}</p>;
+  if (isFiltered) return <p className="pad dim">{t('records.no-match')}</p>;
+  return (
+    <EmptyState title={t('records.none')} text={t('records.none-text')}>
+      <Button variant="filled" onClick={onSingleClick(() => withErrorNotice(addExampleRecords))}>
+        {t('records.add-examples')}
+      </Button>
+    </EmptyState>
+  );
 }
 
 type FilterProps = { query: RecordQuery; onChange: (query: RecordQuery) => void; refresh: () => void };

@@ -1,4 +1,4 @@
-/** Deletes and restores records. Both are conditional writes, so neither overwrites a concurrent change. */
+/** Deletes and restores records, and adds examples. All are conditional writes, so none overwrites a concurrent change. */
 import { OrreryError } from '#protocol/errors.ts';
 import type { RecordContent } from '#contract/inputs.ts';
 import { getClient } from '../../bridge.ts';
@@ -32,6 +32,31 @@ export async function restoreRecord({ key, valueBase64, contentType }: RecordCon
   recordsChanged();
   if (response.outcome !== 'ok') throw responseError(response);
   return response.answer;
+}
+
+/** Each planet's distance from the sun in astronomical units, and its year in days. */
+const PLANETS = {
+  mercury: [0.39, 88],
+  venus: [0.72, 225],
+  earth: [1, 365],
+  mars: [1.52, 687],
+  jupiter: [5.2, 4_333],
+  saturn: [9.54, 10_759],
+  uranus: [19.19, 30_687],
+  neptune: [30.07, 60_190],
+};
+
+export async function addExampleRecords(): Promise<void> {
+  const writes = Object.entries(PLANETS).map(([name, [distanceAu, yearDays]]) =>
+    getClient().call('records.put', {
+      key: `planets/${name}`,
+      value: JSON.stringify({ distanceAu, yearDays }),
+      contentType: 'application/json',
+      ifVersion: 'absent',
+    }),
+  );
+  const failed = (await Promise.all(writes).finally(recordsChanged)).find(({ outcome }) => outcome !== 'ok');
+  if (failed !== undefined) throw responseError(failed);
 }
 
 /** Converts a failed response to an error, keeping its message. */
