@@ -137,8 +137,7 @@ function Offer({ offer }: { offer: ProjectOffer }) {
 /** Warns that opening a project stops the running cluster. */
 function ClusterStopWarning() {
   const name = useCluster((snapshot) => snapshot.name);
-  const cluster = useCluster((snapshot) => snapshot.cluster);
-  return <p>{t('projects.ends-cluster', { name: name ?? cluster ?? '', kept: name === null ? 'no' : 'yes' })}</p>;
+  return <p>{t('projects.ends-cluster', { name: name ?? '', kept: name === null ? 'no' : 'yes' })}</p>;
 }
 
 const KEYS: readonly [keys: string, does: MessageKey][] = [

@@ -41,9 +41,9 @@ export const projects = {
     '{name}: {running} de {containers} en marcha',
   ],
   'projects.ends-cluster': [
-    'The cluster {name} stops once the project is up. {kept, select, yes {Its data is} other {Any records and tasks are}} kept: close the project to start it again from the start page.',
-    'Le cluster {name} s’arrête dès que le projet a démarré. {kept, select, yes {Ses données sont conservées} other {Ses éventuels enregistrements et tâches sont conservés}} : fermez le projet pour le redémarrer depuis la page d’accueil.',
-    'El clúster {name} se detiene cuando el proyecto haya arrancado. {kept, select, yes {Sus datos} other {Los registros y tareas que tenga}} se conservan: cierre el proyecto para arrancarlo de nuevo desde la página de inicio.',
+    'The {kept, select, yes {cluster {name}} other {running cluster}} stops once the project is up. {kept, select, yes {Its data is} other {Any records and tasks are}} kept: close the project to start it again from the start page.',
+    'Le cluster {kept, select, yes {{name}} other {en cours}} s’arrête dès que le projet a démarré. {kept, select, yes {Ses données sont conservées} other {Ses éventuels enregistrements et tâches sont conservés}} : fermez le projet pour le redémarrer depuis la page d’accueil.',
+    'El clúster {kept, select, yes {{name}} other {en marcha}} se detiene cuando el proyecto haya arrancado. {kept, select, yes {Sus datos} other {Los registros y tareas que tenga}} se conservan: cierre el proyecto para arrancarlo de nuevo desde la página de inicio.',
   ],
   'projects.examples': ['Examples:', 'Exemples :', 'Ejemplos:'],
   'projects.published': ['Published ports', 'Ports publiés', 'Puertos publicados'],
