@@ -1,11 +1,12 @@
-/** Top bar item that names the test in progress, on every page, and stops it. */
-import { Button } from '@mantine/core';
+/** Top bar item that names the test in progress, on every page, and the one button that stops it. */
+import { Button, type ButtonProps } from '@mantine/core';
+import { useLayoutEffect } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import type { ItemOf } from '#contract/contract.ts';
 import { isOver } from '#core/load/load-run.ts';
 import { callPanel } from '../actions.ts';
-import { fireAndForget } from '../event-handlers.ts';
+import { onSingleClick } from '../event-handlers.ts';
 import { t } from '../messages/i18n.ts';
 import { addFeed, keepReading } from '../stores/feeds.ts';
 
@@ -39,16 +40,34 @@ follow('load', ({ head }) => head !== null && !isOver(head.state));
 export const useRunningTest = (): Test | undefined =>
   useStore(runningStore, (running) => TESTS.find((test) => running[test]));
 
+const stop = (test: Test) => onSingleClick(() => callPanel(`${test}.stop`, undefined));
+
+/** The tests whose page shows a stop button, once for each button. */
+const onPageStore = createStore<readonly Test[]>(() => []);
+
+/** The stop button on a test's own page. While it is shown, the top bar has none. */
+export function StopTest({ test, ...props }: ButtonProps & { test: Test }) {
+  useLayoutEffect(() => {
+    onPageStore.setState((tests) => [...tests, test], true);
+    return () => onPageStore.setState((tests) => tests.toSpliced(tests.indexOf(test), 1), true);
+  }, [test]);
+  return (
+    <Button {...props} onClick={stop(test)}>
+      {t('load.stop')}
+    </Button>
+  );
+}
+
 export function RunningTest() {
   const test = useRunningTest();
+  const onPage = useStore(onPageStore);
   if (test === undefined) return null;
-  const stop = (): void => fireAndForget(callPanel(`${test}.stop`, undefined));
   return (
     <div className="row" role="group" aria-labelledby="running-test" data-testid="running">
       <span id="running-test" className="dotted" data-tone="asked">
         {t(`bar.running.${test}`)}
       </span>
-      <Button onClick={stop}>{t('bar.interrupt')}</Button>
+      {!onPage.includes(test) && <Button onClick={stop(test)}>{t('bar.interrupt')}</Button>}
     </div>
   );
 }

@@ -8,6 +8,7 @@ import { failoverReportHtml } from '#core/failover/report-html.ts';
 import { FAILOVER_FAULTS, leaderTerm, type FailoverProgress, type FailoverReport } from '#core/failover/report.ts';
 import type { ReplicatedStore } from '#core/replication/replicated-store.ts';
 import { onSingleClick } from '../../event-handlers.ts';
+import { StopTest } from '../../frame/RunningTest.tsx';
 import { t } from '../../messages/i18n.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { saveFile } from '../../save-file.ts';
@@ -16,14 +17,7 @@ import { openPage } from '../../stores/navigation-store.ts';
 import { CheckboxField, TextBox } from '../../ui/fields.tsx';
 import { EmptyState } from '../../ui/layout.tsx';
 import { parseClientOptions } from './client-options.ts';
-import {
-  followFailover,
-  setClientOptions,
-  startFailover,
-  stopFailover,
-  toggleFault,
-  useFailover,
-} from './failover-store.ts';
+import { followFailover, setClientOptions, startFailover, toggleFault, useFailover } from './failover-store.ts';
 import { FailoverResults } from './FailoverResults.tsx';
 import { StartQuestion } from './StartQuestion.tsx';
 
@@ -152,7 +146,7 @@ function RunProgress({ progress, role }: { progress: FailoverProgress; role: str
   return (
     <div className="stack">
       <div className="row">
-        <Button onClick={onSingleClick(stopFailover)}>{t('action.stop')}</Button>
+        <StopTest test="failover" />
         <p role="status">{trial === null ? stepText : `${trial} · ${stepText}`}</p>
         <Button className="push" variant="subtle" onClick={() => openPage('topology')}>
           {t('scenario.watch')}

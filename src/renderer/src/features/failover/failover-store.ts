@@ -48,5 +48,3 @@ export async function startFailover(request: FailoverStart): Promise<void> {
 }
 
 export const dismissQuestion = (): void => store.setState({ request: null });
-
-export const stopFailover = (): Promise<unknown> => callPanel('failover.stop', undefined);

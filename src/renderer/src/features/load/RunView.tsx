@@ -9,6 +9,7 @@ import { formatThreshold } from '#core/load/plan-text.ts';
 import { coverageText, inconclusiveTexts, invalidTexts, thresholdTexts } from '#core/load/report-numbers.ts';
 import { formatElapsed, formatCount, formatMs, formatRate } from '#core/format.ts';
 import { killNodes } from '../../actions.ts';
+import { StopTest } from '../../frame/RunningTest.tsx';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
 import { readyNodes, useCluster } from '../../stores/cluster-store.ts';
@@ -20,7 +21,7 @@ import { saturationRate } from './saturation-rate.ts';
 import { draftOf } from './draft.ts';
 import { incidentImpacts } from './event-costs.ts';
 import { exportRun, translateReport, type ExportKind } from './export-run.ts';
-import { annotateRun, loadStore, pauseLoad, startLoad, stopLoad, summaryOf } from './load-store.ts';
+import { annotateRun, loadStore, pauseLoad, startLoad, summaryOf } from './load-store.ts';
 import styles from './load.module.css';
 import { IncidentImpactTable, CountsTable, Figures, LatencyTable, ThresholdTable, WorkerTable } from './tables.tsx';
 
@@ -152,9 +153,7 @@ function RunControls({ head }: { head: LoadRunHead }) {
       >
         {t(paused ? 'load.resume' : 'load.pause')}
       </Button>
-      <Button leftSection={<IconPlayerStop size={14} />} onClick={() => fireAndForget(stopLoad())}>
-        {t('load.stop')}
-      </Button>
+      <StopTest test="load" leftSection={<IconPlayerStop size={14} />} />
     </>
   );
 }

@@ -193,7 +193,6 @@ export async function startLoad(
 }
 
 export const pauseLoad = (paused: boolean): Promise<unknown> => callPanel('load.pause', { paused });
-export const stopLoad = (): Promise<unknown> => callPanel('load.stop', undefined);
 
 export async function annotateRun(run: string, name: string, note: string): Promise<void> {
   if (!(await callPanel('load.annotate', { run, name, note }))) return;

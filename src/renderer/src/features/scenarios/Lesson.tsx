@@ -11,6 +11,7 @@ import type { ScenarioResult } from '#core/scenario/scenario-result.ts';
 import type { Lesson, Lesson as LessonOf } from '#core/scenario/lesson-schema.ts';
 import { expectsNothing, isProject, type Scenario } from '#core/scenario/scenario-schema.ts';
 import { violationSequence } from '#core/sequence/violation-sequence.ts';
+import { StopTest } from '../../frame/RunningTest.tsx';
 import { t } from '../../messages/i18n.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import '../../print-html.css';
@@ -30,7 +31,6 @@ import {
   setFolder,
   showAnswer,
   startScenario,
-  stopScenario,
   useRunOf,
   useScenarios,
   vote,
@@ -146,9 +146,7 @@ function RunButtons({ shown }: { shown: ShownScenario }) {
   return (
     <div className="row">
       {isRunning ? (
-        <Button variant="default" onClick={() => fireAndForget(stopScenario())}>
-          {t('action.stop')}
-        </Button>
+        <StopTest test="scenarios" />
       ) : (
         <Button variant="filled" onClick={() => fireAndForget(startScenario(shown))}>
           {t('scenario.run')}
@@ -288,9 +286,7 @@ function Slide({ shown }: { shown: ShownScenario }) {
           </Button>
         ) : (
           <>
-            <Button size="lg" onClick={() => fireAndForget(stopScenario())}>
-              {t('action.stop')}
-            </Button>
+            <StopTest test="scenarios" size="lg" />
             <span role="status">{t(`scenario.${phase}`)}</span>
           </>
         )}

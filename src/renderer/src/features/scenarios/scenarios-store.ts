@@ -211,8 +211,6 @@ async function start(shown: ShownScenario, consent: Consent): Promise<void> {
   }));
 }
 
-export const stopScenario = (): Promise<unknown> => callPanel('scenarios.stop', undefined);
-
 /** Generates a scenario from the actions taken on the running system, and opens it in the editor. */
 export async function recordScenario(): Promise<void> {
   const text = await callPanel('scenarios.record', undefined);
