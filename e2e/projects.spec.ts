@@ -94,9 +94,10 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await page.getByRole('link', { name: 'Resilience' }).click();
     await page.getByText('Requests and checks').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
-    const stop = page.getByRole('main').getByRole('button', { name: 'Stop', exact: true });
+    const stop = page.getByRole('main').getByRole('button', { name: 'Stop the test' });
     await page.getByRole('button', { name: 'Test all connections' }).click();
     await expect(page.getByText('Observing the project’s traffic')).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Interrupt' })).toBeHidden();
     await stop.click();
     const link = page.getByRole('checkbox', { name: 'Shop GET web:8000/shop' });
     await link.check();

@@ -71,7 +71,9 @@ export function markHint(request: RequestSpec, t: Translate = inEnglish): string
 function textFieldsOf(body: string): { fields: string[]; isJson: boolean } {
   const fields: string[] = [];
   try {
-    JSON.parse(body, (name, value: unknown) => void (typeof value === 'string' && fields.push(name)));
+    JSON.parse(body, (name, value: unknown) => {
+      if (typeof value === 'string') fields.push(name);
+    });
     return { fields, isJson: true };
   } catch {
     const pairs = /^[^=\s]+=/.test(body) ? [...new URLSearchParams(body)] : [];

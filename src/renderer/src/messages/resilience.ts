@@ -93,11 +93,34 @@ export const resilience = {
     'Environ {minutes} min pour {count, plural, one {# connexion} other {# connexions}}',
     'Unos {minutes} min para {count, plural, one {# conexión} other {# conexiones}}',
   ],
+  'resilience.reads': ['Count writes with', 'Compter les écritures avec', 'Contar las escrituras con'],
+  'resilience.reads-hint': [
+    'Optional. A request that finds a write, for a store that Orrery cannot read.',
+    'Facultatif. Une requête qui trouve une écriture, si Orrery ne peut pas lire le stockage.',
+    'Opcional. Una petición que encuentra una escritura, si Orrery no puede leer el almacén.',
+  ],
+  'resilience.reads-need-mark': [
+    'To count writes, a request to repeat must contain {mark}.',
+    'Pour compter les écritures, une requête à répéter doit contenir {mark}.',
+    'Para contar las escrituras, una petición que repetir debe contener {mark}.',
+  ],
+  'resilience.reads-again': [
+    'Enter the request that counted the writes again: it was not saved.',
+    'Saisissez à nouveau la requête qui comptait les écritures : elle n’a pas été enregistrée.',
+    'Vuelva a introducir la petición que contaba las escrituras: no se guardó.',
+  ],
+  'resilience.ignored': ['Destinations to ignore', 'Destinations à ignorer', 'Destinos que ignorar'],
+  'resilience.ignored-hint': [
+    'Optional. Tables or keys that are best effort, one per line.',
+    'Facultatif. Tables ou clés sans garantie, une par ligne.',
+    'Opcional. Tablas o claves sin garantía, una por línea.',
+  ],
+  'resilience.audited-in': ['Audited in', 'Audité dans', 'Auditada en'],
   'resilience.requests': ['Requests to repeat', 'Requêtes à répéter', 'Peticiones que repetir'],
   'resilience.requests-hint': [
-    'GET web:8000/orders, one per line, or paste a browser’s “Copy as cURL”. Cookies and bodies are not saved.',
-    'GET web:8000/orders, une par ligne, ou collez le « Copier comme cURL » d’un navigateur. Cookies et corps ne sont pas enregistrés.',
-    'GET web:8000/orders, una por línea, o pegue el «Copiar como cURL» de un navegador. Las cookies y los cuerpos no se guardan.',
+    'GET web:8000/orders or POST web:8000/orders?note={mark}, one per line, or paste a browser’s “Copy as cURL”. Cookies and bodies are not saved.',
+    'GET web:8000/orders ou POST web:8000/orders?note={mark}, une par ligne, ou collez le « Copier comme cURL » d’un navigateur. Cookies et corps ne sont pas enregistrés.',
+    'GET web:8000/orders o POST web:8000/orders?note={mark}, una por línea, o pegue el «Copiar como cURL» de un navegador. Las cookies y los cuerpos no se guardan.',
   ],
   'resilience.links': ['Links on the home page', 'Liens de la page d’accueil', 'Enlaces de la página de inicio'],
   'resilience.links-hint': [

@@ -1,7 +1,7 @@
 /** The choice of checks for the next run. It survives a reload of the window. */
 import { Button, Checkbox } from '@mantine/core';
 import { useSessionStorage } from '@mantine/hooks';
-import { FAULT_NAMES } from '#core/resilience/recording/events.ts';
+import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../ui/layout.tsx';
 import type { Checks } from './retest.ts';
@@ -9,6 +9,8 @@ import styles from './resilience.module.css';
 
 /** Faults and connections are selected by default, and third parties are not. */
 export type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
+  /** The faults that are offered. */
+  faults: readonly FaultName[];
   checks: Checks;
   isDefault: boolean;
   /** How many connections are selected, including third parties. */
@@ -19,7 +21,13 @@ export type Choice = Record<'connections' | 'thirdParties', readonly string[]> &
 
 const NONE: string[] = [];
 
-export function useChoice(project: string, connections: readonly string[], thirdParties: readonly string[]): Choice {
+/** `kill` is judged by the audit alone, so it is offered only if a request writes. */
+export function useChoice(
+  project: string,
+  connections: readonly string[],
+  thirdParties: readonly string[],
+  hasWrites: boolean,
+): Choice {
   // The names whose selection differs from the default.
   const [changed, setChanged] = useSessionStorage({
     key: `orrery.checks.${project}`,
@@ -28,14 +36,19 @@ export function useChoice(project: string, connections: readonly string[], third
   });
   const isSelected = (name: string): boolean => changed.includes(name) === thirdParties.includes(name);
   const edges = [...connections, ...thirdParties];
-  const [faults, selected] = [FAULT_NAMES.filter(isSelected), edges.filter(isSelected)];
+  const faults = FAULT_NAMES.filter((fault) => fault !== 'kill' || hasWrites);
+  const [areFaultsDefault, selected] = [faults.every(isSelected), edges.filter(isSelected)];
   const areEdgesDefault = !edges.some((edge) => changed.includes(edge));
   return {
     connections,
     thirdParties,
+    faults,
     // An empty list also tests the connections that have not been seen yet.
-    checks: { faults, only: areEdgesDefault ? [] : selected },
-    isDefault: areEdgesDefault && faults.length === FAULT_NAMES.length,
+    checks: {
+      faults: areFaultsDefault ? [...FAULT_NAMES] : faults.filter(isSelected),
+      only: areEdgesDefault ? [] : selected,
+    },
+    isDefault: areEdgesDefault && areFaultsDefault,
     count: selected.length,
     isSelected,
     toggle: (names) => setChanged([...new Set(changed).symmetricDifference(new Set(names))]),
@@ -45,7 +58,7 @@ export function useChoice(project: string, connections: readonly string[], third
 export function ChoiceOfChecks({ choice }: { choice: Choice }) {
   const { connections, thirdParties } = choice;
   const asEdge = (name: string) => ({ name, label: name });
-  const faults = FAULT_NAMES.map((name) => ({
+  const faults = choice.faults.map((name) => ({
     name,
     label: t(`resilience.fault.${name}`),
     hint: t(`resilience.hint.${name}`),

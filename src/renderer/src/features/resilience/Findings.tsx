@@ -4,6 +4,7 @@ import { useState } from 'react';
 import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.ts';
+import { isAuditScope } from '#core/resilience/audit/summary.ts';
 import { edgeText, isOnEdge } from '#core/resilience/edge.ts';
 import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
 import { describeUntested, edgeLabel, headlineOf } from '#core/resilience/report/coverage.ts';
@@ -33,7 +34,8 @@ export function Findings({ state }: { state: ResilienceState }) {
   const [groups, isFinished] = [findingsOf(report), state.report !== null];
   if (!isFinished && groups.length === 0) return null;
   const gaps = isFinished ? describeUntested(report, translate) : null;
-  const notes = state.progress === null ? report.notes.filter((note) => !isAboutRequests(note)) : [];
+  const notes =
+    state.progress === null ? report.notes.filter((note) => !isAboutRequests(note) && !isAuditScope(note)) : [];
   const isSingle = groups.flatMap(({ weaknesses }) => weaknesses).length === 1;
   return (
     <>

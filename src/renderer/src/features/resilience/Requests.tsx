@@ -5,6 +5,7 @@
 import { Button, Checkbox, FileButton, Textarea } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { describeReach, describeSkipped, statusText, type RequestCheck } from '#core/resilience/facts/preflight.ts';
+import type { ResilienceMessage } from '#core/resilience/message.ts';
 import { withErrorNotice } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
@@ -12,7 +13,9 @@ import { t } from '../../messages/i18n.ts';
 import { clusterStore } from '../../stores/cluster-store.ts';
 import { keepReading } from '../../stores/feeds.ts';
 import { Section } from '../../ui/layout.tsx';
-import { Table } from '../../ui/Table.tsx';
+import { Table, type Column } from '../../ui/Table.tsx';
+import { scopeOf } from './audit-view.ts';
+import { AuditOptions } from './AuditOptions.tsx';
 import {
   checkRequests,
   closeHar,
@@ -29,14 +32,14 @@ import styles from './resilience.module.css';
 
 const SEEN_MAX = 20;
 
-type Props = { checks: readonly RequestCheck[]; isRunning: boolean };
+type Props = { checks: readonly RequestCheck[]; notes: readonly ResilienceMessage[]; isRunning: boolean };
 
-export function Requests({ checks, isRunning }: Props) {
+export function Requests({ checks, notes, isRunning }: Props) {
   if (isRunning && checks.length === 0) return null;
   return (
     <Section title={t('resilience.requests')} aside={!isRunning && <HarButton />}>
       {!isRunning && <RequestInput />}
-      {checks.length > 0 && <Results checks={checks} />}
+      {checks.length > 0 && <Results checks={checks} notes={notes} />}
     </Section>
   );
 }
@@ -78,12 +81,13 @@ function RequestInput() {
         spellCheck={false}
         autoComplete="off"
         aria-label={t('resilience.requests')}
-        placeholder={t('resilience.requests-hint')}
+        placeholder={t('resilience.requests-hint', { mark: '{value}' })}
         value={requests}
         error={requestsError}
         onChange={(event) => setRequests(event.currentTarget.value)}
         onBlur={checkRequests}
       />
+      <AuditOptions requests={requests} />
       <OfferedLinks text={requests} />
       <SeenRequests text={requests} />
       {har !== null && (
@@ -162,12 +166,28 @@ function SeenRequests({ text }: { text: string }) {
   );
 }
 
-function Results({ checks }: Pick<Props, 'checks'>) {
+function Results({ checks, notes }: Omit<Props, 'isRunning'>) {
+  const rows = checks.map((check, index) => ({ check, index, ...scopeOf(check, notes) }));
+  const hasAudit = rows.some(({ places, leftOut }) => places !== '' || leftOut.length > 0);
+  const audited: Column<(typeof rows)[number]> = {
+    title: t('resilience.audited-in'),
+    wide: true,
+    cell: ({ places, leftOut }) => (
+      <>
+        <span className="mono">{places}</span>
+        {leftOut.map((sentence) => (
+          <div key={sentence} className="dim">
+            {sentence}
+          </div>
+        ))}
+      </>
+    ),
+  };
   return (
     <Table
       label={t('resilience.preflight')}
       isPlain
-      rows={checks.map((check, index) => ({ check, index }))}
+      rows={rows}
       keyOf={({ index }) => index}
       columns={[
         { title: t('resilience.operation'), mono: true, cell: ({ check }) => check.request },
@@ -182,9 +202,10 @@ function Results({ checks }: Pick<Props, 'checks'>) {
         },
         {
           title: t('resilience.reaches'),
-          wide: true,
+          wide: !hasAudit,
           cell: ({ check }) => check.services?.join(', ') ?? translate(describeReach(check)),
         },
+        ...(hasAudit ? [audited] : []),
       ]}
     />
   );

@@ -4,7 +4,8 @@
  */
 import { Button, Menu, Progress, SegmentedControl } from '@mantine/core';
 import { useFileDialog } from '@mantine/hooks';
-import { useEffect } from 'react';
+import { useEffect, useMemo } from 'react';
+import { isAuditScope } from '#core/resilience/audit/summary.ts';
 import { baselineText } from '#core/resilience/report/baseline.ts';
 import { mergeReports } from '#core/resilience/report/comparison.ts';
 import { coverageOf } from '#core/resilience/report/coverage.ts';
@@ -14,6 +15,7 @@ import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
 import { checksOf, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { formatElapsed } from '#core/format.ts';
 import { withErrorNotice } from '../../actions.ts';
+import { StopTest } from '../../frame/RunningTest.tsx';
 import { t } from '../../messages/i18n.ts';
 import { onSingleClick, fireAndForget } from '../../event-handlers.ts';
 import { saveFile } from '../../save-file.ts';
@@ -21,6 +23,7 @@ import { useCluster } from '../../stores/cluster-store.ts';
 import { allConnections, useSamplesTick } from '../../stores/samples-store.ts';
 import { EmptyState, Page } from '../../ui/layout.tsx';
 import { FailoverTab, useHasFailover } from '../failover/FailoverTab.tsx';
+import { writesIn } from './audit-view.ts';
 import { ChoiceOfChecks, useChoice, type Choice } from './Choice.tsx';
 import { Findings } from './Findings.tsx';
 import { Matrix } from './Matrix.tsx';
@@ -29,10 +32,10 @@ import { connectionsOf, isAboutRequests, reportMinutes, thirdPartiesOf, translat
 import {
   compareWith,
   followResilience,
+  requestsText,
   setOptionsOpen,
   setTab,
   startResilience,
-  stopResilience,
   useProjectState,
   useResilience,
 } from './resilience-store.ts';
@@ -97,13 +100,16 @@ function Controls({ project }: { project: string }) {
   const { progress = null, report = null, failure = null, offer, run } = useProjectState() ?? {};
   const linkCount = progress === null ? (offer?.links.length ?? 0) : 0;
   const known = [...allConnections(), ...(report?.rows ?? []), ...(report?.untested ?? [])];
-  const choice = useChoice(project, connectionsOf(known, nodes), thirdPartiesOf(known, nodes));
+  const requests = useResilience(requestsText);
+  const hasWrites = useMemo(() => writesIn(requests).length > 0, [requests]);
+  const choice = useChoice(project, connectionsOf(known, nodes), thirdPartiesOf(known, nodes), hasWrites);
   // A run that is in progress or has failed has no final report, so its request checks and warnings come from its
   // latest progress update.
   const unfinished = progress ?? (failure === null ? null : lastProgress);
   // A stream may skip the last update of a failed run, whose notes say what was tried.
   const pending = progress === null ? (run?.report?.notes ?? unfinished?.warnings) : progress.warnings;
-  const warnings = (unfinished === null ? report?.notes.filter(isAboutRequests) : pending) ?? [];
+  const notes = (unfinished === null ? report?.notes : pending) ?? [];
+  const warnings = notes.filter((note) => (unfinished === null ? isAboutRequests(note) : !isAuditScope(note)));
   const unreached = unfinished === null && report !== null ? unreachedIn(report).join(', ') : '';
   return (
     <>
@@ -115,7 +121,7 @@ function Controls({ project }: { project: string }) {
         </summary>
         {areOptionsOpen && (
           <div className={`stack ${styles['options']}`}>
-            <Requests checks={(unfinished ?? report)?.requests ?? []} isRunning={progress !== null} />
+            <Requests checks={(unfinished ?? report)?.requests ?? []} notes={notes} isRunning={progress !== null} />
             {progress === null && <ChoiceOfChecks choice={choice} />}
           </div>
         )}
@@ -138,7 +144,7 @@ function Controls({ project }: { project: string }) {
   );
 }
 
-function Toolbar({ choice: { checks, count, isDefault, connections }, report }: ToolbarProps) {
+function Toolbar({ choice: { checks, faults, count, isDefault, connections }, report }: ToolbarProps) {
   // Before any connection has been seen, a run can still start, and finds them.
   const isEmpty = checks.faults.length === 0 || (count === 0 && connections.length > 0);
   return (
@@ -147,7 +153,15 @@ function Toolbar({ choice: { checks, count, isDefault, connections }, report }: 
         {t(isDefault ? 'resilience.start' : 'resilience.start-chosen')}
       </Button>
       {count > 0 && !isEmpty && (
-        <span className="dim">{t('resilience.takes', { minutes: reportMinutes(count, checks.faults), count })}</span>
+        <span className="dim">
+          {t('resilience.takes', {
+            minutes: reportMinutes(
+              count,
+              checks.faults.filter((fault) => faults.includes(fault)),
+            ),
+            count,
+          })}
+        </span>
       )}
       {report !== null && <BaselineMenu report={report} />}
     </div>
@@ -195,9 +209,7 @@ function Running({ progress: { step, report, leftMs } }: { progress: ResilienceP
   const of = judged + inconclusive;
   return (
     <div className="row">
-      <Button variant="default" onClick={onSingleClick(stopResilience)}>
-        {t('action.stop')}
-      </Button>
+      <StopTest test="resilience" />
       <Progress
         className={styles['progress'] ?? ''}
         aria-label={t('page.resilience')}

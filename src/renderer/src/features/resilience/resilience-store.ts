@@ -15,6 +15,7 @@ import { describeFailure } from '../../messages/describe-error.ts';
 import { t } from '../../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
+import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
 import { requestsOf } from './resilience-view.ts';
 import { retestOf, type Checks } from './retest.ts';
 
@@ -33,6 +34,11 @@ type Resilience = {
   requests: string | null;
   requestsError: string | null;
   har: (HarRequests & { file: string }) | null;
+  /** Raw text of the audit's reads, which can hold secrets too. */
+  reads: string;
+  readsError: string | null;
+  /** Raw text of the destinations to leave out; null until the user edits it. */
+  ignored: string | null;
   areOptionsOpen: boolean;
   /** The key of the weak spot that the last run retested. */
   retested: string | null;
@@ -47,6 +53,9 @@ const store = createStore<Resilience>(() => ({
   requests: null,
   requestsError: null,
   har: null,
+  reads: '',
+  readsError: null,
+  ignored: null,
   areOptionsOpen: false,
   retested: null,
   baseline: null,
@@ -76,10 +85,15 @@ export function useProjectState(): ResilienceState | null {
 }
 
 /** The text of the requests input. Until the user edits it, it holds the requests of the project's last run. */
-export function requestsText({ requests, har, state }: Resilience): string {
-  const isOpen = state?.project === clusterStore.getState().snapshot.project?.name;
-  return requests ?? (isOpen && har === null ? lastRequests(state) : null) ?? '';
-}
+export const requestsText = ({ requests, har, state }: Resilience): string =>
+  requests ?? (isOfOpenProject(state) && har === null ? lastRequests(state) : null) ?? '';
+
+/** The text of the ignored destinations. Until the user edits it, it holds those of the project's last run. */
+export const ignoredText = ({ ignored, state }: Resilience): string =>
+  ignored ?? (isOfOpenProject(state) ? ignoredIn(state?.report ?? null) : '');
+
+const isOfOpenProject = (state: ResilienceState | null): boolean =>
+  state?.project === clusterStore.getState().snapshot.project?.name;
 
 /** The requests of the last run as text; null if they cannot be repeated without asking the user. */
 function lastRequests(state: ResilienceState | null): string | null {
@@ -101,16 +115,36 @@ export const setOptionsOpen = (areOptionsOpen: boolean): void => store.setState(
 
 export const setTab = (tab: Resilience['tab']): void => store.setState({ tab });
 
-export const setRequests = (requests: string): void => store.setState({ requests, requestsError: null });
+export const setRequests = (requests: string): void =>
+  store.setState({ requests, requestsError: null, readsError: null });
+
+export const setReads = (reads: string): void => store.setState({ reads, readsError: null });
+
+export const setIgnored = (ignored: string): void => store.setState({ ignored });
 
 /** Parses the requests input. If the text is invalid, shows the error below the input and returns null. */
-export function checkRequests(): RequestSpec[] | null {
+export const checkRequests = (): RequestSpec[] | null => parseInput(requestsText(store.getState()), 'requestsError');
+
+/** Does the same for the audit's reads. */
+export function checkReads(): RequestSpec[] | null {
+  const reads = parseInput(store.getState().reads, 'readsError');
+  const problem = reads && readsProblem(reads, writesIn(requestsText(store.getState())));
+  return problem === null ? reads : reject('readsError', problem);
+}
+
+type InputError = 'requestsError' | 'readsError';
+
+function parseInput(text: string, field: InputError): RequestSpec[] | null {
   try {
-    return parseRequests(requestsText(store.getState()));
+    return parseRequests(text);
   } catch (error) {
-    store.setState({ requestsError: describeFailure(toOrreryError(error, 'Orrery')).what, areOptionsOpen: true });
-    return null;
+    return reject(field, describeFailure(toOrreryError(error, 'Orrery')).what);
   }
+}
+
+function reject(field: InputError, error: string): null {
+  store.setState({ [field]: error, areOptionsOpen: true });
+  return null;
 }
 
 export async function openHar(file: File | null): Promise<void> {
@@ -127,20 +161,31 @@ export const closeHar = (): void => store.setState({ har: null });
 /** Starts a run with the user's requests. `retested` is the key of the weak spot whose fix it is to confirm. */
 export async function startResilience(checks: Checks, retested: string | null = null): Promise<void> {
   const typed = checkRequests();
-  if (typed === null) return;
+  const reads = typed && checkReads();
+  if (typed === null || reads === null) return;
+  const ignoredDestinations = linesOf(ignoredText(store.getState())).filter(Boolean);
   const requests = [...typed, ...(store.getState().har?.requests ?? [])];
   store.setState({ retested: null });
-  const started = await callPanel('resilience.start', { ...checks, requests, update: retested !== null });
+  const started = await callPanel('resilience.start', {
+    ...checks,
+    requests,
+    reads,
+    ignoredDestinations,
+    update: retested !== null,
+  });
   if (started !== undefined) store.setState({ retested });
 }
 
 /** Applies the user's changes, and repeats the checks that showed the weak spot. */
 export async function retest(report: ResilienceReport, weakness: ReportedWeakness): Promise<void> {
-  const { requests, har, state } = store.getState();
+  const { requests, reads, har, state } = store.getState();
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
-  if (lastRequests(state) === null && !requests?.trim() && har === null)
-    return store.setState({ requestsError: t('resilience.requests-again'), areOptionsOpen: true });
-  await startResilience(retestOf(report, weakness), weakSpotKey(weakness));
+  const lacksRequests = lastRequests(state) === null && !requests?.trim() && har === null;
+  // Without its reads, a run could not count the writes again.
+  const lacksReads = weakness.proof !== undefined && usedReads(report) && reads.trim() === '';
+  if (lacksRequests) reject('requestsError', t('resilience.requests-again'));
+  if (lacksReads) reject('readsError', t('resilience.reads-again'));
+  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weakness), weakSpotKey(weakness));
 }
 
 export async function compareWith(file: File | null): Promise<void> {
@@ -149,5 +194,3 @@ export async function compareWith(file: File | null): Promise<void> {
   const content = readBaseline(new Uint8Array(await file.arrayBuffer()), file.name);
   store.setState({ baseline: { file: file.name, content } });
 }
-
-export const stopResilience = (): Promise<unknown> => callPanel('resilience.stop', undefined);

@@ -73,9 +73,11 @@ export const reportMinutes = (connections: number, faults: readonly FaultName[])
 /** The catalogue has every key of a report, but claims add theirs at run time, so the type checker cannot know that. */
 export const translate = ({ text, values }: ResilienceMessage): string => t(text as MessageKey, values);
 
-/** Whether a report note concerns one of the requests that the user entered. */
+/** Whether a report note warns about one of the requests that the user entered. */
 export const isAboutRequests = ({ text }: ResilienceMessage): boolean =>
-  text.startsWith('resilience.preflight.') || text === 'resilience.note.unreached';
+  /^resilience\.(?:preflight\.|note\.unreached$|audit\.(?:unmarked|not-found|no-destination|uneven|not-read)$)/.test(
+    text,
+  );
 
 /**
  * Returns the caller's timeout, retry and recovery behaviour as label-value pairs. Omits values that this fault cannot
