@@ -90,13 +90,13 @@ test("the README's weak spot is found, fixed and retested as printed @docker @sl
   const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
     const { stdout } = await promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
-    // Measured times, and the timeout derived from them, vary. The README writes … for lines that it leaves out.
-    const comparable = (text: string): string => text.replaceAll(/[\d.]+ m?s\b|\(\d+\)/g, 'N').replaceAll(/\s+/g, ' ');
+    // How many writes are sent varies. The README writes … for lines that it leaves out.
+    const comparable = (text: string): string => text.replaceAll(/\b[1-9]\d* of \d+/g, 'N').replaceAll(/\s+/g, ' ');
     for (const passage of output.split('…')) expect(comparable(stdout)).toContain(comparable(passage).trim());
   };
   try {
     await run(sessions[0]);
-    const file = path.join(folder, 'api.mjs');
+    const file = path.join(folder, 'seats.mjs');
     const source = readFileSync(file, 'utf8');
     expect(source).toContain(before);
     writeFileSync(file, source.replace(before, after));

@@ -1,7 +1,7 @@
 /** Lists the free seats and books them. */
 import { createServer } from 'node:http';
 
-const ROUTES = { 'GET /shows': '/free', 'POST /bookings': '/take' };
+const ROUTES = { 'GET /shows': '/free', 'POST /bookings': '/take', 'GET /bookings': '/taken' };
 
 async function callSeats(method, path) {
   const response = await fetch(`http://seats:8000${path}`, { method });
@@ -10,10 +10,11 @@ async function callSeats(method, path) {
 }
 
 const server = createServer(async ({ method, url }, response) => {
-  const path = ROUTES[`${method} ${url}`];
+  const { pathname, search } = new URL(url, 'http://api');
+  const path = ROUTES[`${method} ${pathname}`];
   try {
     if (path === undefined) send(response, 404, { error: 'not found' });
-    else send(response, 200, await callSeats(method, path));
+    else send(response, 200, await callSeats(method, path + search));
   } catch (error) {
     console.log(`${method} ${url} failed: ${error.message}`);
     send(response, 502, { error: error.message });

@@ -1,16 +1,15 @@
-/** Simulates visitors: up to ten requests per second, and every third buys a ticket. */
+/** Simulates visitors, who look at the programme up to ten times per second. */
 import { setTimeout as delay } from 'node:timers/promises';
 
 process.on('SIGTERM', () => process.exit());
 
-for (let visit = 1; ; visit += 1) {
-  const [method, path] = visit % 3 === 0 ? ['POST', '/buy'] : ['GET', '/'];
+for (;;) {
   try {
-    const response = await fetch(`http://web:8000${path}`, { method, signal: AbortSignal.timeout(4000) });
+    const response = await fetch('http://web:8000/', { signal: AbortSignal.timeout(4000) });
     const body = await response.text();
-    if (!response.ok) console.log(`${method} ${path}: ${body}`);
+    if (!response.ok) console.log(`GET /: ${body}`);
   } catch (error) {
-    console.log(`${method} ${path}: ${error.message}`);
+    console.log(`GET /: ${error.message}`);
   }
   await delay(100);
 }

@@ -2,7 +2,7 @@
 import { createServer } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 
-const ROUTES = { 'GET /': '/shows', 'POST /buy': '/bookings' };
+const ROUTES = { 'GET /': '/shows', 'POST /buy': '/bookings', 'GET /bookings': '/bookings' };
 
 /** Tries once more if the connection fails. Both attempts together have two seconds. */
 async function callApi(method, path) {
@@ -18,10 +18,11 @@ async function callApi(method, path) {
 }
 
 const server = createServer(async ({ method, url }, response) => {
-  const path = ROUTES[`${method} ${url}`];
+  const { pathname, search } = new URL(url, 'http://web');
+  const path = ROUTES[`${method} ${pathname}`];
   try {
     if (path === undefined) send(response, 404, { error: 'not found' });
-    else send(response, 200, await callApi(method, path));
+    else send(response, 200, await callApi(method, path + search));
   } catch (error) {
     console.log(`${method} ${url} failed: ${error.message}`);
     send(response, 502, { error: error.message });
