@@ -15,6 +15,8 @@ import { compareLikeForLike } from '#core/resilience/report/legacy-baseline.ts';
 import { outcomeOf } from '#core/resilience/report/outcome.ts';
 import { reportHtml } from '#core/resilience/report/report-html.ts';
 import { reportJson } from '#core/resilience/report/report-json.ts';
+import { reportJunit } from '#core/resilience/report/report-junit.ts';
+import { reportMarkdown } from '#core/resilience/report/report-markdown.ts';
 import { fixLine, reportText } from '#core/resilience/report/report-text.ts';
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { englishText, joinMessages } from '#core/resilience/report/texts.ts';
@@ -23,21 +25,21 @@ import type { CommandPorts } from './ports.ts';
 import { offerLines } from './resilience-offer.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
-export type OutputOptions = { baseline?: string; report?: string; verbose?: true; json?: true };
+export type OutputOptions = { baseline?: string; report?: string; junit?: string; verbose?: true; json?: true };
 /** Returns the exit code. `run` is missing for a replay. */
 export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, 'outputs' | 'offer'>) => ExitCode;
 
 const WIDTH = 110;
 
-/** Checks the page's file at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
+/** Checks the output files at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
 export function reportPrinter(
   ports: CommandPorts,
   options: OutputOptions,
   baseline: Baseline | null,
   command: string,
 ): PrintReport {
-  const { baseline: file = '', report: page, json, verbose: isVerbose = false } = options;
-  checkOutput(page);
+  const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
+  for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {
     const result = baseline && compareLikeForLike(baseline, report);
     const { comparison = null, outcome = outcomeOf(report, null) } = result ?? {};
@@ -53,17 +55,20 @@ export function reportPrinter(
     const text = json
       ? ''
       : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, command, outputs });
+    const remarks = [
+      ...(unsent.length === 0
+        ? []
+        : [`${file} was written with requests that this run did not send: ${unsent.join(', ')}.`]),
+      ...(summary === null ? [] : [`${summary}.`]),
+      ...(needsRequests.length === 0 ? [] : [legacyAdvice(file, needsRequests.length)]),
+    ];
     const compared = [
       ...fixed.filter((line) => !text.includes(line)),
       ...worse.map((line) => `worse than ${file}: ${line}`),
       ...notCompared.map((line) => `not compared: ${line}`),
       ...needsRequests.map((line) => `not comparable: ${line}`),
       ...added,
-      ...(unsent.length === 0
-        ? []
-        : [`${file} was written with requests that this run did not send: ${unsent.join(', ')}.`]),
-      ...(summary === null ? [] : [`${summary}.`]),
-      ...(needsRequests.length === 0 ? [] : [legacyAdvice(file, needsRequests.length)]),
+      ...remarks,
     ];
     const lines = json
       ? [
@@ -78,8 +83,13 @@ export function reportPrinter(
       : [text, ...offerLines(offer, report), ...(offer?.links.length && compared.length > 0 ? [''] : []), ...compared];
     ports.stdout(`${lines.join('\n')}\n`);
     if (file !== '' && baseline === null) saveBaseline(ports, file, report, outcome === 'done');
-    if (page !== undefined)
-      withFile(page, () => writeFileSync(page, reportHtml(report, command, [...fixed, ...compared])));
+    const gate = { report, outcome, comparison, remarks };
+    if (junit !== undefined) withFile(junit, () => writeFileSync(junit, reportJunit(gate)));
+    if (page !== undefined) {
+      const isMarkdown = /\.(?:md|markdown)$/i.test(page);
+      const content = isMarkdown ? reportMarkdown(gate, command) : reportHtml(report, command, [...fixed, ...compared]);
+      withFile(page, () => writeFileSync(page, content));
+    }
     return EXIT[outcome];
   };
 }
