@@ -273,6 +273,28 @@ export type TapReport = {
   requestsLeftOut?: number;
 };
 
+/** Where whole requests are captured: on these ports of the container, from every peer but those in `except`. */
+export type TapLearning = { ports: readonly number[]; except: readonly string[] };
+
+/**
+ * A whole HTTP/1 request and the head of its response, in byte strings. It holds secrets, so it is never part of a report,
+ * and must stay in memory.
+ */
+export type TapExchange = {
+  port: number;
+  method: string;
+  target: string;
+  headers: [name: string, value: string][];
+  body: string;
+  status: number;
+  contentType: string;
+  location: string;
+};
+
+/** A request that could not be read. `incomplete`: it is too large, or a packet was missed. */
+export type TapUnreadable = { port: number; problem: 'tls' | 'http2' | 'incomplete' };
+export type TapLesson = TapExchange | TapUnreadable;
+
 /** Numbers of fault rules in the kernel, installed by this tap (`own`) and by other taps in its network namespace. */
 export type TapRuleCounts = { own: number; others: number };
 
@@ -284,6 +306,8 @@ export type TapMessage =
   /** The observed container has stopped or lost its network. */
   | { type: 'end' }
   | TapReport
+  /** Sent only while the tap is learning. */
+  | { type: 'lesson'; lesson: TapLesson }
   /**
    * Response to a command. `refusal` is the reason why it failed, or null on success. `rules` is the result of
    * `count-rules`.
@@ -302,5 +326,7 @@ export type TapCommand =
   | { command: number; type: 'count-rules' }
   /** Turns logging of individual requests on or off. Taps with the same `salt` give equal writes the same hash. */
   | { command: number; type: 'requests'; isOn: boolean; salt: string }
+  /** Starts to capture whole requests; null ends that. */
+  | { command: number; type: 'learn'; scope: TapLearning | null }
   /** Sets the ids of the host-network containers whose loopback connections this tap reports. */
   | { command: number; type: 'watch'; containers: readonly string[] };

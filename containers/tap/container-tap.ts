@@ -3,6 +3,7 @@
  */
 import { TAP_REPORT_INTERVAL_MS, type TapCommand, type TapListener, type TapRuleCounts } from '../protocol/tap.ts';
 import { CAPTURE_LAG_US, CaptureCorrections } from './capture-corrections.ts';
+import { Learner } from './learner.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
 import { serveCommands, send } from './panel-channel.ts';
@@ -24,6 +25,7 @@ class ContainerTap {
     this.#reportSoon();
   });
   readonly #hadNetwork = hasNetwork();
+  #learner: Learner | null = null;
   #listeners: TapListener[] = [];
   #ownPorts: number[] = [];
   #reportedAtMs = performance.now();
@@ -50,6 +52,11 @@ class ContainerTap {
     else if (command.type === 'requests') {
       this.#traffic.log.switch(command.isOn, command.salt);
       this.#reader.follow(command.isOn);
+    } else if (command.type === 'learn') {
+      this.#learner?.close();
+      // If the new one cannot be created, the closed one must not remain.
+      this.#learner = null;
+      if (command.scope !== null) this.#learner = new Learner(command.scope);
     }
     return undefined;
   }

@@ -2,6 +2,7 @@
  * libc bindings for packet and netlink sockets, which Node does not support. Uses koffi, whose binary is in the base
  * image (docker-base.ts).
  */
+import { closeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type koffiModule from 'koffi';
 
@@ -24,6 +25,7 @@ const calls = {
   recv: declare('long recv(int fd, void* bytes, size_t length, int flags)'),
 };
 const mmap = libc.func('void* mmap(void* at, size_t length, int access, int flags, int fd, long offset)');
+const munmap = libc.func('int munmap(void* at, size_t length)');
 
 const EAGAIN = 11;
 const MSG_DONTWAIT = 0x40;
@@ -41,6 +43,7 @@ export class RawSocket {
   readonly fd: number;
   /** Kept here, because polling stops when the handle is garbage-collected. */
   #poll: ReturnType<Koffi['node']['poll']> | null = null;
+  #mapping: [pointer: unknown, length: number] | null = null;
 
   constructor(domain: number, type: number, protocol: number) {
     this.fd = checked('socket', calls.socket(domain, type, protocol));
@@ -90,7 +93,14 @@ export class RawSocket {
   map(length: number): ArrayBuffer {
     const pointer: unknown = mmap(null, length, READ_AND_WRITE, MAP_SHARED, this.fd, 0);
     if (koffi.address(pointer) === 0xffff_ffff_ffff_ffffn) throw errnoError('mmap');
+    this.#mapping = [pointer, length];
     return koffi.view(pointer, length);
+  }
+
+  /** For a socket that was never polled. The mapped memory must not be accessed afterwards. */
+  close(): void {
+    if (this.#mapping !== null) munmap(...this.#mapping);
+    closeSync(this.fd);
   }
 
   /** Calls `listener` whenever there is something to read; null stops that. */

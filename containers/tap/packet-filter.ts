@@ -16,6 +16,8 @@ export const HEAD_BYTES = 320;
  * ring buffer.
  */
 export const WHOLE_BYTES = 65_000;
+/** While requests are learned: more than any IP packet, and enough for the head of a response. */
+const [REQUEST_BYTES, RESPONSE_BYTES] = [70_000, 8_000];
 /** Maximum number of ports that are captured in full, limited by BPF's 8-bit jump offsets. */
 export const WHOLE_PORTS_MAX = 100;
 
@@ -61,8 +63,11 @@ const [SEGMENT_LENGTH, IP_HEADER_LENGTH, TCP_HEADER_LENGTH] = [0, 1, 2];
 /** One instruction. `yes` and `no` are jump labels; without one, execution falls through. */
 type Instruction = { label?: string; op: number; operand: number; yes?: string; no?: string };
 
-/** Which packets to capture. `network` covers all devices but loopback, plus Docker's DNS responses on loopback. */
-export type CaptureScope = 'network' | 'loopback' | 'nothing';
+/**
+ * Which packets to capture. `network` covers all devices but loopback, plus Docker's DNS responses on loopback.
+ * `requestsTo` covers only these TCP ports: whole packets to them, and the start of those from them.
+ */
+export type CaptureScope = 'network' | 'loopback' | 'nothing' | { requestsTo: readonly number[] };
 
 /** @param wholePorts server ports whose long packets are also captured in full */
 export function packetFilter(scope: CaptureScope, wholePorts: readonly number[] = []): Uint8Array {
@@ -91,7 +96,13 @@ export function packetFilter(scope: CaptureScope, wholePorts: readonly number[] 
     { op: OP.setX, operand: 40 },
     { op: OP.half, operand: 4 },
     ...dropEmpty(),
-    // Choose the capture length of a TCP packet, by its length and its source and destination ports.
+    ...(typeof scope === 'object' ? requestLengths(scope.requestsTo) : usualLengths(wholePorts)),
+  ]);
+}
+
+/** Chooses the capture length of a packet, by its length and its source and destination ports. */
+function usualLengths(wholePorts: readonly number[]): Instruction[] {
+  return [
     { label: 'full', op: OP.length, operand: 0 },
     { op: OP.isMore, operand: SHORT_BYTES, no: 'short' },
     { op: OP.recallX, operand: IP_HEADER_LENGTH },
@@ -111,7 +122,22 @@ export function packetFilter(scope: CaptureScope, wholePorts: readonly number[] 
     { op: OP.isEqual, operand: DOCKER_DNS, no: 'nothing' },
     { op: OP.take, operand: SHORT_BYTES },
     { label: 'nothing', op: OP.take, operand: 0 },
-  ]);
+  ];
+}
+
+function requestLengths(ports: readonly number[]): Instruction[] {
+  const jumps = (at: number, yes: string): Instruction[] => [
+    { op: OP.halfFrom, operand: at },
+    ...ports.slice(0, WHOLE_PORTS_MAX).map((port) => ({ op: OP.isEqual, operand: port, yes })),
+  ];
+  return [
+    { label: 'full', op: OP.recallX, operand: IP_HEADER_LENGTH },
+    ...jumps(2, 'request'),
+    ...jumps(0, 'response'),
+    ...['other', 'none', 'names'].map((label) => ({ label, op: OP.take, operand: 0 })),
+    { label: 'request', op: OP.take, operand: REQUEST_BYTES },
+    { label: 'response', op: OP.take, operand: RESPONSE_BYTES },
+  ];
 }
 
 /**

@@ -43,16 +43,18 @@ export class PacketRing {
   #status: Int32Array;
   #block = 0;
   readonly #scope: CaptureScope;
+  readonly #blockBytes: number;
 
-  constructor(scope: CaptureScope) {
+  constructor(scope: CaptureScope, blockBytes = BLOCK_BYTES) {
     this.#scope = scope;
+    this.#blockBytes = blockBytes;
     const socket = this.#socket;
     socket.option(SOL_PACKET, PACKET_VERSION, VERSION_3);
     this.setCapture(true);
-    const frames = (BLOCK_BYTES * BLOCKS) / FRAME_BYTES;
-    const request = new Uint32Array([BLOCK_BYTES, BLOCKS, FRAME_BYTES, frames, BLOCK_MS_MAX, 0, 0]);
+    const frames = (blockBytes * BLOCKS) / FRAME_BYTES;
+    const request = new Uint32Array([blockBytes, BLOCKS, FRAME_BYTES, frames, BLOCK_MS_MAX, 0, 0]);
     socket.option(SOL_PACKET, PACKET_RX_RING, new Uint8Array(request.buffer));
-    const memory = socket.map(BLOCK_BYTES * BLOCKS);
+    const memory = socket.map(blockBytes * BLOCKS);
     this.#view = new DataView(memory);
     this.#bytes = new Uint8Array(memory);
     this.#status = new Int32Array(memory);
@@ -77,6 +79,11 @@ export class PacketRing {
     this.#socket.tryOption(SOL_PACKET, PACKET_IGNORE_OUTGOING, isCapturing ? 0 : 1);
   }
 
+  /** Frees the ring buffer, which must not be read afterwards. */
+  close(): void {
+    this.#socket.close();
+  }
+
   /** Packets lost to ring overflow since the last call. */
   takeMissed(): number {
     return new Uint32Array(this.#socket.read(SOL_PACKET, PACKET_STATISTICS, 12).buffer)[1] ?? 0;
@@ -91,7 +98,7 @@ export class PacketRing {
   read(packet: Packet, visit: () => void): number {
     let count = 0;
     for (let blocks = 0; blocks < BLOCKS; blocks += 1) {
-      const start = this.#block * BLOCK_BYTES;
+      const start = this.#block * this.#blockBytes;
       const status = (start + BLOCK.status) >> 2;
       if ((Atomics.load(this.#status, status) & TP_STATUS_USER) === 0) break;
       count += this.#readBlock(start, packet, visit);

@@ -27,6 +27,7 @@ import type { Machine, SuggestedSize } from '#core/doctor/preflight.ts';
 import { clusterOptions, coursePorts, type KeptCluster } from './cluster-schema.ts';
 import { clusterMethods } from './cluster-methods.ts';
 import * as inputs from './inputs.ts';
+import { learningMethods } from './learning-schema.ts';
 import { call, nothing, stream } from './methods.ts';
 import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
@@ -253,6 +254,7 @@ export const contract = {
   'terminal.resize': call<null>()(inputs.terminalResize),
 
   ...clusterMethods,
+  ...learningMethods,
 
   /**
    * Streams the journal's events after `afterSeq`, then new ones as they occur. With `afterSeq: null`, it starts at the

@@ -14,6 +14,8 @@ export const resilienceStart = z.strictObject({
   only: z.array(z.string().min(1).max(500)).max(500).default([]),
   /** Synthetic traffic, such as `GET web:8000/orders`. If empty, Orrery looks for requests. */
   requests: requestInputs,
+  /** Also repeats the learned requests that are chosen. */
+  usesLearned: z.boolean().optional(),
   /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
   reads: requestInputs.optional(),
   /** Destinations that the audit leaves out, such as `db: events`. */

@@ -1,6 +1,14 @@
 /** Implements the contract's methods with the panel's services. */
 import { OrreryError } from '#protocol/errors.ts';
-import type { CallContext, Handlers, HandlersOf, HostInfo, Preflight, UpdateState } from '#contract/contract.ts';
+import type {
+  CallContext,
+  Client,
+  Handlers,
+  HandlersOf,
+  HostInfo,
+  Preflight,
+  UpdateState,
+} from '#contract/contract.ts';
 import { shownSettings } from '#core/load/redact-plan.ts';
 import type { ExportRequest } from '#contract/inputs.ts';
 import type { ExportedFile } from '#core/export/exported-cluster.ts';
@@ -37,6 +45,7 @@ import { readCourseLog } from './store/journal.ts';
 import { requestHandlers } from './requests/request-handlers.ts';
 import { FailoverService } from './failover/failover-service.ts';
 import type { LeaseHolder } from './faults/pause-lease.ts';
+import { LearningService } from './resilience/learning-service.ts';
 import { ResilienceService } from './resilience/resilience-service.ts';
 import { storeHandlers } from './replication/store-handlers.ts';
 import type { ScenarioService } from './scenario/scenario-service.ts';
@@ -86,9 +95,6 @@ export function panelHandlers(services: PanelServices): Handlers {
   const { clusters, journal, store, samples, host, weather, scenarios } = services;
   const recordRequest = requestRecorder(services);
   const { windowRequests = new WindowRequests(), chooseProject, isSaved, updates } = services.desktop;
-  const resilience = new ResilienceService(() => localClient(handlers, 'user'), host.dataFolder);
-  const failover = new FailoverService(services, () => localClient(handlers, 'user'));
-  services.projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]));
   const handlers: Handlers = {
     'host.info': () => Promise.resolve(host),
     'host.doctor': () => services.doctor(),
@@ -138,8 +144,7 @@ export function panelHandlers(services: PanelServices): Handlers {
     ...faultHandlers(services.faults),
     ...storeHandlers(services.projects),
     ...scenarios.handlers,
-    ...resilience.handlers,
-    ...failover.handlers,
+    ...testHandlers(services, () => localClient(handlers, 'user')),
     ...hostHandlers(services.docker),
     'settings.read': async () => shownSettings(await store.request('settings', 'read')),
     async 'settings.write'({ name, value }) {
@@ -151,6 +156,21 @@ export function panelHandlers(services: PanelServices): Handlers {
     },
   };
   return handlers;
+}
+
+/** The tests of the open project, which end before it closes. */
+function testHandlers(
+  services: PanelServices,
+  connect: () => Client,
+): HandlersOf<'resilience' | 'learning' | 'failover'> {
+  const { projects, host } = services;
+  const resilience = new ResilienceService(connect, host.dataFolder);
+  const tapOf = (node: string) => projects.session?.taps.tapOf(node) ?? null;
+  const learning = new LearningService(connect, tapOf, () => resilience.isRunning);
+  resilience.learned = () => learning.workload();
+  const failover = new FailoverService(services, connect);
+  projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget()));
+  return { ...resilience.handlers, ...learning.handlers, ...failover.handlers };
 }
 
 function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {

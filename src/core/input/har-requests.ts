@@ -45,6 +45,10 @@ const graphQlBatch = z.union([
 ]);
 const LOGOUT = /(?:log|sign)[-_]?(?:out|off)/i;
 
+export const isStatic = (contentType: string, path: string): boolean =>
+  STATIC_TYPE.test(contentType) || STATIC_PATH.test(path);
+export const isLogout = (target: string): boolean => LOGOUT.test(target);
+
 /** Throws `bad-usage` if the file is too large. Call it before reading the file. */
 export function checkRequestFileSize(bytes: number, file: string): void {
   if (bytes > REQUEST_LIMITS.fileBytes)
@@ -115,12 +119,12 @@ function reasonToSkip({ request, response, serverIPAddress }: HarEntry, mayBePro
   if (!url?.protocol.startsWith('http')) return 'static';
   const resolvesHere = isOwnAddress(serverIPAddress ?? '') && (!mayBeProxied || PRIVATE_NAME.test(url.hostname));
   if (!isOwnHost(url.hostname) && !resolvesHere) return 'other-host';
-  if (STATIC_TYPE.test(type) || STATIC_PATH.test(url.pathname)) return 'static';
+  if (isStatic(type, url.pathname)) return 'static';
   // Skip CORS preflight requests, because they do not exercise the application. They are counted as static files.
   if (request.method === 'OPTIONS') return 'static';
   const isQuery = request.method === 'POST' && graphQlQuery(request.postData?.text) !== null;
   const isRead = request.method === 'GET' || request.method === 'HEAD' || isQuery;
-  if (!isRead || LOGOUT.test(url.pathname + url.search)) return 'write';
+  if (!isRead || isLogout(url.pathname + url.search)) return 'write';
   // Skip requests that failed or were redirected in the browser (for example before a login), because they would fail
   // the check that precedes a resilience run.
   const status = response?.status ?? 200;
@@ -132,7 +136,7 @@ function reasonToSkip({ request, response, serverIPAddress }: HarEntry, mayBePro
  * Returns the GraphQL query in a request body, or those of a batch; null for a mutation or any other body. GraphQL clients send reads with
  * POST, so the method alone does not identify a read.
  */
-function graphQlQuery(body: string | undefined): string | null {
+export function graphQlQuery(body: string | undefined): string | null {
   const queries = graphQlBatch.safeParse(parseJson(body ?? '')).data?.map(({ query }) => query);
   return queries?.every(isGraphQlRead) ? queries.join('\n') : null;
 }

@@ -37,8 +37,10 @@ export function readAuditOptions(
   values: readonly string[],
   headerLines: readonly string[],
   requests: readonly RequestSpec[],
+  learnsWrites = false,
 ): RequestSpec[] {
-  if (values.length > 0 && !requests.some(isMarked)) throwUsageError('--read needs a --request with {value}');
+  if (values.length > 0 && !learnsWrites && !requests.some(isMarked))
+    throwUsageError('--read needs a --request with {value}');
   return values.length === 0 ? [] : readRequestOptions(values, headerLines).requests;
 }
 

@@ -20,31 +20,34 @@ import { describeFailure, EXIT, type ExitCode } from './exit.ts';
 import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
 import { withPanelOr } from './panel-client.ts';
 import type { CommandPorts, RunAction } from './ports.ts';
+import { checkLearnOptions, learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 import { printNothingToTest } from './resilience-offer.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { isPrintable, readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from './user-files.ts';
 
-type ResilienceArguments = OutputOptions & {
-  faults: FaultName[];
-  only: string[];
-  request: string[];
-  header: string[];
-  read: string[];
-  ignoreDestination: string[];
-  user?: string;
-  password?: string;
-  update?: true;
-  save?: string;
-  replay?: string;
-};
+type ResilienceArguments = OutputOptions &
+  LearnOptions & {
+    faults: FaultName[];
+    only: string[];
+    request: string[];
+    header: string[];
+    read: string[];
+    ignoreDestination: string[];
+    user?: string;
+    password?: string;
+    update?: true;
+    save?: string;
+    replay?: string;
+  };
 
 const HELP = `
 Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}.
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored or printed.
+--learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
 Writes are audited in the project's stores. Put {value} into a text field of a write, so that each can be found again.
 Each trial starts once the project has recovered from the previous one. A project that was running is restored.
 Exit codes: 0 done; 1 worse than the baseline, the run failed, or the project could not be restored; 2 bad usage;
@@ -68,6 +71,9 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       collectValues,
       [],
     )
+    .option('--learn', 'learn the requests while you use the application, until Enter')
+    .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
+    .option('--write <pattern>', 'also repeat a learned write: "POST /orders/*/items"; repeatable', collectValues, [])
     .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
     .option(
       '--read <request>',
@@ -96,37 +102,50 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     .option('--json', 'print the report as JSON')
     .addHelpText('after', HELP)
     .action((project: string | undefined, options: ResilienceArguments) =>
-      act(async (ports) => {
-        const { replay: file } = options;
-        if ((file === undefined) === (project === undefined))
-          throwUsageError('name either a project, or a recording with --replay');
-        const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
-        // A baseline without `services` is of a release that saw only the project's own traffic.
-        const findsRequests = baseline === null || baseline.services !== undefined;
-        const search = {
-          findsRequests,
-          ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
-        };
-        const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
-        if (file === undefined)
-          return resilience(ports, parseProjectArgument(project ?? ''), { ...options, search }, print);
-        if (
-          options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
-          options.faults.length < FAULT_NAMES.length ||
-          options.save ||
-          options.update
-        )
-          throwUsageError('--replay judges the whole recording, so it takes no option that changes a run');
-        return print(
-          replay(
-            readRecording(
-              withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1)),
-              file,
-            ),
-          ),
-        );
-      }),
+      act((ports) => runOrReplay(ports, project, options)),
     );
+}
+
+async function runOrReplay(
+  ports: CommandPorts,
+  project: string | undefined,
+  options: ResilienceArguments,
+): Promise<ExitCode> {
+  const { replay: file } = options;
+  if ((file === undefined) === (project === undefined))
+    throwUsageError('name either a project, or a recording with --replay');
+  checkLearnOptions(ports, options);
+  const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
+  // A baseline without `services` is of a release that saw only the project's own traffic.
+  const findsRequests = baseline === null || baseline.services !== undefined;
+  const search = {
+    findsRequests,
+    ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
+  };
+  const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
+  if (file === undefined)
+    return resilience(
+      ports,
+      parseProjectArgument(project ?? ''),
+      { ...options, search, preferred: baseline?.requests ?? [] },
+      print,
+    );
+  if (
+    options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
+    options.faults.length < FAULT_NAMES.length ||
+    learns(options) ||
+    options.save ||
+    options.update
+  )
+    throwUsageError('--replay judges the whole recording, so it takes no option that changes a run');
+  return print(
+    replay(
+      readRecording(
+        withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1)),
+        file,
+      ),
+    ),
+  );
 }
 
 function parseFaults(text: string): FaultName[] {
@@ -140,12 +159,16 @@ function parseFaults(text: string): FaultName[] {
 /** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
 function commandFor(
   project: string,
-  { request, read, header, ignoreDestination, user, password }: ResilienceArguments,
+  { request, read, header, ignoreDestination, user, password, learn, learnFrom, write }: ResilienceArguments,
 ): string {
   const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
   const shown = (value: string): string => (isPrintable(value) ? quoted(value) : '…');
   const requests = [
     ...request.map((value) => `--request ${shown(value)}`),
+    ...(learn ? ['--learn'] : []),
+    // Any command may hold a secret.
+    ...(learnFrom === undefined ? [] : ['--learn-from …']),
+    ...write.map((pattern) => `--write ${/^[\w.:*/ -]+$/.test(pattern) ? quoted(pattern) : '…'}`),
     ...read.map((value) => `--read ${shown(value)}`),
     ...(user === undefined ? [] : [`--user ${/^[\w.-]+$/.test(user) ? user : '…'}`]),
     ...(password === undefined ? [] : ['--password …']),
@@ -159,30 +182,35 @@ const NO_REQUEST_REACHES = 'None of the requests made one service call another, 
 async function resilience(
   ports: CommandPorts,
   project: OpenProjectInput,
-  options: ResilienceArguments & { search: Pick<ResilienceStart, 'findsRequests' | 'legacyPaths'> },
+  options: ResilienceArguments & {
+    search: Pick<ResilienceStart, 'findsRequests' | 'legacyPaths'>;
+    preferred: string[];
+  },
   print: PrintReport,
 ): Promise<ExitCode> {
   const { faults, only, search, save, update = false } = options;
   checkOutput(save);
   const { requests, notes } = readRequestOptions(options.request, options.header);
-  const reads = readAuditOptions(options.read, options.header, requests);
+  const reads = readAuditOptions(options.read, options.header, requests, options.write.length > 0);
   for (const note of notes) ports.stderr(`${note}\n`);
+  const storeLogin = {
+    user: options.user || process.env['ORRERY_STORE_USER'],
+    password: options.password || process.env['ORRERY_STORE_PASSWORD'],
+  };
   let hasReport = false;
   const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
     const isTemporary = isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running';
     const { run, failure } = await follow(ports, client, signal, {
+      ...(learns(options) && { usesLearned: true }),
       faults,
       only,
       requests,
       reads,
-      storeLogin: {
-        user: options.user || process.env['ORRERY_STORE_USER'],
-        password: options.password || process.env['ORRERY_STORE_PASSWORD'],
-      },
+      storeLogin,
       ignoredDestinations: options.ignoreDestination,
       ...search,
       isTemporary,
-      update: update && !isTemporary,
+      update: update && !isTemporary && !learns(options),
     });
     if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
     // A legacy baseline's traffic may all have come from links. The comparison then says what is missing.
@@ -196,21 +224,29 @@ async function resilience(
     if (failure.code === 'run-in-progress' && isOwn) await client.call('projects.close', { then: 'leave' });
     if (failure.code !== 'no-traffic') throw error;
     // The default message advises passing a request.
-    ports.stderr(`${requests.length === 0 ? describeFailure(error) : `${failure.code}: ${NO_REQUEST_REACHES}`}\n`);
+    ports.stderr(
+      `${requests.length === 0 && !learns(options) ? describeFailure(error) : `${failure.code}: ${NO_REQUEST_REACHES}`}\n`,
+    );
     printNothingToTest(ports, run, options);
     return EXIT.inconclusive;
+  };
+  const testLearned: typeof test = (client, signal, isOwn) => {
+    const run = () => test(client, signal, isOwn);
+    return learns(options)
+      ? withLearned({ ports, client, signal, options, storeLogin }, options.preferred, run)
+      : run();
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
     if (!(await hasOpen(ports, client, project))) return null;
     const stop = new AbortController();
     ports.onSignal(() => stop.abort());
-    return test(client, stop.signal, false);
+    return testLearned(client, stop.signal, false);
   };
   // `asked` names the services that the requests go to. The project is not started if it lacks one of them.
   const code =
     (await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
     (await withProject(ports, { ...project, asked: servicesNamedIn(requests) }, ({ client, signal }) =>
-      test(client, signal, true),
+      testLearned(client, signal, true),
     ));
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;

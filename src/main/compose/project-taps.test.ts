@@ -24,6 +24,7 @@ const reporting = (reports: Tap['reports']): Promise<Tap> =>
     probe: () => Promise.resolve(null),
     countRules: () => Promise.resolve({ own: 0, others: 0 }),
     logRequests: () => Promise.resolve(),
+    learn: () => Promise.resolve(),
     close: () => Promise.resolve(),
   });
 
@@ -110,6 +111,7 @@ test('host-network containers share one tap, which identifies both ends', async 
         probe: () => Promise.resolve(null),
         countRules: () => Promise.resolve({ own: 0, others: 0 }),
         logRequests: () => Promise.resolve(),
+        learn: () => Promise.resolve(),
         close: () => Promise.resolve(),
       });
     },

@@ -10,6 +10,7 @@ import { isDown, type ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
+import type { LearnedLogin } from './learned-login.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = {
@@ -18,6 +19,7 @@ type Context = {
   recorder: Recorder;
   traffic: SyntheticTraffic;
   counter: AuditCounter;
+  login: LearnedLogin | null;
   record(event: RecordedEvent): void;
 };
 
@@ -109,6 +111,8 @@ export class Effects {
         return this.#sendBurst(action);
       case 'count':
         return record(await counter.count(action.scope, action.sinceMs));
+      case 'renew-login':
+        return this.#context.login?.renew();
       case 'await-ready':
         return awaitReady(client, signal);
       case 'describe-workload': {

@@ -81,7 +81,7 @@ const inTurn = <Item>(lists: readonly Item[][]): Item[] =>
     .toSorted((a, b) => a.rank - b.rank)
     .map(({ item }) => item);
 
-async function awaitHomes(ports: readonly WebPort[], signal: AbortSignal): Promise<Map<WebPort, Page>> {
+export async function awaitHomes(ports: readonly WebPort[], signal: AbortSignal): Promise<Map<WebPort, Page>> {
   const homes = new Map<WebPort, Page>();
   const startMs = Date.now();
   for (let pending = ports; pending.length > 0; pending = ports.filter((port) => homes.get(port)?.isStarting)) {

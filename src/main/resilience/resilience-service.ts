@@ -9,6 +9,7 @@ import { coverageOf } from '#core/resilience/report/coverage.ts';
 import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/resilience/report/report.ts';
 import { Latest } from '../latest.ts';
 import { lastOutput } from './exit-outputs.ts';
+import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
 import { runResilience } from './run-resilience.ts';
 
@@ -18,6 +19,8 @@ const REPORT_SETTING = 'resilience.report';
 type StoredReport = ResilienceReport & { followsLinks?: boolean };
 
 export class ResilienceService {
+  /** Supplies the learned requests that are chosen. */
+  learned: () => LearnedWorkload | null = () => null;
   readonly #connect: () => Client;
   readonly #folder: string;
   readonly #runReport: typeof runResilience;
@@ -30,6 +33,10 @@ export class ResilienceService {
     this.#folder = path.join(dataFolder, 'resilience');
     this.#connect = connect;
     this.#runReport = runReport;
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== null;
   }
 
   get handlers(): HandlersOf<'resilience'> {
@@ -83,6 +90,7 @@ export class ResilienceService {
     // them.
     if (faults.length > 0) throw new OrreryError('project-unwell', { reason: 'faults are active' });
     const { name } = project;
+    const learned = start.usesLearned ? this.learned() : null;
     const previous = this.#state.value;
     this.#state.set({
       ...(previous?.project === name && previous),
@@ -93,7 +101,7 @@ export class ResilienceService {
       failure: null,
     });
     const stop = new AbortController();
-    const done = this.#run(name, start, stop.signal).finally(() => {
+    const done = this.#run(name, { ...start, learned }, stop.signal).finally(() => {
       this.#running = null;
     });
     this.#running = { stop, done };
@@ -101,7 +109,11 @@ export class ResilienceService {
   }
 
   /** Runs the test, and publishes and stores its report. Never rejects: errors are published as `failure`. */
-  async #run(name: string, { update, ...start }: ResilienceStart, signal: AbortSignal): Promise<void> {
+  async #run(
+    name: string,
+    { update, ...start }: ResilienceStart & { learned: LearnedWorkload | null },
+    signal: AbortSignal,
+  ): Promise<void> {
     const client = this.#connect();
     const previous = this.#state.value?.report ?? null;
     const run: ResilienceRun = { report: null, recording: null, outputs: {} };

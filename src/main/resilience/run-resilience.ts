@@ -18,6 +18,8 @@ import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
 import { findRequests } from './find-requests.ts';
 import { identifyCallers, weakConnections } from './identify-callers.ts';
+import { LearnedLogin } from './learned-login.ts';
+import type { LearnedWorkload } from './learning-service.ts';
 import { readRequestsOf, startTraffic, type Project } from './synthetic-traffic.ts';
 
 const STEP_MS = 250;
@@ -32,6 +34,8 @@ export type ResilienceOptions = RunnerOptions & {
   faults: readonly FaultName[];
   /** Requests to repeat throughout the run, such as `GET web:8000/orders`. */
   requests: readonly (string | RequestSpec)[];
+  /** Further requests, whose login can be renewed. */
+  learned?: LearnedWorkload | null;
   /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
   reads?: readonly (string | RequestSpec)[] | undefined;
   /** Destinations that the audit leaves out, such as `db: events`. */
@@ -71,12 +75,13 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
   try {
     options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
     await awaitReady(client, signal);
-    const finds = options.requests.length === 0 && options.findsRequests !== false;
+    const named = [...options.requests, ...(options.learned?.requests ?? [])];
+    const finds = named.length === 0 && options.findsRequests !== false;
     const found = finds ? await findRequests(client, signal, options.legacyPaths) : null;
     if (found !== null) options.onOffer?.(found.offer);
     const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
     return await drive(
-      { ...options, requests: found?.requests ?? options.requests },
+      { ...options, requests: found?.requests ?? named, renewsLogin: Boolean(options.learned) },
       [began, ...notes],
       closing.signal,
     );
@@ -93,7 +98,7 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
 
 /** Starts the user's requests, and returns what executes the runner's effects on them and on the project. */
 async function startWorkload(
-  { client, requests, reads = [], storeLogin, ignoredDestinations = [] }: ResilienceOptions,
+  { client, requests, reads = [], storeLogin, ignoredDestinations = [], learned, signal }: ResilienceOptions,
   project: Project,
   recorder: Recorder,
   record: (...events: Input[]) => void,
@@ -123,7 +128,11 @@ async function startWorkload(
       requests: writers,
       ignored: [...ignoredDestinations],
     });
-  return new Effects({ client, signal: project.closed, recorder, traffic, counter, record });
+  const onExpiring = (): void => record({ type: 'login-expiring' });
+  const login = learned
+    ? new LearnedLogin(learned, traffic, AbortSignal.any([signal, project.closed]), onExpiring)
+    : null;
+  return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, record });
 }
 
 async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {

@@ -55,6 +55,7 @@ export class RepeatedRequest {
   isPaused = false;
   readonly #inFlight = new Map<AbortController, Promise<void>>();
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
+  #renewed: RequestSpec | null = null;
   #error: string | null = null;
   #fixedPauseMs: number | null = null;
 
@@ -66,7 +67,12 @@ export class RepeatedRequest {
   }
 
   get spec(): RequestSpec {
-    return this.#request.spec;
+    return this.#renewed ?? this.#request.spec;
+  }
+
+  /** Sends this from now on. It must be the same request, with other credentials. */
+  renew(spec: RequestSpec): void {
+    this.#renewed = spec;
   }
 
   get label(): string {

@@ -22,6 +22,8 @@ export const RUN_LIMIT_MS = 3 * TEST_TIMEOUT_MS;
 
 export type WeakProject = {
   name: string;
+  /** Holds the project's copy under its name, and the data folder as `panel`. */
+  home: string;
   client: Client;
   /** Runs a resilience test of the given faults on the given connections. */
   report(edges: string[], faults: FaultName[], options?: Partial<ResilienceOptions>): Promise<ResilienceReport>;
@@ -53,6 +55,7 @@ export async function openWeakProject(project: string): Promise<WeakProject> {
   await client.call('projects.open', { path: folder });
   return {
     name,
+    home,
     client,
     report: (edges, faults, options) =>
       runResilience({

@@ -95,3 +95,26 @@ test('the report stream ends when the container exits, and fails if only the tap
   const reports = other.reports(new AbortController().signal)[Symbol.asyncIterator]();
   await expect(reports.next()).rejects.toMatchObject({ code: 'tap-refused' });
 });
+
+test('passes lessons on only while it is learning, and then tells the tap to stop', async () => {
+  const { say, commands, target } = fakeTap();
+  say({ type: 'ready' });
+  const tap = await attachTap(target);
+  const [stop, scope, ports] = [new AbortController(), { ports: [80], except: [] }, [] as number[]];
+  const teach = (port: number) => say({ type: 'lesson', lesson: { port, problem: 'tls' } });
+  const onStarted = (): void => {
+    teach(80);
+    stop.abort();
+  };
+  await tap.learn(scope, { onStarted, onLesson: ({ port }) => ports.push(port) }, stop.signal);
+  teach(81);
+  await tap.probe();
+  expect(ports).toEqual([80]);
+  expect(commands).toMatchObject([{ type: 'learn', scope }, { type: 'learn', scope: null }, { type: 'probe' }]);
+});
+
+test('does not quote a message that was cut short', async () => {
+  const { output, target } = fakeTap();
+  output.end('{"type":"lesson","lesson":{"body":s3cret');
+  await expect(attachTap(target)).rejects.toMatchObject({ message: expect.not.stringContaining('s3cret') });
+});

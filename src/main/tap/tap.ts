@@ -9,6 +9,8 @@ import {
   MACHINE,
   type TapCommand,
   type TapFault,
+  type TapLearning,
+  type TapLesson,
   type TapMessage,
   type TapReport,
   type TapRuleCounts,
@@ -45,6 +47,8 @@ export interface TapHost {
 
 export type TapTarget = { host: Pick<TapHost, 'startTap'>; container: string | null };
 
+export type LessonListener = { onStarted(): void; onLesson(lesson: TapLesson): void };
+
 export interface Tap {
   /**
    * Yields future reports, at most four a second, until `signal` aborts or the container stops.
@@ -67,6 +71,11 @@ export interface Tap {
   countRules(): Promise<TapRuleCounts>;
   /** Turns logging of individual requests on or off. */
   logRequests(isOn: boolean): Promise<void>;
+  /**
+   * Captures whole requests, with their secrets, until `signal` aborts or the tap exits.
+   * @throws tap-refused, container-gone
+   */
+  learn(scope: TapLearning, listener: LessonListener, signal: AbortSignal): Promise<void>;
   /**
    * Sets the ids of the containers whose connections the tap reports from now on. Only for the tap on the host's
    * loopback device.
@@ -103,6 +112,7 @@ class AttachedTap implements Tap {
   readonly #ready = Promise.withResolvers<void>();
   readonly #pendingCommands = new Map<number, PromiseWithResolvers<Done>>();
   readonly #reports = new EventHub<TapReport>();
+  #learning: { listener: LessonListener; end(): void } | null = null;
   #lastCommandNumber = 0;
   /**
    * True once the tap has been closed or its container has stopped. The tap's exit is then expected and not an error.
@@ -153,6 +163,24 @@ class AttachedTap implements Tap {
     if (this.#end === null) await this.#send({ type: 'requests', isOn, salt: SALT });
   }
 
+  async learn(scope: TapLearning, listener: LessonListener, signal: AbortSignal): Promise<void> {
+    if (signal.aborted) return;
+    const { promise: ended, resolve } = Promise.withResolvers<void>();
+    const learning = { listener, end: () => resolve() };
+    signal.addEventListener('abort', learning.end, { once: true });
+    this.#learning = learning;
+    try {
+      const { refusal } = await this.#send({ type: 'learn', scope });
+      if (refusal !== null) throw new OrreryError('tap-refused', { container: this.#container, reason: refusal });
+      listener.onStarted();
+      await ended;
+      // The tap sends its last lessons before it responds.
+      if (this.#end === null && this.#learning === learning) await this.#send({ type: 'learn', scope: null });
+    } finally {
+      if (this.#learning === learning) this.#learning = null;
+    }
+  }
+
   async watch(containers: readonly string[]): Promise<void> {
     await this.#send({ type: 'watch', containers });
   }
@@ -173,9 +201,10 @@ class AttachedTap implements Tap {
 
   async #read(): Promise<void> {
     for await (const line of this.#process.lines) {
-      const message = JSON.parse(line) as TapMessage;
+      const message = parseMessage(line);
       if (message.type === 'ready') this.#ready.resolve();
       else if (message.type === 'report') this.#reports.publish(message);
+      else if (message.type === 'lesson') this.#learning?.listener.onLesson(message.lesson);
       else if (message.type === 'end') this.#isExitExpected = true;
       else {
         this.#pendingCommands.get(message.command)?.resolve(message);
@@ -194,5 +223,15 @@ class AttachedTap implements Tap {
     else this.#reports.fail(error);
     for (const response of this.#pendingCommands.values()) response.reject(error);
     this.#ready.reject(error);
+    this.#learning?.end();
+  }
+}
+
+/** The error of `JSON.parse` would quote the line, and a lesson that was cut short holds secrets. */
+function parseMessage(line: string): TapMessage {
+  try {
+    return JSON.parse(line) as TapMessage;
+  } catch {
+    throw new Error('the tap sent an incomplete message');
   }
 }

@@ -32,6 +32,8 @@ export type Action =
   /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
   | { type: 'count'; scope: ReadingScope; sinceMs: number }
   | { type: 'await-ready' }
+  /** Gets new credentials for the learned requests. Fails if there are none. */
+  | { type: 'renew-login' }
   /** Freezes the rate of the user's requests, and records their responses. */
   | { type: 'describe-workload'; sinceMs: number };
 export type Effect = Action & { id: number };

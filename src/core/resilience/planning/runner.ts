@@ -15,6 +15,7 @@ import { buildReport } from '../report/build-report.ts';
 import { countWrites, learn, recount, sampling } from './count-writes.ts';
 import { observe } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
+import { loggedOut, renewLogin } from './renew-login.ts';
 import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 import { areInConflict, expectedMs, jobOf, jobsOf, nextJob, remainingMs, type Job } from './schedule.ts';
@@ -25,6 +26,7 @@ import { TrialRun } from './trial.ts';
 export type Input =
   | RecordedEvent
   | { type: 'effect-ended'; id: number; failure: ResilienceMessage | null }
+  | { type: 'login-expiring' }
   | { type: 'interrupt'; by: 'stop' | 'other-fault' };
 
 export type RunnerOptions = {
@@ -32,6 +34,8 @@ export type RunnerOptions = {
   isTemporary?: boolean | undefined;
   /** Runs one trial at a time. */
   isSerial?: boolean | undefined;
+  /** Set if the requests can get a new login. */
+  renewsLogin?: boolean | undefined;
 };
 
 type Running = { procedure: Procedure; startMs: number };
@@ -48,6 +52,9 @@ export class Runner {
   #addresses = new Map<string, string>();
   #interrupt: Halt | null = null;
   #halt: Halt | null = null;
+  /** While set, no job starts. The login is renewed once none is running. */
+  #needsLogin = false;
+  #loggedInMs = 0;
   isDone = false;
 
   constructor(options: RunnerOptions = {}) {
@@ -65,6 +72,7 @@ export class Runner {
     run.outbox = { effects: [], events: [] };
     for (const input of inputs) {
       if (input.type === 'effect-ended') run.outcomes.set(input.id, input.failure);
+      else if (input.type === 'login-expiring') this.#needsLogin = true;
       else if (input.type === 'interrupt')
         this.#interrupt ??= {
           end: input.by === 'stop' ? 'stopped' : 'aborted',
@@ -127,6 +135,7 @@ export class Runner {
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
       this.#startJobs(normal);
       for (const [job, { procedure }] of this.#running) if (procedure.next().done) this.#running.delete(job);
+      if (this.#needsLogin && this.#running.size === 0 && this.#halt === null) yield* this.#renewLogin(normal);
       yield;
     }
     this.#running.clear();
@@ -136,6 +145,13 @@ export class Runner {
     const leftWorking = yield* this.#leave(normal, broken);
     if (audit.writers.length > 0) yield* recount(run, () => this.#interrupt !== null);
     run.record({ type: 'ended', end, leftWorking });
+  }
+
+  *#renewLogin(normal: Normal): Procedure {
+    this.#needsLogin = false;
+    const note = yield* renewLogin(this.#run, normal);
+    this.#loggedInMs = this.#run.nowMs;
+    if (note !== null) this.#halt = { end: 'complete', note, broken: [] };
   }
 
   #enqueue(jobs: readonly Job[]): void {
@@ -166,7 +182,9 @@ export class Runner {
     const run = this.#run;
     // A restart may end the session of the user's requests, after which nothing can be tested.
     const defersRestarts = run.assessment.workload.requests.some(({ hasCredentials }) => hasCredentials);
-    while (this.#halt === null && !(this.#options.isSerial && this.#running.size > 0)) {
+    if (this.#options.renewsLogin && this.#running.size === 0)
+      this.#needsLogin ||= loggedOut(run, normal, this.#loggedInMs) !== null;
+    while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
       const hasOthers = defersRestarts && [...running, ...this.#waiting].some(({ restarts }) => restarts === null);
       const job = nextJob(this.#waiting, running, hasOthers || run.restarter !== null);
@@ -186,6 +204,7 @@ export class Runner {
     const startMs = run.nowMs;
     const calmMs = Math.max(
       normal.range.startMs,
+      this.#loggedInMs,
       ...this.#finished.flatMap((one) => (areInConflict(one.job, job) ? one.calmMs : [])),
     );
     if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
@@ -251,6 +270,11 @@ export class Runner {
     const abnormal = hasWaited
       ? abnormalIn(run, job, healedMs)
       : yield* settle(run, job, healedMs, broken.length > 0 ? 15_000 : undefined);
+    if (this.#options.renewsLogin && loggedOut(run, normal, healedMs) !== null) {
+      run.record({ type: 'trial-failed', trial: trials[0] ?? 0, reason: message('resilience.learn.expired') });
+      this.#needsLogin = true;
+      return [];
+    }
     const note = abnormal.length > 0 ? lostLogins() : null;
     if (note !== null) {
       this.#halt ??= { end: 'complete', note, broken: [] };

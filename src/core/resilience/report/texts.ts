@@ -4,6 +4,7 @@ import { auditTexts } from '../audit/texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
+import { learningTexts } from './learning-texts.ts';
 import { preflightTexts } from './preflight-texts.ts';
 import { repairTexts } from './repair-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
@@ -14,6 +15,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...auditTexts,
   ...preflightTexts,
   ...discoveryTexts,
+  ...learningTexts,
   ...repairTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],

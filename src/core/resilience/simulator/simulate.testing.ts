@@ -17,6 +17,7 @@ export type SimulationOptions = RunnerOptions & {
   only?: string[];
   /** Changes what the runner is told, for example to drop part of the capture. */
   intercept?(inputs: Input[], world: World, runner: Runner): Input[];
+  onEffect?(action: Action, world: World): void;
 };
 export type Simulation = { report: ResilienceReport; events: RecordedEvent[]; world: World; estimateMs: number };
 
@@ -73,6 +74,7 @@ export function simulate(model: ProjectModel, options: SimulationOptions = {}): 
     for (const effect of output.effects)
       clock.spawn(
         (function* () {
+          options.onEffect?.(effect, world);
           yield* execute(world, effect);
           inbox.push({ type: 'effect-ended', id: effect.id, failure: null });
         })(),

@@ -1,0 +1,48 @@
+/** RPC methods for learning requests. Headers and bodies stay in the panel: clients get only masked labels. */
+import { z } from 'zod';
+import type { ResilienceMessage } from '#core/resilience/message.ts';
+import { call, nothing, stream } from './methods.ts';
+import { resilienceStart } from './resilience-schema.ts';
+
+export type LearnedRequest = {
+  /** Identifies it from run to run, such as `POST web:8000/orders/*`. */
+  label: string;
+  isWrite: boolean;
+  isChosen: boolean;
+  /** Whether the application rejected a copy. It then cannot be chosen. */
+  isRejected: boolean;
+  /** What it reaches, where its mark was found, or why it was rejected. */
+  said: ResilienceMessage[];
+};
+
+export type LearningState = {
+  phase: 'idle' | 'capturing' | 'trying';
+  /** The URLs at which requests are captured. */
+  addresses: string[];
+  requests: LearnedRequest[];
+  notes: ResilienceMessage[];
+  /** Set while a run waits for `learning.renew`. */
+  needsLogin: boolean;
+  /** Counts those waits, because a stream may skip the state between two. */
+  renewals: number;
+};
+
+const label = z.string().min(1).max(500);
+
+export const learningMethods = {
+  /**
+   * Captures whole requests on the project's published ports, until this stream closes or the capture is used. Yields once,
+   * when the capture has begun. Throws `no-project`, `project-unwell`, `run-in-progress`.
+   */
+  'learning.capture': stream<LearningState>()(nothing),
+  /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */
+  'learning.propose': call<LearningState>()(z.strictObject({ preferred: z.array(z.string()).max(500).default([]) })),
+  /** To choose a write is to consent to it: copies are sent at once, to find a field for the mark. Throws `bad-usage`. */
+  'learning.choose': call<LearningState>()(
+    z.strictObject({ label, isChosen: z.boolean(), storeLogin: resilienceStart.shape.storeLogin }),
+  ),
+  /** Ends the capture, and gives the waiting run its credentials; or ends that run's checks. */
+  'learning.renew': call<null>()(z.strictObject({ hasLoggedIn: z.boolean() })),
+  'learning.forget': call<null>()(nothing),
+  'learning.follow': stream<LearningState>()(nothing),
+} as const;
