@@ -30,7 +30,7 @@ export const splitCommand = (text: string): ShellCommand => (isForCmd(text) ? sp
 /** Recognizes cmd.exe's syntax on the first line: `^"`, a trailing `^`, or `""` for a quote within a word. */
 function isForCmd(text: string): boolean {
   const [line = ''] = text.split('\n', 1);
-  const beforeSingleQuotes = line.split(/ \$?'/, 1)[0] ?? '';
+  const beforeSingleQuotes = line.split(/ \$?'| [[{]/, 1)[0] ?? '';
   return /\^"|\^[ \t\r]*$|[^ \\]""[^ ]/.test(beforeSingleQuotes);
 }
 
@@ -53,6 +53,11 @@ function splitPosix(text: string): ShellCommand {
   let word: string | null = null;
   let at = 0;
   while (at < text.length) {
+    const json: string | null = word === null ? bareJsonAt(text, at) : null;
+    if (json !== null) {
+      [word, at] = [json, at + json.length];
+      continue;
+    }
     const upcoming = text.slice(at, at + 3);
     POSIX_TOKEN.lastIndex = at;
     const { space, end, quote, escaped, plain } = POSIX_TOKEN.exec(text)?.groups ?? {};
@@ -71,6 +76,18 @@ function splitPosix(text: string): ShellCommand {
     }
   }
   return { words: word === null ? words : [...words, word], rest: text.slice(at) };
+}
+
+/** JSON that begins a word without quotes around it. A shell would strip its own quotes, which is never meant. */
+function bareJsonAt(text: string, start: number): string | null {
+  if (!/^(?:\[ ?)?\{ ?"/.test(text.slice(start, start + 5))) return null;
+  let depth = 0;
+  for (let at = start; at < text.length && text[at] !== '\n'; at += 1) {
+    if (text[at] === '"') at = closingQuote(text, at + 1, '"');
+    else depth += Number('[{'.includes(text[at] ?? '')) - Number(']}'.includes(text[at] ?? ''));
+    if (depth === 0) return text.slice(start, at + 1);
+  }
+  return null;
 }
 
 /** Throws if the next unquoted characters are shell syntax that is not supported. */
