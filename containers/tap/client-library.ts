@@ -12,7 +12,7 @@ const ANNOUNCEMENTS: Partial<Record<TapProtocol, RegExp>> = {
   redis: /\r\nlib-name\r\n\$\d+\r\n([A-Za-z][\w.-]{0,39})/i,
   mongodb: /driver\0.{4}.name\0.{4}([A-Za-z][\w .|-]{0,39})/s,
   mysql: /_client_name.([A-Za-z][\w ./-]{0,39})/s,
-  postgres: /application_name\0(PostgreSQL JDBC Driver)\0/,
+  postgres: /application_name\0(PostgreSQL JDBC Driver|postgres\.js)\0/,
   amqp: /productS.{4}([A-Za-z][\w ./-]{0,39})/s,
 };
 

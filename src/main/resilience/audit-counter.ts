@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
-import { markOf, type Place, type Reading, type ReadingScope } from '#core/resilience/audit/reading.ts';
+import { markOf, SERIAL_DIGITS, type Place, type Reading, type ReadingScope } from '#core/resilience/audit/reading.ts';
 import { CountRecorder } from '#core/resilience/recording/count-recorder.ts';
 import type { EventOf } from '#core/resilience/recording/events.ts';
 import { ApplicationRead, type SentWrite } from './audit-reads.ts';
@@ -10,6 +10,10 @@ import { openAuditStores, type AuditStores } from './audit-stores.ts';
 import type { ProjectRequest } from './project-request.ts';
 
 const NOTHING: Reading = { stores: [], marks: [], numbers: [], unread: [] };
+const EXHAUSTED: Reading = {
+  ...NOTHING,
+  unread: [{ store: 'any store', name: null, cause: 'the run has used up its marks' }],
+};
 
 export class AuditCounter {
   /** Few words begin with these two letters. The rest tells runs apart. */
@@ -48,6 +52,8 @@ export class AuditCounter {
   /** Writes that ended before `sinceMs` have been counted before. Never rejects for a problem of a store. */
   async count(scope: ReadingScope, sinceMs: number): Promise<EventOf<'counted'>> {
     const startMs = Date.now();
+    // A longer serial number would be read as another write's.
+    if (this.#lastSerial >= 10 ** SERIAL_DIGITS) return this.#recorder.record(EXHAUSTED, false, startMs, startMs);
     const { nodes } = await this.#client.call('cluster.picture', undefined);
     const [stored, ...read] = await Promise.all([
       this.#readStores(scope),

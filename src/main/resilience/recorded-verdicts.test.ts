@@ -153,3 +153,9 @@ test('the idle connections of a service that does no work are listed as not test
   const { rows, untested } = reportOf('directus-idle');
   expect([rows, untested]).toMatchObject([[], [{ reason: 'rare' }, { reason: 'rare' }]]);
 });
+
+test('the timeout of a pool’s validation does not stand for that of its queries', () => {
+  const cell = reportOf('hikari-validation').rows.find(({ from }) => from === 'hikari-pg')?.cells[0];
+  expect(cell?.unseen).toMatchObject([{ kind: 'no-timeout' }]);
+  expect(cell?.held).not.toContain('no-timeout');
+});

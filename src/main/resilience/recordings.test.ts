@@ -62,6 +62,8 @@ const EXPECTED: Record<string, string[]> = {
   // PHP-FPM with SIGQUIT, without and with `process_control_timeout`.
   'php-fpm': ['php drops-requests'],
   'php-fpm-fixed': [],
+  // Three drivers with their defaults. Only HikariCP's validation of idle connections met the fault.
+  'hikari-validation': ['node-pg → pg no-timeout', 'pgx → pg no-timeout'],
   // A `pre_stop` hook that drains the service, and one that only sleeps for longer than the grace period.
   'pre-stop-drain': [],
   'pre-stop-sleep': ['api drops-requests'],

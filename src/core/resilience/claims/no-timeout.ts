@@ -2,7 +2,16 @@
 import { median } from '../../statistics.ts';
 import { edgeOf } from '../edge.ts';
 import { timedOutCalls } from '../facts/caller-timing.ts';
-import { elapsedMs, hasResponse, isBlockingRead, isInFlightAt, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
+import {
+  elapsedMs,
+  hasResponse,
+  isBlockingRead,
+  isHousekeeping,
+  isInFlightAt,
+  latestEnd,
+  maxOf,
+  nameOf,
+} from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { lateAfterMs } from '../facts/operations.ts';
 import { keyOfCall } from '../facts/usage.ts';
@@ -55,6 +64,11 @@ export const noTimeout: Claim = {
       'la capture a perdu la trace de {name} pendant son attente',
       'la captura perdió el rastro de {name} mientras esperaba',
     ],
+    'resilience.unseen.query-timeout': [
+      'not seen: whether a query times out; only the pool’s checks of its connections met the fault',
+      'non observé : si une requête SQL expire ; seules les vérifications des connexions par le pool ont subi la panne',
+      'no observado: si una consulta expira; solo las comprobaciones de las conexiones del pool sufrieron el fallo',
+    ],
     'resilience.unseen.timeout': [
       'not seen: whether requests that still wait after {time} ever end',
       'non observé : si les requêtes qui attendent encore après {time} se terminent un jour',
@@ -105,6 +119,10 @@ function everyCallEnds(facts: CheckFacts): Result {
   const pending = open.filter(({ state }) => state !== 'abandoned');
   const unfinished = pendingResult(facts, calls, pending, timely);
   if (unfinished !== null) return unfinished;
+  // A pool checks an idle connection before it hands it out, and that check has a timeout of its own.
+  const isQuery = (call: Call): boolean => call.command !== null && call.command !== '?' && !isHousekeeping(call);
+  if (facts.usage.calls.some(isQuery) && !calls.some(isQuery) && calls.some(({ command }) => command === '?'))
+    return unobservable(message('resilience.unseen.query-timeout'));
   const timeoutMs = median(timely.map((call) => elapsedMs(call)));
   if (timeoutMs !== null) return holds(timely, () => timed('resilience.said.gives-up', timeoutMs));
   return holds(calls, () => (open.length > 0 ? message('resilience.said.lets-go') : []));

@@ -55,9 +55,9 @@ export const retryStorm: Claim = {
       '{from} reintenta con {to} {perS} veces por segundo, sin backoff',
     ],
     'resilience.remedy.retry-storm': [
-      'Retry with exponential backoff and jitter, and limit the number of attempts.',
-      'Réessayez avec un backoff exponentiel et du jitter, et limitez le nombre de tentatives.',
-      'Reintente con backoff exponencial y jitter, y limite el número de intentos.',
+      'Retry with exponential backoff and jitter, and limit the attempts for each request.',
+      'Réessayez avec un backoff exponentiel et du jitter, et limitez les tentatives pour chaque requête.',
+      'Reintente con backoff exponencial y jitter, y limite los intentos de cada petición.',
     ],
     'resilience.weak.retry-storm.request': [
       '{from} tries {to} {count} times for one request, without backoff',

@@ -4,6 +4,10 @@ import type { EventOf } from './events.ts';
 
 type Counted = EventOf<'counted'>;
 
+/** What was not read is a whole store, one place, or all places whose names begin alike, such as `shop.*`. */
+const covers = (unread: string | null, name: string): boolean =>
+  unread === null || unread === name || (/(?:^|\.)\*$/.test(unread) && name.startsWith(unread.slice(0, -1)));
+
 export class CountRecorder {
   readonly #marks = new Map<string, { place: Place; counts: Map<number, number> }>();
   readonly #firstValues = new Map<string, number>();
@@ -13,7 +17,7 @@ export class CountRecorder {
     const { stores, unread } = reading;
     const wasRead = ({ store, name, kind }: Place): boolean =>
       (kind === 'request' || stores.includes(store)) &&
-      !unread.some((one) => one.store === store && (one.name ?? name) === name);
+      !unread.some((one) => one.store === store && covers(one.name, name));
     const found = new Set(reading.marks.map(placeKey));
     // A search lists only the places that hold a mark, so any other has become empty.
     const emptied = [...this.#marks].flatMap(([key, { place }]) =>
