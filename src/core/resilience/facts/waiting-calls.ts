@@ -3,6 +3,7 @@
  *
  * A call that is still open need not block anything, because some clients time out and leave the socket open.
  */
+import { median } from '../../statistics.ts';
 import { isOnEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
 import { isBlockingRead, isHousekeeping, isInFlightAt, latestEnd, nameOf, REPORTED_WITHIN_MS } from './calls.ts';
@@ -83,13 +84,17 @@ export function openCalls(facts: CheckFacts, calls: readonly Call[], closed: rea
  * timer, not a timeout.
  */
 function jobsMovedOn({ normal }: CheckFacts, calls: readonly Call[]): Set<Call> {
+  const gapsOf = (some: readonly Call[]): number[] =>
+    some.slice(1).map(({ startMs }, index) => startMs - (some[index]?.startMs ?? 0));
+  const isPause = (gapMs: number, usualMs: number): boolean => gapMs > 1.5 * usualMs + 250;
   const paced = [...Map.groupBy(calls, nameOf).values()].filter((group) => {
-    const intervalMs = (group[0] && normal.kind(keyOfCall(group[0]))?.intervalMs) ?? Infinity;
-    const paused = group.filter(
-      (call, index) => (group[index + 1]?.startMs ?? 0) - call.startMs > 1.5 * intervalMs + 250,
-    );
+    const kind = group[0] && normal.kind(keyOfCall(group[0]));
+    const [gapsMs, longestMs] = [gapsOf(group), kind?.intervalMs ?? Infinity];
+    // A busy machine stretches the longest normal gap, but not the typical one between two runs of the job.
+    const periodMs = median(gapsOf(kind?.requests ?? []).filter((gapMs) => gapMs > longestMs / 3)) ?? Infinity;
+    const isPaced = gapsMs.length >= 2 && isPause(median(gapsMs) ?? 0, periodMs);
     // One pause may be chance. A timeout pauses the job after every call.
-    return paused.length >= 2;
+    return isPaced || gapsMs.filter((gapMs) => isPause(gapMs, longestMs)).length >= 2;
   });
   return new Set(paced.flat());
 }
