@@ -98,10 +98,13 @@ function drawFault({ top, fault, exit }: Strip, layout: ProofLayout, palette: Pa
   const bracket =
     fault === null ? [] : [line(`M${fault.left} ${top - 3}${hook(fault.starts)}H${fault.right}${hook(fault.ends)}`)];
   const bottom = top + layout.rows.length * ROW_HEIGHT;
-  if (exit !== null)
-    return [...bracket, line(`M${exit.x} ${labelTop + 4}V${bottom}`), ...label(t(proofTexts.exit, exit), exit.x + 5)];
-  const time = seconds(layout.faultMs);
-  return [...bracket, ...(fault?.starts ? label(t(proofTexts.fault, { time }), fault.left) : [])];
+  const name = t(proofTexts.fault, { time: seconds(layout.faultMs) });
+  const hasRoom = fault?.starts && (exit === null || exit.x > fault.left + textWidth(name, FONT_SIZE.small));
+  return [
+    ...bracket,
+    ...(hasRoom ? label(name, fault.left) : []),
+    ...(exit ? [line(`M${exit.x} ${labelTop + 4}V${bottom}`), ...label(t(proofTexts.exit, exit), exit.x + 5)] : []),
+  ];
 }
 
 /** When some of the writes were sent, since the fault began. */

@@ -109,10 +109,12 @@ describe('the diagram of a write', () => {
 
   test('has the exit as the event of a kill', () => {
     const exit = { type: 'exit', service: 'store', atMs: 400, exitCode: 137 } as const;
-    const { titles } = sequenceOf(proofOf([{ ...LOST, steps: [REQUEST, exit] }]), 'kill');
+    const aborted = call({ from: 'store', to: 'db', atMs: 300, endMs: 400, outcome: 'gave-up' });
+    const { titles } = sequenceOf(proofOf([{ ...LOST, steps: [REQUEST, aborted, exit] }]), 'kill');
     expect(titles.slice(0, -2)).toEqual([
       '(outside) sent POST /orders to web',
       'web responded after 50 ms',
+      'store sent INSERT orders to db',
       'store was killed',
     ]);
   });

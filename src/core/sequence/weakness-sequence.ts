@@ -92,8 +92,13 @@ export function weaknessSequence(
   // Under `cut`, a proof has the callee's view, in which a served call has its own outcome.
   const isCalleeView = (call: Call): boolean =>
     write !== undefined && fault === 'cut' && call.from === edge.from && call.to !== OUTSIDE;
-  const exchanges = calls.map((call) => callSteps(call, lastSeenMs(call), isCalleeView(call), t));
   const kill = fault === 'kill' ? events.find(({ type }) => type === 'exit') : undefined;
+  // A process that was killed did not give up on its calls.
+  const isAborted = ({ from, outcome }: Call): boolean =>
+    kill !== undefined && from === edge.to && outcome === 'gave-up';
+  const exchanges = calls.map((call) =>
+    callSteps(isAborted(call) ? { ...call, outcome: 'sent' } : call, lastSeenMs(call), isCalleeView(call), t),
+  );
   // Within one millisecond, a call ends before the request that waits for it.
   const seen = [
     ...exchanges.flatMap((steps) => steps.slice(0, 1)),
@@ -103,7 +108,7 @@ export function weaknessSequence(
   const startMs = kill?.atMs ?? 0;
   // Without steps, the evidence is that nothing happened until the check ended.
   const verdictMs = seen.length === 0 ? watchedMs : Math.max(startMs, ...seen.map(({ atMs }) => atMs));
-  const hasEnded = faultMs < verdictMs && fault !== 'stop' && fault !== 'kill';
+  const hasEnded = faultMs < verdictMs && fault !== 'stop' && (fault !== 'kill' || faultMs > startMs);
   const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
   const [label, title] = kill ? [TEXTS.kill, TEXTS.killed] : [TEXTS.fault, FAULT_STARTS[fault]];
   const verdict: Step[] =

@@ -29,8 +29,8 @@ export function Evidence({ weakness }: { weakness: ReportedWeakness }) {
   return (
     <div className={styles['evidence']}>
       {proof && write && <Timeline proof={proof} selected={write} onSelect={setMark} />}
-      {proof && proof.totals.length > 0 && <Totals proof={proof} />}
       {sequence !== null && <SequenceDiagram sequence={sequence} layoutWidthMax={2_000} />}
+      {proof && proof.totals.length > 0 && <Totals proof={proof} />}
     </div>
   );
 }
@@ -84,9 +84,11 @@ function Timeline({ proof, selected, onSelect }: TimelineProps) {
           {current && toReact(drawSelection(current, layout, palette), 0)}
         </g>
       </svg>
-      <p className="dim">
-        <span className="mono">{selected.mark}</span> {t(proofTexts.select)}
-      </p>
+      {columns.some(({ write, isWrong }) => isWrong && write !== selected) && (
+        <p className="dim">
+          <span className="mono">{selected.mark}</span> {t(proofTexts.select)}
+        </p>
+      )}
     </div>
   );
 }
@@ -100,7 +102,11 @@ function Totals({ proof }: { proof: Proof }) {
         isPlain
         rows={rows}
         keyOf={([name = '']) => name}
-        columns={head.map((title, index) => ({ title, num: index > 0, cell: (row: string[]) => row[index] }))}
+        columns={head.map((title, index) => ({
+          title,
+          ...(index > 0 && { num: true }),
+          cell: (row: string[]) => row[index],
+        }))}
       />
     </div>
   );

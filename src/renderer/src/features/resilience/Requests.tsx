@@ -87,7 +87,6 @@ function RequestInput() {
         onChange={(event) => setRequests(event.currentTarget.value)}
         onBlur={checkRequests}
       />
-      <AuditOptions requests={requests} />
       <OfferedLinks text={requests} />
       <SeenRequests text={requests} />
       {har !== null && (
@@ -99,6 +98,7 @@ function RequestInput() {
           </Button>
         </div>
       )}
+      <AuditOptions requests={requests} />
     </div>
   );
 }
@@ -202,7 +202,7 @@ function Results({ checks, notes }: Omit<Props, 'isRunning'>) {
         },
         {
           title: t('resilience.reaches'),
-          wide: !hasAudit,
+          ...(!hasAudit && { wide: true }),
           cell: ({ check }) => check.services?.join(', ') ?? translate(describeReach(check)),
         },
         ...(hasAudit ? [audited] : []),
