@@ -49,7 +49,8 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const [{ timeline, normal, edge }, { signalMs, exitMs }] = [facts, stop];
   const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
   const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
-  if (before.some(normal.fails)) return inconclusive(message('resilience.said.failed-before'));
+  const failedBefore = inconclusive(message('resilience.said.failed-before'));
+  if (normal.excessFailures(before).length > 0) return failedBefore;
   const unfinished = unfinishedCalls(facts, served, stop);
   // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
   const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
@@ -59,6 +60,9 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
   const [first] = dropped;
   if (first !== undefined) {
+    // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
+    const accepted = met.filter((one) => dropped.includes(one) || !normal.fails(one));
+    if (dropped.every(hasResponse) && normal.excessFailures(accepted).length === 0) return failedBefore;
     const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
     const example = [first, callDuring(first, unfinished) ?? []].flat();
     return violated(description, 'connection', example, { topic: 'drops-requests' });

@@ -1,17 +1,30 @@
 /** Claim: no more requests fail than normal although each call takes a little longer. */
 import { edgeOf } from '../edge.ts';
-import { DELAY_MS } from '../facts/check-facts.ts';
+import { nameOf } from '../facts/calls.ts';
+import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import type { Normal } from '../facts/normal.ts';
 import { namesOf, type OperationSample } from '../facts/operations.ts';
-import { operationKey } from '../facts/usage.ts';
+import { keyOfCall, operationKey } from '../facts/usage.ts';
 import { message, timed } from '../message.ts';
+import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
 
 /** Failures that are this many times as frequent as normal are suspect, even if chance could explain them. */
 const SUSPECT_FACTOR = 2;
 
+/**
+ * The requests that failed with a call that timed out. A few such failures vanish among those of normal operation, unless
+ * they are counted among the requests with such a call.
+ */
+function failedByTimeout(facts: CheckFacts, timedOut: readonly Call[]): Call[] {
+  const { normal, usage } = facts;
+  if (usage.calls.some(({ outcome }) => outcome === 'gave-up')) return [];
+  const requests = new Set([...facts.link(timedOut).values()].map(({ parent }) => parent));
+  return normal.excessFailures(requests).filter((request) => normal.kind(keyOfCall(request))?.failed !== 0);
+}
+
 /** For operations none of which fails significantly more often. Some may fail without any fault. */
-function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal): Result {
+function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal, hasTimedOut: boolean): Result {
   const ended = samples.flatMap((sample) => sample.ended);
   if (ended.length === 0) return notApplicable('no request has ended');
   const failed = samples.flatMap((sample) => sample.failed).length;
@@ -23,7 +36,7 @@ function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal): R
   };
   const describe = (count: number) => message('resilience.said.some-failed', { failed, count, ...before });
   const expected = (ended.length * before.failedBefore) / Math.max(1, before.countBefore);
-  return failed > Math.max(1, SUSPECT_FACTOR * expected)
+  return hasTimedOut || failed > Math.max(1, SUSPECT_FACTOR * expected)
     ? inconclusive(describe(ended.length), { awaits: 'fault', isContrary: true })
     : holds(ended, describe);
 }
@@ -31,20 +44,31 @@ function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal): R
 export const failsWhenSlow: Claim = {
   kind: 'fails-when-slow',
   faults: ['slow'],
-  evaluate({ edge, operations, upstream, calls, normal }) {
+  evaluate(facts) {
+    const { edge, operations, upstream, calls, normal } = facts;
     const judged = upstream.length > 0 ? upstream : operations;
     const failing = operations.filter(({ result }) => result.state === 'fails' || result.state === 'fails-partly');
     const failed = failing.flatMap((sample) => sample.failed);
-    if (failed.length === 0) return asOftenAsNormal(judged, normal);
     const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
+    const failsBy = (requests: readonly Call[], names: string): Result =>
+      violated(
+        timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names }),
+        'operations',
+        [...requests.slice(0, 1), ...timedOut.slice(0, 1)],
+        { topic: 'timeout' },
+      );
+    if (failed.length === 0) {
+      const suspects = failedByTimeout(facts, timedOut);
+      return suspects.length > 1
+        ? failsBy(suspects, namesOf(suspects.map((request) => ({ name: nameOf(request) }))))
+        : asOftenAsNormal(judged, normal, suspects.length > 0);
+    }
     // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
     if (failed.length === 1 && timedOut.length === 0) {
       const count = judged.flatMap(({ ended }) => ended).length;
       return inconclusive(message('resilience.said.one-failed', { count }), { awaits: 'fault', isContrary: true });
     }
-    const names = namesOf(failing.map(({ result }) => result));
-    const description = timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names });
-    return violated(description, 'operations', [...failed.slice(0, 1), ...timedOut.slice(0, 1)], { topic: 'timeout' });
+    return failsBy(failed, namesOf(failing.map(({ result }) => result)));
   },
   texts: {
     'resilience.title.fails-when-slow': ['Timeout too short', 'Timeout trop court', 'Timeout demasiado corto'],

@@ -215,6 +215,16 @@ test.each<Row>([
     hung([read(-2_000), read(35_000)], 34_000, { normal: usually((atMs) => read(atMs)), afterMs: 3_000 }),
     'holds: 1 witnesses',
   ],
+  [
+    'does so, and its last normal call was reported late',
+    hung(polls(0, 1_751, 3_502), 34_000, { normal: POLLS.slice(0, -1) }),
+    'holds: 3 witnesses; said.lets-go',
+  ],
+  [
+    'was never seen to repeat',
+    hung(polls(0, 9_000, 18_000), 34_000, { normal: poll(-15_000) }),
+    'violated: weak.no-timeout.job(SELECT jobs, 34 s); connection at [0]; said.waits(34 s); topic timeout',
+  ],
 ])('a job that %s', (_, check, summary) => {
   expect(summaryOf(noTimeout, check)).toBe(summary);
 });

@@ -5,6 +5,7 @@ import {
   callsOf,
   connection,
   DB,
+  every,
   FAILED,
   GAVE_UP,
   poll,
@@ -33,6 +34,14 @@ const times = (count: number, status: number): number[] => Array.from({ length: 
 
 const slow = (traffic: Traffic, more: Check = {}): Check => ({ fault: 'slow', traffic, ...more });
 const FLAKY = { normal: usually((atMs, index) => visit(atMs, 10, {}, index === 0 ? FAILED : {})) };
+/** One request in 40 fails without any fault. */
+const SELDOM = usually((atMs, index) => visit(atMs, 10, {}, index === 0 ? FAILED : {}), 250);
+const SERVED = responding(times(40, 200), 1_000);
+const timingOut = (atMs: number, status = 503) => visit(atMs, 150, GAVE_UP, { status });
+const proxied = (atMs: number, ofQuery: Partial<Call> = {}, ofRequest: Partial<Call> = {}) => [
+  request(atMs, 40, { to: 'web' }),
+  visit(atMs + 5, 10, ofQuery, { from: 'web', ...ofRequest }),
+];
 const timedOut = (atMs: number) => query(atMs, 150, GAVE_UP);
 
 test.each<Row>([
@@ -72,6 +81,33 @@ test.each<Row>([
     'more than that fail',
     slow(responding([...times(15, 200), ...times(5, 503)]), FLAKY),
     'inconclusive: said.some-failed(5, 20, 1, 10); awaits fault; contrary',
+  ],
+  [
+    'few fail, but each with a call that timed out',
+    slow([SERVED, timingOut(0), timingOut(500)], { normal: SELDOM }),
+    'violated: weak.fails-when-slow(GET /, 200 ms); operations at [0, 5]; topic timeout',
+  ],
+  [
+    'only one does',
+    slow([SERVED, timingOut(0)], { normal: SELDOM }),
+    'inconclusive: said.some-failed(1, 41, 1, 40); awaits fault; contrary',
+  ],
+  [
+    'calls also time out without a fault',
+    slow([SERVED, timingOut(0), timingOut(500)], { normal: [SELDOM, query(-15_100, 9, GAVE_UP)] }),
+    'holds: 42 witnesses; said.some-failed(2, 42, 1, 40)',
+  ],
+  [
+    'the caller falls back after a timeout, and fails as seldom as ever',
+    slow([every(200, 0, 4_000, (atMs, index) => timingOut(atMs, index === 0 ? 503 : 200))], { normal: SELDOM }),
+    'holds: 20 witnesses; said.some-failed(1, 20, 1, 40)',
+  ],
+  [
+    'a proxy hides the failures',
+    slow([every(500, 0, 1_000, (atMs) => proxied(atMs, GAVE_UP, FAILED))], {
+      normal: usually((atMs) => proxied(atMs)),
+    }),
+    'holds: 2 witnesses; said.none-failed(2)',
   ],
 ])('fails-when-slow: %s', (_, check, summary) => {
   expect(summaryOf(failsWhenSlow, check)).toBe(summary);

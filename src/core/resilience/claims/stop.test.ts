@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Call, Service } from '../recording/events.ts';
 import {
+  every,
   exited,
   FAILED,
   GAVE_UP,
@@ -33,6 +34,8 @@ const NONE_MET = 'inconclusive: said.none-in-flight';
 const FINISHED = visit(1_900, 500);
 const reset = (startMs: number, endMs = 2_500, fields: Partial<Call> = {}) =>
   request(startMs, endMs - startMs, { ...RESET, ...fields });
+/** One request in ten fails without any fault. */
+const FLAKY = { normal: usually((atMs, index) => visit(atMs, 10, {}, index === 0 ? FAILED : {})) };
 const KEPT = { callerPort: 7 };
 const AT_CALLEE = { seenBy: 'callee' } as const;
 
@@ -155,6 +158,42 @@ test.each<Row>([
     'exits by itself with that one',
     stopped(reset(7_001, 12_000, { status: 200 }), 12_000),
     'violated: weak.drops-requests(1); connection at [7001]; topic drops-requests',
+  ],
+  [
+    'failed one before the signal, as it does anyway',
+    stopped([request(900), request(1_000, 20, FAILED), FINISHED], 3_000, FLAKY),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
+  [
+    'fails one afterwards, as it does anyway, and rejects new ones',
+    stopped(
+      [request(1_990, 20, FAILED), FINISHED, every(10, 2_100, 2_300, (atMs) => request(atMs, 1, FAILED))],
+      3_000,
+      FLAKY,
+    ),
+    'inconclusive: said.failed-before',
+  ],
+  [
+    'fails more than it does anyway',
+    stopped(
+      every(1, 1_990, 1_995, (atMs) => request(atMs, 20, FAILED)),
+      3_000,
+      FLAKY,
+    ),
+    'violated: weak.drops-requests(5); connection at [1990]; topic drops-requests',
+  ],
+  [
+    'fails one, and breaks another off',
+    stopped(
+      [
+        request(1_990, 20, FAILED),
+        reset(1_000, 2_500, { status: 200 }),
+        every(1, 1_900, 1_910, (atMs) => request(atMs, 500)),
+      ],
+      3_000,
+      FLAKY,
+    ),
+    'violated: weak.drops-requests(2); connection at [1000]; topic drops-requests',
   ],
 ])('drops-requests: a service that %s', (_, check, summary) => {
   expect(summaryOf(dropsRequests, check)).toBe(summary);

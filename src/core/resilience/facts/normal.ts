@@ -86,6 +86,14 @@ export class Normal {
     return (wilsonInterval(failed, total)?.low ?? 0) > (wilsonInterval(kind.failed, kind.requests.length)?.high ?? 1);
   }
 
+  /** The failures among these requests, of the kinds that fail more often than normal. */
+  excessFailures(requests: Iterable<Call>): Call[] {
+    return [...Map.groupBy(requests, keyOfCall)].flatMap(([key, group]) => {
+      const failed = group.filter(this.fails);
+      return this.failsMore(key, failed.length, group.length) ? failed : [];
+    });
+  }
+
   /** Whether the service receives requests. One that does not is a pure worker. */
   serves(service: string): boolean {
     return this.usages.some(({ to, calls }) => to === service && calls.some(({ outcome }) => outcome !== 'sent'));

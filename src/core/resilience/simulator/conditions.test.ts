@@ -6,7 +6,7 @@ import { coverageOf } from '../report/coverage.ts';
 import { checksOf } from '../report/report.ts';
 import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
 import { CALM, kindsIn, shop } from './cases.testing.ts';
-import { MIGRATIONS_MS, overloaded } from './conditions.testing.ts';
+import { flaky, MIGRATIONS_MS, overloaded } from './conditions.testing.ts';
 import type { ProjectModel, Step } from './model.testing.ts';
 import { needlessRepairs, simulate } from './simulate.testing.ts';
 import { hiddenWrites } from './write-cases.testing.ts';
@@ -14,7 +14,10 @@ import { hiddenWrites } from './write-cases.testing.ts';
 const cellsOf = (model: ProjectModel, ...faults: FaultName[]) =>
   checksOf(simulate(model, { faults }).report).map(({ cell }) => cell);
 
-describe.each([['on an overloaded machine', overloaded]])('%s', { tags: ['slow'] }, (_, condition) => {
+describe.each([
+  ['on an overloaded machine', overloaded],
+  ['with requests that fail anyway', flaky],
+])('%s', { tags: ['slow'] }, (_, condition) => {
   test.each(CONTROLS)('a caller that $name has no weak spot, and is not restarted', ({ model, faults }) => {
     const { report, events } = simulate(condition(model(CALM)), { faults });
     expect([kindsIn(report), needlessRepairs(events)]).toEqual([[], []]);

@@ -14,3 +14,5 @@ export const overloaded: Condition = (model) => ({
   ...withApi({ migratesMs: MIGRATIONS_MS })(model),
   overload: { slowdown: 8, coldMs: 6_500, warmsUpMs: 60_000, addressLagMs: 1_500 },
 });
+
+export const flaky: Condition = withApi({ failsEvery: 25 });
