@@ -7,7 +7,8 @@ import type { Cell } from '../report/cell.ts';
 import { withAudit } from './audit-verdict.ts';
 import { auditOf, type Counts, type Order } from './audit.testing.ts';
 import { inconclusive } from './claim.ts';
-import { keyOf } from './result.testing.ts';
+import { lostWork } from './lost-work.ts';
+import { keyOf, summaryOf } from './result.testing.ts';
 import type { Attempt } from './verdict.ts';
 
 type Setting = Counts & { check?: Check; before?: Attempt; trial?: number; wasRepaired?: boolean };
@@ -328,5 +329,24 @@ test('a total has no single write to show', () => {
   const weaknesses = settings.flatMap((setting) => completed(setting).cell.weaknesses);
   expect(weaknesses.map(({ kind, evidence }) => [kind, evidence])).toEqual(
     ['false-success', 'lost-work', 'partial-write', 'lost-work'].map((kind) => [kind, undefined]),
+  );
+});
+
+test('the kinds that the counts clear are added to those that held', () => {
+  const { held } = completed({ ...one(ok()), before: attempt({ held: ['crashes'] }) }).cell;
+  expect(held?.toSorted()).toEqual(['crashes', 'lost-work', 'partial-write', 'repeated-write']);
+  expect(completed({ ...one(ok('orders', 'orders'), ok()), readMs: 30_000 }).cell.held).toEqual([]);
+});
+
+test('after an audited stop, the check waits until the last calls are reported', () => {
+  const stop: Check = { fault: 'stop', signalMs: 100, isAudited: true, afterMs: 1_499 };
+  const others: Check[] = [
+    { ...stop, afterMs: 1_500 },
+    { ...stop, isAudited: false },
+    { isAudited: true, afterMs: 0 },
+  ];
+  expect(summaryOf(lostWork, stop)).toBe('inconclusive: said.recovery-unseen; awaits recovery');
+  expect(new Set(others.map((check) => summaryOf(lostWork, check)))).toEqual(
+    new Set(['not-applicable: the audit decides']),
   );
 });

@@ -129,6 +129,16 @@ test.each<Row>([
   ['still tries', leaking([spaced(4), query(8_000, 1, { command: 'PING' }), query(9_000, 1, RESET)]), OTHER_REASON],
   ['gets no request', { traffic: spaced(4), afterMs: 35_000 }, OTHER_REASON],
   ['has not had its time', leaking(spaced(4), { afterMs: 34_999 }), OTHER_REASON],
+  [
+    'is known to give up after other faults',
+    leaking(spaced(4), { known: ['no-recovery'] }),
+    'not-applicable: the caller also gives up after other faults',
+  ],
+  [
+    'loses three connections at once, and is then only refused',
+    leaking([query(1, 50, RESET), query(2, 50, RESET), query(3, 50, RESET), FAILURES]),
+    OTHER_REASON,
+  ],
 ])('pool-leak: a caller that %s', (_, check, summary) => {
   expect(summaryOf(poolLeak, check)).toBe(summary);
 });

@@ -167,6 +167,25 @@ test.each<Row>([
     { fault: 'hung', normal: READER.normal, faultMs: 35_999 },
     'inconclusive: said.silent; awaits fault; unused',
   ],
+  [
+    'one call, after two that got past it at its start',
+    { traffic: [visit(-5), visit(-5), refused(1, 10, 100)], faultMs: 9_000 },
+    'inconclusive: said.not-in-force',
+  ],
+  [
+    'a blocking read beside other commands',
+    {
+      ...READER,
+      normal: [READER.normal, POLLS],
+      traffic: [read(-3_000), read(37_000, 9, { callerPort: 8 }), poll(38_000, 1, { callerPort: 7 })],
+    },
+    'holds: 1 witnesses; said.lets-go',
+  ],
+  [
+    'a refusal of a job whose calls have another name',
+    { normal: POLLS, traffic: poll(0, 1, { ...RESET, command: 'SELECT other' }), faultMs: 20_000 },
+    'inconclusive: said.few',
+  ],
 ])('a fault that meets %s', (_, check, summary) => {
   expect(summaryOf({ evaluate: exposure }, check)).toBe(summary);
 });
@@ -199,6 +218,16 @@ test.each<Row>([
   ['only the callee', reaching(4, ['db']), 'holds: 4 witnesses'],
   ['a proxy that passes on few requests', behindProxy(REFUSED), 'inconclusive: said.concurrent'],
   ['such a proxy, under a cut', { ...behindProxy({ isCut: true }), fault: 'cut' }, 'holds: 2 witnesses'],
+  [
+    'nothing, although a proxy passes on few requests',
+    { ...behindProxy(REFUSED), company: ['db', 'other'] },
+    'holds: 2 witnesses',
+  ],
+  [
+    'the caller, whose cache serves most requests anyway',
+    { ...reaching(3, ['api']), normal: usually((atMs, index) => (index % 3 === 0 ? visit(atMs) : request(atMs))) },
+    'holds: 3 witnesses',
+  ],
 ])('a concurrent fault that shares %s', (_, check, summary) => {
   expect(summaryOf({ evaluate: exposure }, check)).toBe(summary);
 });
@@ -250,6 +279,7 @@ test.each<Row>([
     'inconclusive: said.not-restarted; awaits fault',
   ],
   ['without a signal', { fault: 'stop', traffic: started(99) }, 'inconclusive: said.not-restarted; awaits fault'],
+  ['after a kill', { fault: 'kill', signalMs: 100, traffic: started(100) }, 'holds: 1 witnesses'],
 ])('a restart %s', (_, check, summary) => {
   expect(summaryOf({ evaluate: exposure }, check)).toBe(summary);
 });

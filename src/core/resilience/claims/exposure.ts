@@ -122,8 +122,8 @@ function callExposure(facts: CheckFacts, sample: { uses: number; ms: number }): 
   const hasFirstInFlight = upstream.some(({ begun }) =>
     begun.some((request) => request.startMs <= firstMs + FIRST_REQUESTS_MS && isInFlightAt(request, during.endMs)),
   );
-  const isAwaited = ({ result, begun }: (typeof operations)[number]): boolean =>
-    (begun.length === 0 || !isEvaluated(result)) &&
+  const isAwaited = ({ result }: (typeof operations)[number]): boolean =>
+    !isEvaluated(result) &&
     sampledMs < Math.min(FIRST_USE_MS, sample.ms + 2 * (normal.kind(operationKey(result))?.intervalMs ?? 0));
   if ((isPatient && hasFirstInFlight) || (!isRare(usage.traffic) && operations.some(isAwaited))) return tooFew();
 

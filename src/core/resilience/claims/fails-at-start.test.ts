@@ -137,6 +137,11 @@ test.each<Row>([
     after(65_000, TRIED, { normal: RARE_POLLS }),
     'violated: weak.fails-at-start(65 s); connection at [2000]; topic fails-at-start',
   ],
+  [
+    'serves a request only long after its first call',
+    after(9_000, [TRIED, query(5_500), request(6_000, 1, FAILED), request(7_000, Infinity), visit(12_980)]),
+    'holds: 7 witnesses; said.works-after(8.0 s)',
+  ],
 ])('a service that %s', (_, check, summary) => {
   expect(summaryOf(failsAtStart, check)).toBe(summary);
 });

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Call } from '../recording/events.ts';
 import {
+  connection,
   every,
   FAILED,
   query,
@@ -141,6 +142,13 @@ test.each<Row>([
   ['gets them to another replica', hung(4, { to: 'db2' }), ARRIVED],
   ['gets them to another port', hung(4, { port: 1 }), UNSEEN],
   ['is not the one whose writes arrive', hung(4, { from: 'other' }), UNSEEN],
+  ['gets a write past it at its very start', swallowing(insert(0)), 'not-applicable: the fault was not in force'],
+  ['gets them there at the end of the hang', hung(3, {}, query(4_999, Infinity, WRITE)), ARRIVED],
+  [
+    'writes to a service and elsewhere, and has an idle connection',
+    swallowing([], { normal: [beside(SERVICE, WRITE).normal, connection({ to: 'idle' })] }),
+    UNSEEN,
+  ],
 ])('a caller that %s', (_, check, summary) => {
   expect(summaryOf(falseSuccess, check)).toBe(summary);
 });

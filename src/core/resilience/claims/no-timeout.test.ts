@@ -117,6 +117,11 @@ test.each<Row>([
     hung([visit(0, 2_000, RESET, FAILED), hanging(6_000)], 20_000),
     'holds: 2 witnesses; said.lets-go',
   ],
+  [
+    'responds, and leaves a call of unknown purpose open',
+    hung([request(0, 2_000, FAILED), query(5, Infinity, { command: 'SELECT other' })], 34_000, WITH_JOB),
+    'inconclusive: said.waits(34 s)',
+  ],
 ])('a caller that %s', (_, check, summary) => {
   expect(summaryOf(noTimeout, check)).toBe(summary);
 });
@@ -282,6 +287,11 @@ test.each<Row>([
     'a request while another is overdue',
     hung([request(0, Infinity), lost(request(1, Infinity), 9_000)]),
     'violated: weak.no-timeout.request(GET /, 34 s); caller at [0]; said.waits(34 s); topic timeout',
+  ],
+  [
+    'a request of that name to another service',
+    hung(lost(request(0, Infinity, { to: 'other' }), 9_000)),
+    'not-applicable: nothing had to wait',
   ],
 ])('a tap that loses %s', (_, check, summary) => {
   expect(summaryOf(noTimeout, check)).toBe(summary);

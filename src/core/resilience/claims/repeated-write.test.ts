@@ -1,7 +1,17 @@
 /** What packets show of repeated writes, and whether a cut has met the writes that the audit counts. */
 import { expect, test } from 'vitest';
 import type { Call } from '../recording/events.ts';
-import { every, POLLS, query, request, usually, visit, type Check, type Traffic } from '../facts/traffic.testing.ts';
+import {
+  every,
+  POLLS,
+  query,
+  request,
+  SENT,
+  usually,
+  visit,
+  type Check,
+  type Traffic,
+} from '../facts/traffic.testing.ts';
 import { repeatedWrite } from './repeated-write.ts';
 import { summaryOf, type Row } from './result.testing.ts';
 
@@ -168,6 +178,17 @@ test.each<Row>([
     cut([post(0), committed(5, UNSERVED), committed(15), order(900), committed(905, CUT)], TRANSACTIONS),
     SURVIVES,
   ],
+  ['is one of two, with a write too many', cut([post(0), post(0), insert(5, CUT), insert(15), insert(25)]), MAYBE],
+  [
+    'sends it again beside a request that only reads',
+    cut([request(0, 100), order(0, CUT, {})], [orders({}), usually((atMs) => visit(atMs + 500))]),
+    TWICE,
+  ],
+  [
+    'sends the same content as the next one',
+    cut([order(0, { ...CUT, hash: 'a' }), order(1_000, { hash: 'a' })]),
+    SURVIVES,
+  ],
 ])('a request that %s', (_, check, summary) => {
   expect(summaryOf(repeatedWrite, check)).toBe(summary);
 });
@@ -204,6 +225,17 @@ const named = (command: string, count: number, fields: Partial<Call> = {}) =>
 const BOTH = order(0, CUT, UNSERVED, {});
 const DECIDES = 'not-applicable: the audit decides';
 const uncut = (names: string): string => `inconclusive: said.uncut(${names}); awaits fault`;
+const unmarked = (atMs: number, command: string, fields: Partial<Call> = {}) => query(atMs, 1, { command, ...fields });
+/** A command in which the tap sees no write, and that has been cut on one side. */
+const cutOnce = (
+  command: string,
+  fields: Partial<Call> = {},
+  traffic: Traffic = unmarked(0, command, { ...fields, ...CUT }),
+): Check =>
+  audited(
+    traffic,
+    usually((atMs) => unmarked(atMs, command, fields)),
+  );
 const withLog = (count: number) =>
   usually((atMs, index) => order(atMs, {}, ...(index < count ? [{ command: 'INSERT log' }] : [])), 850);
 
@@ -224,6 +256,35 @@ test.each<Row>([
     DECIDES,
   ],
   ['but not one that has shown its name three times', audited(named('A', 3), orders({ command: '?' })), uncut('A')],
+  ['on one side, if it is a PostgreSQL procedure', cutOnce('CALL'), DECIDES],
+  ['on one side, if it is a MySQL procedure', cutOnce('CALL', { protocol: 'mysql' }), DECIDES],
+  ['at least once, if it is a procedure', cutOnce('CALL', {}, []), uncut('CALL')],
+  ['on both sides, if it is a script', cutOnce('EVALSHA', { protocol: 'redis' }), uncut('EVALSHA')],
+  ['on one side, if it gets no response', cutOnce('publish', { protocol: 'amqp', ...SENT }), DECIDES],
+  ['on one side, if it commits nothing', cutOnce('COMMIT'), DECIDES],
+  ['on both sides, also at its COMMIT', audited([BOTH, committed(900, CUT)], TRANSACTIONS), uncut('COMMIT')],
+  [
+    'on both sides, beside a procedure and a COMMIT of reads',
+    audited(
+      [BOTH, unmarked(900, 'CALL', CUT), unmarked(901, 'COMMIT', CUT)],
+      [orders({}), usually((atMs) => [unmarked(atMs + 500, 'CALL'), unmarked(atMs + 600, 'COMMIT')])],
+    ),
+    DECIDES,
+  ],
+  [
+    'beside a procedure in its transaction',
+    audited(
+      [BOTH, committed(900, CUT), committed(950, UNSERVED), unmarked(990, 'CALL', CUT)],
+      [TRANSACTIONS, usually((atMs) => unmarked(atMs + 500, 'CALL'))],
+    ),
+    DECIDES,
+  ],
+  [
+    'however many statements have no name',
+    audited([], [orders({}), usually((atMs) => unmarked(atMs + 50, '?'), 100)]),
+    uncut('INSERT orders'),
+  ],
+  ['also if it was seen only twice', audited([], [order(-15_000, {}), order(-14_000, {})]), uncut('INSERT orders')],
 ])('the audit needs a write that is cut %s', (_, check, summary) => {
   expect(summaryOf(repeatedWrite, check)).toBe(summary);
 });

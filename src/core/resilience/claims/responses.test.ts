@@ -123,6 +123,14 @@ test.each<Row>([
     { traffic: [request(0, 1, RESET), responding([500, 404, 404])] },
     'violated: weak.misleading-status(GET / (200 → 404)); operations at [200]',
   ],
+  [
+    'those of one operation get no status',
+    {
+      normal: [VISITS, usually((atMs) => visit(atMs + 500, 10, {}, { command: 'GET /other' }))],
+      traffic: [responding([503]), request(0, Infinity, { command: 'GET /other' })],
+    },
+    'not-applicable: requests get no status',
+  ],
 ])('misleading-status: %s', (_, check, summary) => {
   expect(summaryOf(misleadingStatus, check)).toBe(summary);
 });

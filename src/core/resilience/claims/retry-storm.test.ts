@@ -8,11 +8,13 @@ import {
   POLLS,
   pressure,
   query,
+  RARE_POLLS,
   REFUSED,
   refusedVisit,
   request,
   RESET,
   usually,
+  visit,
   VISITS,
   type Check,
   type Traffic,
@@ -134,6 +136,22 @@ test.each<Row>([
     },
     'violated: weak.retry-storm.request(400, 400); connection at [10000, 10005, 10007, 10009, 10011, 10013, 10015]; topic retry-storm',
   ],
+  [
+    'waits in its only call',
+    { traffic: [visit(0, Infinity), query(100)] },
+    'not-applicable: the calls wait, so none could be retried',
+  ],
+  [
+    'makes six, while another waits in its call',
+    { traffic: [retrying(0, 6), visit(900, Infinity)] },
+    'violated: weak.retry-storm.request(6, 6); connection at [0, 5, 15, 25, 35, 45, 55]; topic retry-storm',
+  ],
+  ['may share them on a starved machine', { traffic: [overlapping(10), pressure(0)] }, 'inconclusive: said.too-busy'],
+  [
+    'makes more than its own share and five for each of two pages that fall back',
+    { ...page(4, 10), traffic: [overlapping(36), request(60, 4_000, { trace: 3 })] },
+    'violated: weak.retry-storm.request(36, 36); connection at [100, 105, 115, 125, 135, 145, 155]; topic retry-storm',
+  ],
 ])('a request that %s', (_, check, summary) => {
   expect(summaryOf(retryStorm, check)).toBe(summary);
 });
@@ -198,6 +216,14 @@ test.each<Row>([
     'storms while a request is',
     { normal: [VISITS, POLLS], traffic: [request(0, 900), attempts(100, 12, 9, { command: 'SELECT jobs' })] },
     'violated: weak.retry-storm(12, 12); connection at [100, 110, 120, 130, 140, 150]; topic retry-storm',
+  ],
+  [
+    'waits for a timeout in each attempt of a long hang',
+    worker(
+      every(251, 0, 7_500, (atMs) => poll(atMs, 250, GAVE_UP)),
+      { faultMs: 8_000, normal: RARE_POLLS },
+    ),
+    'holds: 30 witnesses',
   ],
 ])('a job that %s', (_, check, summary) => {
   expect(summaryOf(retryStorm, check)).toBe(summary);

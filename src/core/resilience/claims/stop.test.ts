@@ -195,6 +195,31 @@ test.each<Row>([
     ),
     'violated: weak.drops-requests(2); connection at [1000]; topic drops-requests',
   ],
+  [
+    'closes a call of unknown purpose',
+    stopped([reset(1_000), query(1_005, 1_400, { ...GAVE_UP, command: 'SELECT other' })]),
+    'violated: weak.drops-requests(1); connection at [1000, 1005]; topic drops-requests',
+  ],
+  [
+    'fails a request only after its exit',
+    stopped([FINISHED, request(3_000, 500, FAILED)], 3_000, { faultMs: 4_000 }),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
+  [
+    'resets one beside two, of which one owns the call',
+    stopped([request(100), reset(1_000), request(1_005, 1_400), query(1_005, 1_400)]),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
+  [
+    'is a worker whose writes are audited',
+    stopped([], 3_000, { normal: POLLS, isAudited: true }),
+    'not-applicable: the audit judges the work in progress',
+  ],
+  [
+    'finishes requests whose writes are audited',
+    stopped(FINISHED, 3_000, { isAudited: true }),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
 ])('drops-requests: a service that %s', (_, check, summary) => {
   expect(summaryOf(dropsRequests, check)).toBe(summary);
 });

@@ -24,7 +24,7 @@ import {
   type Traffic,
 } from '../facts/traffic.testing.ts';
 import { message } from '../message.ts';
-import type { FaultName } from '../recording/events.ts';
+import type { Call, FaultName } from '../recording/events.ts';
 import type { CellState } from '../report/cell.ts';
 import { holds, inconclusive } from './claim.ts';
 import { keyOf, type Row } from './result.testing.ts';
@@ -59,6 +59,17 @@ const stopsCalling = (during: Traffic, more: Check = {}): Check => ({
   faultMs: 6_000,
   afterMs: 35_000,
   ...more,
+});
+const proxied = (atMs: number, ofQuery: Partial<Call> = {}, status = 200) => [
+  request(atMs, 40, { to: 'web', status }),
+  visit(atMs + 5, 10, ofQuery, { from: 'web', status }),
+];
+/** Another fault shares the proxy in front of the caller. */
+const behindProxy = (traffic: Traffic): Check => ({
+  normal: usually((atMs) => proxied(atMs)),
+  traffic,
+  faultMs: 6_000,
+  company: ['web'],
 });
 const KILLED = [exited(11_000, { isRequested: true, exitCode: 137 }), started(12_000)];
 
@@ -156,6 +167,31 @@ test.each<Row>([
       afterMs: 4_000,
     },
     'broken: said.gives-up(2.0 s); said.fails(GET /)',
+  ],
+  ['a shared proxy may explain a status', behindProxy(proxied(0, REFUSED, 404)), 'unclear: said.concurrent; in doubt'],
+  ['it cannot explain an exit', behindProxy(exited(100)), 'weak: caller-ends'],
+  ['requests wait under a refusal', { traffic: request(0, Infinity), faultMs: 33_000 }, 'weak: no-timeout'],
+  [
+    'a job storms under a hang',
+    { fault: 'hung', normal: POLLS, traffic: every(10, 0, 200, (atMs) => poll(atMs, 1, GAVE_UP)) },
+    'weak: retry-storm',
+  ],
+  [
+    'a health check passes under a hang',
+    {
+      fault: 'hung',
+      traffic: [
+        service('api', { hasHealthCheck: true }, 1),
+        every(100, 0, 300, (atMs) => request(atMs, 9, FAILED)),
+        { type: 'health', atMs: 9, trial: 1, results: { api: true } },
+      ],
+    },
+    'weak: health-check-lies',
+  ],
+  [
+    'requests fail under a delay',
+    { fault: 'slow', traffic: [request(0, 9, FAILED), request(1, 9, FAILED)] },
+    'weak: fails-when-slow',
   ],
 ])('%s', (_, check, expected) => {
   expect(summary(check)).toBe(expected);

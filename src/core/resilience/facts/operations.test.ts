@@ -63,6 +63,11 @@ test.each<[string, Traffic, Partial<OperationResult>]>([
     { beforeMs: 100 },
   ],
   ['had a backlog just before', [before(3, 900), taking(900)], { state: 'slower', beforeMs: 100 }],
+  [
+    'has one request in twenty that is slow',
+    taking(900, ...every(1, 0, 19, (index) => 119 - index)),
+    { state: 'same', highMs: 119 },
+  ],
 ])('an operation that %s', (_, traffic, expected) => {
   expect(sample(traffic).result).toMatchObject(expected);
 });

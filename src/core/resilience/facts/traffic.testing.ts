@@ -137,6 +137,7 @@ export type Check = {
   isFollowUp?: true;
   known?: string[];
   company?: string[];
+  earlierFaults?: FaultName[];
   isAudited?: boolean;
 };
 
@@ -165,6 +166,7 @@ export function factsOf(check: Check): CheckFacts {
   const facts = assessment.facts(1, subject, faultMs + (afterMs ?? 0));
   return Object.assign(facts, {
     known: new Set(check.known),
+    earlierFaults: check.earlierFaults ?? [],
     company: new Set(check.company),
     isAudited: check.isAudited ?? false,
   });

@@ -42,6 +42,7 @@ test('a write takes effect with the COMMIT that ends its transaction', () => {
     4,
     null,
   ]);
+  expect(commits(['INSERT', 'COMMIT', 'INSERT'])).toEqual([1, null]);
   expect(commits(['INSERT', 'SELECT END', 'ENDORSE', 'EXEC'])).toEqual([3]);
   expect(commits(['INSERT', 'COMMIT PREPARED', 'INSERT', 'ROLLBACK END'])).toEqual([null, null]);
   expect(commits(['INSERT', 'COMMIT', 'COMMIT'], (index) => ({ callerPort: index % 2 }))).toEqual([2]);
