@@ -3,6 +3,7 @@ import { maxOf } from '../facts/calls.ts';
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { Ledger, Period, Write } from './ledger.ts';
+import { totalOf, type Total } from './total.ts';
 
 /** A write that has not arrived this long after the recovery is missing. Until then it is late. */
 export const ARRIVAL_MS = 60_000;
@@ -20,12 +21,6 @@ export type TalliedWrite = Write & {
   missing: Destination[];
   surplus: Destination[];
 };
-
-/** A counter's movement, in writes. `deficit` and `surplus` are what lies outside of the possible range. */
-export type Total = { destination: Destination } & Record<
-  'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus',
-  number
->;
 
 export class Tally {
   readonly request: AuditedRequest;
@@ -152,44 +147,3 @@ export const isNowhere = ({ stored }: TalliedWrite): boolean => stored.every((co
 
 export const talliesOf = (audit: Audit, period: Period): Tally[] =>
   audit.requests.flatMap((request) => (request.destinations.length === 0 ? [] : new Tally(audit, request, period)));
-
-/** A counter grows by at least the acknowledged writes, and by at most all writes. Several requests may share it. */
-function totalOf(audit: Audit, destination: Destination, period: Period): Total {
-  const { key, amount, isQueue } = destination;
-  const { requests, ledger } = audit;
-  const rangeOf = (writes: readonly Write[], mayArrive: (write: Write) => boolean) => {
-    const sums = { acknowledged: 0, low: 0, high: 0 };
-    for (const write of writes) {
-      const request = requests.find(({ own }) => own === write.own);
-      const share = (request?.destinations.find((other) => other.key === key)?.amount ?? 0) / amount;
-      if (request?.isAcknowledged(write)) sums.acknowledged += share;
-      else if (mayArrive(write)) sums[share < 0 ? 'low' : 'high'] += share;
-    }
-    return sums;
-  };
-  const storedIn = (one: Period): number => (ledger.movement(key, one) ?? 0) / amount;
-  const { acknowledged, low, high } = rangeOf(period.writes, () => true);
-  // What the period before still lacked, or had left without a response, may arrive in this one.
-  const previous = ledger.periods[period.index - 1] ?? period;
-  const before = rangeOf(previous.writes, ({ status }) => status === null);
-  const owed = previous.trial === null ? 0 : Math.max(0, before.acknowledged + before.high - storedIn(previous));
-  const stored = storedIn(period);
-  // The limit holds at every moment. Writes that fail later cannot hide a double that an earlier reading shows.
-  const startOffset = previous.gauges.get(key)?.offset ?? 0;
-  const surpluses = period.samples.flatMap(({ key: other, offset, atMs }) => {
-    if (other !== key || audit.movesBothWays(key)) return [];
-    const sent = rangeOf(
-      period.writes.filter(({ startMs }) => startMs <= atMs),
-      () => true,
-    );
-    return (offset - startOffset) / amount - sent.acknowledged - sent.high;
-  });
-  return {
-    destination,
-    stored: Math.round(stored),
-    acknowledged: Math.round(acknowledged),
-    failed: Math.round(high - low),
-    deficit: Math.max(0, Math.round(acknowledged + low - stored)),
-    surplus: isQueue ? 0 : Math.max(0, Math.round(maxOf(surpluses, stored - acknowledged - high) - owed)),
-  };
-}

@@ -89,8 +89,8 @@ function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
 
 /** What a counter lacks beyond the writes that are missing everywhere. */
 function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
-  const { marked, totals, acknowledged, name: request } = tally;
-  const nowhere = marked.length > 0 ? acknowledged.filter(isNowhere).length : tally.absentFromAllTotals;
+  const { marked, totals, name: request } = tally;
+  const nowhere = marked.length > 0 ? 0 : tally.absentFromAllTotals;
   const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
   if (total === undefined) return null;
   const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };

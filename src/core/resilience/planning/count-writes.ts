@@ -37,7 +37,7 @@ function* poll(
   for (;;) {
     const readMs = run.nowMs;
     yield* run.perform({ type: 'count', scope: scope(), sinceMs });
-    if (isDone(readMs - startMs) || readMs - startMs >= PATIENCE_MS) return;
+    if (run.isInterrupted || isDone(readMs - startMs) || readMs - startMs >= PATIENCE_MS) return;
     yield* run.wait(Math.min(POLL_MS, (readMs - startMs) / 10));
   }
 }
@@ -68,7 +68,12 @@ export function* learn(run: Run): Procedure {
   yield* settle();
   for (const own of writers)
     for (const [index, count] of BURSTS.entries()) {
-      if (gauges.length === 0 || (index > 0 && countersOf(ledger, ledger.periods, own).length === 0)) break;
+      if (
+        run.isInterrupted ||
+        gauges.length === 0 ||
+        (index > 0 && countersOf(ledger, ledger.periods, own).length === 0)
+      )
+        break;
       yield* run.perform({ type: 'send-burst', request: own, count });
       yield* settle();
     }
@@ -159,7 +164,7 @@ const changedMs = ({ assessment: { audit } }: Run): number =>
   );
 
 /** The last count of a run. It corrects the verdicts on writes that arrived late, and finds where the others wait. */
-export function* recount(run: Run, isInterrupted: () => boolean): Procedure {
+export function* recount(run: Run): Procedure {
   const { audit } = run.assessment;
   yield* run.perform({ type: 'send-writes', requests: [] });
   const marked = audit.destinations.filter(({ counter }) => counter === null);
@@ -176,13 +181,9 @@ export function* recount(run: Run, isInterrupted: () => boolean): Procedure {
   const isSettled = (): boolean => {
     const readMs = Math.min(...marked.map(({ key }) => audit.ledger.holdings.get(key)?.readMs ?? 0));
     const last = lacking().at(-1);
-    return (
-      last === undefined ||
-      isInterrupted() ||
-      (readMs - recoveredMs(last) >= ARRIVAL_MS && readMs - changedMs(run) >= BACKLOG_MS)
-    );
+    return last === undefined || (readMs - recoveredMs(last) >= ARRIVAL_MS && readMs - changedMs(run) >= BACKLOG_MS);
   };
   yield* run.perform({ type: 'count', scope: scopeOf(marked), sinceMs: 0 });
   if (!isSettled()) yield* poll(run, () => scopeOf(marked), isSettled, lacking()[0]?.writes[0]?.startMs);
-  if (lacking().length > 0 && !isInterrupted()) yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
+  if (lacking().length > 0 && !run.isInterrupted) yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
 }

@@ -47,6 +47,8 @@ export class Run {
   readonly assessment = new Assessment();
   nowMs = 0;
   step: ResilienceProgress['step'] = 'watching';
+  /** Set once the user has stopped the run, or has injected a fault. */
+  isInterrupted = false;
   /** The procedure that may restart services. */
   restarter: object | null = null;
   /** What the current step has produced so far. */

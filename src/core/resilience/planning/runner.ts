@@ -83,6 +83,7 @@ export class Runner {
         run.outbox.events.push(input);
       }
     }
+    run.isInterrupted = this.#interrupt !== null;
     this.isDone ||= this.#main.next().done === true;
     return run.outbox;
   }
@@ -143,7 +144,7 @@ export class Runner {
     const { end, note, broken } = this.#interrupt ?? this.#halt ?? { end: 'complete', note: null };
     if (note !== null) run.record({ type: 'note', note });
     const leftWorking = yield* this.#leave(normal, broken);
-    if (audit.writers.length > 0) yield* recount(run, () => this.#interrupt !== null);
+    if (audit.writers.length > 0) yield* recount(run);
     run.record({ type: 'ended', end, leftWorking });
   }
 

@@ -177,15 +177,15 @@ test('the proof has exactly the writes that the store lacks', () => {
 });
 
 test('a job that still waits is not called lost', () => {
-  const { report } = run(receipts({ consumer: { retryMs: Infinity } }), 'refused', ['worker -> db']);
+  const { report } = run(receipts({ enqueue: {}, consumer: { retryMs: Infinity } }), 'refused', ['worker -> db']);
   expect(textOf(report)).toMatch(
-    /have not reached db: receipts 60 s after the recovery; \d+ of them are still in db: mail/,
+    /have not reached db: receipts 60 s after the recovery; \d+ of them are still in redis: mail/,
   );
   expect(textOf(report)).not.toMatch(/never|loses/);
 });
 
 test('a write that has not had its time is neither lost nor cleared', () => {
-  const { events } = run(receipts({ consumer: { retryMs: 40_000 } }), 'refused', ['worker -> db']);
+  const { events } = run(receipts({ enqueue: {}, consumer: { retryMs: 40_000 } }), 'refused', ['worker -> db']);
   const early = replay(
     events.slice(0, events.findIndex((event) => event.type === 'settled' && event.trial !== null) + 1),
   );
@@ -291,4 +291,13 @@ test('a worker that is idle at its kill does not pass it', () => {
   expect(checksOf(replay(idle)).map(({ cell }) => joinMessages(describeCell(cell)))).toEqual([
     'no write met the fault',
   ]);
+});
+
+test('a counter that follows late writes is neither short nor ahead', () => {
+  const model = receipts({ enqueue: { attempts: 50, backoffMs: 100 }, consumer: { retryMs: 25_000 } });
+  const { consumer } = model.services['worker'] ?? {};
+  consumer?.steps.push(insert('stock', { stores: { table: 'stock', isUnique: true, isAnonymous: true } }));
+  const { report } = run(model, 'hung refused slow', ['worker -> db']);
+  expect(notesOf(report)).toContain('db: stock (+1');
+  expect([kindsIn(report), coverageOf(report).inconclusive], textOf(report)).toEqual([[], 0]);
 });

@@ -27,8 +27,9 @@ export type Step = {
   transaction?: 'checked' | 'unchecked';
   /** A statement that each connection prepares once. A tap cannot name it on a connection that predates the capture. */
   isPrepared?: boolean;
-  /** Adds a row for its request. `isUnique`: at most one. `keeps`: older rows beyond this number are removed. */
-  stores?: { table: string; isUnique?: boolean; keeps?: number };
+  /** Adds a row for its request. `isUnique`: at most one. `keeps`: older rows beyond this number are removed.
+   * `isAnonymous`: the row lacks the request's mark. */
+  stores?: { table: string; isUnique?: boolean; keeps?: number; isAnonymous?: boolean };
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
   publish?: 'confirmed' | 'one-way';
 };

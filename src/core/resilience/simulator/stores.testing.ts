@@ -24,6 +24,7 @@ export class Stores {
   readonly #tables = new Map<string, { place: Place; rows: Row[] }>();
   /** The writes of open transactions, by the caller's port. */
   readonly #uncommitted = new Map<number, Message>();
+  readonly #anonymous = new Set<Row[]>();
   readonly #recorder = new CountRecorder();
   #inFlight = 0;
 
@@ -49,6 +50,7 @@ export class Stores {
     this.#uncommitted.delete(socket.port);
     if (stores === undefined || cause === undefined) return;
     const rows = this.rowsOf(to, stores.table);
+    if (stores.isAnonymous) this.#anonymous.add(rows);
     if (!(stores.isUnique && rows.some((row) => row.cause === cause))) rows.push({ cause, lockedUntilMs: 0 });
     rows.splice(0, rows.length - (stores.keeps ?? Infinity));
   }
@@ -88,7 +90,10 @@ export class Stores {
     const reading: Reading = {
       stores,
       marks: tables
-        .filter(({ place, rows }) => isMarked && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)))
+        .filter(
+          ({ place, rows }) =>
+            isMarked && !this.#anonymous.has(rows) && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)),
+        )
         .map(({ place, rows }) => ({ ...place, serials: rows.map(({ cause }) => cause.id), expires: false })),
       numbers: tables
         .filter(({ place }) => scope === 'all' || isIn(scope.numbers, place))
