@@ -24,11 +24,13 @@ export class AuditedCheck {
   readonly edge: ServiceEdge;
   readonly during: TimeRange;
   readonly isAudited: boolean;
-  /** Whether the fault hit work for which no write request waits. */
+  /** Whether the caller only takes work over, so that no write request passes through it. */
   readonly isWorker: boolean;
+  /** Whether the fault hit work for which no write request waits. */
+  readonly #isBackground: boolean;
   /** Whether a write request succeeded although its call was cut, as after a retry. */
   readonly hasSurvivor: boolean;
-  readonly #rivals: { usage: Usage; isWorker: boolean }[];
+  readonly #rivals: { usage: Usage; isBackground: boolean }[];
   readonly #signalMs: number | undefined;
   /** Whether the service was delivering a result when it was stopped or killed. */
   readonly #wasDelivering: boolean;
@@ -39,14 +41,12 @@ export class AuditedCheck {
     const { writers } = audit;
     const { fault, edge, during, trial, timeline, normal, usages, nowMs } = facts;
     [this.fault, this.edge, this.during, this.isAudited] = [fault, edge, during, facts.isAudited];
-    const isWorker = (usage: Usage): boolean => writersOn(normal, usage, writers).length === 0;
-    const own = isService(edge)
-      ? normal.usages.filter(({ from, to }) => from === edge.from || to === edge.from)
-      : usages.slice(0, 1);
-    this.isWorker = own.every(isWorker);
+    const isBackground = (usage: Usage): boolean => writersOn(normal, usage, writers).length === 0;
+    this.isWorker = normal.usages.filter(({ from, to }) => from === edge.from || to === edge.from).every(isBackground);
+    this.#isBackground = isService(edge) ? this.isWorker : usages.slice(0, 1).every(isBackground);
     this.#rivals = trial.subjects
       .flatMap((one) => normal.usage(one) ?? [])
-      .map((usage) => ({ usage, isWorker: isWorker(usage) }));
+      .map((usage) => ({ usage, isBackground: isBackground(usage) }));
     this.hasSurvivor = fault === 'cut' && survivorOfCut(facts) !== undefined;
     this.#signalMs = trial.phases.signalled;
     const range = { startMs: during.startMs - REPORTED_WITHIN_MS, endMs: nowMs };
@@ -85,7 +85,7 @@ export class AuditedCheck {
       ? [this.#signalMs ?? Infinity, this.during.endMs]
       : [this.during.startMs, this.during.endMs];
     if (isMoment && this.isWorker) return this.#wasDelivering || tally.hadBacklogAt(startMs);
-    const lagMs = this.isWorker ? JOB_MS + maxOf(tally.request.destinations.map((one) => one.lagMs)) : 0;
+    const lagMs = this.#isBackground ? JOB_MS + maxOf(tally.request.destinations.map((one) => one.lagMs)) : 0;
     return tally.writes.some((write) => write.startMs <= endMs && write.atMs + lagMs >= startMs);
   }
 
@@ -94,20 +94,21 @@ export class AuditedCheck {
    * fills the destination, or else to one for which the request waits.
    */
   isBlamedFor(destinations: readonly Destination[]): boolean {
-    const fills = ({ usage, isWorker }: { usage: Usage; isWorker: boolean }): boolean =>
+    const fills = ({ usage, isBackground }: { usage: Usage; isBackground: boolean }): boolean =>
       destinations.every(
         ({ place, lagMs }) =>
           place.store === usage.to &&
           (usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
-            (isWorker && lagMs > 0)),
+            (isBackground && lagMs > 0)),
       );
-    const blamed = this.#rivals.find(fills) ?? this.#rivals.find(({ isWorker }) => !isWorker) ?? this.#rivals[0];
+    const blamed =
+      this.#rivals.find(fills) ?? this.#rivals.find(({ isBackground }) => !isBackground) ?? this.#rivals[0];
     return blamed === undefined || isOnEdge(blamed.usage, this.edge);
   }
 
   /** The request of one write, and the first call that the fault hit meanwhile, with the attempt that followed it. */
   stepsOf(write: Write, request: Pick<Call, 'from' | 'to'> & { name: string }): EvidenceStep[] {
-    const untilMs = write.atMs + (this.isWorker ? JOB_MS : 0);
+    const untilMs = write.atMs + (this.#isBackground ? JOB_MS : 0);
     const near = this.#calls.filter((call) => call.startMs >= write.startMs && call.startMs <= untilMs);
     const isHit = (call: Call): boolean => hasFailed(call) || call.isCut === true || isInFlightAt(call, untilMs);
     const hit = near.find((call) => isHit(call) && mayWrite(call)) ?? near.find(isHit);

@@ -136,3 +136,9 @@ test('operations are described worst first, with at most two names each', () => 
     'a, b (200 → 404)',
   );
 });
+
+test('a response that breaks off halfway fails without a new status', () => {
+  const truncated = [500, 1_000, 1_500, 2_000].map((atMs) => request(atMs, 100, { outcome: 'reset', status: 200 }));
+  const { state, status } = sample(truncated).result;
+  expect([state, status]).toEqual(['fails', undefined]);
+});

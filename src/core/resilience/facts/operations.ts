@@ -78,7 +78,9 @@ export function sampleOperation(
     if (duringMs === null) return 'unclear';
     return exceeds(duringMs, beforeMs, TOLERANCES.noticeable) && !ended.every(isBlockingRead) ? 'slower' : 'same';
   })();
-  const [before, after] = [kind?.status ?? null, commonStatus(failed.filter(({ status = 500 }) => status < 500))];
+  // A response that breaks off halfway has the usual status, and its client sees the failure.
+  const whole = failed.filter(({ status = 500, outcome }) => status < 500 && outcome === 'answered');
+  const [before, after] = [kind?.status ?? null, commonStatus(whole)];
   // An occasional 404 also occurs without a fault, so the status itself must have become more frequent.
   const count = failed.filter(({ status }) => status === after).length;
   const hasNewStatus = isFailing({ state }) && normal.failsMore(key, count, ended.length);
