@@ -26,6 +26,7 @@ import { FailoverTab, useHasFailover } from '../failover/FailoverTab.tsx';
 import { writesIn } from './audit-view.ts';
 import { ChoiceOfChecks, useChoice, type Choice } from './Choice.tsx';
 import { Findings } from './Findings.tsx';
+import { LearnedRequests } from './LearnedRequests.tsx';
 import { Matrix } from './Matrix.tsx';
 import { Requests } from './Requests.tsx';
 import { connectionsOf, isAboutRequests, reportMinutes, thirdPartiesOf, translate } from './resilience-view.ts';
@@ -114,6 +115,7 @@ function Controls({ project }: { project: string }) {
   return (
     <>
       {progress === null ? <Toolbar choice={choice} report={report} /> : <Running progress={progress} />}
+      <LearnedRequests isRunning={progress !== null} />
       <details open={areOptionsOpen} onToggle={({ currentTarget }) => setOptionsOpen(currentTarget.open)}>
         <summary>
           {t('resilience.options')}

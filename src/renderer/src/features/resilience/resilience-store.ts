@@ -16,6 +16,7 @@ import { t } from '../../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
+import { hasChosenLearned } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
 import { retestOf, type Checks } from './retest.ts';
 
@@ -171,6 +172,7 @@ export async function startResilience(checks: Checks, retested: string | null = 
     requests,
     reads,
     ignoredDestinations,
+    usesLearned: true,
     update: retested !== null,
   });
   if (started !== undefined) store.setState({ retested });
@@ -180,7 +182,7 @@ export async function startResilience(checks: Checks, retested: string | null = 
 export async function retest(report: ResilienceReport, weakness: ReportedWeakness): Promise<void> {
   const { requests, reads, har, state } = store.getState();
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
-  const lacksRequests = lastRequests(state) === null && !requests?.trim() && har === null;
+  const lacksRequests = lastRequests(state) === null && !requests?.trim() && har === null && !hasChosenLearned();
   // Without its reads, a run could not count the writes again.
   const lacksReads = weakness.proof !== undefined && usedReads(report) && reads.trim() === '';
   if (lacksRequests) reject('requestsError', t('resilience.requests-again'));
