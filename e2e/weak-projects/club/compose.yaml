@@ -7,4 +7,4 @@ x-service: &service
 
 services:
   roster: { <<: *service, command: [roster] }
-  web: { <<: *service, command: [web], ports: ['127.0.0.1:${CLUB_PORT:-}:8000'] }
+  web: { <<: *service, command: [web], ports: ['127.0.0.1::8000'] }

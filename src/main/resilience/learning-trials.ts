@@ -77,11 +77,15 @@ export class Trials {
     const { client, signal } = this.#context;
     const closing = new AbortController();
     const stores = openAuditStores(client, this.#prefix, AbortSignal.any([signal, closing.signal]), login);
-    const placesAfter = async (serial: number): Promise<string[]> => {
+    const search = async (afterSerial: number, fields: string): Promise<ResilienceMessage> => {
       await delay(STORED_WITHIN_MS, undefined, { signal });
-      // The run's audit says why a store cannot be read.
-      const { marks = [] } = (await stores.read('all').catch(() => null)) ?? {};
-      return marks.filter(({ serials }) => serials.some((one) => one > serial)).map(placeKey);
+      // The run's audit reports a store client that fails.
+      const { marks = [], unread: [unread] = [] } = (await stores.read('all').catch(() => null)) ?? {};
+      const places = marks.filter(({ serials }) => serials.some((one) => one > afterSerial)).map(placeKey);
+      if (places.length > 0) return message('resilience.learn.found', { fields, places: places.join(', ') });
+      return unread === undefined
+        ? message('resilience.learn.not-found', { fields })
+        : message('resilience.learn.not-read', { fields, store: unread.store, cause: unread.cause });
     };
     let [accepted, rejected]: (Trial | undefined)[] = [];
     try {
@@ -92,9 +96,9 @@ export class Trials {
         if (trial.rejection !== null) rejected = trial;
         else if (marked.length === 0) return { ...trial, said: [message('resilience.learn.unmarked')] };
         else {
-          const values = { fields: fields.join(', '), places: (await placesAfter(serial)).join(', ') };
-          if (values.places !== '') return { ...trial, said: [message('resilience.learn.found', values)] };
-          accepted ??= { ...trial, said: [message('resilience.learn.not-found', values)] };
+          const result = await search(serial, fields.join(', '));
+          if (result.text === 'resilience.learn.found') return { ...trial, said: [result] };
+          accepted ??= { ...trial, said: [result] };
         }
       }
     } finally {

@@ -37,6 +37,11 @@ export const learningTexts = {
     'marquée dans {fields}, mais introuvable dans les bases',
     'marcada en {fields}, pero no encontrada en ningún almacén',
   ],
+  'resilience.learn.not-read': [
+    'marked in {fields}, but {store} could not be read: {cause}',
+    'marquée dans {fields}, mais {store} n’a pas pu être lu : {cause}',
+    'marcada en {fields}, pero no se pudo leer {store}: {cause}',
+  ],
   'resilience.learn.unmarked': [
     'no text field takes a mark, so it can be counted only in total',
     'aucun champ de texte n’accepte de marque : elle ne peut être comptée qu’au total',
