@@ -19,7 +19,11 @@ const SUSPECT_FACTOR = 2;
 function failedByTimeout(facts: CheckFacts, timedOut: readonly Call[]): Call[] {
   const { normal, usage } = facts;
   if (usage.calls.some(({ outcome }) => outcome === 'gave-up')) return [];
-  const requests = new Set([...facts.link(timedOut).values()].map(({ parent }) => parent));
+  // A request that fails on a timeout ends right after it, which the linker of normal traffic does not expect.
+  const byEnd = facts.requests.toSorted((a, b) => (a.endMs ?? 0) - (b.endMs ?? 0));
+  const endedAfter = (call: Call): Call | undefined =>
+    byEnd.find(({ startMs, endMs }) => startMs <= call.startMs && (endMs ?? -Infinity) >= (call.endMs ?? Infinity));
+  const requests = new Set(timedOut.flatMap((call) => endedAfter(call) ?? []));
   return normal.excessFailures(requests).filter((request) => normal.kind(keyOfCall(request))?.failed !== 0);
 }
 

@@ -109,6 +109,23 @@ test.each<Row>([
     }),
     'holds: 2 witnesses; said.none-failed(2)',
   ],
+  [
+    'they do so among requests that overlap',
+    slow(
+      [
+        SERVED,
+        [0, 500].map((atMs) => [
+          request(atMs, 300),
+          timingOut(atMs + 1),
+          request(atMs + 7, 151),
+          request(atMs + 2, 100),
+          request(atMs + 3, Infinity),
+        ]),
+      ],
+      { normal: SELDOM },
+    ),
+    'violated: weak.fails-when-slow(GET /, 200 ms); operations at [1, 6]; topic timeout',
+  ],
 ])('fails-when-slow: %s', (_, check, summary) => {
   expect(summaryOf(failsWhenSlow, check)).toBe(summary);
 });

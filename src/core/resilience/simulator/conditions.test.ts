@@ -56,3 +56,8 @@ test.each(hiddenWrites({}))(
     expect(cells.flatMap(describeCell)).toContainEqual(expect.objectContaining({ text: 'resilience.unseen.writes' }));
   },
 );
+
+test('a tight timeout on a rare path is found among requests that overlap, and that fail anyway', () => {
+  const model = shop({ read: { rarely: { every: 12, timeoutMs: 150 } } })({ ...CALM, workMs: 250 });
+  expect(kindsIn(simulate(flaky(model), { faults: ['slow'], seed: 13 }).report)).toEqual(['fails-when-slow']);
+});
