@@ -91,7 +91,11 @@ test("the README's weak spot is found, fixed and retested as printed @docker @sl
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
     const { stdout } = await promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
     // How many writes are sent varies. The README writes … for lines that it leaves out.
-    const comparable = (text: string): string => text.replaceAll(/\b[1-9]\d* of \d+/g, 'N').replaceAll(/\s+/g, ' ');
+    const comparable = (text: string): string =>
+      text
+        .replaceAll(/\b[1-9]\d* of \d+/g, 'N')
+        .replaceAll(/\s+/g, ' ')
+        .replaceAll(' were ', ' was ');
     for (const passage of output.split('…')) expect(comparable(stdout)).toContain(comparable(passage).trim());
   };
   try {

@@ -17,7 +17,7 @@ import { reportHtml } from '#core/resilience/report/report-html.ts';
 import { reportJson } from '#core/resilience/report/report-json.ts';
 import { reportJunit } from '#core/resilience/report/report-junit.ts';
 import { reportMarkdown } from '#core/resilience/report/report-markdown.ts';
-import { fixLine, reportText } from '#core/resilience/report/report-text.ts';
+import { fixLine, unconfirmedLine, reportText } from '#core/resilience/report/report-text.ts';
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { englishText, joinMessages } from '#core/resilience/report/texts.ts';
 import { EXIT, type ExitCode } from './exit.ts';
@@ -76,7 +76,17 @@ export function reportPrinter(
             ...reportJson(report),
             outcome,
             worse,
-            baseline: comparison && { ...comparison, summary, worse, notCompared, needsRequests, unsent, added, fixed },
+            baseline: comparison && {
+              ...comparison,
+              summary,
+              worse,
+              notCompared,
+              needsRequests,
+              unsent,
+              added,
+              fixed,
+              unconfirmed: comparison.unconfirmed.map(unconfirmedLine),
+            },
             links: offer?.links ?? [],
           }),
         ]

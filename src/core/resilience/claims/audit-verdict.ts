@@ -122,7 +122,8 @@ function basisOf(tallies: readonly Tally[]): ResilienceMessage[] {
 function weaknessOf({ claim: { kind }, tally, discrepancy }: Finding, { audit, check }: AuditContext): Weakness {
   const { description: said, label, writes } = discrepancy;
   const proof = proofOf(tally, discrepancy, audit, check);
-  const steps = proof.writes.find((write) => write.steps !== undefined)?.steps ?? [];
+  // The diagram is of the write around which the most was seen.
+  const steps = proof.writes.map((write) => write.steps ?? []).reduce((a, b) => (b.length > a.length ? b : a), []);
   const watchedMs = check.since(maxOf(tally.writes.map(({ atMs }) => atMs)));
   const topic = kind === 'repeated-write' ? kind : check.isWorker && kind === 'lost-work' ? kind : undefined;
   const evidence = writes.length > 0 && { evidence: { steps, faultMs: check.since(check.during.endMs), watchedMs } };

@@ -49,7 +49,7 @@ export const falseSuccess: Claim = {
       'tiene éxito sin su escritura',
     ],
     'resilience.weak.false-success.audit': [
-      '{count} of {total} acknowledged {request} were never stored in {places}',
+      '{count} of {total} acknowledged {request} {count, plural, one {was} other {were}} never stored in {places}',
       '{count} {request} acquittés sur {total} n’ont jamais été stockés dans {places}',
       '{count} de {total} {request} confirmados nunca se guardaron en {places}',
     ],

@@ -26,12 +26,12 @@ export const lostWork: Claim = {
       'queda trabajo en espera',
     ],
     'resilience.weak.lost-work': [
-      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, they are not there, and wait in no store that was read',
+      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, that work is not there, and waits in no store that was read',
       '{count} {request} acquittés sur {total} n’ont jamais atteint {places} : {time} après la reprise, ils n’y sont pas, et n’attendent dans aucun stockage lu',
       '{count} de {total} {request} confirmados nunca llegaron a {places}: {time} después de la recuperación no están allí, ni esperan en ningún almacén leído',
     ],
     'resilience.weak.lost-work.waiting': [
-      '{count} of {total} acknowledged {request} have not reached {places} {time} after the recovery; {waiting} of them are still in {queues}',
+      '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places} {time} after the recovery; {waiting} of them {waiting, plural, one {is} other {are}} still in {queues}',
       '{count} {request} acquittés sur {total} n’ont pas atteint {places} {time} après la reprise ; {waiting} d’entre eux sont encore dans {queues}',
       '{count} de {total} {request} confirmados no han llegado a {places} {time} después de la recuperación; {waiting} de ellos siguen en {queues}',
     ],

@@ -18,7 +18,7 @@ export const partialWrite: Claim = {
       'guarda una escritura a medias',
     ],
     'resilience.weak.partial-write': [
-      '{count} of {total} failed {request} are stored in {kept}, but not in {places}',
+      '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored in {kept}, but not in {places}',
       '{count} {request} en échec sur {total} sont stockés dans {kept}, mais pas dans {places}',
       '{count} de {total} {request} fallidos están guardados en {kept}, pero no en {places}',
     ],

@@ -53,7 +53,7 @@ export const repeatedWrite: Claim = {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],
     'resilience.kind.repeated-write': ['writes twice', 'écrit deux fois', 'escribe dos veces'],
     'resilience.weak.repeated-write.audit': [
-      '{count} of {total} {request} were stored more than once in {places}',
+      '{count} of {total} {request} {count, plural, one {was} other {were}} stored more than once in {places}',
       '{count} {request} sur {total} ont été stockés plusieurs fois dans {places}',
       '{count} de {total} {request} se guardaron más de una vez en {places}',
     ],
