@@ -30,7 +30,7 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
   return (progress) => {
     const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
-    for (const warning of warnings.filter((one) => !isDiscoveryNote(one)))
+    for (const warning of warnings.filter((one) => !isDiscoveryNote(one) && one.text !== 'resilience.learn.renewed'))
       printOnce(`${isAuditScope(warning) ? '  ' : 'warning: '}${englishText(warning)}`);
     for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
       // The verdict of a check in progress still lacks the audit's count.
