@@ -99,8 +99,8 @@ export const auditTexts = {
     'el corte no alcanzó a {names} tanto antes como después de atenderse',
   ],
   'resilience.said.cut-unseen': [
-    '{name} succeeds although its call was cut, and its write was not seen; name it with --request and a mark to audit it',
-    '{name} réussit bien que son appel ait été coupé, et son écriture n’a pas été vue ; indiquez-la avec --request et une marque pour l’auditer',
-    '{name} tiene éxito aunque su llamada se cortó, y no se vio su escritura; indíquela con --request y una marca para auditarla',
+    '{name} succeeds although its call was cut, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
+    '{name} réussit bien que son appel ait été coupé, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
+    '{name} tiene éxito aunque su llamada se cortó, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
   ],
 } satisfies Record<string, Text>;

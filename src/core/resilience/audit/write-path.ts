@@ -1,6 +1,6 @@
 /** Which connections the user's writes travel on, and on which of them the audit can see what becomes of a write. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
-import { isBroker, isDatabase } from '../facts/calls.ts';
+import { isBlockingRead, isBroker, isDatabase, nameOf } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, type Origin, type Usage } from '../facts/usage.ts';
@@ -26,6 +26,15 @@ const mayConsume = (usage: Usage): boolean =>
     isBroker(usage.protocol) ||
     ['redis', 'tls', 'tcp'].includes(usage.protocol) ||
     usage.traffic.flows.includes('pushed'));
+
+/** In Redis, a job is taken by a command of the consumer's own. What is only published there is stored nowhere. */
+const takesJobs = ({ protocol, calls, roles }: Usage): boolean =>
+  protocol !== 'redis' ||
+  calls.some(
+    (call) =>
+      isBlockingRead(call) ||
+      (roles.get(nameOf(call)) !== 'request' && /^(?:[LRSZ]POP|LMOVE|EVAL|FCALL)/.test(nameOf(call))),
+  );
 
 /** The connections of the write requests, and the background work that may follow from them. */
 export function writePath(normal: Normal, writers: readonly number[]): Set<Usage> {
@@ -59,7 +68,7 @@ export function isAudited(normal: Normal, audit: Audit, usage: Usage): boolean {
       if (next.from === service || isWork) reached.add(next.to);
     }
   }
-  const handsOver = consumersOf(usage.to).length > 0 && usage.calls.some(mayWrite);
+  const handsOver = consumersOf(usage.to).some(takesJobs) && usage.calls.some(mayWrite);
   return places.some(({ store }) => reached.has(store)) || (audit.ledger.stores.has(usage.to) && !handsOver);
 }
 

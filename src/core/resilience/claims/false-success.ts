@@ -69,9 +69,9 @@ export const falseSuccess: Claim = {
       'Transmita el error al cliente, o conserve la escritura y repítala más tarde.',
     ],
     'resilience.said.write-unseen': [
-      '{names} succeeds without {to}, and its write was not seen; name it with --request and a mark to audit it',
-      '{names} réussit sans {to}, et son écriture n’a pas été vue ; indiquez-la avec --request et une marque pour l’auditer',
-      '{names} tiene éxito sin {to}, y no se vio su escritura; indíquela con --request y una marca para auditarla',
+      '{names} succeeds without {to}, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
+      '{names} réussit sans {to}, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
+      '{names} tiene éxito sin {to}, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
     ],
     // Reports of earlier releases have the following.
     'resilience.said.side-write': [
