@@ -25,7 +25,8 @@ import { addPackages, NODE_PACKAGE } from './install.mjs';
 const stampFile = path.join(root, 'out', '.built-from');
 const lockFolder = path.join(root, 'out', '.building');
 const inputs = ['containers', 'src', 'docs', 'electron.vite.config.ts', 'tsconfig.base.json'];
-const NOT_BUILT = /\.(test|testing|cases)\.tsx?$|^containers\/sim\//;
+const NOT_BUILT =
+  /\.(test|testing|cases)\.tsx?$|^(containers\/(sim|tap\/recorded)|src\/main\/resilience\/recordings)\//;
 /** Development dependencies that a package installed from git can skip when it builds itself. */
 const TEST_TOOLS =
   /^(@electron\/asar|@playwright\/test|@types\/.*|actionlint|axe-core|electron-builder|fast-check|knip|kubernetes-models|oxfmt|oxlint.*|typescript|vitest)$/;

@@ -16,7 +16,10 @@ export function openAuditStores(
   client: Client,
   prefix: string,
   closed: AbortSignal,
-  { user, password }: { user?: string | undefined; password?: string | undefined } = {},
+  {
+    user = process.env['ORRERY_STORE_USER'],
+    password = process.env['ORRERY_STORE_PASSWORD'],
+  }: { user?: string | undefined; password?: string | undefined } = {},
 ): AuditStores {
   let opened: Promise<number> | null = null;
   const open = (): Promise<number> => {

@@ -4,6 +4,7 @@ import { translator, type Message } from '../../texts.ts';
 import type { OwnRequest } from '../recording/events.ts';
 import { preflightTexts } from '../report/preflight-texts.ts';
 import type { CallTrees } from './call-trees.ts';
+import { isWriteRequest } from './writes.ts';
 
 export type PreflightMessage = Message<keyof typeof preflightTexts>;
 type PreflightWarning = PreflightMessage | Message<'resilience.note.unreached'>;
@@ -69,7 +70,8 @@ export function checkRequest(
   const problem = ((): Exclude<RequestCheck['problem'], 'no-response'> => {
     if (status === 401 || status === 403 || isLoginRedirect) return evidence.hasCredentials ? 'rejected' : 'login';
     if (status >= 400) return 'error';
-    if (location !== null) return 'redirect';
+    // A form redirects after it has done its work.
+    if (location !== null && !isWriteRequest(request)) return 'redirect';
     if ((byStatus[0]?.length ?? 0) < MIN_STABLE_RATIO * responses.length) return 'unstable';
     return services?.length === 1 ? 'shallow' : null;
   })();

@@ -1,7 +1,7 @@
 /** Renders a report for a terminal: the findings first, then what the requests depend on, and what was not tested. Pure. */
 import { settingsFor } from '../advice/settings.ts';
 import { edgeText, isService } from '../edge.ts';
-import { isFailing } from '../facts/operations.ts';
+import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from './cell.ts';
 import { checksToRepeat, fixesOf, unconfirmedIn, type Fix, type Unconfirmed, type WeakSpot } from './comparison.ts';
@@ -107,7 +107,9 @@ function dependencyLines(report: ResilienceReport, width: number): string[] {
     ({ cell }) => (cell.fault === 'hung' || cell.fault === 'refused') && !isInconclusive(cell),
   );
   const uses = outages.flatMap(({ edge, cell }) =>
-    cell.operations.filter(({ from }) => from !== edge.from).map((operation) => ({ edge, operation })),
+    cell.operations
+      .filter((one) => one.from !== edge.from && isEvaluated(one))
+      .map((operation) => ({ edge, operation })),
   );
   const byRequest = [...Map.groupBy(uses, ({ operation }) => `${operation.name} on ${operation.to}`)];
   const nameWidth = Math.max('Request'.length, ...byRequest.map(([name]) => name.length));
