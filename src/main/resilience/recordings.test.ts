@@ -2,14 +2,12 @@
  * Verdicts on recorded runs of real containers. `orders-*` and `minority-*` are small Node services on PostgreSQL or HTTP, each
  * with one planted defect or none. The other recordings are described where they are listed.
  */
-import { readdirSync } from 'node:fs';
-import path from 'node:path';
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/resilience/edge.ts';
 import { baselineText, compareWithBaseline, readBaseline } from '#core/resilience/report/baseline.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
 import { checksOf, weaknessesOf } from '#core/resilience/report/report.ts';
-import { eventsOf, FOLDER, reportOf } from './recordings.testing.ts';
+import { eventsOf, recordingsIn, reportOf } from './recordings.testing.ts';
 
 /** The weak spots of each recording, then its inconclusive checks. Every other check has a verdict. */
 const EXPECTED: Record<string, string[]> = {
@@ -127,7 +125,7 @@ const EXPECTED: Record<string, string[]> = {
 };
 const WITHOUT_CHECKS = new Set(['typeorm-startup-query', 'directus-idle']);
 
-test.each(readdirSync(FOLDER).map((file) => path.basename(file, '.jsonl.gz')))('%s', (name) => {
+test.each(recordingsIn('.'))('%s', (name) => {
   const report = reportOf(name);
   const inconclusive = checksOf(report).filter(({ cell }) => cell.state === 'unclear');
   expect([

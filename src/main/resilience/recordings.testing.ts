@@ -1,5 +1,5 @@
 /** Reads the recorded runs of real containers, which `recordings.test.ts` describes. */
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Call, RecordedEvent } from '#core/resilience/recording/events.ts';
 import { replay } from '#core/resilience/report/build-report.ts';
@@ -8,7 +8,13 @@ import { checksOf, type ResilienceReport } from '#core/resilience/report/report.
 import { joinMessages } from '#core/resilience/report/texts.ts';
 import { readRecording } from './recording-file.ts';
 
-export const FOLDER = path.join(import.meta.dirname, 'recordings');
+const FOLDER = path.join(import.meta.dirname, 'recordings');
+
+/** The names of the recordings in a subfolder, without those of its own subfolders. */
+export const recordingsIn = (folder: string): string[] =>
+  globSync('*.jsonl.gz', { cwd: path.join(FOLDER, folder) })
+    .map((file) => path.basename(file, '.jsonl.gz'))
+    .toSorted();
 
 export const eventsOf = (name: string): RecordedEvent[] =>
   readRecording(readFileSync(path.join(FOLDER, `${name}.jsonl.gz`)), name);
