@@ -70,23 +70,15 @@ export function reportPrinter(
       ...added,
       ...remarks,
     ];
+    const described = { summary, worse, notCompared, needsRequests, unsent, added, fixed };
+    const unconfirmed = comparison?.unconfirmed.map(unconfirmedLine);
     const lines = json
       ? [
           JSON.stringify({
             ...reportJson(report),
             outcome,
             worse,
-            baseline: comparison && {
-              ...comparison,
-              summary,
-              worse,
-              notCompared,
-              needsRequests,
-              unsent,
-              added,
-              fixed,
-              unconfirmed: comparison.unconfirmed.map(unconfirmedLine),
-            },
+            baseline: comparison && { ...comparison, ...described, unconfirmed },
             links: offer?.links ?? [],
           }),
         ]

@@ -79,7 +79,10 @@ export class ApplicationRead {
     const { outcome, status } = await this.#request
       .send({ ...marked, headers: Object.fromEntries(headers) }, nodes, {
         signal: deadline,
-        onData: (chunk) => void ((bytes += chunk.length) <= BODY_BYTES_MAX && chunks.push(chunk)),
+        onData(chunk) {
+          bytes += chunk.length;
+          if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
+        },
       })
       .catch(() => ({ outcome: 'no-response', status: null }));
     if (outcome !== 'complete' || status === null) throw new Error('it got no response');

@@ -62,6 +62,11 @@ export const auditTexts = {
     'les totaux correspondent à {count} écritures acquittées',
     'los totales coinciden con {count} escrituras confirmadas',
   ],
+  'resilience.audit.not-among': [
+    'none of {count} counted writes shows it',
+    'aucune des {count} écritures comptées ne le montre',
+    'ninguna de las {count} escrituras contadas lo muestra',
+  ],
   'resilience.audit.failed-stored': [
     '{stored} of {failed} failed writes were stored too',
     '{stored} écritures en échec sur {failed} ont aussi été stockées',

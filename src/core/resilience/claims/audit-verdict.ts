@@ -55,6 +55,9 @@ export function withAudit(attempt: Attempt, context: AuditContext): Attempt {
   // The audit's own finding replaces what the packets suggested.
   const others = cell.weaknesses.filter(({ kind }) => !weaknesses.some((one) => one.kind === kind));
   const isWeak = weaknesses.length > 0;
+  // Beside another finding, "stored exactly once" would be false.
+  const count = tallies.reduce((sum, { writes }) => sum + writes.length, 0);
+  const ruledOut = (isWeak ? undefined : basis[0]) ?? message('resilience.audit.not-among', { count });
   return {
     ...attempt,
     ...(isWeak && { doubt: null }),
@@ -67,7 +70,7 @@ export function withAudit(attempt: Attempt, context: AuditContext): Attempt {
       held: [...(cell.held ?? []), ...cleared.map(({ kind }) => kind)],
       ruledOut: {
         ...cell.ruledOut,
-        ...Object.fromEntries(cleared.map(({ kind }) => [kind, basis[0] as ResilienceMessage])),
+        ...Object.fromEntries(cleared.map(({ kind }) => [kind, ruledOut])),
       },
     },
   };

@@ -20,7 +20,12 @@ export type Counts = {
 const LEARNED = 4;
 const placeOf = (name: string) => ({ store: 'db', name, kind: 'table' as const });
 
-function reading(atMs: number, orders: ReadonlyMap<number, Order>, tables: string[], totals: Record<string, number>): RecordedEvent {
+function reading(
+  atMs: number,
+  orders: ReadonlyMap<number, Order>,
+  tables: string[],
+  totals: Record<string, number>,
+): RecordedEvent {
   const names = new Set([...tables, ...[...orders.values()].flatMap(({ stored }) => stored)]);
   const marks = [...names].map((name) => ({
     ...placeOf(name),
@@ -36,20 +41,41 @@ function reading(atMs: number, orders: ReadonlyMap<number, Order>, tables: strin
   return { type: 'counted', atMs, startMs: atMs, stores: ['db'], marks, numbers, unread: [] };
 }
 
-const write = (serial: number, startMs: number, status: number | null): RecordedEvent => ({ type: 'write', atMs: startMs + 10, serial, own: 0, startMs, status, location: null });
+const write = (serial: number, startMs: number, status: number | null): RecordedEvent => ({
+  type: 'write',
+  atMs: startMs + 10,
+  serial,
+  own: 0,
+  startMs,
+  status,
+  location: null,
+});
 
 export function auditOf({ tables = [], counters = {}, orders, readMs = 70_000, isWiped }: Counts): Audit {
-  const totals = (offsetOf: (rise: number) => number) => Object.fromEntries(Object.entries(counters).map(([key, rise]) => [key, offsetOf(rise)]));
-  const learned = (stored: string[], ...serials: number[]) => serials.map((serial) => [serial, { status: 201, stored }] as const);
+  const totals = (offsetOf: (rise: number) => number) =>
+    Object.fromEntries(Object.entries(counters).map(([key, rise]) => [key, offsetOf(rise)]));
+  const learned = (stored: string[], ...serials: number[]) =>
+    serials.map((serial) => [serial, { status: 201, stored }] as const);
   const burst = (atMs: number, first: number): RecordedEvent[] => [
     write(first, atMs, 201),
     write(first + 1, atMs + 20, 201),
-    reading(atMs + 100, new Map(learned(tables, first, first + 1)), tables, totals(() => first + 2)),
+    reading(
+      atMs + 100,
+      new Map(learned(tables, first, first + 1)),
+      tables,
+      totals(() => first + 2),
+    ),
     { type: 'settled', atMs: atMs + 100, trial: null },
   ];
   const sent = orders.map((order, index) => [LEARNED + index, order] as const);
   const final = totals((rise) => LEARNED + rise);
-  const request = { request: 'POST api:80/orders', hasCredentials: false, isRedacted: false, responses: [], error: null };
+  const request = {
+    request: 'POST api:80/orders',
+    hasCredentials: false,
+    isRedacted: false,
+    responses: [],
+    error: null,
+  };
   const events: RecordedEvent[] = [
     { type: 'workload', atMs: -9_000, requests: [request], warnings: [] },
     { type: 'audit', atMs: -9_000, prefix: 'mark', requests: [{ own: 0, isMarked: tables.length > 0 }], ignored: [] },

@@ -268,13 +268,12 @@ test('no write is sent while the checks concern only reads', () => {
 });
 
 test('a baseline from before the audit lists its weak spots as new, and a later one fails on them', () => {
-  const [sound, lossy] = [{}, { acknowledges: 'first' as const }].map(
-    (consumer) => run(receipts({ consumer }), 'stop kill').report,
-  );
-  const current = readBaseline(Buffer.from(baselineText(sound!)), 'base.json');
+  const sound = run(receipts(), 'stop kill').report;
+  const lossy = run(receipts({ consumer: { acknowledges: 'first' } }), 'stop kill').report;
+  const current = readBaseline(Buffer.from(baselineText(sound)), 'base.json');
   const { requests: _, ...earlier } = current;
-  expect(compareWithBaseline(earlier, lossy!)).toMatchObject({ worse: [], isOutdated: true });
-  expect(outcomeOf(lossy!, compareWithBaseline(current, lossy!))).toBe('failed');
+  expect(compareWithBaseline(earlier, lossy)).toMatchObject({ worse: [], isOutdated: true });
+  expect(outcomeOf(lossy, compareWithBaseline(current, lossy))).toBe('failed');
 });
 
 test('a worker that is idle at its kill does not pass it', () => {
@@ -300,4 +299,12 @@ test('a counter that follows late writes is neither short nor ahead', () => {
   const { report } = run(model, 'hung refused slow', ['worker -> db']);
   expect(notesOf(report)).toContain('db: stock (+1');
   expect([kindsIn(report), coverageOf(report).inconclusive], textOf(report)).toEqual([[], 0]);
+});
+
+test('a fix that trades lost work for doubled work does not say "exactly once"', () => {
+  const lossy = run(receipts({ consumer: { retryMs: Infinity } }), 'cut', ['worker -> db']).report;
+  const doubling = run(receipts({ receipt: { stores: { table: 'receipts' } } }), 'cut', ['worker -> db']).report;
+  expect(fixesOf(withFixes(lossy, doubling)).map(fixLine)).toEqual([
+    expect.stringMatching(/none of \d+ counted writes shows it \(was: loses work\)/),
+  ]);
 });
