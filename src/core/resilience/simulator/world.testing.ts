@@ -135,7 +135,9 @@ export class World {
   describeWorkload(): void {
     const requests = this.#model.requests.map(({ to, command }) => ({
       request: command.replace(' ', ` ${to}:8000`),
-      ...{ hasCredentials: false, isRedacted: false, error: null },
+      hasCredentials: false,
+      isRedacted: false,
+      error: null,
       responses: [{ status: 200, location: null, isLoginRedirect: false }],
     }));
     if (this.#model.audit) this.inbox.push({ type: 'workload', atMs: this.clock.nowMs, requests, warnings: [] });
