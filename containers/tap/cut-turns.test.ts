@@ -92,3 +92,9 @@ test('a poll that returns a job has a turn apart from those that return none', (
   const cuts = [5, 5, 5, 5, 90].map((bytes, index) => turns.cutsAfter(INSERT, bytes, index * 200));
   expect(cuts).toEqual(['whole', null, null, null, 'whole']);
 });
+
+test('pings are cut if there is no other call, and some pass', () => {
+  const { count } = run([{ calls: [at('setup', 'PING')], everyMs: 200 }], 8_000);
+  expect(count('PING before')).toBeGreaterThan(5);
+  expect(count('PING before')).toBeLessThan(20);
+});

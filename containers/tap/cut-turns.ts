@@ -57,9 +57,12 @@ export class CutTurns {
   #rotation = 0;
   #rotationStartMs = 0;
   #cutsSinceSetup = 0;
+  /** False while the traffic consists of logins, setup and pings, as that of a health check does. */
+  #hasCalls = false;
 
   cutsBefore(position: Position, nowMs: number): boolean {
     this.#advance(nowMs);
+    this.#hasCalls ||= position.role !== 'login' && position.role !== 'setup';
     const isTurn = position.role === 'write' && this.#takeWriteTurn(position.name, 'before');
     return isTurn || (position.isCutAfter !== true && this.#takeSweepTurn(position) !== null);
   }
@@ -122,9 +125,10 @@ export class CutTurns {
     if (this.#stage !== 'sweep' || this.#nowMs < Math.max(this.#quietUntilMs, this.#lastCutMs + SPACING_MS))
       return null;
     const isSetup = role === 'login' || role === 'setup';
-    if (isSetup && this.#cutsSinceSetup < CUTS_PER_SETUP) return null;
-    // A login that was just cut yields once, to the setup that follows it.
-    if (role === 'login' ? turn.left++ % 2 === 1 : !this.#rotate(turn, CUTS[role], isSetup)) return null;
+    const isAlone = role === 'setup' && !this.#hasCalls;
+    if (isSetup && !isAlone && this.#cutsSinceSetup < CUTS_PER_SETUP) return null;
+    // A login that was just cut yields once, to the setup that follows it. So does a ping, to the next.
+    if (role === 'login' || isAlone ? turn.left++ % 2 === 1 : !this.#rotate(turn, CUTS[role], isSetup)) return null;
     this.#cutsSinceSetup = isSetup ? 0 : this.#cutsSinceSetup + 1;
     this.#lastCutMs = this.#nowMs;
     turn.cuts += 1;
