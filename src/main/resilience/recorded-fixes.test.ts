@@ -100,7 +100,11 @@ test('a weak spot is not fixed by a crash that hides it', () => {
 });
 
 test('a retest keeps the warnings about requests that it did not send again', () => {
-  const before = reportOf('redmine-slow-start');
+  const values = { request: 'GET redmine:3000/my/page', status: '302 → /projects' };
+  const before: ResilienceReport = {
+    ...reportOf('redmine-slow-start'),
+    notes: [{ text: 'resilience.preflight.redirect', values }],
+  };
   const warningsAfter = (requests: NonNullable<ResilienceReport['requests']>): string[] =>
     mergeReports(before, { ...before, only: ['redmine'], notes: [], requests }).notes.map(({ text }) => text);
   expect([warningsAfter([]), warningsAfter(before.requests ?? [])]).toEqual([['resilience.preflight.redirect'], []]);
