@@ -1,7 +1,7 @@
 /** What a report tested and what it did not. A check is one fault on one connection or service. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
-import { message, type ResilienceMessage } from '../message.ts';
+import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { isInconclusive, unseenIn } from './cell.ts';
 import { checksOf, faultsOf, weaknessesOf, type ResilienceReport, type Untested } from './report.ts';
@@ -99,16 +99,29 @@ export function describeUntested(report: ResilienceReport, translate: TranslateM
   return list === '' ? null : translate(message('resilience.summary.untested', { list }));
 }
 
-/** The same for a terminal: a line for each reason, with the option that would test it. */
-export const untestedLines = (report: ResilienceReport): string[] =>
-  gapsOf(report, englishText).map(({ text, edges: [first] }) => {
+/** The harsher forms of the faults that ran. A client may pass the check and still fail under these. */
+function faultLimits(report: ResilienceReport): string[] {
+  const cells = checksOf(report).flatMap(({ cell }) => (isInconclusive(cell) ? [] : cell));
+  const outagesMs = cells.flatMap(({ fault, exposure }) => (fault === 'refused' && exposure?.outageMs) || []);
+  const limits = [
+    ...(outagesMs.length === 0 ? [] : [`long outages (the shortest was ${formatRoundedMs(Math.min(...outagesMs))})`]),
+    ...(cells.some(({ fault }) => fault === 'hung') ? ['responses that hang after their first bytes'] : []),
+  ];
+  return limits.length === 0 ? [] : [`Not tested: ${limits.join(', ')}`];
+}
+
+/** The same for a terminal: a line for each reason, with the option that would test it, and one for the faults' limits. */
+export const untestedLines = (report: ResilienceReport): string[] => [
+  ...gapsOf(report, englishText).map(({ text, edges: [first] }) => {
     const hints: Partial<Record<Untested['reason'], string>> = {
       rare: '. Name a request that reaches it with --request',
       host: `. Name a request to that program, such as --request "GET localhost:3000/"`,
       external: `. Test one with --only "${first?.from} -> outside:${first?.port}"`,
     };
     return `Not tested: ${text}${(first && hints[first.reason]) ?? ''}`;
-  });
+  }),
+  ...faultLimits(report),
+];
 
 /** What the checks could not see: a line for each reason, with the checks to which it applies. */
 export function unseenLines(report: ResilienceReport): string[] {

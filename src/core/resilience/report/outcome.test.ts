@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { baselineText, checkBaselineSize, compareWithBaseline, readBaseline } from './baseline.ts';
 import type { Cell, CellState } from './cell.ts';
-import { coverageOf, summaryOf } from './coverage.ts';
+import { coverageOf, summaryOf, untestedLines } from './coverage.ts';
 import { outcomeOf } from './outcome.ts';
 import { reportJson } from './report-json.ts';
 import { reportText } from './report-text.ts';
@@ -249,4 +249,13 @@ test('a named request that never got a response makes the run inconclusive', () 
 test('a container that could not be observed makes the run inconclusive', () => {
   const unobserved = ['db (no permission)'];
   expect(outcomeOf(report([row('store', cell('fine'))], { unobserved }), null)).toBe('inconclusive');
+});
+
+test('a passed check does not vouch for a harsher form of its fault', () => {
+  const refused = (outageMs: number): Cell => ({ ...cell('fine'), exposure: { connections: 1, outageMs } });
+  const limitsOf = (...rows: ConnectionRow[]) => untestedLines(report(rows)).filter((line) => /outage|hang/.test(line));
+  expect(limitsOf(row('store', refused(9_000), cell('fine', 'hung')), row('cache', refused(5_200)))).toEqual([
+    'Not tested: long outages (the shortest was 5.2 s), responses that hang after their first bytes',
+  ]);
+  expect(limitsOf(row('store', cell('fine', 'slow')))).toEqual([]);
 });
