@@ -33,6 +33,8 @@ const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = 
   'counter-commit-ignored': [['db: lines', 'db: orders'], 'api → db cut: false-success 1'],
   'counter-mongo-inc-retry': [['mongo: events.n'], 'api → mongo cut: repeated-write 1'],
   'counter-redis-default-retry': [['cache: votes.value'], 'api → cache cut: repeated-write 1'],
+  // The same defect, but each retry of the served write was cut too.
+  'counter-retry-was-cut': [['cache: votes.value'], 'api → cache cut: inconclusive'],
   'counter-outbox': [
     ['db: orders', 'db: outbox'],
     'api → db refused: cleared',

@@ -99,9 +99,9 @@ export const auditTexts = {
     'no observado: las escrituras no se auditaron',
   ],
   'resilience.said.uncut': [
-    'the cut did not meet {names} both before and after it was served',
-    'la coupure n’a pas touché {names} à la fois avant et après son traitement',
-    'el corte no alcanzó a {names} tanto antes como después de atenderse',
+    'the cut did not meet {names} both before and after it was served, or met its retry too',
+    'la coupure n’a pas touché {names} à la fois avant et après son traitement, ou a aussi touché son réessai',
+    'el corte no alcanzó a {names} tanto antes como después de atenderse, o alcanzó también su reintento',
   ],
   'resilience.said.cut-unseen': [
     '{name} succeeds although its call was cut, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',

@@ -1,17 +1,34 @@
 /** What the claims about writes share under `cut`: whether it met the writes, and what remains unknown without the audit. */
-import { maxOf, nameOf } from '../facts/calls.ts';
+import { isInFlightAt, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commitsOf, isWriteRequest, mayWrite, servedCalls, survivorOfCut } from '../facts/writes.ts';
 import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
 import { inconclusive, notApplicable, unobservable, type Result } from './claim.ts';
 import { affectedCalls } from './exposure.ts';
 
 /** A call belongs to every write if it is at least this frequent, relative to the most frequent one that may write. */
 const MIN_POSITION_RATIO = 0.3;
 
+/** Whether the call's request failed only after a further cut, which may have stopped the retry that repeats the write. */
+function mayHaveLostRetry(call: Call, calls: readonly Call[], { upstream, normal }: CheckFacts): boolean {
+  const request = upstream
+    .flatMap(({ result, begun }) => (isWriteRequest(result.name) ? begun : []))
+    .filter((one) => one.startMs <= call.startMs && isInFlightAt(one, call.startMs))
+    .toSorted((a, b) => a.startMs - b.startMs)
+    .at(-1);
+  if (request === undefined || request.endMs === null || !normal.fails(request)) return false;
+  const { endMs } = request;
+  return calls.some(
+    ({ isCut, isUnserved, startMs }) => (isCut || isUnserved) && startMs > call.startMs && startMs < endMs,
+  );
+}
+
 /** Null once each call that may write has been cut both before and after it was served. */
-export function uncutWrites({ timeline, edge, during, usage }: CheckFacts): Result | null {
-  const served = servedCalls(timeline, edge, during).filter(mayWrite);
+export function uncutWrites(facts: CheckFacts): Result | null {
+  const { timeline, edge, during, usage } = facts;
+  const seen = servedCalls(timeline, edge, during);
+  const served = seen.filter(mayWrite);
   // A statement that was prepared before the capture has its name on a new connection.
   const usual = [...Map.groupBy(usage.calls.filter(mayWrite), nameOf)].filter(([name]) => name !== '?');
   const most = maxOf(usual.map(([, { length }]) => length));
@@ -31,7 +48,10 @@ export function uncutWrites({ timeline, edge, during, usage }: CheckFacts): Resu
     );
   const uncut = [...new Set(positions)].filter((name) => {
     const calls = served.filter((call) => nameOf(call) === name);
-    const sides = [calls.some(({ isCut }) => isCut), calls.some(({ isUnserved }) => isUnserved)];
+    const sides = [
+      calls.some((call) => call.isCut && !mayHaveLostRetry(call, seen, facts)),
+      calls.some(({ isUnserved }) => isUnserved),
+    ];
     return needsBothSides(name) ? sides.includes(false) : !sides.includes(true);
   });
   return uncut.length === 0

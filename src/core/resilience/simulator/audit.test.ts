@@ -308,3 +308,14 @@ test('a fix that trades lost work for doubled work does not say "exactly once"',
     expect.stringMatching(/none of \d+ counted writes shows it \(was: loses work\)/),
   ]);
 });
+
+test('a write is not cleared if the cut always meets its retry too', () => {
+  const model = orders([insert('orders', { ...plain, ...RETRIES, write: 'once', attempts: 2, backoffMs: 700 })]);
+  // So few writes that the next call to be cut is the retry.
+  model.requests = [{ to: 'api', command: 'POST /orders', everyMs: 1_000 }];
+  const { report } = run(model, 'cut');
+  expect(
+    checksOf(report).map(({ cell }) => cell.held?.includes('repeated-write') === true),
+    textOf(report),
+  ).toEqual([false]);
+});
