@@ -32,7 +32,8 @@ export default defineConfig({
           'fault-watchdog': resolve(root, 'src/main/faults/fault-watchdog.ts'),
           'generator-thread': resolve(root, 'src/main/load/generator-thread.ts'),
         },
-        output: { chunkFileNames: 'chunks/[name]-[hash].js' },
+        // The installed package has a size limit. Names stay, for stack traces.
+        output: { chunkFileNames: 'chunks/[name]-[hash].js', minify: { mangle: false } },
       },
     },
   },

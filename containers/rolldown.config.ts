@@ -56,9 +56,9 @@ export default defineConfig(
       file: `out/containers/${program}.mjs`,
       format: 'esm' as const,
       codeSplitting: false,
-      // V8 keeps the source in memory, and every container of a project has a tap. Names stay, for stack traces.
-      ...(program === 'tap' && { minify: { mangle: false } }),
-      // The database libraries are large, and the installed package has a size limit. Their errors need the classes' names.
+      // V8 keeps the source in memory, and the installed package has a size limit. Names stay, for stack traces.
+      minify: { mangle: false },
+      // The database libraries are large. Their errors need the classes' names.
       ...(program === 'store-client' && { minify: true, keepNames: true }),
     },
   })),
