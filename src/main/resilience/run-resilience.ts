@@ -22,6 +22,7 @@ import { LearnedLogin } from './learned-login.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { readRequestsOf, startTraffic, type Project } from './synthetic-traffic.ts';
 
+/** The runner looks at the traffic this often, and whenever an effect has ended. */
 const STEP_MS = 250;
 /** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
 const MAX_LOAD_PER_CORE = 4;
@@ -154,17 +155,19 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
     ),
   ]).catch((error: unknown) => (streamError = error));
 
+  let effectEnded = Promise.withResolvers<void>();
   const step = (): void => {
+    effectEnded = Promise.withResolvers();
     const { effects: due, events } = runner.step(inbox.splice(0), Date.now());
     onEvents?.(events);
     for (const effect of due)
-      effects.execute(effect).then(
-        (failure) => record({ type: 'effect-ended', id: effect.id, failure }),
-        () => undefined,
-      );
+      void effects.execute(effect).then((failure) => {
+        record({ type: 'effect-ended', id: effect.id, failure });
+        effectEnded.resolve();
+      });
   };
   let [shown, loadSampledMs, steppedMs] = ['', 0, Infinity];
-  for (; !runner.isDone; await delay(STEP_MS)) {
+  for (; !runner.isDone; await Promise.race([delay(STEP_MS), effectEnded.promise])) {
     if (streamError !== null) throw streamError;
     const [snapshot, connections] = await Promise.all([
       project.snapshot(),

@@ -1,9 +1,9 @@
 /** Which connections the user's writes travel on, and on which of them the audit can see what becomes of a write. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
-import { isBlockingRead, isBroker, isDatabase, nameOf } from '../facts/calls.ts';
+import { isBroker, isDatabase } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
-import { operationKey, type Origin, type Usage } from '../facts/usage.ts';
+import { operationKey, takesJobs, type Origin, type Usage } from '../facts/usage.ts';
 import { mayWrite } from '../facts/writes.ts';
 import type { Audit } from './audit.ts';
 
@@ -26,15 +26,6 @@ const mayConsume = (usage: Usage): boolean =>
     isBroker(usage.protocol) ||
     ['redis', 'tls', 'tcp'].includes(usage.protocol) ||
     usage.traffic.flows.includes('pushed'));
-
-/** In Redis, a job is taken by a command of the consumer's own. What is only published there is stored nowhere. */
-const takesJobs = ({ protocol, calls, roles }: Usage): boolean =>
-  protocol !== 'redis' ||
-  calls.some(
-    (call) =>
-      isBlockingRead(call) ||
-      (roles.get(nameOf(call)) !== 'request' && /^(?:[LRSZ]POP|LMOVE|EVAL|FCALL)/.test(nameOf(call))),
-  );
 
 /** The connections of the write requests, and the background work that may follow from them. */
 export function writePath(normal: Normal, writers: readonly number[]): Set<Usage> {

@@ -16,7 +16,7 @@ import { CLAIMS } from './claims.ts';
 import type { Attempt } from './verdict.ts';
 
 /** A proof shows at most this many writes, and the calls around this many of the wrong ones. */
-const [PROOF_WRITES_MAX, PROOF_DIAGRAMS_MAX] = [400, 40];
+const [PROOF_WRITES_MAX, PROOF_DIAGRAMS_MAX] = [400, 200];
 
 type Finding = { claim: Claim; tally: Tally; discrepancy: Discrepancy };
 

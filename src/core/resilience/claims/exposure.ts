@@ -13,6 +13,8 @@ import { holds, inconclusive, NETWORK_FAULTS, type Result, type Witness } from '
 
 /** A call that has waited this long has no timeout. The value is just above 30 s, the longest common one. */
 export const OVERDUE_MS = 33_000;
+/** The outage of a connection that is kept open. Common clients that limit their reconnects give up after 6 to 20 s. */
+export const LONG_OUTAGE_MS = 30_000;
 
 /**
  * A fault lasts until this many uses have met it, or for this long after the first. 60 uses show a defect of one code
@@ -32,9 +34,13 @@ const MESSAGE_FAULT_MS = 8_000;
 /** Requests that begin within this time after the first use must end before the fault does. */
 const FIRST_REQUESTS_MS = 700;
 
-/** How long to wait for requests that hang. A caller that is known to lack a timeout is not waited for again. */
-export const patienceMs = ({ known, fault }: CheckFacts): number =>
-  known.has('no-timeout') && fault !== 'hung' ? 8_000 : fault === 'slow' ? 29_000 : OVERDUE_MS;
+/** How long to wait for requests that hang. No short fault is extended for a caller that is known to lack a timeout. */
+export const patienceMs = ({ known, fault, faultMs }: CheckFacts): number =>
+  known.has('no-timeout') && fault !== 'hung' && faultMs < LONG_OUTAGE_MS
+    ? 8_000
+    : fault === 'slow'
+      ? 29_000
+      : OVERDUE_MS;
 
 /** The calls that the fault affected. */
 export const affectedCalls = (facts: CheckFacts): Call[] =>

@@ -2,7 +2,7 @@
 import { hasFailed } from '../../compose/requests.ts';
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { edgeOf } from '../edge.ts';
-import { hasResponse, isBroker, isInFlightAt } from '../facts/calls.ts';
+import { hasResponse, isBroker, isFailedConnect, isInFlightAt, maxOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commonStatus } from '../facts/normal.ts';
 import { namesOf, requestsOf } from '../facts/operations.ts';
@@ -25,6 +25,8 @@ const KNOWN_MS = 8_000;
 const STARTUP_MS = 60_000;
 /** An idle connection has no traffic to wait for. Its caller is watched for this long. */
 const IDLE_WATCH_MS = 4_000;
+/** A backoff that doubles, with jitter, grows by at most this factor from one attempt to the next. */
+const BACKOFF_GROWTH = 3;
 const LASTING_MS = 10_000;
 const MIN_REQUESTS = 3;
 
@@ -141,7 +143,7 @@ function describeRecovery(
 /** Whether the caller has had enough time to recover, counted from when both it and the callee were up. */
 export function hasHadItsTime(facts: CheckFacts): boolean {
   const { after, timeline, edge, known, usage } = facts;
-  if (after === null) return false;
+  if (after === null || after.endMs < nextAttemptByMs(facts)) return false;
   const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
   const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
   const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
@@ -152,6 +154,13 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
     ? 0
     : Math.max(nextRequestWithinMs(usage.traffic), usage.subscriptionMs ?? 0);
   return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
+}
+
+/** When a caller whose backoff has grown during the outage must have tried again. */
+function nextAttemptByMs({ fault, timeline, edge, during }: CheckFacts): number {
+  const attempts = fault === 'refused' ? timeline.calls(edge, during).filter(isFailedConnect) : [];
+  const gapsMs = attempts.map(({ startMs }, index) => startMs - (attempts[index - 1]?.startMs ?? startMs));
+  return (attempts.at(-1)?.startMs ?? -Infinity) + BACKOFF_GROWTH * maxOf(gapsMs);
 }
 
 /** Whether the callee itself refused the call or responded with 5xx, as a service does while it starts. */
@@ -203,8 +212,8 @@ function unrecovered({ edge, fault }: CheckFacts, after: TimeRange, symptom: Sym
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
-    // A client may give up after a number of attempts, and the length of a restart depends on the machine.
-    dependsOn: fault === 'restarted' ? ['outageMs'] : [],
+    // A client may give up after a number of attempts, which a shorter outage does not reach.
+    dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
   });
 }
 

@@ -84,11 +84,11 @@ test.each<[string, Check, object | undefined]>([
     stopsCalling(started(5_000, 'db'), { fault: 'restarted' }),
     { outageMs: 6_000 },
   ],
-  ['giving up after a refusal takes nothing more', stopsCalling(refusedVisit(0)), undefined],
+  ['so does giving up after a refusal', stopsCalling(refusedVisit(0)), { outageMs: 6_000 }],
   [
     'damage that lasts takes the earlier faults',
     stopsCalling(refusedVisit(0), { earlierFaults: ['hung'] }),
-    { earlierFaults: ['hung'] },
+    { outageMs: 6_000, earlierFaults: ['hung'] },
   ],
   ['so does an exit', refusal(exited(100), { earlierFaults: ['hung'] }), { earlierFaults: ['hung'] }],
   ['a wrong status does not', refusal(request(100, 1, { status: 404 }), { earlierFaults: ['hung'] }), undefined],

@@ -13,6 +13,7 @@ import {
   isInFlightAt,
   maxOf,
   nameOf,
+  REPORTED_WITHIN_MS,
   UNKNOWN_COMMAND,
 } from './calls.ts';
 import type { Normal } from './normal.ts';
@@ -22,8 +23,8 @@ import { operationKey, type Origin, type Usage } from './usage.ts';
 
 /** Just after a fault begins or ends, a message may be counted late, or go to a socket that has closed meanwhile. */
 export const TRANSITION_MS = 1_500;
-/** Traffic must be normal for this long. */
-const STEADY_MS = 2_000;
+/** Traffic must be normal for this long, or for this many requests, which use each connection of a usual pool. */
+const [STEADY_MS, STEADY_REQUESTS] = [2_000, 10];
 /** After a relapse it must be normal for longer, or a wait for any good moment would pass a caller that fails often. */
 const STEADY_AFTER_RELAPSE_MS = 6_000;
 /** A request that has ended is reported within this time. */
@@ -73,7 +74,8 @@ export function recoveryOf(timeline: Timeline, normal: Normal, usage: Usage, aft
   const replica = successes.find(({ to }) => to !== usage.to)?.to ?? null;
   // Background calls that failed over to another replica no longer appear on this connection.
   const watched = usage.origins.filter(({ from }) => replica === null || from !== usage.from);
-  const abnormal = watched.filter((origin) => !isNormalAgain(timeline, normal, origin, after));
+  const isSampled = hasFlawlessSample(timeline, normal, usage, after);
+  const abnormal = watched.filter((origin) => !isNormalAgain(timeline, normal, origin, after, isSampled));
   const recoveredMs = missing.length > 0 ? null : maxOf(timesMs.map((ms) => ms ?? 0));
   const witnesses = flows.flatMap<Call | MessageBatch>((flow) =>
     flow === 'calls' ? successes : timeline.messages(usage, flow, after),
@@ -136,8 +138,26 @@ function hasResubscribed(timeline: Timeline, usage: Usage, after: TimeRange): bo
   );
 }
 
+/** Whether enough requests from outside have used the connection since the fault, and none has failed or is waiting. */
+function hasFlawlessSample(timeline: Timeline, normal: Normal, { origins }: Usage, after: TimeRange): boolean {
+  const samples = origins
+    .filter(({ from }) => from === OUTSIDE)
+    .map((origin) => ({ share: origin.share, requests: requestsOf(timeline, origin, after) }));
+  return (
+    after.endMs - after.startMs >= REPORTED_WITHIN_MS &&
+    samples.reduce((sum, { share, requests }) => sum + share * requests.length, 0) >= STEADY_REQUESTS &&
+    samples.every(({ requests }) => requests.every((one) => !isInFlightAt(one, after.endMs) && !normal.fails(one)))
+  );
+}
+
 /** Whether the operation's latest requests succeed as they did before the fault. Rare operations are not waited for. */
-function isNormalAgain(timeline: Timeline, normal: Normal, origin: Origin, after: TimeRange): boolean {
+function isNormalAgain(
+  timeline: Timeline,
+  normal: Normal,
+  origin: Origin,
+  after: TimeRange,
+  isSampled: boolean,
+): boolean {
   const key = operationKey(origin);
   const kind = normal.kind(key);
   if (kind === undefined || isRare(kind) || kind.failed * 2 > kind.requests.length) return true;
@@ -155,7 +175,7 @@ function isNormalAgain(timeline: Timeline, normal: Normal, origin: Origin, after
   const firstSuccessMs = requests.find(succeeds)?.startMs ?? Infinity;
   const hasRelapsed = kind.failed === 0 && requests.some((one) => one.startMs > firstSuccessMs && isBad(one));
   const spanMs = Math.max(hasRelapsed ? STEADY_AFTER_RELAPSE_MS : 0, windowMs(kind), 2 * kind.longestMs) + ENDED_LAG_MS;
-  if (after.endMs - after.startMs < Math.min(spanMs, BACKLOG_MS)) return false;
+  if (!isSampled && after.endMs - after.startMs < Math.min(spanMs, BACKLOG_MS)) return false;
   const sinceMs = after.endMs - spanMs;
   // Requests that take longer than the span count by their end.
   const isSlow = !requests.some((request) => request.startMs >= sinceMs && succeeds(request));

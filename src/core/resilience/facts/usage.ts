@@ -50,11 +50,15 @@ export type Usage = ServiceEdge & {
   /** Whether its regular traffic has calls that are known to be no pings. A query at the start is not regular. */
   hasRealCalls: boolean;
   failureRatio: number;
+  /** Whether the client holds on to its connections, and so has a reconnect logic that can give up. */
+  isKeptOpen: boolean;
 };
 
 /** A smaller fraction of an operation's requests, or a single one among frequent traffic, is a wrong link. */
 const MIN_SHARE = 0.05;
 const LONG_POLL_MS = 5_000;
+/** A connection that lives this long is not opened for a single request. */
+const KEPT_OPEN_MS = 3_000;
 
 export const operationKey = ({ from, to, name }: Pick<Origin, 'from' | 'to' | 'name'>): string =>
   `${from}→${to} ${name}`;
@@ -102,10 +106,11 @@ export function usageOf(timeline: Timeline, trees: CallTrees, edge: ServiceEdge,
     isHousekeeping(call) || call.command === UNKNOWN_COMMAND ? [] : call.startMs,
   );
   const onPaths = paths.filter((path) => originKeys.has(keyOfCall(path.at(-1) as Call))).flat();
+  const protocol = linked.at(-1)?.protocol ?? timeline.connections.get(key)?.protocol ?? 'tcp';
   return {
     ...edge,
     ...figures,
-    protocol: linked.at(-1)?.protocol ?? timeline.connections.get(key)?.protocol ?? 'tcp',
+    protocol,
     traffic,
     origins,
     parents: parentsOf(timeline.inbound(edge.from, range), linked, trees, minCount),
@@ -114,7 +119,20 @@ export function usageOf(timeline: Timeline, trees: CallTrees, edge: ServiceEdge,
     services: new Set([edge.from, edge.to, ...onPaths.map(({ to }) => to)]),
     calls: linked,
     hasRealCalls: isRare(traffic) ? realMs.length > 0 : !isRare({ intervalMs: intervalOf(realMs, observed) }),
+    // An HTTP/1 client replaces a connection at its next request, unless it holds a stream or a long poll.
+    isKeptOpen:
+      protocol === 'http'
+        ? timeline.connections.get(key)?.hasPushed === true || calls.some(isLongPoll)
+        : protocol !== 'udp' && hasLastingSocket(timeline, edge, observed),
   };
+}
+
+function hasLastingSocket(timeline: Timeline, edge: ServiceEdge, observed: TimeRange): boolean {
+  const sockets = Map.groupBy(timeline.seen(edge, observed, 'caller'), ({ callerPort }) => callerPort);
+  return (
+    observed.endMs - (timeline.openedMs(edge) ?? Infinity) >= KEPT_OPEN_MS ||
+    sockets.values().some((calls) => (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) >= KEPT_OPEN_MS)
+  );
 }
 
 function originsOf(timeline: Timeline, paths: readonly Call[][], range: TimeRange, minCount: number): Origin[] {
@@ -171,4 +189,13 @@ export const widthOf = (parent: Parent | undefined): number =>
       return calls.filter(({ startMs }) => startMs <= firstEndMs).length;
     }),
     1,
+  );
+
+/** In Redis, a job is taken by a command of the consumer's own. What is only published there is stored nowhere. */
+export const takesJobs = ({ protocol, calls, roles }: Usage): boolean =>
+  protocol !== 'redis' ||
+  calls.some(
+    (call) =>
+      isBlockingRead(call) ||
+      (roles.get(nameOf(call)) !== 'request' && /^(?:[LRSZ]POP|LMOVE|EVAL|FCALL)/.test(nameOf(call))),
   );

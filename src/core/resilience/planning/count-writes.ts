@@ -18,8 +18,8 @@ const STALLED_MS = 8_000;
 const PATIENCE_MS = 3 * ARRIVAL_MS;
 /** How long writes are sent between two readings of the counters under `cut`. */
 const SAMPLE_MS = 1_250;
-/** The pause between readings grows with the wait, up to this. */
-const POLL_MS = 2_000;
+/** The pause between readings grows with the wait, within these limits. */
+const [MIN_POLL_MS, POLL_MS] = [100, 2_000];
 
 const scopeOf = (destinations: readonly Destination[]): ReadingScope => ({
   marks: destinations.flatMap(({ place, counter }) => (counter ? [] : place)),
@@ -38,7 +38,7 @@ function* poll(
     const readMs = run.nowMs;
     yield* run.perform({ type: 'count', scope: scope(), sinceMs });
     if (run.isInterrupted || isDone(readMs - startMs) || readMs - startMs >= PATIENCE_MS) return;
-    yield* run.wait(Math.min(POLL_MS, (readMs - startMs) / 10));
+    yield* run.wait(Math.min(POLL_MS, Math.max(MIN_POLL_MS, (readMs - startMs) / 10)));
   }
 }
 

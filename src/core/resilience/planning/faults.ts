@@ -1,6 +1,6 @@
 /** The faults of a resilience run: what each does, what it applies to, and how long it may take. Pure. */
 import type { FaultSpec } from '../../faults/fault.ts';
-import { OVERDUE_MS } from '../claims/exposure.ts';
+import { LONG_OUTAGE_MS, OVERDUE_MS } from '../claims/exposure.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
@@ -17,16 +17,21 @@ type FaultDefinition = {
 
 /** What finds most comes first. */
 export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
-  hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 17_000 },
-  refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 9_000 },
+  // The typical time lies between that of a client with a timeout and that of one without.
+  hung: { summary: 'connections stay open, and no response arrives', maxMs: OVERDUE_MS + 19_000, typicalMs: 19_000 },
+  refused: { summary: 'connections are refused, open ones are reset', maxMs: OVERDUE_MS + 19_000, typicalMs: 8_000 },
   // Long enough for a request that makes about 140 calls in a row.
-  slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 14_000 },
+  slow: { summary: `requests arrive ${DELAY_MS} ms late`, maxMs: 32_000, typicalMs: 11_000 },
   cut: { summary: 'each call in turn is reset, before and after it is served', maxMs: 30_000, typicalMs: 10_000 },
   restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
-  stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 5_000 },
+  stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 8_000 },
   start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
   kill: { summary: 'a service is killed while audited writes are in flight', maxMs: 0, typicalMs: 9_000 },
 };
+
+/** How long a fault lasts even if its claims are decided earlier. */
+export const minimumMs = (fault: FaultName, { isKeptOpen }: Usage): number =>
+  fault === 'refused' && isKeptOpen ? LONG_OUTAGE_MS : 0;
 
 /** A network fault expires this long after its planned end, so that it cannot outlive a crash of Orrery. */
 const EXPIRY_MARGIN_MS = 30_000;

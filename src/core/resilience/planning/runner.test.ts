@@ -8,7 +8,7 @@ import { coverageOf } from '../report/coverage.ts';
 import { fixLine } from '../report/report-text.ts';
 import { checksOf, weaknessesOf, type ResilienceReport } from '../report/report.ts';
 import { joinMessages } from '../report/texts.ts';
-import { gateway, kindsIn, shop } from '../simulator/cases.testing.ts';
+import { gateway, kindsIn, shop, worker } from '../simulator/cases.testing.ts';
 import { simulate, type SimulationOptions } from '../simulator/simulate.testing.ts';
 import type { Input } from './runner.ts';
 
@@ -62,6 +62,12 @@ test('a start that is not repeated without names, because the program is unknown
   };
   expect(startOf([])).toMatchObject({ state: 'fine', held: [], unseen: [{ kind: 'fails-at-start' }] });
   expect(startOf(['db'])).toMatchObject({ state: 'fine', held: ['fails-at-start'] });
+});
+
+test('only a connection that is kept open meets the long outage, and the report gives its length', () => {
+  expect(textsOf(run({}, ['refused']).report)).toEqual([expect.stringMatching(/; outage of 31 s/)]);
+  const { report } = simulate(worker({})(PACE), { faults: ['refused'] });
+  expect(textsOf(report)).toEqual([expect.stringMatching(/; outage of \d\.\d s/)]);
 });
 
 test('a pass states its basis', () => {

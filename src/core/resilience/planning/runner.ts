@@ -10,15 +10,16 @@ import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, type Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import type { FaultName, RecordedEvent } from '../recording/events.ts';
+import type { RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../report/build-report.ts';
 import { countWrites, learn, recount, sampling } from './count-writes.ts';
+import { expectedMs, remainingMs } from './estimate.ts';
 import { observe } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
-import { areInConflict, expectedMs, jobOf, jobsOf, nextJob, remainingMs, type Job } from './schedule.ts';
+import { areInConflict, isQuiet, jobOf, jobsOf, nextJob, type Job } from './schedule.ts';
 import { startWithoutNames } from './start-order.ts';
 import { TrialRun } from './trial.ts';
 
@@ -95,13 +96,7 @@ export class Runner {
 
   progress(): ResilienceProgress {
     const { step, nowMs, assessment } = this.#run;
-    const tookMs = (fault: FaultName): number | undefined => {
-      const same = this.#finished.filter(
-        ({ job }) => job.fault === fault && job.usages.some(({ traffic }) => !isRare(traffic)),
-      );
-      return same.length === 0 ? undefined : same.reduce((sum, one) => sum + one.tookMs, 0) / same.length;
-    };
-    const durationOf = (job: Job): number => expectedMs(job, tookMs(job.fault));
+    const durationOf = (job: Job): number => expectedMs(job, this.#finished);
     const rest = new Map(
       [...this.#running].map(([job, { startMs }]) => [job, Math.max(0, durationOf(job) - (nowMs - startMs))]),
     );
@@ -135,9 +130,10 @@ export class Runner {
     run.step = 'trying';
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
       this.#startJobs(normal);
+      const before = this.#running.size;
       for (const [job, { procedure }] of this.#running) if (procedure.next().done) this.#running.delete(job);
       if (this.#needsLogin && this.#running.size === 0 && this.#halt === null) yield* this.#renewLogin(normal);
-      yield;
+      if (this.#running.size === before) yield;
     }
     this.#running.clear();
     this.#waiting = [];
@@ -187,7 +183,8 @@ export class Runner {
       this.#needsLogin ||= loggedOut(run, normal, this.#loggedInMs) !== null;
     while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
-      const hasOthers = defersRestarts && [...running, ...this.#waiting].some(({ restarts }) => restarts === null);
+      const hasOthers =
+        defersRestarts && [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
       const job = nextJob(this.#waiting, running, hasOthers || run.restarter !== null);
       if (job === undefined) return;
       this.#waiting = this.#waiting.filter((other) => other !== job);
@@ -238,7 +235,8 @@ export class Runner {
     const trial = new TrialRun(run, job);
     const releases = job.subjects.some(isService);
     if (releases) run.restarter = null;
-    yield* trial.perform();
+    yield* trial.applyFault();
+    yield* trial.watchRecovery();
     if (job.fault !== 'restarted' || !this.#hasMoved(job.restarts ?? '')) return [trial.id];
     // Docker assigns the lowest free address, which is the original one. Otherwise the next service to restart would
     // take it, and receive calls that are meant for this one.
@@ -246,7 +244,9 @@ export class Runner {
       run.assessment.cell(subject, job.fault)?.state !== 'weak' &&
       job.usages.some((usage) => connectionKey(usage) === connectionKey(subject) && !isRare(usage.traffic));
     const followUp = new TrialRun(run, job, job.subjects.filter(isWatched), true);
-    yield* followUp.perform(false);
+    yield* followUp.applyFault(false);
+    run.restarter = null;
+    yield* followUp.watchRecovery();
     return [trial.id, followUp.id];
   }
 

@@ -5,8 +5,8 @@
 import { isService, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isBroker } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
-import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
-import { operationKey, type Usage } from '../facts/usage.ts';
+import { hasCalls, isRare } from '../facts/traffic-pattern.ts';
+import { operationKey, takesJobs, type Usage } from '../facts/usage.ts';
 import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import { FAULTS } from './faults.ts';
 import type { Plan } from './plan.ts';
@@ -43,11 +43,7 @@ export function jobOf(normal: Normal, fault: FaultName, subjects: ServiceEdge[])
     restarts === null
       ? subjects.flatMap((subject) => normal.usage(subject) ?? [])
       : normal.usages.filter(({ from, to }) => from === restarts || to === restarts);
-  // A worker has nothing to do while the producers of its queue fail.
-  const queues = normal.usages
-    .filter((one) => usages.some(({ from }) => from === one.from) && readsQueue(one))
-    .map(({ to }) => to);
-  const related = [...usages, ...normal.usages.filter(({ to }) => queues.includes(to))];
+  const related = [...usages, ...usages.flatMap((usage) => producersFor(normal, usage))];
   // Background calls of one caller may share a thread. A poller's targets are assumed not to, or a run would take hours.
   const jobs = related.flatMap(({ from, traffic, origins }) =>
     !isRare(traffic) && origins.every((one) => one.from === from) ? from : [],
@@ -62,15 +58,28 @@ export function jobOf(normal: Normal, fault: FaultName, subjects: ServiceEdge[])
   };
 }
 
-const readsQueue = ({ protocol, traffic, roles }: Usage): boolean =>
-  traffic.flows.includes('pushed') ||
-  ((protocol === 'redis' || isBroker(protocol)) && [...roles.values()].includes('background'));
+/** A worker has nothing to do while the producers of its queue fail. Its frequent traffic needs no rare producer. */
+function producersFor(normal: Normal, usage: Usage): Usage[] {
+  const queues = normal.usages.filter((one) => one.from === usage.from && readsQueue(one)).map(({ to }) => to);
+  return normal.usages.filter(({ to, traffic }) => queues.includes(to) && (isRare(usage.traffic) || !isRare(traffic)));
+}
+
+function readsQueue(usage: Usage): boolean {
+  const { protocol, traffic, roles } = usage;
+  if (traffic.flows.includes('pushed')) return true;
+  if (![...roles.values()].includes('background')) return false;
+  // A scheduler also calls a queue in the background, but only to add to it.
+  return isRare(traffic) ? protocol === 'redis' && takesJobs(usage) : protocol === 'redis' || isBroker(protocol);
+}
 
 /**
- * First the outages of what requests depend on. Then the restarts, which cannot overlap each other and so should overlap
- * the rest. One-way telemetry comes last.
+ * Checks of rare traffic mostly wait, so they begin first and run beside the others. Then come the outages of what
+ * requests depend on, and the restarts, which cannot overlap each other and so should overlap the rest. One-way telemetry
+ * comes last.
  */
-function importance({ usages, restarts, fault }: Job): number {
+function importance(job: Job): number {
+  const { usages, restarts, fault } = job;
+  if (restarts === null && isQuiet(job)) return -1;
   if (restarts !== null) return 2;
   if (!usages.some(({ traffic }) => hasCalls(traffic))) return 4;
   if (fault !== 'hung' && fault !== 'refused') return 3;
@@ -107,7 +116,7 @@ export function areInConflict(a: Job, b: Job): boolean {
   return overlap(a.operations, b.operations) || (isChain && a.restarts === null && b.restarts === null);
 }
 
-const isQuiet = ({ usages }: Job): boolean => usages.every(({ traffic }) => isRare(traffic));
+export const isQuiet = ({ usages }: Job): boolean => usages.every(({ traffic }) => isRare(traffic));
 
 /**
  * The first waiting job that may start beside the running ones. Only one restarts a service at a time, because two
@@ -121,53 +130,4 @@ export function nextJob(waiting: readonly Job[], running: readonly Job[], isRest
       (!isFull || isQuiet(job)) &&
       !running.some((other) => areInConflict(job, other)),
   );
-}
-
-/** How many of a poller's intervals a check takes: one for a call to meet the fault, and one to see the recovery. */
-const INTERVALS: Record<FaultName, number> = {
-  slow: 0.7,
-  hung: 1.5,
-  refused: 1.6,
-  cut: 1.6,
-  restarted: 0.8,
-  stop: 0,
-  start: 1.2,
-  kill: 0,
-};
-
-export function expectedMs({ fault, subjects, usages }: Job, typicalMs = FAULTS[fault].typicalMs): number {
-  const own = usages.filter(
-    ({ from, traffic }) => subjects.some((subject) => subject.from === from) && !isIdle(traffic),
-  );
-  const waitMs = own.reduce(
-    (ms, { traffic }) => Math.min(ms, nextRequestWithinMs(traffic)),
-    own.length === 0 ? 0 : Infinity,
-  );
-  return Math.max(typicalMs, INTERVALS[fault] * waitMs);
-}
-
-/** The time until all jobs are done, found by running the schedule on a virtual clock. `running` maps jobs to their rest. */
-export function remainingMs(
-  waiting: readonly Job[],
-  running: ReadonlyMap<Job, number>,
-  durationOf: (job: Job) => number,
-): number {
-  const [left, endsMs] = [new Set(waiting), new Map(running)];
-  let nowMs = 0;
-  while (left.size > 0 || endsMs.size > 0) {
-    const active = [...endsMs.keys()];
-    const job = nextJob(
-      [...left],
-      active,
-      active.some(({ restarts }) => restarts !== null),
-    );
-    if (job !== undefined) {
-      left.delete(job);
-      endsMs.set(job, nowMs + durationOf(job));
-      continue;
-    }
-    nowMs = Math.min(...endsMs.values());
-    for (const [one, endMs] of endsMs) if (endMs <= nowMs) endsMs.delete(one);
-  }
-  return Math.round(nowMs);
 }

@@ -10,7 +10,7 @@ import { typicalCount, type Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
 import { countOnce } from './count-writes.ts';
-import { effectOf, FAULTS, linkFault } from './faults.ts';
+import { effectOf, FAULTS, linkFault, minimumMs } from './faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
 import type { Job } from './schedule.ts';
@@ -37,7 +37,7 @@ export class TrialRun {
     run.record({ type: 'trial', trial: this.id, fault: job.fault, subjects, ...(isFollowUp && { isFollowUp }) });
   }
 
-  *perform(newAddress = true): Procedure {
+  *applyFault(newAddress = true): Procedure {
     const { fault, restarts } = this.#job;
     if (restarts === null) yield* this.#holdNetworkFault();
     else if (fault === 'restarted')
@@ -48,6 +48,9 @@ export class TrialRun {
       );
     if (fault === 'restarted') this.#enter('healing');
     this.#enter('healed');
+  }
+
+  *watchRecovery(): Procedure {
     let open = this.#subjects;
     yield* this.#run.until(() => {
       const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
@@ -61,7 +64,8 @@ export class TrialRun {
     const { fault } = this.#job;
     const { usage } = this.#facts();
     const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
-    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))])) yield* this.#hold(maxMs);
+    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
+      yield* this.#hold(maxMs, minimumMs(fault, usage));
     yield* this.#heal();
   }
 
@@ -154,17 +158,21 @@ export class TrialRun {
     yield* this.#heal();
   }
 
-  /** Keeps the fault while a claim waits for it, and runs the health checks if one asks for them. */
-  *#hold(maxMs: number): Procedure {
+  /** Keeps the fault for `minMs` and while a claim waits for it, and runs the health checks if one asks for them. */
+  *#hold(maxMs: number, minMs = 0): Procedure {
     const run = this.#run;
+    const earliestEndMs = run.nowMs + minMs;
     let healthCheck: number | null = null;
     const isChecking = (): boolean => healthCheck !== null && !run.outcomes.has(healthCheck);
     const isDecided = (): boolean => {
       const facts = this.#facts();
+      // A caller that has exited has no connection left to give up.
+      const isTooShort = run.nowMs < earliestEndMs && facts.exits.length === 0;
+      if (isTooShort && facts.faultMs < HEALTH_CHECK_AFTER_MS) return false;
       const awaited = awaitedBy(facts);
       if (awaited.has('health') && (!awaited.has('fault') || facts.faultMs >= HEALTH_CHECK_AFTER_MS))
         healthCheck ??= run.start({ type: 'check-health', trial: this.id });
-      return !awaited.has('fault') && !isChecking();
+      return !isTooShort && !awaited.has('fault') && !isChecking();
     };
     yield* run.until(isDecided, maxMs);
     yield* run.until(() => !isChecking());

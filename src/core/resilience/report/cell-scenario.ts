@@ -70,7 +70,7 @@ const requestsSucceed = (operations: OperationResult[]): Test => ({
 
 /** Only an operation that fails without the connection can show that the connection works again. */
 function requestsRecover(cell: Cell, weakness?: Weakness): Test {
-  const faultMs = Math.max(PERIOD_MS, wholeSeconds(weakness?.evidence?.faultMs ?? 0));
+  const faultMs = Math.max(PERIOD_MS, wholeSeconds(weakness?.evidence?.faultMs ?? cell.exposure?.outageMs ?? 0));
   const fromMs = FAULT_AT_MS + faultMs + RECOVERY_MS;
   const loadMs = fromMs + PERIOD_MS;
   return {

@@ -7,7 +7,7 @@ import type { SettingTopic } from '../advice/settings-entry.ts';
 import type { Proof } from '../audit/proof.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
-import { message, type ResilienceMessage } from '../message.ts';
+import { message, timed, type ResilienceMessage } from '../message.ts';
 import type { FaultName } from '../recording/events.ts';
 
 /** One thing that happened, at a time in ms since the fault began. A call's `endMs` is null if it never ended. */
@@ -99,9 +99,14 @@ export const describeCell = ({
   state,
   otherAttempts = [],
   unseen = [],
-}: Verdict & Pick<Cell, 'otherAttempts' | 'unseen'>): ResilienceMessage[] => [
+  fault,
+  exposure,
+}: Verdict & Pick<Cell, 'otherAttempts' | 'unseen' | 'fault' | 'exposure'>): ResilienceMessage[] => [
   ...weaknesses.map(labelOf),
   ...said,
+  ...(exposure && state !== 'unclear' && (fault === 'refused' || fault === 'restarted')
+    ? [timed('resilience.said.outage', exposure.outageMs)]
+    : []),
   ...(state === 'weak' || state === 'unclear' ? [] : otherAttempts.filter(isInconclusive)).flatMap((attempt) => [
     message('resilience.said.repeated'),
     ...attempt.said,

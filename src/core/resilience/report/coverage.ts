@@ -1,5 +1,6 @@
 /** What a report tested and what it did not. A check is one fault on one connection or service. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
+import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
@@ -99,18 +100,17 @@ export function describeUntested(report: ResilienceReport, translate: TranslateM
   return list === '' ? null : translate(message('resilience.summary.untested', { list }));
 }
 
-/** The harsher forms of the faults that ran. A client may pass the check and still fail under these. */
-function faultLimits(report: ResilienceReport): string[] {
-  const cells = checksOf(report).flatMap(({ cell }) => (isInconclusive(cell) ? [] : cell));
-  const outagesMs = cells.flatMap(({ fault, exposure }) => (fault === 'refused' && exposure?.outageMs) || []);
-  const limits = [
-    ...(outagesMs.length === 0 ? [] : [`long outages (the shortest was ${formatRoundedMs(Math.min(...outagesMs))})`]),
-    ...(cells.some(({ fault }) => fault === 'hung') ? ['responses that hang after their first bytes'] : []),
-  ];
-  return limits.length === 0 ? [] : [`Not tested: ${limits.join(', ')}`];
+/** The connections that passed a short outage. Their clients may still give up during a long one. */
+function shortOutages(report: ResilienceReport): string[] {
+  const short = checksOf(report).flatMap(({ edge, cell: { fault, held = [], exposure } }) =>
+    fault === 'refused' && held.includes('no-recovery') && exposure && exposure.outageMs < LONG_OUTAGE_MS
+      ? `${edgeLabel(report, edge)} (${formatRoundedMs(exposure.outageMs)})`
+      : [],
+  );
+  return short.length === 0 ? [] : [`Not tested: longer outages of ${short.join(', ')}`];
 }
 
-/** The same for a terminal: a line for each reason, with the option that would test it, and one for the faults' limits. */
+/** The same for a terminal: a line for each reason, with the option that would test it, and one for short outages. */
 export const untestedLines = (report: ResilienceReport): string[] => [
   ...gapsOf(report, englishText).map(({ text, edges: [first] }) => {
     const hints: Partial<Record<Untested['reason'], string>> = {
@@ -120,7 +120,7 @@ export const untestedLines = (report: ResilienceReport): string[] => [
     };
     return `Not tested: ${text}${(first && hints[first.reason]) ?? ''}`;
   }),
-  ...faultLimits(report),
+  ...shortOutages(report),
 ];
 
 /** What the checks could not see: a line for each reason, with the checks to which it applies. */

@@ -251,11 +251,15 @@ test('a container that could not be observed makes the run inconclusive', () => 
   expect(outcomeOf(report([row('store', cell('fine'))], { unobserved }), null)).toBe('inconclusive');
 });
 
-test('a passed check does not vouch for a harsher form of its fault', () => {
-  const refused = (outageMs: number): Cell => ({ ...cell('fine'), exposure: { connections: 1, outageMs } });
+test('a short outage does not vouch for a long one', () => {
+  const refused = (outageMs: number): Cell => ({
+    ...cell('fine'),
+    held: ['no-recovery'],
+    exposure: { connections: 1, outageMs },
+  });
   const limitsOf = (...rows: ConnectionRow[]) => untestedLines(report(rows)).filter((line) => /outage|hang/.test(line));
-  expect(limitsOf(row('store', refused(9_000), cell('fine', 'hung')), row('cache', refused(5_200)))).toEqual([
-    'Not tested: long outages (the shortest was 5.2 s), responses that hang after their first bytes',
+  expect(limitsOf(row('store', refused(30_400), cell('fine', 'hung')), row('cache', refused(5_200)))).toEqual([
+    'Not tested: longer outages of web → cache (5.2 s)',
   ]);
   expect(limitsOf(row('store', cell('fine', 'slow')))).toEqual([]);
 });

@@ -55,6 +55,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'l’appelant s’arrête, puis est relancé',
     'el cliente termina y se reinicia',
   ],
+  'resilience.said.outage': ['outage of {time}', 'panne de {time}', 'caída de {time}'],
   'resilience.said.back': ['recovers after {time}', 'rétabli après {time}', 'se recupera tras {time}'],
 
   'resilience.origins.needs': ['fails without it: {names}', 'échoue sans elle : {names}', 'falla sin ella: {names}'],

@@ -185,7 +185,7 @@ test('a job that still waits is not called lost', () => {
 });
 
 test('a write that has not had its time is neither lost nor cleared', () => {
-  const { events } = run(receipts({ enqueue: {}, consumer: { retryMs: 40_000 } }), 'refused', ['worker -> db']);
+  const { events } = run(receipts({ enqueue: {}, consumer: { retryMs: 50_000 } }), 'refused', ['worker -> db']);
   const early = replay(
     events.slice(0, events.findIndex((event) => event.type === 'settled' && event.trial !== null) + 1),
   );

@@ -64,6 +64,12 @@ export const MESSAGE_DEFECTS: Case[] = [
   row('does so after a restart', 'restarted', 'no-recovery', readings({}, { onLoss: 'reconnects' })),
   row('does so, and goes on pinging', 'refused', 'no-recovery', notifications('reconnects')),
   row('does not reconnect as a subscriber', 'refused', 'no-recovery', readings({}, { onLoss: 'idles' })),
+  row(
+    'gives up reconnecting after 25 s',
+    'refused',
+    'no-recovery',
+    readings({}, { backoffsMs: Array.from({ length: 12 }, () => 2_000) }),
+  ),
   row('exits as a subscriber', 'restarted', 'caller-ends', orders({ subscription: { onLoss: 'exits' } })),
   row('stops publishing', 'refused', 'no-recovery', readings({ givesUpAfter: 3 })),
   row('waits for a confirmation for ever', 'hung', 'no-timeout', orders({ publish: { timeoutMs: Infinity } })),
@@ -72,6 +78,12 @@ export const MESSAGE_DEFECTS: Case[] = [
 export const MESSAGE_CONTROLS: Case[] = [
   row('publishes with confirmations, to a subscriber', ALL, '', orders()),
   row('publishes one way, to a subscriber', ALL, '', readings()),
+  row(
+    'has backed off to 50 s when the outage ends',
+    'refused',
+    '',
+    readings({}, { backoffsMs: [8_000, 20_000, 50_000] }),
+  ),
   row('listens, and pings with a prepared statement', 'refused restarted', '', notifications('resubscribes')),
   row(
     'exits as a subscriber, and is restarted',

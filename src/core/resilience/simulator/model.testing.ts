@@ -39,6 +39,8 @@ export type Subscription = {
   command: string;
   /** After losing its connection. One that only `reconnects` has an open connection, and gets no messages. */
   onLoss?: 'resubscribes' | 'reconnects' | 'idles' | 'exits';
+  /** The pauses between its attempts to reconnect, after the last of which it gives up. One a second by default. */
+  backoffsMs?: number[];
   /** The calls for each message. */
   steps?: Step[];
 };

@@ -34,11 +34,13 @@ export function* subscribe(world: World, process: Process, subscription: Subscri
 }
 
 function* connect({ network, clock }: World, process: Process, to: string, command: string): Task<Socket> {
-  for (const from = process.service; ; yield* clock.sleep(RECONNECT_MS)) {
+  const backoffsMs = process.model.subscription?.backoffsMs?.values();
+  for (const from = process.service; ;) {
     const socket = network.open({ from, to });
     if (isServed(yield* network.call(process, { from, step: { to, command, timeoutMs: 5_000 }, socket })))
       return socket;
     network.close(socket);
+    yield* clock.sleep(backoffsMs ? (backoffsMs.next().value ?? Infinity) : RECONNECT_MS);
   }
 }
 

@@ -1,0 +1,71 @@
+/** Estimates how long the rest of a run takes. Pure. */
+import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import type { FaultName } from '../recording/events.ts';
+import { FAULTS, minimumMs } from './faults.ts';
+import { nextJob, type Job } from './schedule.ts';
+
+/** The injection, the healing and the recovery around a fault of a fixed length. */
+const AROUND_FAULT_MS = 4_500;
+/** The wait for the last writes of an audited check, and their count. */
+const COUNT_MS = 1_500;
+
+/** How many of a poller's intervals a check takes: one for a call to meet the fault, and one to see the recovery. */
+const INTERVALS: Record<FaultName, number> = {
+  slow: 0.7,
+  hung: 1.5,
+  refused: 1.6,
+  cut: 1.6,
+  restarted: 0.8,
+  stop: 0,
+  start: 1.2,
+  kill: 0,
+};
+
+/** The time that the job's traffic and its fault's length demand, however quickly the project reacts. */
+function floorMs({ fault, subjects, usages }: Job): number {
+  const own = usages.filter(
+    ({ from, traffic }) => subjects.some((subject) => subject.from === from) && !isIdle(traffic),
+  );
+  // A service's check watches its busiest connection. A restart waits for the slowest caller.
+  const waitsMs = own.map(({ traffic }) => nextRequestWithinMs(traffic)).toSorted((a, b) => a - b);
+  const waitMs = waitsMs.at(fault === 'restarted' ? -1 : 0) ?? 0;
+  const fixedMs = usages.map((usage) => minimumMs(fault, usage)).filter((ms) => ms > 0);
+  return Math.max(INTERVALS[fault] * waitMs, ...fixedMs.map((ms) => ms + AROUND_FAULT_MS));
+}
+
+/** Finished jobs of the same fault replace its typical time, unless they had to wait for something else. */
+export function expectedMs(job: Job, finished: readonly { job: Job; tookMs: number }[]): number {
+  const alike = finished.filter((one) => one.job.fault === job.fault && floorMs(one.job) === 0);
+  const countMs = job.writes === 'audited' ? COUNT_MS : 0;
+  const typicalMs =
+    alike.length === 0
+      ? FAULTS[job.fault].typicalMs + countMs
+      : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
+  return Math.max(typicalMs, floorMs(job) + countMs);
+}
+
+/** The time until all jobs are done, found by running the schedule on a virtual clock. `running` maps jobs to their rest. */
+export function remainingMs(
+  waiting: readonly Job[],
+  running: ReadonlyMap<Job, number>,
+  durationOf: (job: Job) => number,
+): number {
+  const [left, endsMs] = [new Set(waiting), new Map(running)];
+  let nowMs = 0;
+  while (left.size > 0 || endsMs.size > 0) {
+    const active = [...endsMs.keys()];
+    const job = nextJob(
+      [...left],
+      active,
+      active.some(({ restarts }) => restarts !== null),
+    );
+    if (job !== undefined) {
+      left.delete(job);
+      endsMs.set(job, nowMs + durationOf(job));
+      continue;
+    }
+    nowMs = Math.min(...endsMs.values());
+    for (const [one, endMs] of endsMs) if (endMs <= nowMs) endsMs.delete(one);
+  }
+  return Math.round(nowMs);
+}
