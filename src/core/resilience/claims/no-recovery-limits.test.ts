@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { OUTSIDE } from '../../compose/traffic.ts';
 import {
   connection,
+  every,
   factsOf,
   messages,
   POLLS,
@@ -17,7 +18,7 @@ import {
   type Check,
 } from '../facts/traffic.testing.ts';
 import type { FaultName } from '../recording/events.ts';
-import { hasHadItsTime, lostLoginsOf } from './no-recovery.ts';
+import { hasHadItsTime, lostLoginsOf, noRecovery } from './no-recovery.ts';
 import { keyOf } from './result.testing.ts';
 
 const ASTRAY = { ...REFUSED, isAstray: true } as const;
@@ -40,6 +41,11 @@ test.each<[string, Check, number]>([
   ],
   ['unless it had served a call by then', { traffic: [query(6_000), query(7_000, 1, REFUSED)] }, 35_000],
   ['on that port', { traffic: [query(6_000, 1, { port: 1 }), query(7_000, 1, REFUSED)] }, 37_000],
+  [
+    'if its backoff has grown to 20 s',
+    { faultMs: 30_000, traffic: [query(9_000, 1, REFUSED), query(29_000, 1, REFUSED)] },
+    59_000,
+  ],
   ['since its own restart', { traffic: started(9_000) }, 39_000],
   ['as a poller', { normal: RARE_POLLS }, 55_000],
   [
@@ -51,6 +57,22 @@ test.each<[string, Check, number]>([
 ])('the time that a caller gets %s', (_, check, allowedMs) => {
   const afterMs = [allowedMs - 1, allowedMs];
   expect(afterMs.map((ms) => hasHadItsTime(factsOf({ ...check, afterMs: ms })))).toEqual([false, true]);
+});
+
+test('a caller whose attempts end well before the outage does has given up', () => {
+  const triesUntil = (endMs: number) =>
+    noRecovery.evaluate(
+      factsOf({
+        normal: POLLS,
+        faultMs: 30_000,
+        afterMs: 36_000,
+        traffic: every(2_000, 0, endMs, (atMs) => query(atMs, 1, REFUSED)),
+      }),
+    );
+  expect([triesUntil(21_000), triesUntil(30_000)]).toMatchObject([
+    { description: { text: 'resilience.weak.no-recovery.gives-up', values: { time: '20 s' } } },
+    { description: { text: 'resilience.weak.no-recovery.silent' } },
+  ]);
 });
 
 test('a callee gets a minute to start, and no time passes during the fault', () => {

@@ -30,99 +30,24 @@ const BACKOFF_GROWTH = 3;
 const LASTING_MS = 10_000;
 const MIN_REQUESTS = 3;
 
-export const noRecovery: Claim = {
-  kind: 'no-recovery',
-  faults: CONNECTION_FAULTS,
-  needsRestart: true,
-  evaluate(facts) {
-    const { after, recovery, usage, timeline, edge } = facts;
-    if (after === null || recovery === null) return awaitsRecovery();
-    if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts))
-      return holds(faultWitnesses(facts));
-    const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
-    if (recovery.isSteady && isWatched)
-      return holds(recovery.witnesses.length > 0 ? recovery.witnesses : faultWitnesses(facts), () =>
-        describeRecovery(facts, recovery),
-      );
-    const exited = [...usage.services].find((service) => service !== edge.from && timeline.staysDown(service));
-    if (exited !== undefined)
-      return inconclusive(message('resilience.said.exited', { names: exited }), { isContrary: true });
-    if (!hasHadItsTime(facts)) return awaitsRecovery();
-    if (isCalleeStarting(facts, after)) return inconclusive(message('resilience.said.starting'));
-    return recovery.missing.length > 0
-      ? brokenConnection(facts, recovery, after)
-      : lastingFailures(facts, recovery, after);
-  },
-  texts: {
-    'resilience.title.no-recovery': ['No recovery', 'Aucune reprise', 'Sin recuperación'],
-    'resilience.kind.no-recovery': ['does not recover', 'ne se rétablit pas', 'no se recupera'],
-    'resilience.kind.no-recovery.within': [
-      'no recovery within {time}',
-      'aucune reprise en {time}',
-      'sin recuperación en {time}',
-    ],
-    'resilience.kind.no-recovery.address': [
-      'still calls the old address after {time}',
-      'appelle encore l’ancienne adresse après {time}',
-      'sigue llamando a la dirección anterior tras {time}',
-    ],
-    'resilience.weak.no-recovery': [
-      '{from} does not reach {to} again within {time}: its requests keep failing',
-      '{from} ne joint plus {to} en {time} : ses requêtes échouent toujours',
-      '{from} no vuelve a alcanzar a {to} en {time}: sus peticiones siguen fallando',
-    ],
-    'resilience.weak.no-recovery.silent': [
-      '{from} does not reach {to} again within {time}: it sends no more requests',
-      '{from} ne joint plus {to} en {time} : il n’envoie plus de requêtes',
-      '{from} no vuelve a alcanzar a {to} en {time}: ya no envía peticiones',
-    ],
-    'resilience.weak.no-recovery.partly': [
-      '{percent}% of the requests to {from} keep failing after {to} is back',
-      '{percent} % des requêtes à {from} échouent encore après le retour de {to}',
-      'El {percent} % de las peticiones a {from} sigue fallando tras volver {to}',
-    ],
-    'resilience.weak.no-recovery.address': [
-      '{from} still calls the old address of {to} {time} after its restart',
-      '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
-      '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
-    ],
-    'resilience.weak.no-recovery.subscription': [
-      '{from} receives no messages from {to} within {time} after the fault',
-      '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
-      '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
-    ],
-    'resilience.weak.no-recovery.connected': [
-      '{from} reaches {to} again, but does not resume its calls within {time}',
-      '{from} joint de nouveau {to}, mais ne reprend pas ses appels en {time}',
-      '{from} vuelve a alcanzar a {to}, pero no reanuda sus llamadas en {time}',
-    ],
-    'resilience.kind.no-recovery.resubscribe': [
-      'reconnects, but receives nothing',
-      'se reconnecte, mais ne reçoit rien',
-      'se reconecta, pero no recibe nada',
-    ],
-    'resilience.weak.no-recovery.resubscribe': [
-      '{from} reconnects to {to}, but receives no messages within {time}',
-      '{from} se reconnecte à {to}, mais ne reçoit aucun message en {time}',
-      '{from} se reconecta a {to}, pero no recibe mensajes en {time}',
-    ],
-    'resilience.remedy.no-recovery.resubscribe': [
-      'Subscribe again after every reconnect. A subscription ends with its connection.',
-      'Réabonnez-vous après chaque reconnexion. Un abonnement prend fin avec sa connexion.',
-      'Vuelva a suscribirse tras cada reconexión. Una suscripción termina con su conexión.',
-    ],
-    'resilience.weak.no-recovery.publisher': [
-      'No message from {from} reaches {to} within {time} after the fault',
-      'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
-      'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
-    ],
-    'resilience.remedy.no-recovery': [
-      'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
-      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
-      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',
-    ],
-  },
-};
+function worksAgain(facts: CheckFacts): Result {
+  const { after, recovery, usage, timeline, edge } = facts;
+  if (after === null || recovery === null) return awaitsRecovery();
+  if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds(faultWitnesses(facts));
+  const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
+  if (recovery.isSteady && isWatched)
+    return holds(recovery.witnesses.length > 0 ? recovery.witnesses : faultWitnesses(facts), () =>
+      describeRecovery(facts, recovery),
+    );
+  const exited = [...usage.services].find((service) => service !== edge.from && timeline.staysDown(service));
+  if (exited !== undefined)
+    return inconclusive(message('resilience.said.exited', { names: exited }), { isContrary: true });
+  if (!hasHadItsTime(facts)) return awaitsRecovery();
+  if (isCalleeStarting(facts, after)) return inconclusive(message('resilience.said.starting'));
+  return recovery.missing.length > 0
+    ? brokenConnection(facts, recovery, after)
+    : lastingFailures(facts, recovery, after);
+}
 
 /** A poller whose calls all succeeded has nothing to recover from, which saves waiting for its next poll. */
 const sawNoFailure = ({ calls, during, exits }: CheckFacts): boolean =>
@@ -143,7 +68,7 @@ function describeRecovery(
 /** Whether the caller has had enough time to recover, counted from when both it and the callee were up. */
 export function hasHadItsTime(facts: CheckFacts): boolean {
   const { after, timeline, edge, known, usage } = facts;
-  if (after === null || after.endMs < nextAttemptByMs(facts)) return false;
+  if (after === null || after.endMs < nextAttemptByMs(reconnectAttempts(facts))) return false;
   const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
   const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
   const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
@@ -156,9 +81,11 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
   return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
 }
 
+const reconnectAttempts = ({ fault, timeline, edge, during }: CheckFacts): Call[] =>
+  fault === 'refused' ? timeline.calls(edge, during).filter(isFailedConnect) : [];
+
 /** When a caller whose backoff has grown during the outage must have tried again. */
-function nextAttemptByMs({ fault, timeline, edge, during }: CheckFacts): number {
-  const attempts = fault === 'refused' ? timeline.calls(edge, during).filter(isFailedConnect) : [];
+function nextAttemptByMs(attempts: readonly Call[]): number {
   const gapsMs = attempts.map(({ startMs }, index) => startMs - (attempts[index - 1]?.startMs ?? startMs));
   return (attempts.at(-1)?.startMs ?? -Infinity) + BACKOFF_GROWTH * maxOf(gapsMs);
 }
@@ -195,7 +122,23 @@ const hasReached = ({ timeline, edge, nowMs }: CheckFacts, sinceMs: number): boo
 
 type Symptom = '' | '.address' | '.silent' | '.connected' | '.subscription' | '.resubscribe' | '.publisher';
 
-function unrecovered({ edge, fault }: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
+/** The violation of a caller that kept trying for a part of the outage, and never again; null for any other. */
+function gaveUp(facts: CheckFacts): Result | null {
+  const { edge, during } = facts;
+  const attempts = reconnectAttempts(facts);
+  const triedMs = (attempts.at(-1)?.startMs ?? 0) - during.startMs;
+  if (attempts.length < MIN_REQUESTS || nextAttemptByMs(attempts) >= during.endMs || hasReached(facts, during.endMs))
+    return null;
+  return violated(timed('resilience.weak.no-recovery.gives-up', triedMs, edgeOf(edge)), 'caller', attempts.slice(-2), {
+    label: timed('resilience.kind.no-recovery.gives-up', triedMs),
+    topic: 'no-recovery',
+    remedy: message('resilience.remedy.no-recovery.gives-up'),
+    dependsOn: ['outageMs'],
+  });
+}
+
+function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
+  const { edge, fault } = facts;
   const waitedMs = after.endMs - after.startMs;
   const description = timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge));
   if (symptom === '.address')
@@ -209,6 +152,8 @@ function unrecovered({ edge, fault }: CheckFacts, after: TimeRange, symptom: Sym
       topic: 'subscription',
       remedy: message('resilience.remedy.no-recovery.resubscribe'),
     });
+  const cause = symptom === '' ? null : gaveUp(facts);
+  if (cause !== null) return cause;
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
@@ -304,3 +249,94 @@ export function lostLoginsOf(
   });
   return lost.length === 0 ? null : message('resilience.note.logged-out', { names: namesOf(lost) });
 }
+
+export const noRecovery: Claim = {
+  kind: 'no-recovery',
+  faults: CONNECTION_FAULTS,
+  needsRestart: true,
+  evaluate: worksAgain,
+  texts: {
+    'resilience.title.no-recovery': ['No recovery', 'Aucune reprise', 'Sin recuperación'],
+    'resilience.kind.no-recovery': ['does not recover', 'ne se rétablit pas', 'no se recupera'],
+    'resilience.kind.no-recovery.within': [
+      'no recovery within {time}',
+      'aucune reprise en {time}',
+      'sin recuperación en {time}',
+    ],
+    'resilience.kind.no-recovery.address': [
+      'still calls the old address after {time}',
+      'appelle encore l’ancienne adresse après {time}',
+      'sigue llamando a la dirección anterior tras {time}',
+    ],
+    'resilience.weak.no-recovery': [
+      '{from} does not reach {to} again within {time}: its requests keep failing',
+      '{from} ne joint plus {to} en {time} : ses requêtes échouent toujours',
+      '{from} no vuelve a alcanzar a {to} en {time}: sus peticiones siguen fallando',
+    ],
+    'resilience.weak.no-recovery.silent': [
+      '{from} does not reach {to} again within {time}: it sends no more requests',
+      '{from} ne joint plus {to} en {time} : il n’envoie plus de requêtes',
+      '{from} no vuelve a alcanzar a {to} en {time}: ya no envía peticiones',
+    ],
+    'resilience.weak.no-recovery.partly': [
+      '{percent}% of the requests to {from} keep failing after {to} is back',
+      '{percent} % des requêtes à {from} échouent encore après le retour de {to}',
+      'El {percent} % de las peticiones a {from} sigue fallando tras volver {to}',
+    ],
+    'resilience.weak.no-recovery.address': [
+      '{from} still calls the old address of {to} {time} after its restart',
+      '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
+      '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.weak.no-recovery.subscription': [
+      '{from} receives no messages from {to} within {time} after the fault',
+      '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
+      '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.weak.no-recovery.connected': [
+      '{from} reaches {to} again, but does not resume its calls within {time}',
+      '{from} joint de nouveau {to}, mais ne reprend pas ses appels en {time}',
+      '{from} vuelve a alcanzar a {to}, pero no reanuda sus llamadas en {time}',
+    ],
+    'resilience.kind.no-recovery.resubscribe': [
+      'reconnects, but receives nothing',
+      'se reconnecte, mais ne reçoit rien',
+      'se reconecta, pero no recibe nada',
+    ],
+    'resilience.weak.no-recovery.resubscribe': [
+      '{from} reconnects to {to}, but receives no messages within {time}',
+      '{from} se reconnecte à {to}, mais ne reçoit aucun message en {time}',
+      '{from} se reconecta a {to}, pero no recibe mensajes en {time}',
+    ],
+    'resilience.remedy.no-recovery.resubscribe': [
+      'Subscribe again after every reconnect. A subscription ends with its connection.',
+      'Réabonnez-vous après chaque reconnexion. Un abonnement prend fin avec sa connexion.',
+      'Vuelva a suscribirse tras cada reconexión. Una suscripción termina con su conexión.',
+    ],
+    'resilience.kind.no-recovery.gives-up': [
+      'stops reconnecting after {time}',
+      'cesse de se reconnecter après {time}',
+      'deja de reconectarse tras {time}',
+    ],
+    'resilience.weak.no-recovery.gives-up': [
+      '{from} stops reconnecting to {to} {time} into the outage, and stays disconnected',
+      '{from} cesse de se reconnecter à {to} après {time} de panne, et reste déconnecté',
+      '{from} deja de reconectarse a {to} tras {time} de caída, y sigue desconectado',
+    ],
+    'resilience.remedy.no-recovery.gives-up': [
+      'Reconnect with a capped backoff and no limit on the attempts. Or exit, and let a restart policy start the service again.',
+      'Reconnectez-vous avec un backoff plafonné et sans limite de tentatives. Ou quittez, et laissez une politique de redémarrage relancer le service.',
+      'Reconecte con un backoff acotado y sin límite de intentos. O salga, y deje que una política de reinicio vuelva a arrancar el servicio.',
+    ],
+    'resilience.weak.no-recovery.publisher': [
+      'No message from {from} reaches {to} within {time} after the fault',
+      'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
+      'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.remedy.no-recovery': [
+      'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
+      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
+      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',
+    ],
+  },
+};

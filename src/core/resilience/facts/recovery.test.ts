@@ -202,3 +202,15 @@ test.each<[string, Traffic, Traffic, boolean, number?]>([
 ])('an operation that %s', (_, normal, traffic, isNormal, endMs) => {
   expect(recovery(normal, traffic, endMs).abnormal).toHaveLength(isNormal ? 0 : 1);
 });
+
+const visits = (count: number) => every(100, 1_100, 1_100 + 100 * count, (atMs) => visit(atMs));
+
+test.each<[string, Traffic, number, boolean]>([
+  ['ten requests have succeeded', visits(10), 2_500, true],
+  ['not with nine', visits(9), 2_500, false],
+  ['not before one that hangs would be reported', visits(10), 2_499, false],
+  ['not while one waits', [request(1_000, Infinity), visits(10)], 2_500, false],
+  ['not after a failure', [request(1_000, 1, FAILED), visits(10)], 2_500, false],
+])('a recovery ends early: %s', (_, traffic, endMs, isSteady) => {
+  expect(recovery(VISITS, traffic, endMs).isSteady).toBe(isSteady);
+});

@@ -69,7 +69,7 @@ export function simulate(model: ProjectModel, options: SimulationOptions = {}): 
     if (clock.nowMs - startMs > LIMIT_MS) throw new Error('the run does not end');
     const output = runner.step(intercept(inbox.splice(0), world, runner), clock.nowMs);
     events.push(...output.events);
-    if (estimateMs === 0 && runner.assessment.plan !== null)
+    if (estimateMs === 0 && runner.assessment.trialCount > 0)
       estimateMs = clock.nowMs - startMs + runner.progress().leftMs;
     for (const effect of output.effects)
       clock.spawn(
