@@ -28,6 +28,8 @@ export type Setting = {
   protocols: readonly string[];
   /** Limits the setting to the findings of a service's own checks, or to those of a connection. */
   subject?: 'service' | 'connection';
+  /** Leaves the setting out if any connection of the caller has this protocol. */
+  unlessUses?: string;
   /** Limits the setting to connections that carry blocking calls. */
   needsBlocking?: true;
   /** Limits the setting to one variant of the program, by what identified it. */

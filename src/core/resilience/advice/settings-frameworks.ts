@@ -143,6 +143,8 @@ const JOB_QUEUES: Framework[] = [
           ],
         ),
         protocols: ['redis'],
+        // Beside RabbitMQ, Redis is only the result backend or a cache.
+        unlessUses: 'amqp',
       },
       keepsJobs(
         'connection',

@@ -71,7 +71,7 @@ export const HTTP_CLIENTS: readonly KnownCaller[] = [
     id: 'node-fetch',
     name: 'Node.js fetch',
     process: NODE,
-    library: { client: /^(?:node|undici)$/ },
+    library: { client: /^(?:node|undici)$|^node-fetch\b/ },
     settings: [
       timeout(
         ['http'],

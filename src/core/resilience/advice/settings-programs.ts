@@ -188,6 +188,15 @@ export const PROGRAMS: readonly KnownCaller[] = [
         'concerne le backend de résultats, pas un broker Redis',
         'se aplica al backend de resultados, no a un broker Redis',
       ]),
+      {
+        ...timeout(
+          ['redis'],
+          "broker_transport_options = {'socket_timeout': {5 s}, 'socket_connect_timeout': {5 s to connect}}",
+          `${CELERY_DOCS}#broker-transport-options`,
+          ['for a Redis broker', 'pour un broker Redis', 'para un broker Redis'],
+        ),
+        unlessUses: 'amqp',
+      },
       timeout(['amqp'], 'broker_heartbeat = 10', `${CELERY_DOCS}#broker-heartbeat`, [
         'only workers send heartbeats, and a long task blocks them in the solo pool',
         'seuls les workers envoient des heartbeats, et une longue tâche les bloque dans le pool solo',

@@ -239,3 +239,19 @@ test('entries have distinct ids, and link to their documentation', () => {
   expect(new Set(callers.map(({ id }) => id)).size).toBe(callers.length);
   for (const { docs } of callers.flatMap(({ settings }) => settings)) expect(new URL(docs).protocol).toBe('https:');
 });
+
+test('beside RabbitMQ, Celery gets no settings of a Redis broker', () => {
+  const rows = [
+    { ...EDGE, protocol: 'redis', cells: [] },
+    { ...EDGE, to: 'rabbitmq', protocol: 'amqp', cells: [] },
+  ];
+  const report = { rows, callers: [{ ...EDGE, program: 'celery', evidence: 'process celery' }] };
+  const settings = [
+    ...settingsFor(report, { edge: serviceSubject('api'), topic: 'lost-work' }),
+    ...settingsFor(report, { edge: EDGE, topic: 'timeout' }),
+  ];
+  expect(settings.map(({ setting }) => setting)).toEqual(containing('task_acks_late', 'redis_socket_timeout'));
+  expect(advise('redis', { processes: ['celery'] }, 'timeout')).toEqual(
+    containing('redis_socket_timeout', "{'socket_timeout': 5,"),
+  );
+});

@@ -137,6 +137,7 @@ export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }:
       settings
         .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
         .filter((one) => fits(one, row.protocol, caller.evidence) && (floorMs > 0 || !one.needsBlocking))
+        .filter((one) => !rows.some(({ from, protocol }) => from === row.from && protocol === one.unlessUses))
         .map(({ code, note, docs }) => ({
           program: name,
           evidence: caller.evidence,

@@ -188,6 +188,11 @@ test.each<Row>([
     'violated: weak.no-recovery.address(45 s); connection at [48005, 49005]; kind.no-recovery.address(45 s); topic address',
   ],
   [
+    'waits on an open connection to it',
+    recovering(45_000, silent, moved(query(6_000, Infinity, { isAstray: true }))),
+    'violated: weak.no-recovery.dead-socket(45 s); connection at [6000]; remedy.no-recovery.dead-socket; topic timeout',
+  ],
+  [
     'called it last during the restart',
     recovering(45_000, silent, moved(query(4_900, 1, ASTRAY))),
     'violated: weak.no-recovery.address(45 s); connection at []; kind.no-recovery.address(45 s); topic address',

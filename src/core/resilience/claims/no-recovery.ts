@@ -120,7 +120,19 @@ const hasReached = ({ timeline, edge, nowMs }: CheckFacts, sinceMs: number): boo
   (timeline.openedMs(edge) ?? -Infinity) > sinceMs ||
   timeline.calls(edge, { startMs: sinceMs, endMs: nowMs }).some(hasResponse);
 
-type Symptom = '' | '.address' | '.silent' | '.connected' | '.subscription' | '.resubscribe' | '.publisher';
+/** Whether the call was sent on a connection that is still open, and has waited for longer than a connect would. */
+const hangsOn = (call: Call, { endMs }: TimeRange): boolean =>
+  call.command !== null && isInFlightAt(call, endMs) && endMs - call.startMs >= LASTING_MS;
+
+type Symptom =
+  | ''
+  | '.address'
+  | '.dead-socket'
+  | '.silent'
+  | '.connected'
+  | '.subscription'
+  | '.resubscribe'
+  | '.publisher';
 
 /** The violation of a caller that kept trying for a part of the outage, and never again; null for any other. */
 function gaveUp(facts: CheckFacts): Result | null {
@@ -146,6 +158,11 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
       label: timed('resilience.kind.no-recovery.address', waitedMs),
       topic: 'address',
     });
+  if (symptom === '.dead-socket')
+    return violated(description, 'connection', examples, {
+      topic: 'timeout',
+      remedy: message('resilience.remedy.no-recovery.dead-socket'),
+    });
   if (symptom === '.resubscribe')
     return violated(description, 'caller', examples, {
       label: message('resilience.kind.no-recovery.resubscribe'),
@@ -168,7 +185,7 @@ function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeR
   const lacksCalls = missing.includes('calls');
   const stale = lacksCalls || !hasCalls(usage.traffic) ? lastStaleCall(facts) : undefined;
   if (stale !== undefined && !timeline.calls(edge, { ...after, startMs: stale.startMs }).some(hasResponse))
-    return unrecovered(facts, after, '.address', lastCalls);
+    return unrecovered(facts, after, hangsOn(stale, after) ? '.dead-socket' : '.address', lastCalls);
   if (lacksCalls && lastCalls.some(hasFailed)) return unrecovered(facts, after, '', lastCalls);
 
   // No call fails, but some of the usual traffic is missing. That is a weak spot only if there was something to carry.
@@ -287,6 +304,16 @@ export const noRecovery: Claim = {
       '{from} still calls the old address of {to} {time} after its restart',
       '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
       '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.weak.no-recovery.dead-socket': [
+      '{from} still waits on an open connection to the old address of {to} {time} after its restart',
+      '{from} attend encore sur une connexion ouverte vers l’ancienne adresse de {to} {time} après son redémarrage',
+      '{from} sigue esperando en una conexión abierta a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.remedy.no-recovery.dead-socket': [
+      'Set a socket timeout, so that the client closes a dead connection and opens a new one.',
+      'Définissez un timeout de socket, afin que le client ferme une connexion morte et en ouvre une autre.',
+      'Configure un timeout de socket, para que el cliente cierre una conexión muerta y abra otra.',
     ],
     'resilience.weak.no-recovery.subscription': [
       '{from} receives no messages from {to} within {time} after the fault',
