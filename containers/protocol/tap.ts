@@ -159,6 +159,8 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
    * callee has none. `outcome` is `reset`.
    */
   isUnserved?: true;
+  /** Set if the response began, and then paused inside a frame for a second or more. */
+  isStalled?: true;
   each: TapRequestLine[];
 };
 

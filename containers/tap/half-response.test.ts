@@ -41,7 +41,7 @@ function connect(effect: MessageEffect, faults = faultsWith(effect), localPort =
     return Buffer.from(prefixOf(packetBytes(whole), breakAt).bytes).toString('latin1', 40);
   }
   const outcomes = (atUs: number) => traffic.log.take(atUs).requests.map(({ outcome }) => outcome);
-  return { send, receive, outcomes, decide };
+  return { send, receive, outcomes, decide, log: traffic.log };
 }
 
 function faultsWith(effect: MessageEffect): Faults {
@@ -122,4 +122,16 @@ test('the first half passes the queue, and a retransmission of the rest is held'
   const text = receive(`${sized(4)}abcd`);
   expect(decide({ text, sequence: 1 })).toMatchObject({ action: 'pass' });
   expect(decide({ text: 'cd', sequence: 1 + text.length })).toMatchObject({ until: 'f' });
+});
+
+test.each([
+  [HANG, true],
+  [{ kind: 'hang', share: 1 } as const, undefined],
+])('a call is reported as stalled only if its response began: %j', (effect, isStalled) => {
+  const { send, receive, log } = connect(effect);
+  send(GET);
+  receive(`${sized(4)}abcd`);
+  const waiting = log.take(3e6).requests;
+  send('', RST, 4e6);
+  expect([...waiting, ...log.take(5e6).requests].map((one) => one.isStalled)).toEqual([isStalled, isStalled]);
 });

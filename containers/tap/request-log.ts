@@ -38,6 +38,7 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   status: number | null;
   isCut?: true;
   isUnserved?: true;
+  isStalled?: true;
   write?: TapWrite;
   hash?: string;
 };
@@ -114,8 +115,10 @@ export class RequestLog {
       const { request, isOver, isIncomplete, midFrameUs, isBlocking } = logged;
       const { outcome, responseStartUs, endedUs, sentUs } = request;
       // The caller of a response that has stalled is still waiting.
-      if (midFrameUs !== null && nowUs - midFrameUs >= WAITING_US)
+      if (midFrameUs !== null && nowUs - midFrameUs >= WAITING_US) {
+        request.isStalled = true;
         addToGroup({ ...request, outcome: 'waiting', status: null, responseStartUs: null, endedUs: null }, groups);
+      }
       if (midFrameUs !== null && nowUs - midFrameUs >= STALL_US) continue;
       if ((isIncomplete || midFrameUs !== null) && nowUs - (responseStartUs ?? sentUs) < INCOMPLETE_US) continue;
       if (outcome === 'waiting') {
@@ -135,7 +138,7 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.isUnserved} ${request.write} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.isUnserved} ${request.isStalled} ${request.write} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
@@ -143,6 +146,7 @@ function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
     if (request.write) group.write = request.write;
     if (request.isCut) group.isCut = true;
     if (request.isUnserved) group.isUnserved = true;
+    if (request.isStalled) group.isStalled = true;
     groups.set(key, group);
   }
   const times = [offsetUs(request.sentUs) ?? 0, offsetUs(request.responseStartUs), offsetUs(request.endedUs)] as const;

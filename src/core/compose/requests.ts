@@ -11,7 +11,7 @@ import { OUTSIDE, type AddressBook } from './traffic.ts';
  */
 export type ObservedRequest = Pick<
   TapRequests,
-  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut' | 'isUnserved' | 'write'
+  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut' | 'isUnserved' | 'isStalled' | 'write'
 > & {
   from: string;
   to: string;

@@ -1,45 +1,201 @@
-/** Claim: every call ends, and so does the request that waits for it. */
+/**
+ * Claim: every call ends, and so does the request that waits for it.
+ *
+ * - `hung`: the caller closes each call or moves on, whether it got nothing or half a response.
+ * - `hung`, `refused`: no request waits for ever in a pool, a retry loop or a driver's offline queue.
+ * - `cut`: no request goes on waiting for a call whose connection is gone.
+ */
 import { median } from '../../statistics.ts';
 import { edgeOf } from '../edge.ts';
-import { timedOutCalls } from '../facts/caller-timing.ts';
 import {
   elapsedMs,
   hasResponse,
   isBlockingRead,
   isHousekeeping,
   isInFlightAt,
-  latestEnd,
   maxOf,
   nameOf,
+  UNKNOWN_COMMAND,
 } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { lateAfterMs } from '../facts/operations.ts';
 import { keyOfCall } from '../facts/usage.ts';
-import { callsToEnd, latestEndBy, lostCalls, lostRequests, openCalls, type OpenCall } from '../facts/waiting-calls.ts';
+import { callsToEnd, closedCalls, lostCalls, lostRequests, openCalls, OUTLAST_MS } from '../facts/waiting-calls.ts';
 import { formatRoundedMs, message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
+import {
+  awaitsRecovery,
+  holds,
+  inconclusive,
+  notApplicable,
+  unobservable,
+  violated,
+  type Claim,
+  type Result,
+} from './claim.ts';
 import { firstUseMs, OVERDUE_MS, patienceMs, reconnectedReads, SAMPLES } from './exposure.ts';
 
-/** A timeout is too long if the call outlasts all of the caller's own clients by this much. */
-const OUTLAST_MS = 5_000;
-/** Servers such as gunicorn kill a worker after 30 s. Their timer can start a few seconds before the call. */
-const WORKER_KILL_MS = 26_000;
 /** A call that has waited this much longer than the others' timeout may have none. */
 const TIMEOUT_MARGIN_MS = 2_000;
-
+/** A caller with more calls than this for each request is in a retry loop. */
 const MIN_RETRIES = 5;
 const WORST_FIRST = ['violated', 'inconclusive', 'unobservable', 'holds'] as const;
 
+function evaluate(facts: CheckFacts): Result {
+  if (facts.fault === 'cut') return noRequestIsStranded(facts);
+  const ofCalls = facts.fault === 'hung' ? [everyCallEnds(facts), lostTrack(lostCalls(facts, 'early'))] : [];
+  const results = [...ofCalls, everyRequestEnds(facts)];
+  const [worst] = WORST_FIRST.flatMap((is) => results.filter((result) => result.is === is));
+  return worst ?? notApplicable('nothing had to wait');
+}
+
+function everyCallEnds(facts: CheckFacts): Result {
+  const { endMs } = facts.during;
+  const calls = callsToEnd(facts);
+  if (calls.length === 0) {
+    const reads = reconnectedReads(facts);
+    return reads.length > 0 ? holds(reads) : notApplicable('no call had to wait');
+  }
+
+  const { timely, killed, outlasting } = closedCalls(facts);
+  const timeoutMs = median(timely.map((call) => elapsedMs(call)));
+  // If other calls show the same timeout in time for their clients, only this call's client was impatient.
+  const tooLate = [...killed, ...outlasting].find((call) => elapsedMs(call) >= (timeoutMs ?? -Infinity) + OUTLAST_MS);
+  if (tooLate) return killed.includes(tooLate) ? stillWaits(facts, '', tooLate) : waitsTooLong(facts, tooLate);
+
+  const open = openCalls(facts, calls);
+  const pending = open.filter(({ state }) => state !== 'abandoned');
+  const awaited = pending.filter(({ state }) => state !== 'unknown');
+  const overdue = awaited.find(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
+  const waiting = pending.map(({ call }) => call);
+  if (overdue && timesOutOnlyAtFirst(overdue.call, timely)) return stillWaits(facts, '.body', overdue.call);
+  if (overdue) return stillWaits(facts, overdue.state === 'stuck' ? '.job' : '', overdue.call);
+
+  const longestMs = maxOf(waiting.map((call) => elapsedMs(call, endMs)));
+  const waits = timed('resilience.said.waits', longestMs);
+  if (longestMs >= OVERDUE_MS && awaited.length === 0) return inconclusive(waits);
+  if (mayLackTimeout(facts, calls, waiting, timely)) return inconclusive(waits, { awaits: 'fault' });
+  if (areOnlyPoolChecks(facts, calls)) return unobservable(message('resilience.unseen.query-timeout'));
+  if (timeoutMs !== null) return holds(timely, () => timed('resilience.said.gives-up', timeoutMs));
+  return holds(calls, () => (open.length > 0 ? message('resilience.said.lets-go') : []));
+}
+
+function everyRequestEnds(facts: CheckFacts): Result {
+  const { requests, during } = facts;
+  const late = lateRequests(facts, during.endMs);
+  const ended = requests.filter((request) => !isInFlightAt(request, during.endMs));
+  // Once a late request has had a response, a timeout exists, and the others only queue behind it.
+  if (late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs))) return holds(ended);
+
+  const oldest = late.find((request) => isInFlightAt(request, during.endMs));
+  if (oldest === undefined) {
+    const lost = lostRequests(facts);
+    return lost.length === 0 && ended.length > 0 ? holds(ended) : lostTrack(lost);
+  }
+
+  const waitMs = elapsedMs(oldest, during.endMs);
+  if (waitMs >= OVERDUE_MS) {
+    // A starved caller may only be slow to work through a limited number of retries.
+    const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
+    return facts.isStarved && isRetrying
+      ? inconclusive(message('resilience.said.too-busy'))
+      : stillWaits(facts, '.request', oldest);
+  }
+  return facts.faultMs >= patienceMs(facts) && facts.known.has('no-timeout')
+    ? unobservable(timed('resilience.unseen.timeout', waitMs))
+    : inconclusive(timed('resilience.said.still-waits', waitMs), { awaits: 'fault' });
+}
+
+function noRequestIsStranded(facts: CheckFacts): Result {
+  const { requests, calls, recovery, during, nowMs } = facts;
+  if (requests.length === 0) return notApplicable('no request uses the connection');
+  if (recovery === null) return awaitsRecovery();
+  if (recovery.missing.length > 0) return notApplicable('all requests wait, which `no-recovery` reports');
+  const unanswered = lateRequests(facts, nowMs).filter((one) => one.startMs >= during.startMs && !hasResponse(one));
+  const oldest = unanswered.find((one) => isInFlightAt(one, nowMs) || elapsedMs(one) >= OVERDUE_MS);
+  const broken = oldest && calls.find(({ outcome, startMs }) => outcome === 'reset' && startMs >= oldest.startMs);
+  if (oldest === undefined || broken === undefined) {
+    const answered = requests.filter(hasResponse);
+    return unanswered.length === 0 && answered.length > 0
+      ? holds(answered)
+      : notApplicable('the clients left too soon');
+  }
+
+  const waitMs = elapsedMs(oldest, nowMs);
+  if (waitMs < OVERDUE_MS) return inconclusive(timed('resilience.said.still-waits', waitMs), { awaits: 'recovery' });
+  const values = { ...edgeOf(facts.edge), name: nameOf(oldest) };
+  return violated(timed('resilience.weak.no-timeout.stranded', waitMs, values), 'caller', [oldest, broken], {
+    label: message('resilience.kind.no-timeout.stranded'),
+    remedy: message('resilience.remedy.no-timeout.stranded'),
+    topic: 'timeout',
+  });
+}
+
+/** The requests that had taken much longer than normal by `atMs`. */
+const lateRequests = ({ requests, normal }: CheckFacts, atMs: number): Call[] =>
+  requests.filter(
+    (one) => elapsedMs(one, atMs) > lateAfterMs(normal.kind(keyOfCall(one))?.longestMs ?? 0) && !isBlockingRead(one),
+  );
+
+/** Whether calls like this one time out, but only until their response begins. */
+function timesOutOnlyAtFirst(call: Call, timely: readonly Call[]): boolean {
+  const alike = timely.filter((other) => nameOf(other) === nameOf(call));
+  return isHalf(call) && alike.length > 0 && !alike.some(isHalf);
+}
+
+/** False if each waiting call began after the sample, and is like one that has ended in about as much time. */
+function mayLackTimeout(facts: CheckFacts, calls: Call[], waiting: Call[], timely: Call[]): boolean {
+  const { startMs, endMs } = facts.during;
+  const endedNames = new Set([...new Set(calls).difference(new Set(waiting))].map(nameOf));
+  const sampleEndMs = (firstUseMs(facts) ?? startMs) + SAMPLES.hung.ms;
+  const limitMs = timely.length > 0 ? maxOf(timely.map((call) => elapsedMs(call))) + TIMEOUT_MARGIN_MS : Infinity;
+  const hasHalfEnded = calls.filter(isHalf).length > waiting.filter(isHalf).length;
+  return waiting.some(
+    (call) =>
+      call.startMs <= sampleEndMs ||
+      !endedNames.has(nameOf(call)) ||
+      (isHalf(call) && !hasHalfEnded) ||
+      elapsedMs(call, endMs) > limitMs,
+  );
+}
+
+const isHalf = ({ isStalled }: Call): boolean => isStalled === true;
+const isQuery = (call: Call): boolean =>
+  call.command !== null && call.command !== UNKNOWN_COMMAND && !isHousekeeping(call);
+
+/** A pool checks an idle connection before it hands it out, and that check has a timeout of its own. */
+const areOnlyPoolChecks = ({ usage }: CheckFacts, calls: readonly Call[]): boolean =>
+  usage.calls.some(isQuery) && !calls.some(isQuery) && calls.some(({ command }) => command === UNKNOWN_COMMAND);
+
+/** A call or request whose end the tap has missed may have no timeout. */
+const lostTrack = ([lost]: readonly Call[]): Result =>
+  lost ? inconclusive(message('resilience.said.lost', { name: nameOf(lost) })) : notApplicable('nothing was lost');
+
+function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.body' | '.request', call: Call): Result {
+  const { requests, during, edge } = facts;
+  const waitMs = elapsedMs(call, during.endMs);
+  const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(edge), name: nameOf(call) });
+  const request = requests.findLast((one) => one.startMs <= call.startMs && isInFlightAt(one, during.endMs));
+  const examples = request && (kind === '' || kind === '.body') ? [request, call] : [call];
+  return violated(description, kind === '.request' ? 'caller' : 'connection', examples, {
+    label: timed('resilience.said.waits', waitMs),
+    ...(kind === '.body' && { remedy: message('resilience.remedy.no-timeout.body') }),
+    topic: 'timeout',
+  });
+}
+
+function waitsTooLong(facts: CheckFacts, call: Call): Result {
+  const clients = facts.requests.filter(({ outcome }) => outcome === 'gave-up');
+  const left = formatRoundedMs(median(clients.map((request) => elapsedMs(request))) ?? 0);
+  const description = timed('resilience.weak.no-timeout.in-vain', elapsedMs(call), { ...edgeOf(facts.edge), left });
+  const details = { label: message('resilience.kind.no-timeout.in-vain'), topic: 'timeout' } as const;
+  return violated(description, 'connection', [...clients.slice(0, 1), call], details);
+}
+
 export const noTimeout: Claim = {
   kind: 'no-timeout',
-  faults: ['hung', 'refused'],
-  evaluate(facts) {
-    const ofCalls = facts.fault === 'hung' ? [everyCallEnds(facts), lostTrack(lostCalls(facts, 'early'))] : [];
-    const results = [...ofCalls, requestsEnd(facts)];
-    const [worst] = WORST_FIRST.flatMap((is) => results.filter((result) => result.is === is));
-    return worst ?? notApplicable('nothing had to wait');
-  },
+  faults: ['hung', 'refused', 'cut'],
+  evaluate,
   texts: {
     'resilience.title.no-timeout': ['Long or missing timeout', 'Timeout long ou absent', 'Timeout largo o ausente'],
     'resilience.kind.no-timeout': ['no timeout', 'aucun timeout', 'sin timeout'],
@@ -84,118 +240,30 @@ export const noTimeout: Claim = {
       'Sans {to}, {name} ne reçoit aucune réponse de {from} en {time}',
       'Sin {to}, {name} no recibe respuesta de {from} en {time}',
     ],
+    'resilience.weak.no-timeout.body': [
+      '{from} times out only until a response begins: it still waits for the rest from {to} after {time}',
+      'Le timeout de {from} ne couvre que le début d’une réponse : il attend encore la suite de {to} après {time}',
+      'El timeout de {from} solo cubre el inicio de una respuesta: sigue esperando el resto de {to} tras {time}',
+    ],
+    'resilience.remedy.no-timeout.body': [
+      'Keep the timeout running until the whole response has been read.',
+      'Laissez courir le timeout jusqu’à la lecture complète de la réponse.',
+      'Mantenga activo el timeout hasta leer la respuesta completa.',
+    ],
+    'resilience.kind.no-timeout.stranded': [
+      'hangs after a reset',
+      'se bloque après une coupure',
+      'se bloquea tras un corte',
+    ],
+    'resilience.weak.no-timeout.stranded': [
+      'After a connection to {to} breaks, {name} gets no response from {from} within {time}',
+      'Après la coupure d’une connexion à {to}, {name} ne reçoit aucune réponse de {from} en {time}',
+      'Tras cortarse una conexión con {to}, {name} no recibe respuesta de {from} en {time}',
+    ],
+    'resilience.remedy.no-timeout.stranded': [
+      'Fail a call when its connection closes, also in mid-response; a newer client library may do so. Set a timeout on the whole call.',
+      'Faites échouer un appel dès que sa connexion se ferme, même en cours de réponse ; une bibliothèque plus récente le fait peut-être. Définissez un timeout sur tout l’appel.',
+      'Haga fallar una llamada cuando se cierre su conexión, también a mitad de respuesta; quizá una biblioteca más reciente lo haga. Configure un timeout para toda la llamada.',
+    ],
   },
 };
-
-function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.request', call: Call): Result {
-  const waitMs = elapsedMs(call, facts.during.endMs);
-  const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(facts.edge), name: nameOf(call) });
-  const waiting = facts.requests.findLast(
-    (one) => one.startMs <= call.startMs && isInFlightAt(one, facts.during.endMs),
-  );
-  const details = { label: timed('resilience.said.waits', waitMs), topic: 'timeout' } as const;
-  return violated(
-    description,
-    kind === '.request' ? 'caller' : 'connection',
-    kind === '' && waiting ? [waiting, call] : [call],
-    details,
-  );
-}
-
-/** A call or request whose end the tap has missed may have no timeout. */
-const lostTrack = ([lost]: readonly Call[]): Result =>
-  lost ? inconclusive(message('resilience.said.lost', { name: nameOf(lost) })) : notApplicable('nothing was lost');
-
-function everyCallEnds(facts: CheckFacts): Result {
-  const calls = callsToEnd(facts);
-  if (calls.length === 0) {
-    const reads = reconnectedReads(facts);
-    return reads.length > 0 ? holds(reads) : notApplicable('no call had to wait');
-  }
-  const closed = timedOutCalls(facts);
-  const { timely, violation } = timeoutsOf(facts, closed);
-  if (violation !== null) return violation;
-  const open = openCalls(facts, calls, closed);
-  const pending = open.filter(({ state }) => state !== 'abandoned');
-  const unfinished = pendingResult(facts, calls, pending, timely);
-  if (unfinished !== null) return unfinished;
-  // A pool checks an idle connection before it hands it out, and that check has a timeout of its own.
-  const isQuery = (call: Call): boolean => call.command !== null && call.command !== '?' && !isHousekeeping(call);
-  if (facts.usage.calls.some(isQuery) && !calls.some(isQuery) && calls.some(({ command }) => command === '?'))
-    return unobservable(message('resilience.unseen.query-timeout'));
-  const timeoutMs = median(timely.map((call) => elapsedMs(call)));
-  if (timeoutMs !== null) return holds(timely, () => timed('resilience.said.gives-up', timeoutMs));
-  return holds(calls, () => (open.length > 0 ? message('resilience.said.lets-go') : []));
-}
-
-/** Of the calls that were closed, those that timed out in time; and the violation, if one was closed too late. */
-function timeoutsOf(facts: CheckFacts, closed: readonly Call[]): { timely: Call[]; violation: Result | null } {
-  const clientsEndMs = latestEnd(facts.requests, facts.during.endMs);
-  const [gaveUpMs, resetMs] = [latestEndBy(facts, 'gave-up'), latestEndBy(facts, 'reset')];
-  const outlastsClients = ({ startMs, endMs }: Call): boolean =>
-    gaveUpMs(startMs) > startMs && (endMs ?? 0) - clientsEndMs(startMs) >= OUTLAST_MS;
-  const isKilled = (call: Call): boolean => elapsedMs(call) >= WORKER_KILL_MS && resetMs(call.startMs) > call.startMs;
-  const { late = [], timely = [] } = Object.groupBy(closed, (call) =>
-    facts.roleOf(call) !== 'background' && (outlastsClients(call) || isKilled(call)) ? 'late' : 'timely',
-  );
-  // If other calls show the same timeout in time for their clients, only this call's client was impatient.
-  const limitMs = (median(timely.map((call) => elapsedMs(call))) ?? -Infinity) + OUTLAST_MS;
-  const tooLate = late.find((call) => elapsedMs(call) >= limitMs);
-  if (tooLate === undefined) return { timely, violation: null };
-  return { timely, violation: isKilled(tooLate) ? stillWaits(facts, '', tooLate) : waitsTooLong(facts, tooLate) };
-}
-
-/** The result for the calls that something may still wait for; null if all are like others that have timed out. */
-function pendingResult(facts: CheckFacts, calls: Call[], pending: OpenCall[], timely: Call[]): Result | null {
-  const { startMs, endMs } = facts.during;
-  const overdue = pending.filter(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
-  const guilty = overdue.find(({ state }) => state !== 'unknown');
-  if (guilty !== undefined) return stillWaits(facts, guilty.state === 'stuck' ? '.job' : '', guilty.call);
-  const waits = timed('resilience.said.waits', maxOf(pending.map(({ call }) => elapsedMs(call, endMs))));
-  if (overdue.length > 0 && pending.every(({ state }) => state === 'unknown')) return inconclusive(waits);
-
-  const waiting = new Set(pending.map(({ call }) => call));
-  const endedNames = new Set(calls.filter((call) => !waiting.has(call)).map(nameOf));
-  const sampleEndMs = (firstUseMs(facts) ?? startMs) + SAMPLES.hung.ms;
-  const limitMs = timely.length > 0 ? maxOf(timely.map((call) => elapsedMs(call))) + TIMEOUT_MARGIN_MS : Infinity;
-  const mayLackTimeout = [...waiting].some(
-    (call) => call.startMs <= sampleEndMs || !endedNames.has(nameOf(call)) || elapsedMs(call, endMs) > limitMs,
-  );
-  return mayLackTimeout ? inconclusive(waits, { awaits: 'fault' }) : null;
-}
-
-function waitsTooLong(facts: CheckFacts, call: Call): Result {
-  const clients = facts.requests.filter(({ outcome }) => outcome === 'gave-up');
-  const left = formatRoundedMs(median(clients.map((request) => elapsedMs(request))) ?? 0);
-  const description = timed('resilience.weak.no-timeout.in-vain', elapsedMs(call), { ...edgeOf(facts.edge), left });
-  const details = { label: message('resilience.kind.no-timeout.in-vain'), topic: 'timeout' } as const;
-  return violated(description, 'connection', [...clients.slice(0, 1), call], details);
-}
-
-/** Finds requests that wait although no call does: in a pool, a retry loop or a driver's offline queue. */
-function requestsEnd(facts: CheckFacts): Result {
-  const { requests, during, normal } = facts;
-  const waitMs = (request: Call): number => elapsedMs(request, during.endMs);
-  const isLate = (request: Call): boolean =>
-    waitMs(request) > lateAfterMs(normal.kind(keyOfCall(request))?.longestMs ?? 0);
-  const late = requests.filter((request) => isLate(request) && !isBlockingRead(request));
-  // Once one of them has had a response, a timeout exists, and the others only queue behind it.
-  const hasTimeout = late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs));
-  const oldest = late.find((request) => isInFlightAt(request, during.endMs));
-  const lost = hasTimeout ? [] : lostRequests(facts);
-  if (oldest === undefined && lost.length > 0) return lostTrack(lost);
-  const ended = requests.filter((request) => !isInFlightAt(request, during.endMs));
-  if (oldest === undefined || hasTimeout)
-    return ended.length > 0 ? holds(ended) : notApplicable('no request has ended');
-  if (waitMs(oldest) >= OVERDUE_MS) {
-    // A starved caller may only be slow to work through a limited number of retries.
-    const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
-    return facts.isStarved && isRetrying
-      ? inconclusive(message('resilience.said.too-busy'))
-      : stillWaits(facts, '.request', oldest);
-  }
-  const waits = timed('resilience.said.still-waits', waitMs(oldest));
-  return facts.faultMs >= patienceMs(facts) && facts.known.has('no-timeout')
-    ? unobservable(timed('resilience.unseen.timeout', waitMs(oldest)))
-    : inconclusive(waits, { awaits: 'fault' });
-}

@@ -6,7 +6,17 @@
 import { median } from '../../statistics.ts';
 import { isOnEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
-import { isBlockingRead, isHousekeeping, isInFlightAt, latestEnd, nameOf, REPORTED_WITHIN_MS } from './calls.ts';
+import { timedOutCalls } from './caller-timing.ts';
+import {
+  elapsedMs,
+  hasResponse,
+  isBlockingRead,
+  isHousekeeping,
+  isInFlightAt,
+  latestEnd,
+  nameOf,
+  REPORTED_WITHIN_MS,
+} from './calls.ts';
 import type { CheckFacts } from './check-facts.ts';
 import { isRare } from './traffic-pattern.ts';
 import { keyOfCall } from './usage.ts';
@@ -16,6 +26,11 @@ import { keyOfCall } from './usage.ts';
  * - `abandoned`: the caller has demonstrably moved on: it responded to the request, or its job ran again.
  */
 export type OpenCall = { call: Call; state: 'blocking' | 'stuck' | 'abandoned' | 'unknown' };
+
+/** A timeout is too long if the call outlasts all of the caller's own clients by this much. */
+export const OUTLAST_MS = 5_000;
+/** Servers such as gunicorn kill a worker after 30 s. Their timer can start a few seconds before the call. */
+const WORKER_KILL_MS = 26_000;
 
 /** Whether something of the caller's may wait for the call. */
 function matters({ usage }: CheckFacts, call: Call): boolean {
@@ -54,15 +69,38 @@ export const callsToEnd = (facts: CheckFacts): Call[] =>
     .toSorted((a, b) => a.startMs - b.startMs);
 
 /** `latestEnd` of the requests with this outcome. */
-export const latestEndBy = ({ requests, during }: CheckFacts, outcome: Call['outcome']): ((atMs: number) => number) =>
+const latestEndBy = ({ requests, during }: CheckFacts, outcome: Call['outcome']): ((atMs: number) => number) =>
   latestEnd(
     requests.filter((request) => request.outcome === outcome),
     during.endMs,
   );
 
-/** Those of `calls` that were in flight at the end of the fault. `closed` are the calls that timed out. */
-export function openCalls(facts: CheckFacts, calls: readonly Call[], closed: readonly Call[]): OpenCall[] {
+/**
+ * The calls that the caller closed. `killed`: only the end of its worker did that. `outlasting`: its clients had left
+ * long before. `timely`: all others.
+ */
+export function closedCalls(facts: CheckFacts): Record<'timely' | 'killed' | 'outlasting', Call[]> {
+  const { requests, during } = facts;
+  const closed = timedOutCalls(facts);
+  const clientsEndMs = latestEnd(requests, during.endMs);
+  const [gaveUpMs, resetMs] = [latestEndBy(facts, 'gave-up'), latestEndBy(facts, 'reset')];
+  // A proxy whose timeout expires in mid-response can only reset its client. Its other clients get an error page.
+  const resetsAtTimeout =
+    closed.some(({ isStalled }) => isStalled) &&
+    requests.some((one) => hasResponse(one) && !isInFlightAt(one, during.endMs) && elapsedMs(one) >= WORKER_KILL_MS);
+  const groups = Object.groupBy(closed, (call) => {
+    const { startMs, endMs } = call;
+    if (facts.roleOf(call) === 'background') return 'timely';
+    if (elapsedMs(call) >= WORKER_KILL_MS && resetMs(startMs) > startMs && !resetsAtTimeout) return 'killed';
+    return gaveUpMs(startMs) > startMs && (endMs ?? 0) - clientsEndMs(startMs) >= OUTLAST_MS ? 'outlasting' : 'timely';
+  });
+  return { timely: [], killed: [], outlasting: [], ...groups };
+}
+
+/** Those of `calls` that were in flight at the end of the fault. */
+export function openCalls(facts: CheckFacts, calls: readonly Call[]): OpenCall[] {
   const { during, requests, usage } = facts;
+  const [closed, unawaited] = [timedOutCalls(facts), unawaitedHalves(facts, calls)];
   const open = calls.filter((call) => isInFlightAt(call, during.endMs));
   const [clientsEndMs, gaveUpMs] = [latestEnd(requests, during.endMs), latestEndBy(facts, 'gave-up')];
   const [openByName, movedOn] = [Map.groupBy(open, nameOf), jobsMovedOn(facts, calls)];
@@ -70,6 +108,7 @@ export function openCalls(facts: CheckFacts, calls: readonly Call[], closed: rea
   const closesCalls = closed.some((call) => usage.roles.has(nameOf(call)));
   return open.map((call): OpenCall => {
     const [role, { startMs }] = [facts.roleOf(call), call];
+    if (unawaited.has(call)) return { call, state: 'abandoned' };
     if (role === 'background') return { call, state: movedOn.has(call) ? 'abandoned' : 'stuck' };
     if (clientsEndMs(startMs) === Infinity || gaveUpMs(startMs) > startMs) return { call, state: 'blocking' };
     // A client that closes the calls that time out has no timeout on one that stays open, unless it leaves many so.
@@ -77,6 +116,27 @@ export function openCalls(facts: CheckFacts, calls: readonly Call[], closed: rea
     if (role === 'request' && isTypical && clientsEndMs(startMs) > startMs) return { call, state: 'abandoned' };
     return { call, state: closed.length > 0 ? 'stuck' : 'unknown' };
   });
+}
+
+/**
+ * The calls whose response stalled halfway without holding anything up. A client may need only the status, and a proxy
+ * that has passed the first half on leaves the wait to its own client.
+ */
+function unawaitedHalves(facts: CheckFacts, calls: readonly Call[]): Set<Call> {
+  const { requests, during } = facts;
+  const unanswered = requests.filter(
+    (one) => !one.isStalled && (isInFlightAt(one, during.endMs) || one.outcome === 'gave-up'),
+  );
+  const waitsUntilMs = latestEnd(unanswered, during.endMs);
+  const lastByName = new Map(calls.map((call) => [nameOf(call), call]));
+  const isAwaited = (call: Call): boolean =>
+    facts.roleOf(call) === 'background'
+      ? lastByName.get(nameOf(call)) === call
+      : waitsUntilMs(call.startMs) > call.startMs;
+  // Half of a database's response is of no use to any client.
+  return new Set(
+    calls.filter((call) => call.isStalled && /^(?:http2?|fastcgi|tls)$/.test(call.protocol) && !isAwaited(call)),
+  );
 }
 
 /**

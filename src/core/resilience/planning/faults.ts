@@ -49,9 +49,23 @@ export const linkFault = ({ from, to, port }: ServiceEdge, forMs: number, effect
   ...effect,
 });
 
+/** The protocols in which a tap can tell half a response from a whole one. In others, half would count as a success. */
+const FRAMED = new Set([
+  'http',
+  'http2',
+  'fastcgi',
+  'tls',
+  'postgres',
+  'mysql',
+  'mongodb',
+  'redis',
+  'memcached',
+  'kafka',
+]);
+
 /** What a network fault does to a connection's packets. */
 export function effectOf(fault: FaultName, usage: Usage): Partial<LinkSpec> {
-  if (fault === 'hung') return { hangShare: 1 };
+  if (fault === 'hung') return { hangShare: 1, ...(FRAMED.has(usage.protocol) && { halfway: 'some' }) };
   if (fault === 'refused') return { refusalShare: 1 };
   if (fault === 'cut') return { cutShare: 1, cutsInTurn: true };
   // A subscriber sends nothing that could be delayed, so the callee's messages are.

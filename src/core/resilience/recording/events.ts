@@ -53,6 +53,8 @@ const call = z.object({
   isCut: flag,
   /** The `cut` fault reset the connection before the callee got the request. */
   isUnserved: flag,
+  /** The response began, and then paused for a second or more. */
+  isStalled: flag,
   /** `once`: repeating the write changes its result. */
   write: z.enum(['once', 'idempotent']).exactOptional(),
   /** A salted hash of a `once` write. The salt is not recorded. */

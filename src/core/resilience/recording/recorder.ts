@@ -198,6 +198,7 @@ export class Recorder {
       isAstray,
       isCut,
       isUnserved,
+      isStalled,
       write,
       hash,
       endedUs,
@@ -220,6 +221,7 @@ export class Recorder {
       ...(isAstray && { isAstray }),
       ...(isCut && { isCut }),
       ...(isUnserved && { isUnserved }),
+      ...(isStalled && { isStalled }),
       ...(write && { write }),
       ...(hash && { hash }),
     };

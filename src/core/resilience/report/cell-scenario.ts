@@ -11,6 +11,7 @@ import { RECOVERY_MS } from '../claims/no-recovery.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { isFailing, type OperationResult } from '../facts/operations.ts';
+import { OUTLAST_MS } from '../facts/waiting-calls.ts';
 import type { FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Weakness } from './cell.ts';
 
@@ -18,14 +19,12 @@ const PER_S = 10;
 const FAULT_AT_MS = 3_000;
 /** The duration of a fault, and of each period whose requests are judged. */
 const PERIOD_MS = 10_000;
-/** The check accepts a timeout that exceeds that of the caller's own clients by less than this. */
-const OUTLAST_MS = 5_000;
 /** An error response ends a request as well as a page does. */
 const RESPONSES = [200, 204, 301, 302, 303, 304, 307, 408, 429, 500, 502, 503, 504];
 
 const EFFECTS: Partial<Record<FaultName, object>> = {
   slow: { delayMs: DELAY_MS, delayOn: 'requests' },
-  hung: { hangShare: 1 },
+  hung: { hangShare: 1, halfway: 'some' },
   refused: { refusalShare: 1 },
 };
 

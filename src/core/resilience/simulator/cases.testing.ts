@@ -56,6 +56,17 @@ export const worker =
     requests: [],
   });
 
+/** An API that reads from an HTTP service. */
+const front =
+  (step: Partial<Step>) =>
+  ({ everyMs, workMs, timeoutMs }: Pace): ProjectModel => ({
+    services: {
+      api: { workMs, routes: { 'GET /': [{ to: 'catalog', command: 'GET /items', timeoutMs, ...step }] } },
+      catalog: {},
+    },
+    requests: [{ to: 'api', command: 'GET /', everyMs }],
+  });
+
 const job = (timeoutMs: number): ServiceModel => ({
   jobs: [{ everyMs: 500, steps: [{ to: 'db', command: 'SELECT jobs', timeoutMs }] }],
 });
@@ -81,6 +92,9 @@ export const CALL_DEFECTS: Case[] = [
   row('lacks it in a job', 'hung', 'no-timeout', shop({ api: job(Infinity) })),
   row('is a worker without one', 'hung', 'no-timeout', worker({ timeoutMs: Infinity })),
   row('is a poller without one', 'hung', 'no-timeout', worker({ timeoutMs: Infinity }, {}, 15_000)),
+  row('has a timeout on the headers only', 'hung', 'no-timeout', front({ body: 'awaited' })),
+  row('is a worker with such a timeout', 'hung', 'no-timeout', worker({ body: 'awaited' })),
+  row('misses a reset in the middle of a response', 'cut', 'no-timeout', front({ body: 'stranded' })),
   row('retries for ever', 'refused', 'no-timeout', both({ attempts: Infinity, backoffMs: 300 })),
   row('retries without backoff', 'refused', 'retry-storm', both({ attempts: 20 })),
   row('does so on a page with 32 queries', 'refused', 'retry-storm', shop({ read: STORM, reads: 32 })),
@@ -130,6 +144,9 @@ export const CALL_CONTROLS: Case[] = [
   row('times out after 30 s', 'hung', '', both({ timeoutMs: 30_000 })),
   row('leaves timed-out sockets open', 'hung', '', both({ abandons: true })),
   row('leaves them open as a worker', 'hung', '', worker({ abandons: true })),
+  row('reads only the headers', 'hung cut', '', front({ body: 'ignored' })),
+  row('reads only the headers as a worker', 'hung', '', worker({ body: 'ignored' })),
+  row('notices a reset in the middle of a response', 'cut', '', front({ body: 'awaited' })),
   row('retries three times at once', 'refused', '', both({ attempts: 3 })),
   row('retries eight times with backoff', 'refused', '', both({ attempts: 8, backoffMs: 100 })),
   row('falls back on each of 32 queries', 'refused', '', shop({ read: { onError: 'ignore' }, reads: 32 })),

@@ -12,6 +12,11 @@ export type Step = {
   takesMs?: number;
   /** The client times out, but leaves the socket open. */
   abandons?: boolean;
+  /**
+   * How the client treats the rest of a response, if its timeout covers only the first bytes. `awaited`: it waits for
+   * the rest or a reset. `stranded`: it misses the reset too. `ignored`: the first bytes are all that it needs.
+   */
+  body?: 'awaited' | 'stranded' | 'ignored';
   attempts?: number;
   /** Before the first retry; it doubles from there. */
   backoffMs?: number;

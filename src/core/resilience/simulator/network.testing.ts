@@ -21,6 +21,8 @@ export type Cause = { id: number };
 /** A call on its way. `own` is the index of the user's request of which it is a copy. */
 export type Message = { from: string; step: Step; socket: Socket; cause?: Cause | undefined; own?: number };
 
+type Receiver = Record<'respond' | 'receiveHalf', (reply: Reply) => void>;
+
 export class Network {
   readonly #world: World;
   /** The connections that outlast a call. */
@@ -57,7 +59,7 @@ export class Network {
   /** `caller` is null for a request from outside. */
   *call(caller: Process | null, message: Message): Task<Reply> {
     const { clock, tap, processes } = this.#world;
-    const { to, timeoutMs, abandons } = message.step;
+    const { to, timeoutMs, abandons, body } = message.step;
     const [callee, faults, reply] = [processes.get(to), this.faultsOn(message.from, to), new Future<Reply>()];
     const isAstray = caller !== null && caller.resolve(to) !== callee?.address;
     const isRefused = !callee?.isListening || faults.some(({ spec }) => spec.refusalShare);
@@ -67,22 +69,31 @@ export class Network {
     };
     const endAtCaller: EndReport = caller === null ? () => undefined : tap.begin(message, 'caller', details);
     const abort = (): void => endAtCaller({ outcome: 'gave-up' });
+    let isTimerCleared = false;
+    const receiveHalf = (result: Reply): void => {
+      isTimerCleared = body !== undefined;
+      if (faults.some(({ spec }) => spec.hangShare)) endAtCaller({ outcome: 'waiting' }, { isStalled: true });
+      if (body === 'ignored') reply.resolve(result);
+    };
     const end = (result: Reply): void => {
       caller?.onExit.delete(abort);
       endAtCaller(result);
-      reply.resolve(result);
+      if (!(isTimerCleared && body === 'stranded' && result.outcome === 'reset')) reply.resolve(result);
     };
     caller?.onExit.add(abort);
-    clock.after(timeoutMs, () => (abandons ? reply.resolve({ outcome: 'timeout' }) : end({ outcome: 'gave-up' })));
+    clock.after(
+      timeoutMs,
+      () => isTimerCleared || (abandons ? reply.resolve({ outcome: 'timeout' }) : end({ outcome: 'gave-up' })),
+    );
     if (isAstray) clock.after(1_000, () => end({ outcome: 'unanswered' }));
     else if (isRefused) {
       if (callee?.isAlive && callee.isAddressKnown) tap.begin(message, 'callee', details)({ outcome: 'refused' });
       clock.after(0.3, () => end({ outcome: 'refused' }));
-    } else clock.spawn(this.#deliver(callee, message, faults, end));
+    } else clock.spawn(this.#deliver(callee, message, faults, { respond: end, receiveHalf }));
     return yield* resultOf(reply);
   }
 
-  *#deliver(callee: Process, message: Message, faults: LinkFault[], respond: (reply: Reply) => void): Task {
+  *#deliver(callee: Process, message: Message, faults: LinkFault[], { respond, receiveHalf }: Receiver): Task {
     const { clock, tap } = this.#world;
     const endAtCallee = tap.begin(message, 'callee');
     const delayMs = faults.reduce((ms, { spec }) => ms + (spec.delayMs ?? 0), 0);
@@ -98,8 +109,10 @@ export class Network {
     }
     const reply = yield* callee.serve(message, delayMs);
     const hang = faults.find(({ spec }) => spec.hangShare);
-    if (hang) yield* resultOf(hang.healed);
     const isCut = cut === 'after';
+    const mayHalve = hang?.spec.halfway !== undefined || (isCut && message.step.write === undefined);
+    if (mayHalve && this.#world.count(`halves ${message.from} ${callee.service}`) % 4 >= 2) receiveHalf(reply);
+    if (hang) yield* resultOf(hang.healed);
     endAtCallee(reply, isCut ? { isCut } : {});
     clock.after(0.2, () => respond(isCut ? { outcome: 'reset' } : reply));
   }

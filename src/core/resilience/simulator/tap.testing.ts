@@ -8,8 +8,8 @@ const PORT = 8_000;
 const WAITING_MS = 1_000;
 const REPORT_MS = 500;
 
-/** Reports the end of a call. Only the first end counts. */
-export type EndReport = (reply: Reply, details?: Pick<Call, 'isCut' | 'isUnserved'>) => void;
+/** Reports the end of a call. Only the first end counts. With the outcome `waiting`, it only adds the details. */
+export type EndReport = (reply: Reply, details?: Pick<Call, 'isCut' | 'isUnserved' | 'isStalled'>) => void;
 type Link = Pick<Call, 'from' | 'to'>;
 
 export class Tap {
@@ -48,8 +48,10 @@ export class Tap {
     clock.after(WAITING_MS, () => hasEnded || emit(call));
     return (reply, more) => {
       if (hasEnded || reply.outcome === 'timeout') return;
+      Object.assign(call, more);
+      if (reply.outcome === 'waiting') return;
       hasEnded = true;
-      const ended = { ...call, endMs: clock.nowMs, ...resultOf(reply.outcome, reply.status, protocol), ...more };
+      const ended = { ...call, endMs: clock.nowMs, ...resultOf(reply.outcome, reply.status, protocol) };
       clock.after(REPORT_MS * machine.random(), () => emit(ended));
     };
   }

@@ -174,6 +174,11 @@ export const faults = {
   'action.mute': ['Block outgoing', 'Bloquer l’envoi', 'Bloquear salida'],
   'action.delay': ['Delay by 200 ms', 'Retarder de 200 ms', 'Retrasar 200 ms'],
   'action.lose': ['Drop 10 %', 'Perdre 10 %', 'Descartar el 10 %'],
+  'action.hang-halfway': [
+    'Stall responses halfway',
+    'Bloquer les réponses à mi-chemin',
+    'Detener respuestas a la mitad',
+  ],
   'action.cut-responses': ['Cut responses', 'Couper les réponses', 'Cortar respuestas'],
   'action.cut-halfway': ['Cut responses halfway', 'Couper les réponses à mi-chemin', 'Cortar respuestas a la mitad'],
   'action.cut-in-turn': ['Cut calls in turn', 'Couper les appels tour à tour', 'Cortar llamadas por turnos'],
@@ -200,6 +205,11 @@ export const faults = {
     'Drops one message in ten.',
     'Un message sur dix n’arrive jamais.',
     'Uno de cada diez mensajes no llega nunca.',
+  ],
+  'hint.hang-halfway': [
+    '{from} gets the first part of each response, and then nothing. Connections stay open.',
+    '{from} reçoit le début de chaque réponse, puis plus rien. Les connexions restent ouvertes.',
+    '{from} recibe el principio de cada respuesta y después nada. Las conexiones siguen abiertas.',
   ],
   'hint.cut-responses': [
     '{to} serves every call, but {from} gets a reset in place of every second response.',

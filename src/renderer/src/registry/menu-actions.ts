@@ -76,13 +76,14 @@ const LINK_ACTIONS: readonly EdgeAction[] = [
   { id: 'delay', icon: IconClockPlus, perform: ({ from, to }) => degradeLink([from], [to], { delayMs: 200 }) },
   { id: 'lose', icon: IconMessageOff, perform: ({ from, to }) => degradeLink([from], [to], { lossShare: 0.1 }) },
 ];
-const cutAction = (id: HintedActionId, values: LinkValues): EdgeAction => ({
+const callAction = (id: HintedActionId, values: LinkValues, icon: Icon = IconPlugConnectedX): EdgeAction => ({
   id,
-  icon: IconPlugConnectedX,
+  icon,
   perform: ({ from, to }) => degradeLink([from], [to], values, false),
 });
 const CALL_ACTIONS: readonly EdgeAction[] = [
-  cutAction('cut-responses', { cutShare: 0.5 }),
-  cutAction('cut-halfway', { cutShare: 0.5, halfway: true }),
-  cutAction('cut-in-turn', { cutShare: 1, cutsInTurn: true }),
+  callAction('hang-halfway', { hangShare: 1, halfway: true }, IconClockPlus),
+  callAction('cut-responses', { cutShare: 0.5 }),
+  callAction('cut-halfway', { cutShare: 0.5, halfway: true }),
+  callAction('cut-in-turn', { cutShare: 1, cutsInTurn: true }),
 ];
