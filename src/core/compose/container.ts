@@ -221,3 +221,17 @@ function changeOf(node: string, before: ProjectContainer, now: ProjectContainer,
 }
 
 const msSinceStart = ({ startedAtMs }: ProjectContainer, nowMs: number) => Math.max(0, nowMs - startedAtMs);
+
+/** `source` is the path on the host, `target` the path in the container. Both use forward slashes. */
+export type BindMount = { source: string; target: string; isWritable: boolean };
+
+export type ContainerLaunch = {
+  command: string[];
+  env: Record<string, string>;
+  /** The folders that are kept in memory, and so are empty after a restart. */
+  tmpfs: string[];
+  /** Docker's restart policy, such as `no` or `always`. */
+  restart: string;
+  /** The names by which other containers reach it. */
+  aliases?: string[];
+};

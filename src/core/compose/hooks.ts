@@ -1,6 +1,6 @@
 /** Reads the lifecycle hooks of a project's services from its Compose configuration. */
 import { z } from 'zod';
-import { configJson } from './images.ts';
+import { configJson } from './tool-output.ts';
 
 /** `docker compose config` doubles every `$`, so that its output can be used as a Compose file again. */
 const text = z.string().transform((value) => value.replaceAll('$$', '$'));

@@ -1,4 +1,5 @@
 /** Reads a project's Compose configuration to decide which images to rebuild and which services to start first. */
+import { configJson } from './tool-output.ts';
 
 /** A service from `docker compose config --format json`. */
 export type ServiceImage = {
@@ -40,10 +41,6 @@ export function missingServiceError({ name, services }: ComposeConfig, container
   );
   return missing === undefined ? null : `${name} has no service ${missing}; it has ${serviceNames.join(', ')}`;
 }
-
-/** Parses the output of `docker compose config --format json`, which may be interleaved with warnings. */
-export const configJson = (output: readonly string[]): unknown =>
-  JSON.parse(output.filter((line) => /^[\s{}]/.test(line)).join('\n'));
 
 export function readConfig(output: readonly string[]): ComposeConfig {
   const { name, services = {} } = configJson(output) as {

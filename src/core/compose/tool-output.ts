@@ -125,3 +125,7 @@ export const unsetVariables = (lines: readonly string[]): string[] => [
 /** Whether Compose v1 rejected the file's syntax. */
 export const isRejectedFile = (lines: readonly string[]): boolean =>
   lines.some((line) => /is invalid because:$|could not determine a constructor/.test(line));
+
+/** Parses the output of `docker compose config --format json`, which may be interleaved with warnings. */
+export const configJson = (output: readonly string[]): unknown =>
+  JSON.parse(output.filter((line) => /^[\s{}]/.test(line)).join('\n'));

@@ -5,6 +5,7 @@
  */
 import { merge, quantile, type Buckets } from '#algorithms/histogram.ts';
 import type { TapCommandCounts } from '#protocol/tap.ts';
+import type { Rates, CommandStats } from './traffic.ts';
 
 const WINDOW_MS = 5_000;
 /** Requests that follow a pause of at least this length begin a new burst. */
@@ -40,31 +41,6 @@ type Burst = { startMs: number; endMs: number; slices: readonly Slice[] };
  */
 export type History = { window: readonly Slice[]; bursts: readonly Burst[] };
 export const NO_HISTORY: History = { window: [], bursts: [] };
-
-/** Rates and median latency of one kind of request, such as `find orders`. */
-export type CommandStats = { name: string; requestsPerS: number; failedPerS: number; p50Ms: number | null };
-
-export type Rates = {
-  requestsPerS: number;
-  /** Messages per second that the server sent without a request. Absent in older recordings. */
-  pushedPerS?: number;
-  failedPerS: number;
-  /** Rate of requests whose outcome could not be determined from the captured packets. */
-  unclearPerS: number;
-  /**
-   * How much of the traffic was captured. A value of N means that the tap inspected one 100 ms interval out of every N.
-   * A value of 1 means that it inspected everything.
-   */
-  sampledOneIn: number;
-  /** True if packets arrived faster than the capture could read them, so that some were missed. */
-  isIncomplete: boolean;
-  bytesPerS: number;
-  /** Latency of recent responses; null if there were none. */
-  p50Ms: number | null;
-  p99Ms: number | null;
-  /** The most frequent commands, for protocols that name them. */
-  commands: CommandStats[];
-};
 
 export const windowAt = ({ window }: History, nowMs: number): Slice[] =>
   window.filter(({ atMs }) => atMs > nowMs - WINDOW_MS);

@@ -2,23 +2,8 @@
  * Decides which changed files in a bind mount call for a restart, and reports what an update did. A file system does
  * not record who wrote a file, so a user's edit is told from a container's own data by its place and name.
  */
-import type { ProjectContainer } from './container.ts';
-
-/** `source` is the path on the host, `target` the path in the container. Both use forward slashes. */
-export type BindMount = { source: string; target: string; isWritable: boolean };
-
-/** What an update did, by node. If the first four lists are empty, nothing had changed. */
-export type ProjectChanges = {
-  /** Replaced by Compose, because the image was rebuilt or the configuration changed. */
-  recreated: string[];
-  /** `file` is a mounted file that changed after the container had started. */
-  restarted: { node: string; file: string }[];
-  /** New, or not running before. */
-  started: string[];
-  removed: string[];
-  /** Left running, although a mount was unreadable or too large to scan and may have changed. */
-  unchecked: string[];
-};
+import type { ProjectContainer, BindMount } from './container.ts';
+import type { ProjectChanges } from './project-changes.ts';
 
 export type MountScan = Pick<ProjectChanges, 'restarted' | 'unchecked'>;
 
@@ -75,26 +60,4 @@ export function changesBetween(before: readonly Listed[], after: readonly Listed
     previous.delete(node);
   }
   return { ...changes, removed: [...previous.keys()] };
-}
-
-type Line = { kind: keyof ProjectChanges | 'nothing'; names: string; file: string };
-
-/** The lines of an update's report, in order. Nodes that were restarted for the same file share a line. */
-export function reportLines({ restarted, unchecked, ...others }: ProjectChanges): Line[] {
-  const line = (kind: Line['kind'], nodes: readonly string[], file = ''): Line[] =>
-    nodes.length === 0 ? [] : [{ kind, names: nodes.join(', '), file }];
-  const done = [
-    ...line('recreated', others.recreated),
-    ...[...Map.groupBy(restarted, ({ file }) => file)].flatMap(([file, group]) =>
-      line(
-        'restarted',
-        group.map(({ node }) => node),
-        file,
-      ),
-    ),
-    ...line('started', others.started),
-    ...line('removed', others.removed),
-  ];
-  const lines = [...done, ...line('unchecked', unchecked)];
-  return lines.length > 0 ? lines : [{ kind: 'nothing', names: '', file: '' }];
 }

@@ -1,6 +1,6 @@
 /** Finds the errors in a Redis configuration that are certain without a trial, and that a trial would hide or suffer. */
 import type { StoreSettings } from '#protocol/store-client.ts';
-import type { ContainerLaunch } from './launch.ts';
+import type { ContainerLaunch } from '../compose/container.ts';
 import type { SettingAdvice } from './report.ts';
 
 /**

@@ -1,16 +1,6 @@
 /** Reads credentials and options from the command line and environment of a store's container. */
 import type { Login, StoreSystem } from '#protocol/store-client.ts';
-
-export type ContainerLaunch = {
-  command: string[];
-  env: Record<string, string>;
-  /** The folders that are kept in memory, and so are empty after a restart. */
-  tmpfs: string[];
-  /** Docker's restart policy, such as `no` or `always`. */
-  restart: string;
-  /** The names by which other containers reach it. */
-  aliases?: string[];
-};
+import type { ContainerLaunch } from '../compose/container.ts';
 
 /** The credentials that the user gave. `sentinel` is for Redis Sentinels that have a login of their own. */
 export type GivenLogins = Login & { sentinel?: Login };

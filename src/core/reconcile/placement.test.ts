@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { HOME_HOST } from '../state/node-names.ts';
 import { initialDesired, withHost } from './desired.ts';
-import { HOME_HOST, hostFor } from './placement.ts';
+import { hostFor } from './placement.ts';
 
 /** Places all nodes, one after the other. */
 function placed(counts: { worker: number; datanode: number }, hosts: string[]) {

@@ -1,9 +1,7 @@
 /** Distributes nodes over several machines. */
 import type { Role } from '#protocol/roles.ts';
+import { HOME_HOST } from '../state/node-names.ts';
 import type { DesiredCluster } from './desired.ts';
-
-/** The host that runs the panel. Master and headnode stay there, because the panel calls them over loopback. */
-export const HOME_HOST = 'home';
 
 /**
  * Picks the host with the fewest nodes of this role, so that one host's failure takes out as few replicas or workers as

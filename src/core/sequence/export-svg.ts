@@ -1,21 +1,14 @@
 /** Diagrams as self-contained SVG documents, which also serve as inline images in HTML reports. */
-import type { Proof } from '../resilience/audit/proof.ts';
 import { describeRow, drawBackground, drawHeader, drawLegend, drawRow } from './draw.ts';
 import { layOut } from './layout.ts';
 import { COLOURS, type Palette } from './palette.ts';
-import { describeColumn, drawAxes, drawColumn, drawProofLegend, drawSelection } from './proof-draw.ts';
-import { firstWrongWrite, layOutProof } from './proof-layout.ts';
-import { proofTexts } from './proof-texts.ts';
 import type { Sequence } from './sequence.ts';
 import { drawText } from './shapes.ts';
 import { element, serialize, type SvgElement } from './svg-element.ts';
 import { wrapText } from './text-fit.ts';
-import type { TranslateSequence } from './texts.ts';
 
 const WIDTH = 1_160;
-/** With its margins it fills an HTML report, so that its small signs are not scaled. */
-const PROOF_WIDTH = 926;
-const MARGIN = 16;
+export const MARGIN = 16;
 const TITLE_SIZE = 16;
 const TITLE_LINE_HEIGHT = 24;
 
@@ -23,13 +16,13 @@ const TITLE_LINE_HEIGHT = 24;
  * Elements carry the light-theme colours as attributes, which every SVG viewer and editor supports. A style sheet
  * overrides them in dark mode.
  */
-const palette: Palette = (name) => COLOURS[name].light;
+export const palette: Palette = (name) => COLOURS[name].light;
 const darkRules = Object.values(COLOURS).flatMap(({ light, dark }) =>
   ['fill', 'stroke'].map((paint) => `.sequence [${paint}="${light}"]{${paint}:${dark}}`),
 );
 const STYLE = `@media(prefers-color-scheme:dark){${darkRules.join('')}}`;
 
-const groupAt = (top: number, children: readonly SvgElement[]): SvgElement =>
+export const groupAt = (top: number, children: readonly SvgElement[]): SvgElement =>
   element('g', { transform: `translate(${MARGIN} ${top})` }, ...children);
 
 export function sequenceSvg(sequence: Sequence): string {
@@ -60,23 +53,10 @@ export function sequenceSvg(sequence: Sequence): string {
   ]);
 }
 
-/** The timeline of a proof. Its first wrong write is outlined, because the report draws that one's diagram. */
-export function proofSvg(proof: Proof, t: TranslateSequence): string {
-  const layout = layOutProof(proof, PROOF_WIDTH, t);
-  const legend = drawProofLegend(layout, palette, t);
-  const columns = layout.strips.flatMap((strip) => strip.columns);
-  const drawings = columns.map((column) =>
-    element('g', {}, element('title', {}, describeColumn(column, proof, t)), ...drawColumn(column, layout, palette)),
-  );
-  const first = firstWrongWrite(proof);
-  const outline = columns.flatMap((column) => (column.write === first ? drawSelection(column, layout, palette) : []));
-  const size = { width: layout.width + 2 * MARGIN, height: legend.height + 2 * MARGIN };
-  return svgDocument({ title: t(proofTexts.title, { request: proof.request }), ...size }, [
-    groupAt(MARGIN, [...drawings, ...drawAxes(layout, palette, t), ...outline, ...legend.elements]),
-  ]);
-}
-
-function svgDocument(frame: { title: string; width: number; height: number }, content: readonly SvgElement[]): string {
+export function svgDocument(
+  frame: { title: string; width: number; height: number },
+  content: readonly SvgElement[],
+): string {
   const { title, width, height } = frame;
   const attributes = {
     xmlns: 'http://www.w3.org/2000/svg',

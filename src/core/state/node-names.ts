@@ -30,3 +30,6 @@ export function monitorOf(role: NodeRole): Monitor | null {
   if (role === 'worker') return 'master';
   return role === 'datanode' ? 'headnode' : null;
 }
+
+/** The host that runs the panel. Master and headnode stay there, because the panel calls them over loopback. */
+export const HOME_HOST = 'home';

@@ -6,9 +6,9 @@ import { toOrreryError } from '#protocol/errors.ts';
 import type { Role } from '#protocol/roles.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
 import { desiredNode, type DesiredCluster } from '#core/reconcile/desired.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
 import { NO_NOTES, updateNotes, type SupervisorEvent, type NodeNotes } from '#core/state/node-notes.ts';
 import type { Observed, ObservedNode } from '#core/reconcile/plan.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import type { NodeRef } from '../engine/engine.ts';
 import type { ClusterFile, ClusterFiles } from './cluster-files.ts';
 

@@ -16,8 +16,8 @@ import {
 } from '#core/reconcile/desired.ts';
 import type { Actor } from '#core/state/journal.ts';
 import { NODES_MAX } from '#core/doctor/preflight.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
 import { scalingPlan } from '#core/reconcile/scaling-plan.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import type { Journal } from '../store/journal.ts';
 import type { ClusterSession } from './session.ts';
 

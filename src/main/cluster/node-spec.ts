@@ -2,8 +2,8 @@
 import type { VariableName } from '#protocol/config.ts';
 import { coursePublished } from '#core/course/course-ports.ts';
 import { minInSyncOf } from '#core/reconcile/node-limits.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
 import { NODE_LIMITS } from '#core/reconcile/node-limits.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import type { ContainerEngine, NodeRef, NodeSpec, PublishedNode } from '../engine/engine.ts';
 import type { ClusterFile } from './cluster-files.ts';
 

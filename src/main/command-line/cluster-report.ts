@@ -6,9 +6,9 @@ import type { Connection } from '#core/compose/traffic.ts';
 import type { ClosedProject } from '#contract/contract.ts';
 import { hasFinished, type ClusterSnapshot, type NodeSnapshot, type Tombstone } from '#core/state/cluster-snapshot.ts';
 import { rateDecimals } from '#core/format.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
 import { membershipOf, type ReplicatedStore, roleTerm } from '#core/replication/replicated-store.ts';
 import { OrreryError } from '#protocol/errors.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 
 /**
  * One node in the JSON output. For an external program, `external` names the protocol through which the program joined.

@@ -1,7 +1,7 @@
 /** `hosts`: manages the additional Docker hosts that run nodes. */
 import type { Command } from 'commander';
 import type { CallMethod, InputOf, OutputOf } from '#contract/contract.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import { printChecks } from './doctor.ts';
 import { withAnyPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, Option } from 'commander';
 import type { Client, OpenedProject, OpenProjectInput } from '#contract/contract.ts';
-import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/project-changes.ts';
 import { homeFolder } from '../cluster/home.ts';
 import { examplePath } from '../compose/examples.ts';
 import { announceProject } from './choose-project.ts';

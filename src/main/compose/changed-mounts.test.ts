@@ -2,7 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } f
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { changesBetween, reportLines, type BindMount } from '#core/compose/update.ts';
+import { changesBetween } from '#core/compose/update.ts';
+import { reportLines } from '#core/compose/project-changes.ts';
+import type { BindMount } from '#core/compose/container.ts';
 import { findChangedMounts, hostPathOf } from './changed-mounts.ts';
 
 let folder: string;

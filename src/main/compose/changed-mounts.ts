@@ -2,7 +2,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isDataFolder, isDataMount, isEdit, isGeneratedFolder, isHostState, isWithin } from '#core/compose/update.ts';
-import type { BindMount, MountScan } from '#core/compose/update.ts';
+import type { MountScan } from '#core/compose/update.ts';
+import type { BindMount } from '#core/compose/container.ts';
 import type { ProjectLocation } from './compose-tool.ts';
 
 /** Maximum number of files and folders that are examined in one mount. */

@@ -21,6 +21,9 @@ import { heartbeatEvents } from '#core/compose/heartbeats.ts';
 import { lookupEvents, NO_LOOKUPS } from '#core/compose/lookups.ts';
 import type { Measuring, ServicePort } from '#core/compose/project.ts';
 import { plainLines, errorLine } from '#core/compose/tool-output.ts';
+import type { Connection } from '#core/compose/traffic.ts';
+import type { JournalBody } from '#core/state/journal.ts';
+import type { SamplePush } from '#contract/contract.ts';
 import {
   connectionsOf,
   NO_TRAFFIC,
@@ -29,10 +32,7 @@ import {
   withoutMisattributed,
   withoutNode,
   withReport,
-  type Connection,
-} from '#core/compose/traffic.ts';
-import type { JournalBody } from '#core/state/journal.ts';
-import type { SamplePush } from '#contract/contract.ts';
+} from '#core/compose/traffic-tracker.ts';
 import { Semaphore } from '../engine/concurrency.ts';
 import type { Tap } from '../tap/tap.ts';
 import { LoopbackWatch } from './loopback-watch.ts';

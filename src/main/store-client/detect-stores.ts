@@ -6,7 +6,7 @@
 import { isIPv4 } from 'node:net';
 import { STORE_SYSTEMS, type Login, type StoreSystem } from '#protocol/store-client.ts';
 import { groupServers, type IdentifiedServer } from '#core/failover/group-servers.ts';
-import { loginsFor, type ContainerLaunch, type GivenLogins } from '#core/failover/launch.ts';
+import { loginsFor, type GivenLogins } from '#core/failover/launch.ts';
 import {
   isSentinelPort,
   postgresManagerIn,
@@ -17,6 +17,7 @@ import {
   unsupportedProductIn,
 } from '#core/failover/programs.ts';
 import { SENTINEL, type Detection, type SkippedServers } from '#core/failover/store.ts';
+import type { ContainerLaunch } from '#core/compose/container.ts';
 import type { StoreClient } from './store-client.ts';
 
 /**

@@ -14,9 +14,9 @@ import type {
   StoreServer,
   StoreTarget,
 } from '#protocol/store-client.ts';
-import type { ProjectContainer } from '#core/compose/container.ts';
+import type { ProjectContainer, ContainerLaunch } from '#core/compose/container.ts';
 import { nodesOfStore } from '#core/failover/choose-store.ts';
-import { isLoginVariable, loginsFor, type ContainerLaunch } from '#core/failover/launch.ts';
+import { isLoginVariable, loginsFor } from '#core/failover/launch.ts';
 import type { Detection, ReplicatedStore, StoreEndpoint } from '#core/failover/store.ts';
 import type { DockerStoreClients, StoreClientUse } from '../engine/docker/docker-engine-store-clients.ts';
 import type { ContainerEngine } from '../engine/engine.ts';

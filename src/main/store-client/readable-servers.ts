@@ -1,8 +1,8 @@
 /** Finds the containers of a project that run a database which the audit can read, with the ports and logins to try. */
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
-import type { ProjectContainer } from '#core/compose/container.ts';
-import { isLoginVariable, type ContainerLaunch } from '#core/failover/launch.ts';
+import type { ProjectContainer, ContainerLaunch } from '#core/compose/container.ts';
+import { isLoginVariable } from '#core/failover/launch.ts';
 import { READABLE_PROGRAMS, readableSystemsIn, redisPortsIn } from '#core/failover/programs.ts';
 import { auditLogins, isStoreVariable, systemExpectedAt } from '#core/resilience/audit/store-logins.ts';
 import type { ProjectStores, StoreProject } from './project-stores.ts';

@@ -11,9 +11,9 @@ import type {
   OpenProjectInput,
 } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
-import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { PRESETS, type Course } from '#core/course/courses.ts';
 import { completePlan } from '#core/load/load-plan.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/project-changes.ts';
 import { getClient } from './bridge.ts';
 import { t } from './messages/i18n.ts';
 import { describeFailure } from './messages/describe-error.ts';

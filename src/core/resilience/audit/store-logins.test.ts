@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
-import type { ContainerLaunch } from '../../failover/launch.ts';
+import type { ContainerLaunch } from '../../compose/container.ts';
 import { auditLogins, isStoreVariable, systemExpectedAt } from './store-logins.ts';
 
 type Env = Record<string, string>;

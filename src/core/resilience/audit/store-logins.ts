@@ -1,7 +1,8 @@
 /** Finds the logins for a store that the audit reads: in its own container, and in the settings of its callers. */
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
-import { loginsIn, type ContainerLaunch } from '../../failover/launch.ts';
+import type { ContainerLaunch } from '../../compose/container.ts';
+import { loginsIn } from '../../failover/launch.ts';
 
 /** A login in a container's settings. `system` and `host` are null if the settings do not name them. */
 type Mention = { system: ReadableSystem | null; host: string | null; login: Login };

@@ -3,8 +3,9 @@
  * output is left out, because it may hold secrets. Pure.
  */
 import { escapeText, htmlPage, paragraph, section, table } from '../../report/html-page.ts';
-import { proofSvg, sequenceSvg } from '../../sequence/export-svg.ts';
+import { sequenceSvg } from '../../sequence/export-svg.ts';
 import { firstWrongWrite, totalsTable } from '../../sequence/proof-layout.ts';
+import { proofSvg } from '../../sequence/proof-svg.ts';
 import { sequenceInEnglish } from '../../sequence/texts.ts';
 import { weaknessSequence } from '../../sequence/weakness-sequence.ts';
 import { settingsFor } from '../advice/settings.ts';

@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import { OrreryError } from '#protocol/errors.ts';
-import type { ContainerLaunch } from '#core/failover/launch.ts';
+import type { ContainerLaunch } from '#core/compose/container.ts';
 import type { TapProcess } from '../../tap/tap.ts';
 import { addressesIn } from './docker-engine-project-container.ts';
 import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';

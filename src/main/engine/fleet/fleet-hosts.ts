@@ -7,7 +7,7 @@
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { HostRequest, HostState, RemainingSwarmHost } from '#contract/inputs.ts';
 import { findingInEnglish, type MachineCheck } from '#core/doctor/findings.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import { examineHost } from '../../hosts/examine-host.ts';
 import { readHosts, writeHosts, type HostEntry, type HostFile } from '../../hosts/host-file.ts';
 import {

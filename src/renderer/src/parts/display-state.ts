@@ -1,7 +1,7 @@
 /** Derives a node's display state from its lifecycle state and exit cause. */
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { NodeState } from '#core/state/journal.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import { t } from '../messages/i18n.ts';
 
 /**

@@ -1,10 +1,10 @@
 /** What a retest runs, and what it showed. Pure. */
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
-import { reportLines, type ProjectChanges } from '#core/compose/update.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/resilience/edge.ts';
 import type { Cell } from '#core/resilience/report/cell.ts';
 import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/resilience/report/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/resilience/report/report.ts';
+import { reportLines, type ProjectChanges } from '#core/compose/project-changes.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 

@@ -3,7 +3,7 @@ import { ActionIcon, Button, NativeSelect, NumberInput } from '@mantine/core';
 import { IconFocus2 } from 'virtual:icons';
 import { memo, useCallback, useState } from 'react';
 import type { SpawnableRole } from '#protocol/roles.ts';
-import { HOME_HOST } from '#core/reconcile/placement.ts';
+import { HOME_HOST } from '#core/state/node-names.ts';
 import { selectRole, spawnNodes } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';

@@ -3,12 +3,12 @@ import type { TapFlow, TapReport } from '#protocol/tap.ts';
 import {
   connectionsOf,
   NO_TRAFFIC,
-  OUTSIDE,
   withoutKnown,
   withoutMisattributed,
   withoutNode,
   withReport,
-} from './traffic.ts';
+} from './traffic-tracker.ts';
+import { OUTSIDE } from './traffic.ts';
 
 const flow = (change: Partial<TapFlow>): TapFlow => ({
   direction: 'in',
