@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rolldown } from 'rolldown';
 import { isBuilt } from '../scripts/launcher/build.mjs';
-import { IMAGE_PROGRAMS } from './protocol/roles.ts';
+import { IMAGE_PROGRAMS, sourceOf } from './protocol/roles.ts';
 import { httpAlone } from './rolldown.config.ts';
 
 const FOLDER = 'ORRERY_TEST_PROGRAMS';
@@ -18,7 +18,7 @@ export default async function setUp(): Promise<(() => Promise<void>) | undefined
   const folder = await mkdtemp(path.join(tmpdir(), 'orrery-programs-'));
   await Promise.all(
     IMAGE_PROGRAMS.map(async (program) => {
-      const bundle = await rolldown({ input: `containers/${program}/main.ts`, platform: 'node', plugins: [httpAlone] });
+      const bundle = await rolldown({ input: sourceOf(program), platform: 'node', plugins: [httpAlone] });
       await bundle.write({ file: path.join(folder, `${program}.mjs`), format: 'esm', codeSplitting: false });
       await bundle.close();
     }),
@@ -37,5 +37,5 @@ export function programsFolder(): string {
 /** The entry file for a node of this role. Outside a test run, this is the source file. */
 export function programOf(role: string): string {
   const folder = process.env[FOLDER];
-  return folder === undefined ? path.join(import.meta.dirname, role, 'main.ts') : path.join(folder, `${role}.mjs`);
+  return folder === undefined ? path.join(import.meta.dirname, '..', sourceOf(role)) : path.join(folder, `${role}.mjs`);
 }

@@ -7,6 +7,9 @@ export type Role = (typeof ROLES)[number];
  */
 export const IMAGE_PROGRAMS = [...ROLES, 'tap', 'store-client'] as const;
 
+/** A program's entry file, relative to the repository. */
+export const sourceOf = (program: string): string => `containers/${program}/main.ts`;
+
 /** Roles that can be scaled to any number of nodes. */
 export const SPAWNABLE_ROLES = ['worker', 'datanode'] as const;
 export type SpawnableRole = (typeof SPAWNABLE_ROLES)[number];

@@ -2,6 +2,7 @@
  * Records another release's responses to the calls in containers/contracts. Usage: `node
  * scripts/generate/record-responses.ts <folder with that release, packages installed> <commit>`
  */
+import { globSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -14,7 +15,10 @@ const commit = (Object.keys(CALLS) as Release[]).find((release) => release === g
 if (folder === undefined || commit === undefined) throw new Error('name the folder and the commit');
 const programs = await mkdtemp(path.join(tmpdir(), 'orrery-programs-'));
 for (const role of IMAGE_PROGRAMS) {
-  const main = path.resolve(folder, 'containers', role, 'main.ts');
+  // The depth of a program's folder depends on the release, and early releases lack some programs.
+  const [source] = globSync(`containers/**/${role}/main.ts`, { cwd: folder });
+  if (source === undefined) continue;
+  const main = path.resolve(folder, source);
   await writeFile(path.join(programs, `${role}.mjs`), `import ${JSON.stringify(main)};\n`);
 }
 process.env['ORRERY_TEST_PROGRAMS'] = programs;

@@ -5,9 +5,12 @@
 import type { LogPush, NodeOutcome } from '#contract/contract.ts';
 import type { FaultSite } from '#core/faults/fault-kind.ts';
 import type { Actor } from '#core/state/journal.ts';
+import type { PanelClock } from './cluster/panel-clock.ts';
 import type { ContainerEngine, LogOptions } from './engine/engine.ts';
+import type { LeaseHolder } from './faults/pause-lease.ts';
 import type { CleanupResult } from './faults/verify-cleanup.ts';
 import type { ContainerStatsSource } from './nodes/usage.ts';
+import type { Journal } from './store/journal.ts';
 
 /** Node operations that work on both a cluster and a project. They fail with `no-cluster` if neither is running. */
 export type OpenSystem = {
@@ -25,3 +28,19 @@ export type OpenSystem = {
   /** Verifies that healed faults have left nothing behind, such as a paused node or a fault rule. */
   verifyCleanup(): Promise<CleanupResult>;
 };
+
+export type SystemServices = {
+  journal: Journal;
+  clock: PanelClock;
+  /** The panel's data folder. The watchdog, which ends a pause if the panel dies, needs it to find the engine. */
+  home: string;
+  leases: LeaseHolder;
+};
+
+/**
+ * A cluster that keeps running while a Compose project is shown. `end` removes the cluster's nodes and keeps any data.
+ */
+export type DetachedCluster = { resume(): Promise<void>; end(): Promise<void> };
+
+/** Tells whether the built-in cluster exists: `file` is null while it does not. */
+export type ClusterPresence = { readonly file: object | null };

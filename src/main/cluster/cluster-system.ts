@@ -2,22 +2,11 @@
 import type { Actor } from '#core/state/journal.ts';
 import { containerName } from '../engine/engine-names.ts';
 import { clusterFaultSite } from '../faults/cluster-fault-site.ts';
-import type { LeaseHolder } from '../faults/pause-lease.ts';
 import { clusterResidue, verifyCleanup } from '../faults/verify-cleanup.ts';
-import type { OpenSystem } from '../open-system.ts';
-import type { Journal } from '../store/journal.ts';
+import type { OpenSystem, SystemServices } from '../open-system.ts';
 import type { Clusters } from './clusters.ts';
 import { endNodes, pauseAll, removeNodes, respawnNodes } from './node-requests.ts';
-import type { PanelClock } from './panel-clock.ts';
 import type { SampleHub } from './samples.ts';
-
-export type SystemServices = {
-  journal: Journal;
-  clock: PanelClock;
-  /** The panel's data folder. The watchdog, which ends a pause if the panel dies, needs it to find the engine. */
-  home: string;
-  leases: LeaseHolder;
-};
 
 export function clusterSystem(
   clusters: Clusters,

@@ -19,6 +19,7 @@ import type { Journal } from '../store/journal.ts';
 import { storeSetting, type ClusterFile, type ClusterFiles } from './cluster-files.ts';
 import { ClusterState } from './cluster-state.ts';
 import { Latest } from '../latest.ts';
+import type { DetachedCluster } from '../open-system.ts';
 import { probeForData, retain, withdrawConsent, type StopReason } from './data-retention.ts';
 import { KeptClusters } from './kept-clusters.ts';
 import {
@@ -53,11 +54,6 @@ export type ClustersOptions = {
   /** Called while the nodes still respond, before a cluster is stopped or detached. */
   beforeLeaving(): Promise<void>;
 };
-
-/**
- * A cluster that keeps running while a Compose project is shown. `end` removes the cluster's nodes and keeps any data.
- */
-export type DetachedCluster = { resume(): Promise<void>; end(): Promise<void> };
 
 /** The progress step in which the cluster's nodes start. */
 const NODES = 'nodes' as const;

@@ -8,6 +8,7 @@ import { DEFAULT_NODES } from '#core/doctor/preflight.ts';
 import { createClusterFiles } from '../cluster/cluster-files.ts';
 import { homeIn } from '../cluster/home.ts';
 import { usageError } from './exit.ts';
+import { wholeNumber } from './whole-number.ts';
 
 /**
  * Sizes a new cluster to what this machine can run smoothly. The size is left unchanged if the user specified a node
@@ -82,14 +83,6 @@ export function clusterOptionsOf(options: ClusterOptions & { quitStops?: true })
   const { engine, workers, datanodes, name, coursePorts, quitStops } = options;
   const master = quitStops === true ? { master: { lines: { quitStops } } } : {};
   return { engine, workers, datanodes, name, coursePorts, ...master };
-}
-
-export function wholeNumber(min: number, max: number): (text: string) => number {
-  return (text) => {
-    const value = /^\d+$/.test(text) ? Number(text) : NaN;
-    if (value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`It must be a whole number from ${min} to ${max}.`);
-  };
 }
 
 /** Parses a list of course port names. No two of them may use the same port. */

@@ -10,9 +10,10 @@ import type { ExportRequest } from '#contract/inputs.ts';
 import { COURSE_LOG_FILE } from '#core/course/course-log.ts';
 import { EXPORT_FORMATS, type ExportFormat } from '#core/export/exported-cluster.ts';
 import { writePrivateFile } from '../store/private-file.ts';
-import { parseCoursePorts, wholeNumber } from './cluster-options.ts';
+import { parseCoursePorts } from './cluster-options.ts';
 import { withPanelOr } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
+import { wholeNumber } from './whole-number.ts';
 
 /** Where an export is written. `out` is a folder, and `force` allows overwriting existing files. */
 type ExportTarget = { out: string; force?: true };

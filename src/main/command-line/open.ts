@@ -10,7 +10,6 @@ import { announceProject } from './choose-project.ts';
 import { describeClosed, describeCluster, describeStopped, reportCluster, tabulateNodes } from './cluster-report.ts';
 import type { ExitCode } from './exit.ts';
 import { type HostedPanel, hostPanel, printProgress, untilStopped, withSeparateHome } from './hosted-panel.ts';
-import { reportingKept } from './kept.ts';
 import { callPanel, withPanelOr } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 
@@ -24,7 +23,10 @@ export function parseProjectArgument(project: string): { path: string } | { name
 
 export const collectValues = (value: string, before: readonly string[]): string[] => [...before, value];
 
-export function addProjectCommands(program: Command, act: RunAction): void {
+/** Opening a project stops the built-in cluster. `report` prints the name under which its data was kept. */
+type ReportingKept = <T>(ports: CommandPorts, run: (report: () => void) => Promise<T>) => Promise<T>;
+
+export function addProjectCommands(program: Command, act: RunAction, reportingKept: ReportingKept): void {
   program
     .command('open')
     .description('open a Compose project: start it unless it is running, and show its containers and connections')

@@ -1,7 +1,6 @@
 /** The I/O that commands depend on. headless.ts provides the real implementations; tests provide fakes. */
-import type { Handlers } from '#contract/contract.ts';
+import type { Handlers, OutputOf } from '#contract/contract.ts';
 import type { ExportRequest } from '#contract/inputs.ts';
-import type { ExportedFile } from '#core/export/exported-cluster.ts';
 import type { MachineCheck } from '#core/doctor/findings.ts';
 import type { Leftovers } from '../engine/engine.ts';
 import type { ExitCode } from './exit.ts';
@@ -24,7 +23,7 @@ export type CommandPorts = {
   openPanel(folder?: string): Promise<Panel>;
   doctor(): AsyncIterable<MachineCheck>;
   /** Generates the export files for a new cluster, without a running panel. */
-  exportCluster(request: ExportRequest): Promise<ExportedFile[]>;
+  exportCluster(request: ExportRequest): Promise<OutputOf<'cluster.export'>>;
   /** Reads the last run's log in the format of the students' course, without a running panel. */
   courseLog(): AsyncIterable<string>;
   /**

@@ -8,7 +8,7 @@ import { toExitCode, describeFailure, EXIT, type ExitCode, exitCodeOf, usageErro
 import { addExportCommand } from './export.ts';
 import { addFaultCommands } from './fault.ts';
 import { addHostsCommands } from './hosts.ts';
-import { addKeptCommands } from './kept.ts';
+import { addKeptCommands, reportingKept } from './kept.ts';
 import { addLoadCommand } from './load.ts';
 import { addProjectCommands } from './open.ts';
 import { callPanel } from './panel-client.ts';
@@ -63,7 +63,7 @@ export function createProgram({ version, stdout, stderr }: CommandPorts, act: Ru
   addNodeCommands(program, act);
   addScaleCommand(program, act);
   addFaultCommands(program, act);
-  addProjectCommands(program, act);
+  addProjectCommands(program, act, reportingKept);
   addHostsCommands(program, act);
   addLoadCommand(program, act);
   addTestCommand(program, act);

@@ -8,10 +8,10 @@ import { gzipSync } from 'node:zlib';
 import type { Command } from 'commander';
 import { recordRun } from '#contract/record-run.ts';
 import { writeRecording } from '#contract/recording.ts';
-import { wholeNumber } from './cluster-options.ts';
 import { withPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 import { checkOutput, withFile } from './user-files.ts';
+import { wholeNumber } from './whole-number.ts';
 
 export function addRecordCommand(program: Command, act: RunAction): void {
   program

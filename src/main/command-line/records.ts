@@ -7,11 +7,11 @@ import { LIST_LIMIT_MAX } from '#protocol/record-limits.ts';
 import type { RecordListResponse, RecordSummary } from '#protocol/records.ts';
 import type { Client, InputOf } from '#contract/contract.ts';
 import type { UserRequest } from '#core/state/journal.ts';
-import { wholeNumber } from './cluster-options.ts';
 import { describeOutcome, EXIT, type ExitCode } from './exit.ts';
 import { withPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 import { withFile } from './user-files.ts';
+import { wholeNumber } from './whole-number.ts';
 
 type PutOptions = { file?: string; type?: string; ifVersion?: number | 'absent' | null };
 type ListOptions = { prefix: string; contains: string; limit: number; json?: true };

@@ -6,7 +6,6 @@ import { Argument, type Command } from 'commander';
 import { SPAWNABLE_ROLES, type SpawnableRole } from '#protocol/roles.ts';
 import { WORKERS_MAX } from '#contract/names.ts';
 import { parseNames } from '#core/input/parse-values.ts';
-import { wholeNumber } from './cluster-options.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
@@ -15,6 +14,7 @@ import { describeRejectedNodes, EXIT, type ExitCode } from './exit.ts';
 import { withPanel } from './panel-client.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 import { throwIfFailed, waitFor } from '../cluster/wait-for.ts';
+import { wholeNumber } from './whole-number.ts';
 
 export function addNodeCommands(program: Command, act: RunAction): void {
   program

@@ -3,7 +3,7 @@
  * callback, which tells the user about clusters that were stopped with their data kept.
  */
 import type { Command } from 'commander';
-import { clusterOptionsOf, restoreKeptSize, wholeNumber, withClusterOptions } from './cluster-options.ts';
+import { clusterOptionsOf, restoreKeptSize, withClusterOptions } from './cluster-options.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ClusterOptions } from '#contract/contract.ts';
 import { newLink, pageOfRunningPanel, writeLinkFile } from '../bridge/links.ts';
@@ -20,6 +20,7 @@ import {
 } from './hosted-panel.ts';
 import { reportingKept } from './kept.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
+import { wholeNumber } from './whole-number.ts';
 
 export function addClusterCommands(program: Command, act: RunAction): void {
   withClusterOptions(program.command('up'))

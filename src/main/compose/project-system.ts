@@ -1,8 +1,7 @@
 /** Implements the node operations of `OpenSystem` (kill, respawn, pause, logs, faults) for a Compose project. */
 import { OrreryError } from '#protocol/errors.ts';
-import type { SystemServices } from '../cluster/cluster-system.ts';
 import { verifyCleanup } from '../faults/verify-cleanup.ts';
-import type { OpenSystem } from '../open-system.ts';
+import type { OpenSystem, SystemServices } from '../open-system.ts';
 import { projectFaultSite, projectResidue } from './project-faults.ts';
 import type { ProjectSession } from './project-session.ts';
 

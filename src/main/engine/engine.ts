@@ -8,13 +8,14 @@
  * engine-unavailable, engine-failed, image-build-failed, port-taken, unknown-node.
  */
 import type { EngineTime } from './engine-time.ts';
-import type { FleetHosts } from './fleet/fleet-hosts.ts';
-import type { TapHost } from '../tap/tap.ts';
 import type { DockerProjects } from './docker/docker-engine-projects.ts';
 import type { DockerStoreClients } from './docker/docker-engine-store-clients.ts';
 import type { DockerTerminals } from './docker/docker-engine-terminals.ts';
 import type { PortName, Role } from '#protocol/roles.ts';
 import type { NodeLimits } from '#core/reconcile/node-limits.ts';
+import type { HostRequest, HostState, RemainingSwarmHost } from '#contract/inputs.ts';
+import type { MachineCheck } from '#core/doctor/findings.ts';
+import type { TapHost } from './tap-host.ts';
 
 export type EngineKind = 'docker' | 'process' | 'fake';
 
@@ -98,6 +99,22 @@ export type Leftovers = { nodes: number; networks: number; volumes: number; imag
  */
 export type ImageState = { present: boolean; bytes: number | null };
 
+/** `trouble` is the reason why the host is unavailable; null while it is available. */
+type RemoteHost = { readonly name: string; readonly engine: ContainerEngine; readonly trouble: string | null };
+
+/** The other machines on which an engine runs nodes. fleet-hosts.ts implements and describes the methods. */
+export interface RemoteHosts {
+  readonly all: RemoteHost[];
+  readonly ready: string[];
+  get(name: string): RemoteHost;
+  of(node: NodeRef): RemoteHost | null;
+  onLost(listener: (host: RemoteHost) => unknown): () => void;
+  list(): Promise<HostState[]>;
+  add(request: HostRequest): Promise<MachineCheck[]>;
+  examine(name: string): Promise<MachineCheck[]>;
+  remove(name: string, isForced: boolean): Promise<RemainingSwarmHost[]>;
+}
+
 export interface ContainerEngine {
   readonly kind: EngineKind;
   /** Environment variables that point other programs at this engine. */
@@ -113,7 +130,7 @@ export interface ContainerEngine {
   /** The clock of the engine and its nodes, if it can differ from the panel's. */
   readonly time?: EngineTime;
   /** Remote hosts for nodes, if the engine supports them. */
-  readonly hosts?: FleetHosts;
+  readonly hosts?: RemoteHosts;
   info(): Promise<EngineInfo>;
   /**
    * Builds the node image unless it exists, and resolves to its name. An engine without images only checks the bundled

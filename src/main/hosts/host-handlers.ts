@@ -1,12 +1,11 @@
 /** Handlers of the contract's `hosts.*` methods. */
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
-import type { ContainerEngine } from '../engine/engine.ts';
-import type { FleetHosts } from '../engine/fleet/fleet-hosts.ts';
+import type { ContainerEngine, RemoteHosts } from '../engine/engine.ts';
 
 /** @param docker returns the Docker engine, or rejects with `engine-unavailable` */
 export function hostHandlers(docker: () => Promise<ContainerEngine>): HandlersOf<'hosts'> {
-  const hosts = async (): Promise<FleetHosts> => {
+  const hosts = async (): Promise<RemoteHosts> => {
     const { hosts: fleetHosts } = await docker();
     if (fleetHosts !== undefined) return fleetHosts;
     throw new OrreryError('engine-unavailable', { reason: 'only Docker runs nodes on several hosts' });

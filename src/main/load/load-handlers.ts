@@ -2,7 +2,7 @@
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
 import type { LoadPlan } from '#core/load/load-plan.ts';
-import type { Clusters } from '../cluster/clusters.ts';
+import type { ClusterPresence } from '../open-system.ts';
 import type { Journal } from '../store/journal.ts';
 import type { Store } from '../store/store.ts';
 import { readRun, saveRun } from './stored-runs.ts';
@@ -10,7 +10,7 @@ import { LoadRunner } from './load-runner.ts';
 
 /** Creates the panel's load runner, connected to the running cluster or project, the journal and the store. */
 export function panelLoadRunner(services: {
-  clusters: Clusters;
+  clusters: ClusterPresence;
   journal: Journal;
   store: Store;
   clock: { nowMs(): number };

@@ -2,7 +2,6 @@
 import { Hlc } from '#algorithms/hlc.ts';
 import { toOrreryError } from '#protocol/errors.ts';
 import { type ClusterSnapshot, EMPTY_SNAPSHOT } from '#core/state/cluster-snapshot.ts';
-import { courseLog } from '#core/course/course-log.ts';
 import { reduce, reduceAll } from '#core/state/reducer.ts';
 import type { JournalBody, JournalEvent } from '#core/state/journal.ts';
 import { Latest } from '../latest.ts';
@@ -246,16 +245,5 @@ function stamp(hlc: Hlc, received: string | undefined, nowMs: number): string {
     return hlc.receive(received, nowMs);
   } catch {
     return hlc.tick(nowMs);
-  }
-}
-
-/**
- * Streams the course log (the steps of students' programs) since the latest cluster start. It comes in chunks, because
- * it may be long.
- */
-export async function* readCourseLog(journal: Pick<Journal, 'ofRun'>): AsyncGenerator<string> {
-  for await (const page of journal.ofRun('external-steps')) {
-    const text = courseLog(page);
-    if (text !== '') yield text;
   }
 }

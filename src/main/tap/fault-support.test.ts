@@ -1,8 +1,8 @@
 import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { findingInEnglish } from '#core/doctor/findings.ts';
+import type { TapHost, TapProcess } from '../engine/tap-host.ts';
 import { checkFaultSupport } from './fault-support.ts';
-import type { TapHost, TapProcess } from './tap.ts';
 
 function check(refusal: string | null) {
   const lines = new PassThrough({ objectMode: true });

@@ -6,9 +6,10 @@ import type { TapFault, TapFlow, TapRequests } from '#protocol/tap.ts';
 import { dockerTestEngine, hasControlGroups, type DockerTestEngine } from '../engine/docker/docker-engine.testing.ts';
 import { freePort } from '#containers/kit/free-port.testing.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import type { TapHost } from '../engine/tap-host.ts';
 import type { Job } from './dying-panel.testing.ts';
 import { checkFaultSupport } from './fault-support.ts';
-import { attachTap, type Tap, type TapHost } from './tap.ts';
+import { attachTap, type Tap } from './tap.ts';
 import { docker, TappedProject, type CallerResult, type TestCaller } from './tapped-project.testing.ts';
 
 let engine: DockerTestEngine;

@@ -2,7 +2,8 @@ import { PassThrough } from 'node:stream';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
 import type { TapCommand, TapFault, TapMessage, TapReport } from '#protocol/tap.ts';
-import { attachTap, type TapProcess } from './tap.ts';
+import type { TapProcess } from '../engine/tap-host.ts';
+import { attachTap } from './tap.ts';
 
 const FAULT: TapFault = {
   id: 'f',

@@ -16,34 +16,7 @@ import {
   type TapRuleCounts,
 } from '#protocol/tap.ts';
 import { EventHub } from '../engine/event-queue.ts';
-
-/** A running tap, as a line-based channel provided by the engine adapter. */
-export type TapProcess = {
-  /** The lines of the tap's stdout. The iteration ends when the tap exits. */
-  lines: AsyncIterable<string>;
-  write(line: string): void;
-  /** Closes the tap's stdin, which makes it remove its faults and exit. Resolves when its container is gone. */
-  close(): Promise<void>;
-  /** Returns the last lines of the tap's stderr, which explain why it exited. */
-  errors(): string;
-};
-
-/** Implemented by engines that can run taps (`ContainerEngine.taps`). */
-export interface TapHost {
-  /**
-   * Starts a tap in the network namespace of a running container, which is neither changed nor restarted.
-   * @param container id or name; null: on the loopback device of the engine's machine
-   * @throws no-own-network (`network_mode: host`), container-gone, tap-refused, engine-unavailable
-   */
-  startTap(container: string | null): Promise<TapProcess>;
-  /** Starts a tap in an empty network namespace of its own. */
-  startIsolatedTap(): Promise<TapProcess>;
-  /**
-   * Reserves a free IP address in a network. Starts idle containers until one of them is assigned that address.
-   * Resolves with a function that releases the address.
-   */
-  takeAddress(network: string, address: string): Promise<() => Promise<void>>;
-}
+import type { TapProcess, TapHost } from '../engine/tap-host.ts';
 
 export type TapTarget = { host: Pick<TapHost, 'startTap'>; container: string | null };
 

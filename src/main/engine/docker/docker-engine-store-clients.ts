@@ -8,7 +8,7 @@ import type Docker from 'dockerode';
 import { extract } from 'tar-stream';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ContainerLaunch } from '#core/compose/container.ts';
-import type { TapProcess } from '../../tap/tap.ts';
+import type { TapProcess } from '../tap-host.ts';
 import { addressesIn } from './docker-engine-project-container.ts';
 import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';
 

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { MACHINE } from '#protocol/tap.ts';
-import type { TapHost, TapProcess } from '../../tap/tap.ts';
+import type { TapHost, TapProcess } from '../tap-host.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { dockerError, nullIfUnknown } from './docker-errors.ts';
 

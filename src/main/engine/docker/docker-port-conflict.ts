@@ -1,6 +1,6 @@
 /** Finds out which port was already in use when a container failed to start. */
 import { OrreryError } from '#protocol/errors.ts';
-import { isFree } from '../process/process-ports.ts';
+import { isFree } from '../host-port.ts';
 import { dockerError, isPortConflict } from './docker-errors.ts';
 
 /**

@@ -6,7 +6,6 @@
 import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { PortName } from '#protocol/roles.ts';
-import type { TapHost } from '../../tap/tap.ts';
 import { createClusterFiles } from '../../cluster/cluster-files.ts';
 import { homeIn } from '../../cluster/home.ts';
 import { DockerEngine, type DockerEngineOptions } from '../docker/docker-engine.ts';
@@ -31,6 +30,7 @@ import { EventQueue } from '../event-queue.ts';
 import type { FleetHost } from './fleet-host.ts';
 import { FleetHosts } from './fleet-hosts.ts';
 import { pause } from '../concurrency.ts';
+import type { TapHost } from '../tap-host.ts';
 
 const LIST_LIMIT_MS = 3_000;
 const RECONNECT_MS = 1_000;

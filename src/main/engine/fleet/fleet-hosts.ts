@@ -22,7 +22,7 @@ import {
 import { connectDocker, pingDocker, type DockerClient } from '../docker/docker-engine-client.ts';
 import { DockerEngine, type DockerEngineOptions } from '../docker/docker-engine.ts';
 import { LABEL_PREFIX } from '../engine-names.ts';
-import type { NodeRef } from '../engine.ts';
+import type { NodeRef, RemoteHosts } from '../engine.ts';
 import { FleetHost } from './fleet-host.ts';
 import { addressOf, certificatesOf, dockerOf, engineIdOf, FIRST_RESPONSE_TIMEOUT_MS } from './host-docker.ts';
 
@@ -42,7 +42,7 @@ export type FleetHostsOptions = {
   clusters(): string[];
 };
 
-export class FleetHosts {
+export class FleetHosts implements RemoteHosts {
   /** Called when a host recovers. */
   onBack: (host: FleetHost) => Promise<void> = () => Promise.resolve();
   readonly #options: FleetHostsOptions;

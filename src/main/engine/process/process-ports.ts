@@ -1,8 +1,8 @@
 /** Ports for nodes that run as processes. */
-import { createServer } from 'node:net';
 import { OrreryError } from '#protocol/errors.ts';
 import { ROLE_PORTS } from '#protocol/roles.ts';
 import type { Role } from '#protocol/roles.ts';
+import { isFree } from '../host-port.ts';
 import type { ProcessPorts, ProcessRecord } from './process-registry.ts';
 
 /**
@@ -11,15 +11,6 @@ import type { ProcessPorts, ProcessRecord } from './process-registry.ts';
  */
 const FIRST_PORT = 21_000;
 const LAST_PORT = 31_999;
-
-/** Whether a program could listen on the port now. */
-export function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen({ port, host: '127.0.0.1', exclusive: true }, () => server.close(() => resolve(true)));
-  });
-}
 
 /** Returns every port that a node's record reserves, both internal and published. */
 export const portsIn = ({ ports, published }: ProcessRecord): number[] => [
