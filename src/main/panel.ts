@@ -29,6 +29,7 @@ import type { ContainerEngine, Leftovers } from './engine/engine.ts';
 import { findEngine, searchDocker, type FindEngineOptions } from './engine/find-engine.ts';
 import { projectSystem } from './compose/project-system.ts';
 import { Projects } from './compose/projects.ts';
+import { scenarioProjects } from './compose/scenario-projects.ts';
 import { createLatencyService } from './latency/latency-service.ts';
 import { FaultService } from './faults/fault-service.ts';
 import { createLeaseHolder } from './faults/pause-lease.ts';
@@ -182,7 +183,7 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
   const system = openSystems(options, home, engineFor, { ...shared, projects });
   const { faults } = system;
   onEnd(() => faults.close());
-  const scenarios = new ScenarioService(() => localClient(handlers, 'scenario'));
+  const scenarios = new ScenarioService(() => localClient(handlers, 'scenario'), scenarioProjects);
   await projects.takeOver(previousPanel);
   isOpen = true;
   /** Stops all activity before shutdown: scenarios, faults and load tests. */

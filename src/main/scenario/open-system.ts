@@ -12,8 +12,6 @@ import { asLocalhost, parseAddress, remoteHostOf } from '#core/load/remote-host.
 import { isProject, SERVICE_ADDRESS, type Scenario } from '#core/scenario/scenario-schema.ts';
 import type { ClusterSettings } from '#core/scenario/step-schema.ts';
 import { startAndWait } from '../cluster/wait-for.ts';
-import { findComposeTool } from '../compose/compose-tool.ts';
-import { resolveProject, locationOf } from '../compose/find-project.ts';
 import { type Connection, containerConnection, hostConnection } from '../guarantees/connection.ts';
 import { probe } from '../requests/http-client.ts';
 
@@ -38,25 +36,26 @@ export async function openSystem(
   await applySettings(client, settings, signal);
 }
 
+export type ScenarioProjects = {
+  /** Throws if the project is missing or its Compose file is invalid. */
+  validate(client: Client, request: OpenProjectInput): Promise<void>;
+  exampleFolder(name: string, home: string): string | null;
+};
+
 /** A dry run of `openSystem`: throws if the runtime or the project is missing, or the Compose file is invalid. */
-export async function checkCanOpen(client: Client, open: Scenario['open'], folder: string | null): Promise<void> {
+export async function checkCanOpen(
+  client: Client,
+  open: Scenario['open'],
+  folder: string | null,
+  projects: ScenarioProjects,
+): Promise<void> {
   if (!isProject(open)) {
     // The call's result is unused; it rejects if Docker is not available.
     if (open.engine === 'docker') await client.call('projects.list', undefined);
     return;
   }
   const request = toOpenProjectInput(open.project, folder);
-  const resolved = resolveProject(await client.call('projects.list', undefined), request);
-  // Validate the Compose files only if the scenario will start the project. A running project is normally reused. It is
-  // restarted only if it is the open project and Orrery started it.
-  const { project } = await client.call('cluster.picture', undefined);
-  const { found } = resolved;
-  if (found !== undefined && found.running > 0) {
-    // `project.before` is the state in which Orrery found the project.
-    const wasStartedByOrrery = project?.name === found.name && project.before !== 'running';
-    if (!wasStartedByOrrery) return;
-  }
-  await (await findComposeTool()).run(locationOf(resolved), ['config', '-q']);
+  await projects.validate(client, request);
 }
 
 /**

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import { EMPTY_SNAPSHOT } from '#core/state/cluster-snapshot.ts';
 import { readScenario } from '#core/scenario/read-scenario.ts';
+import { scenarioProjects } from '../compose/scenario-projects.ts';
 import { PanelBench } from '../panel.testing.ts';
 import { ScenarioService } from './scenario-service.ts';
 
@@ -19,7 +20,7 @@ async function run(place: string | null) {
     if (method === 'projects.open') opened.push(input);
     return method === 'cluster.picture' ? EMPTY_SNAPSHOT : [];
   };
-  const keeper = new ScenarioService(() => ({ call, close: () => undefined }) as unknown as Client);
+  const keeper = new ScenarioService(() => ({ call, close: () => undefined }) as unknown as Client, scenarioProjects);
   const { handlers } = keeper;
   await handlers['scenarios.start']({ file: 'a.yaml', path: place, text: TEXT, closes: null, allowRemote: [] });
   for await (const state of handlers['scenarios.follow'](undefined, new AbortController().signal))
@@ -71,7 +72,7 @@ test('a recorded scenario includes early actions even if thousands of events fol
     'load.list': () => [],
   };
   const call = async (method: keyof typeof responses, input: never) => responses[method](input);
-  const { handlers } = new ScenarioService(() => ({ call }) as unknown as Client);
+  const { handlers } = new ScenarioService(() => ({ call }) as unknown as Client, scenarioProjects);
   const { steps } = readScenario(await handlers['scenarios.record'](undefined), 'r');
   expect(steps.map(({ action }) => action)).toEqual([{ kind: 'kill', nodes: ['worker-1'] }]);
 });

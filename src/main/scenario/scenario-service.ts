@@ -11,30 +11,31 @@ import { isOver } from '#core/load/load-run.ts';
 import { readScenario } from '#core/scenario/read-scenario.ts';
 import { recordScenario } from '#core/scenario/record-scenario.ts';
 import { isProject, onEngine, type Scenario } from '#core/scenario/scenario-schema.ts';
-import { exampleFolder } from '../compose/examples.ts';
 import { Latest } from '../latest.ts';
 import { findInAncestors } from '../own-files.ts';
-import { checkCanOpen, closeSystem } from './open-system.ts';
+import { checkCanOpen, closeSystem, type ScenarioProjects } from './open-system.ts';
 import { pastEvents } from './past-events.ts';
 import { checkRemoteHosts, runScenario } from './run-scenario.ts';
 import { saveBaseFolder, saveScenario, savedScenarios, readScenarios, removeScenario } from './scenario-files.ts';
 
 export class ScenarioService {
   readonly #connect: () => Client;
+  readonly #projects: ScenarioProjects;
   #cachedClient: Client | null = null;
   readonly #state = new Latest<ScenarioState | null>(null);
   #running: { stop: AbortController; done: Promise<void> } | null = null;
 
   /** `connect` returns an in-process client of the panel. */
-  constructor(connect: () => Client) {
+  constructor(connect: () => Client, projects: ScenarioProjects) {
     this.#connect = connect;
+    this.#projects = projects;
   }
 
   get handlers(): HandlersOf<'scenarios'> {
     return {
       'scenarios.list': async () => {
         const home = await this.#home();
-        return [...savedScenarios(home), ...builtInScenarios(home)];
+        return [...savedScenarios(home), ...builtInScenarios(home, this.#projects)];
       },
       'scenarios.keep': async ({ id, text, folder }) => {
         const home = await this.#home();
@@ -80,7 +81,8 @@ export class ScenarioService {
     const { file, text, closes, allowRemote } = start;
     const scenario = readScenario(text, file);
     checkRemoteHosts(scenario, allowRemote);
-    if ((await runningSystem(this.#client)) !== null) await checkCanOpen(this.#client, scenario.open, folderOf(start));
+    if ((await runningSystem(this.#client)) !== null)
+      await checkCanOpen(this.#client, scenario.open, folderOf(start), this.#projects);
     // The running system may have changed during `checkCanOpen`, so query it again.
     const running = await runningSystem(this.#client);
     // `closes` names the system that the user has agreed to close.
@@ -167,7 +169,7 @@ async function endLoad(client: Client): Promise<void> {
   }
 }
 
-function builtInScenarios(home: string): KeptScenario[] {
+function builtInScenarios(home: string, { exampleFolder }: ScenarioProjects): KeptScenario[] {
   const folder = findInAncestors('examples/scenarios');
   // A packaged build may not include the examples.
   if (folder === null) return [];
