@@ -2,7 +2,8 @@
 import type { Actor } from '#core/state/journal.ts';
 import { containerName } from '../engine/engine-names.ts';
 import { clusterFaultSite } from '../faults/cluster-fault-site.ts';
-import { clusterResidue, verifyCleanup } from '../faults/verify-cleanup.ts';
+import { clusterResidue } from '../faults/cluster-residue.ts';
+import { verifyCleanup } from '../faults/verify-cleanup.ts';
 import type { OpenSystem, SystemServices } from '../open-system.ts';
 import type { Clusters } from './clusters.ts';
 import { endNodes, pauseAll, removeNodes, respawnNodes } from './node-requests.ts';

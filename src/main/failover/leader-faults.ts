@@ -9,7 +9,7 @@ import type { TapFault } from '#protocol/tap.ts';
 import { nodesOfStore } from '#core/failover/choose-store.ts';
 import type { FailoverFault } from '#core/failover/report.ts';
 import { settleAll } from '../engine/concurrency.ts';
-import { DETACH_TIMEOUT_MS, detachFollowers, LOGIN_VARIABLE } from './restart-member.ts';
+import { DETACH_TIMEOUT_MS, detachFollowers, LOGIN_VARIABLE, type KilledMember } from './restart-member.ts';
 import type { StoreUnderTest } from './store-under-test.ts';
 
 export type LeaderFault = {
@@ -42,7 +42,13 @@ export const LEADER_FAULTS: Record<
 async function kill(test: StoreUnderTest, { leader, forMs, restartsEmpty }: LeaderFaultOptions): Promise<LeaderFault> {
   const { session, panel, leases, home, store, login } = test;
   const lease = `kill-${randomBytes(3).toString('hex')}`;
-  const killed = { panelPid: process.pid, project: session.project.name, node: leader, store, restartsEmpty };
+  const killed: KilledMember = {
+    panelPid: process.pid,
+    project: session.project.name,
+    node: leader,
+    store,
+    restartsEmpty,
+  };
   await leases.hold(lease, { engine: 'docker', home, nodes: [], killed }, { [LOGIN_VARIABLE]: JSON.stringify(login) });
   leases.setEnd(lease, Date.now() + forMs + 2 * DETACH_TIMEOUT_MS);
 

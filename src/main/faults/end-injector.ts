@@ -8,12 +8,12 @@ import type { FaultInjector } from '#core/faults/fault-kind.ts';
 import type { Measure } from '#core/faults/fault.ts';
 import type { JournalEvent } from '#core/state/journal.ts';
 import type { NodeOutcome } from '#contract/contract.ts';
-import type { FaultContext } from './cluster-fault-site.ts';
+import type { SystemServices } from '../open-system.ts';
 
 const UP_AGAIN_LIMIT_MS = 60_000;
 const PROBE_MS = 400;
 
-type EndContext = Pick<FaultContext, 'journal' | 'clock'> & {
+type EndContext = Pick<SystemServices, 'journal' | 'clock'> & {
   /** Performs the kill, stop or restart on the nodes. */
   end(): Promise<NodeOutcome[]>;
   /** Whether a restart begins with SIGKILL. */

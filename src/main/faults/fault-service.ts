@@ -22,15 +22,14 @@ import {
 } from '#core/faults/fault.ts';
 import { resolveOutside, withLeftOut } from '#core/faults/link-ends.ts';
 import type { Actor, JournalEvent } from '#core/state/journal.ts';
-import type { Clusters } from '../cluster/clusters.ts';
 import type { PanelClock } from '../cluster/panel-clock.ts';
-import type { OpenSystem } from '../open-system.ts';
+import type { OpenSystem, ClusterPresence } from '../open-system.ts';
 import type { Journal } from '../store/journal.ts';
 import type { LeaseHolder } from './pause-lease.ts';
 import type { CleanupResult } from './verify-cleanup.ts';
 
 type FaultServiceOptions = {
-  clusters: Clusters;
+  clusters: ClusterPresence;
   system(): OpenSystem;
   journal: Journal;
   clock: PanelClock;

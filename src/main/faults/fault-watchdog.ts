@@ -7,6 +7,7 @@ import { existsSync, rmSync, writeSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ContainerEngine } from '../engine/engine.ts';
 import { findEngine } from '../engine/find-engine.ts';
+import type { KilledMember } from '../failover/restart-member.ts';
 import { findBundlesFolder } from '../own-files.ts';
 import { HELD, readLease, type PauseLease } from './pause-lease.ts';
 
@@ -46,7 +47,7 @@ async function hold(lease: PauseLease): Promise<void> {
   if (readEnd() === null) rmSync(file, { force: true });
   if (killed !== undefined && !isReleased()) {
     const { restartAbandoned } = await import('../failover/restart-member.ts');
-    await restartAbandoned(engine, killed).catch(() => undefined);
+    await restartAbandoned(engine, killed as KilledMember).catch(() => undefined);
   }
   if (stopped !== undefined && !isReleased()) await restartStopped(engine, stopped).catch(() => undefined);
   const giveUpAtMs = Date.now() + GIVE_UP_MS;

@@ -9,7 +9,6 @@ import { z } from 'zod';
 import { writeAtomicSync } from '#containers/atomic-write.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { ROLES } from '#protocol/roles.ts';
-import type { KilledMember } from '../failover/restart-member.ts';
 import { entryFile } from '../own-files.ts';
 
 const pauseLease = z.strictObject({
@@ -27,7 +26,7 @@ const pauseLease = z.strictObject({
   /** Ids of the paused containers of a Compose project. Paused nodes of the built-in cluster are listed in `nodes`. */
   containers: z.array(z.string()).default([]),
   /** A store member that a failover trial killed. The watchdog starts it again as soon as the panel is gone. */
-  killed: z.custom<KilledMember>().optional(),
+  killed: z.looseObject({ panelPid: z.number() }).optional(),
   /** Containers that are stopped for a restart. The watchdog restarts them as soon as the panel is gone. */
   stopped: z
     .strictObject({ panelPid: z.number(), project: z.string().optional(), containers: z.array(z.string()) })
