@@ -16,18 +16,23 @@ import { TopBar } from './frame/TopBar.tsx';
 import { DeferredCluster } from './frame/DeferredCluster.tsx';
 import styles from './frame/frame.module.css';
 import { t } from './messages/i18n.ts';
-import { PAGES, usePage, type PageName } from './pages.ts';
+import { PAGES, usePage } from './pages.ts';
 import { ActionMenu } from './parts/ActionMenu.tsx';
 import { StartPanel } from './parts/StartPanel.tsx';
 import { fireAndForget } from './event-handlers.ts';
+import { Suspicion } from './features/heartbeats/Suspicion.tsx';
+import { WeakSpotBadge } from './features/resilience/WeakSpotBadge.tsx';
+import { NodeSlots } from './parts/node-slots.ts';
 import { PlaybackBar } from './player/PlaybackBar.tsx';
 import { RecorderBar } from './player/RecorderBar.tsx';
 import { playFile } from './player/playback.ts';
-import { navigationStore, openProjectDialog, toggleEvents } from './stores/navigation-store.ts';
+import { navigationStore, openProjectDialog, toggleEvents, type PageName } from './stores/navigation-store.ts';
 import { useHasCluster, useLoaded } from './stores/cluster-store.ts';
 import { clearSelection, selectionStore } from './stores/selection-store.ts';
 import { onMotionAllowed, useSettings } from './stores/settings-store.ts';
 import { cssVariables, theme } from './theme/theme.ts';
+
+const SLOTS = { ServiceBadge: WeakSpotBadge, Health: Suspicion };
 
 function PageBody({ page }: { page: PageName }) {
   const isLoaded = useLoaded();
@@ -108,8 +113,10 @@ export function App({ nonce }: { nonce: string }) {
         containerWidth={640}
         zIndex={150}
       />
-      {/* Changing the key remounts the app, so that every message is translated into the new language. */}
-      <Frame key={language} />
+      <NodeSlots value={SLOTS}>
+        {/* Changing the key remounts the app, so that every message is translated into the new language. */}
+        <Frame key={language} />
+      </NodeSlots>
     </MantineProvider>
   );
 }

@@ -11,7 +11,6 @@ import type {
   OpenProjectInput,
 } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
-import { PRESETS, type Course } from '#core/course/courses.ts';
 import { completePlan } from '#core/load/load-plan.ts';
 import { reportLines, type ProjectChanges } from '#core/compose/project-changes.ts';
 import { getClient } from './bridge.ts';
@@ -55,12 +54,6 @@ export async function startCluster(options: ClusterRequest): Promise<void> {
   clearSelection();
   await callPanel('cluster.start', options);
 }
-
-/** Starts a cluster with the preset for `course`, one of the systems that students' programs can join. */
-export const startCourse = (course: Course): Promise<void> => {
-  const { workers, datanodes, ports, master } = PRESETS[course];
-  return startCluster({ workers, datanodes, coursePorts: [...ports], master });
-};
 
 type Leftovers = NonNullable<ClusterSnapshot['left']>;
 

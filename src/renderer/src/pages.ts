@@ -1,6 +1,6 @@
 /**
- * Registry of the window's pages, in the order of the navigation rail. To add a page, add an entry to `PAGES`; its key
- * is the URL hash.
+ * Registry of the window's pages, in the order of the navigation rail. To add a page, add its URL hash to `PageName`
+ * and an entry to `PAGES`.
  */
 import {
   IconActivityHeartbeat,
@@ -32,7 +32,7 @@ import { TasksPage } from './features/tasks/TasksPage.tsx';
 import { TopologyPage } from './features/topology/TopologyPage.tsx';
 import { WeatherPage } from './features/weather/WeatherPage.tsx';
 import type { MessageKey } from './messages/i18n.ts';
-import { useNavigation } from './stores/navigation-store.ts';
+import { useNavigation, type PageName } from './stores/navigation-store.ts';
 import { useCluster } from './stores/cluster-store.ts';
 import type { Icon } from './ui/drawn-icon.tsx';
 
@@ -71,9 +71,7 @@ export const PAGES = {
   scenarios: { name: 'page.scenarios', icon: IconFlask, Body: ScenariosPage, about: 'window', group: 'learn' },
   courses: { name: 'page.courses', icon: IconSchool, Body: CoursesPage, about: 'window', group: 'learn' },
   settings: { name: 'page.settings', icon: IconSettings, Body: SettingsPage, about: 'window', group: null },
-} satisfies Record<string, PageRecord>;
-
-export type PageName = keyof typeof PAGES;
+} satisfies Record<PageName, PageRecord>;
 
 const NAMES = Object.keys(PAGES) as PageName[];
 

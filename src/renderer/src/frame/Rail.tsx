@@ -1,9 +1,9 @@
 /** Navigation rail with a link to each page, in groups. */
 import { IconBook2 } from 'virtual:icons';
 import { t } from '../messages/i18n.ts';
-import { PAGE_GROUPS, PAGES, pagesFor, usePage, type PageName } from '../pages.ts';
+import { PAGE_GROUPS, PAGES, pagesFor, usePage } from '../pages.ts';
 import { GUIDE } from '../registry/app-actions.ts';
-import { openPage } from '../stores/navigation-store.ts';
+import { openPage, type PageName } from '../stores/navigation-store.ts';
 import { useCluster } from '../stores/cluster-store.ts';
 import styles from './frame.module.css';
 

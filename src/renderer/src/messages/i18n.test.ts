@@ -18,7 +18,7 @@ const namesIn = (text: string): string[] => {
   return [...names].sort();
 };
 
-const all = Object.entries(messages);
+const all = Object.entries({ ...resilienceTexts, ...messages });
 
 test('every translation uses the same placeholders as English', () => {
   const strange = all.filter(([, texts]) => new Set(texts.map((text) => namesIn(text).join())).size > 1);

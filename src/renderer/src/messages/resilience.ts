@@ -1,8 +1,6 @@
-import { resilienceTexts } from '#core/resilience/report/texts.ts';
 import type { Messages } from './i18n.ts';
 
 export const resilience = {
-  ...resilienceTexts,
   'page.resilience': ['Resilience', 'Résilience', 'Resiliencia'],
   'resilience.text': [
     'What breaks when a service is slow, hung or down.',

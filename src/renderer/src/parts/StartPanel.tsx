@@ -7,7 +7,7 @@ import { CLUSTER_NAME, DATANODES_MAX, WORKERS_MAX } from '#contract/names.ts';
 import { DEFAULT_NODES } from '#core/doctor/preflight.ts';
 import { formatBytes } from '#core/format.ts';
 import { COURSES, PRESETS, type Course } from '#core/course/courses.ts';
-import { callPanel, describeLeftovers, startCluster, startCourse } from '../actions.ts';
+import { callPanel, describeLeftovers, startCluster } from '../actions.ts';
 import { t } from '../messages/i18n.ts';
 import { playBundled, playFile } from '../player/playback.ts';
 import { openPage, useNavigation } from '../stores/navigation-store.ts';
@@ -19,6 +19,8 @@ import { KeptClusters } from './KeptClusters.tsx';
 import { OpenProject } from './OpenProject.tsx';
 import { OpenFile } from './buttons.tsx';
 import { fireAndForget, onFormSubmit } from '../event-handlers.ts';
+import { startCourse } from '../features/courses/start-course.ts';
+import { LastFailure } from './LastFailure.tsx';
 import styles from './StartPanel.module.css';
 
 const ENGINES = ['auto', 'docker', 'process'] as const;
@@ -148,17 +150,6 @@ function NewCluster() {
         </Button>
       </div>
     </form>
-  );
-}
-
-/** Shows why the last start failed. The message stays until the next start begins. */
-export function LastFailure() {
-  const failure = useCluster((snapshot) => snapshot.startFailure);
-  if (failure === null) return null;
-  return (
-    <div className="alert" role="alert" data-tone="error">
-      <strong>{t('start.failed')}</strong> {failure.reason} {failure.todo}
-    </div>
   );
 }
 

@@ -1,8 +1,22 @@
 /** Navigation state: page, dialog and inspector tab. The page is in the URL hash, so back and forward work. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { PageName } from '../pages.ts';
 import { clearSelection } from './selection-store.ts';
+
+export type PageName =
+  | 'topology'
+  | 'heartbeats'
+  | 'latency'
+  | 'logs'
+  | 'load'
+  | 'resilience'
+  | 'elastic'
+  | 'tasks'
+  | 'records'
+  | 'weather'
+  | 'scenarios'
+  | 'courses'
+  | 'settings';
 
 const pageNameIn = (hash: string): string => hash.replace(/^#\/?/, '') || 'topology';
 

@@ -13,12 +13,12 @@ import {
   type Course,
 } from '#core/course/courses.ts';
 import type { ExportFormat } from '#core/export/exported-cluster.ts';
-import { callPanel, withErrorNotice, startCourse } from '../../actions.ts';
+import { callPanel, withErrorNotice } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { CopyCurl } from '../../parts/buttons.tsx';
-import { LastFailure } from '../../parts/StartPanel.tsx';
 import { fireAndForget } from '../../event-handlers.ts';
+import { LastFailure } from '../../parts/LastFailure.tsx';
 import { saveFile } from '../../save-file.ts';
 import { openPage, openProjectDialog } from '../../stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../../stores/cluster-store.ts';
@@ -27,6 +27,7 @@ import { CommandText } from '../../ui/CommandText.tsx';
 import { Toggle } from '../../ui/fields.tsx';
 import { Page, Section } from '../../ui/layout.tsx';
 import { ConnectTab } from './ConnectTab.tsx';
+import { startCourse } from './start-course.ts';
 import { useAddresses } from './use-addresses.ts';
 
 type Tab = 'systems' | 'connect';

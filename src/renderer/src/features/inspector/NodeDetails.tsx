@@ -1,6 +1,6 @@
 /** Inspector tabs for the selected nodes: overview, logs, terminal and faults. */
 import { Button, NumberInput, Tabs } from '@mantine/core';
-import { useState } from 'react';
+import { useState, use } from 'react';
 import { IconHelpCircle } from 'virtual:icons';
 import type { NodeSnapshot } from '#core/state/cluster-snapshot.ts';
 import type { Measuring, ServiceInfo } from '#core/compose/project.ts';
@@ -13,6 +13,7 @@ import { NodeIcon } from '../../parts/NodeIcon.tsx';
 import { faultsAffecting } from '../../parts/fault-marks.ts';
 import { hostName, displayStateOf, roleName } from '../../parts/display-state.ts';
 import { onSingleClick, fireAndForget, onFormSubmit } from '../../event-handlers.ts';
+import { NodeSlots } from '../../parts/node-slots.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { NODE_ACTIONS, availableActions } from '../../registry/node-actions.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
@@ -26,8 +27,6 @@ import { StateText } from '../../ui/StateText.tsx';
 import { ClickableRow, RowButton } from '../../ui/Table.tsx';
 import { formatClock } from '../../ui/format-clock.ts';
 import table from '../../ui/table.module.css';
-import { PhiGauge } from '../heartbeats/PhiGauge.tsx';
-import { countdownAt } from '../heartbeats/countdown.ts';
 import { hasFailureToExplain, showWhatHappened } from '../sequence/what-happened.ts';
 import { FaultsTab } from './FaultsTab.tsx';
 import { TerminalTab } from './TerminalTab.tsx';
@@ -125,6 +124,7 @@ function Logs({ node }: { node: string }) {
 
 /** Overview tab of one node: its state, the Kill and Respawn buttons, resource usage and counters. */
 function Overview({ node }: { node: NodeSnapshot }) {
+  const { Health } = use(NodeSlots);
   const nowMs = useNowMs();
   const age = formatElapsed(nowMs - node.sinceMs);
   return (
@@ -162,34 +162,10 @@ function Overview({ node }: { node: NodeSnapshot }) {
         </div>
       )}
       {node.service && <ServiceDetails service={node.service} measuring={node.measuring} />}
-      <Suspicion node={node} nowMs={nowMs} />
+      <Health node={node} nowMs={nowMs} />
       <Usage node={node} />
       <NodeProperties node={node} nowMs={nowMs} />
     </>
-  );
-}
-
-/**
- * Shows the time left until the node would be suspected and until it would be probed to confirm its death. Renders
- * nothing for dead or unmonitored nodes.
- */
-function Suspicion({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) {
-  useSamplesTick();
-  const countdown = countdownAt(node, nowMs);
-  if (countdown === undefined || node.state === 'dead') return null;
-  return (
-    <PropertyList
-      properties={(['suspect', 'dead'] as const).map((which) => [
-        t(`heartbeats.${which}-in`),
-        <PhiGauge
-          key={which}
-          {...countdown[which]}
-          label={t(which === 'suspect' ? 'heartbeats.phi-route' : 'heartbeats.phi-dead')}
-          text={formatElapsed(countdown[which].leftMs)}
-        />,
-        t(`hint.${which}-in`),
-      ])}
-    />
   );
 }
 

@@ -10,6 +10,7 @@ import { OBSERVED_MS } from '#core/resilience/planning/progress.ts';
 import { connectionKey, edgeText, type ServiceEdge } from '#core/resilience/edge.ts';
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { fixed, formatMs } from '#core/format.ts';
+import { resilienceTexts } from '#core/resilience/report/texts.ts';
 import { t, type MessageKey } from '../../messages/i18n.ts';
 
 /** A port from here up is a client's: the capture missed the start of an inbound connection. */
@@ -70,8 +71,9 @@ export const reportMinutes = (connections: number, faults: readonly FaultName[])
     Math.round((OBSERVED_MS + connections * faults.reduce((sum, fault) => sum + FAULTS[fault].typicalMs, 0)) / 60_000),
   );
 
-/** The catalogue has every key of a report, but claims add theirs at run time, so the type checker cannot know that. */
-export const translate = ({ text, values }: ResilienceMessage): string => t(text as MessageKey, values);
+/** A report brings its own texts; any other key is one of the window. */
+export const translate = ({ text, values }: ResilienceMessage): string =>
+  t(resilienceTexts[text] ?? (text as MessageKey), values);
 
 /** Whether a report note warns about one of the requests that the user entered. */
 export const isAboutRequests = ({ text }: ResilienceMessage): boolean =>

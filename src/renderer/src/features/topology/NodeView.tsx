@@ -2,7 +2,7 @@
  * A node's card, with its icon, name and status. A dead node's card also has the buttons "Respawn" and "What
  * happened?".
  */
-import { memo, useId } from 'react';
+import { memo, useId, use } from 'react';
 import type { NodeProps } from '@xyflow/react';
 import { IconCrown } from 'virtual:icons';
 import { useStore } from 'zustand';
@@ -13,12 +13,12 @@ import { onSingleClick } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { displayStateOf, roleName } from '../../parts/display-state.ts';
 import { NodeIcon } from '../../parts/NodeIcon.tsx';
+import { NodeSlots } from '../../parts/node-slots.ts';
 import { shardCountOf } from '../../parts/shard-counts.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
 import { useCluster, useNode, useRequest } from '../../stores/cluster-store.ts';
 import { useSamplesTick } from '../../stores/samples-store.ts';
 import { selectionStore, useIsSelected } from '../../stores/selection-store.ts';
-import { WeakSpotBadge } from '../resilience/WeakSpotBadge.tsx';
 import { hasFailureToExplain, showWhatHappened } from '../sequence/what-happened.ts';
 import type { FaultBadge } from './fault-overlay.ts';
 import { statusOf, type StatusNote } from './node-status.ts';
@@ -44,6 +44,7 @@ function leadershipOf({ replicatedStores }: ClusterSnapshot, node: string): 'sol
 }
 
 function Card({ node, badges, callers }: Required<NodeData> & { node: NodeSnapshot }) {
+  const { ServiceBadge } = use(NodeSlots);
   const name = node.node;
   const descriptionId = useId();
   const isSelected = useIsSelected(name);
@@ -89,7 +90,7 @@ function Card({ node, badges, callers }: Required<NodeData> & { node: NodeSnapsh
         {(canRespawn || canExplain) && <Actions node={name} canRespawn={canRespawn} canExplain={canExplain} />}
       </div>
       <Badge id={`${descriptionId}-badge`} badges={badges} />
-      {node.service && <WeakSpotBadge service={node.service.service || name} />}
+      {node.service && <ServiceBadge service={node.service.service || name} />}
     </>
   );
 }
