@@ -19,9 +19,10 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   peers: () => import('./peers.ts'),
   resilience: () => import('./resilience.ts'),
   requests: () => import('./requests.ts'),
+  readers: () => import('./readers.ts'),
 };
-/** Benchmarks that accept input files. */
-const READERS = new Set(['requests', 'tap-idle']);
+/** Benchmarks that accept arguments. */
+const WITH_ARGUMENTS = new Set(['readers', 'requests', 'tap-idle']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
 
@@ -35,7 +36,7 @@ async function main(): Promise<number> {
   }
   const [name = '', ...files] = parsed.positionals;
   const load = BENCHES[name];
-  if (!load || (files.length > 0 && !READERS.has(name))) {
+  if (!load || (files.length > 0 && !WITH_ARGUMENTS.has(name))) {
     process.stderr.write(usage);
     return 2;
   }

@@ -25,7 +25,10 @@ export type ServerProbe =
   | { status: 'no-data' }
   | ReadFailure;
 
-export type ServerScope = 'all' | { marks: string[]; numbers: { name: string; field: string | null }[] };
+/** `isInterim`: a complete reading will follow, so this one may leave out the old rows of a large table. */
+export type ServerScope =
+  | 'all'
+  | { marks: string[]; numbers: { name: string; field: string | null }[]; isInterim?: boolean | undefined };
 
 export type ServerReading = {
   marks: { name: string; serials: number[]; expires: boolean }[];

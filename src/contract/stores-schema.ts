@@ -46,7 +46,11 @@ const storeRead = z.strictObject({
   prefix: z.string().regex(/^[a-z0-9]{1,40}$/),
   scope: z.union([
     z.literal('all'),
-    z.object({ marks: z.array(place), numbers: z.array(place.extend({ field: z.string().nullable() })) }),
+    z.object({
+      isInterim: z.boolean().optional(),
+      marks: z.array(place),
+      numbers: z.array(place.extend({ field: z.string().nullable() })),
+    }),
   ]),
 });
 

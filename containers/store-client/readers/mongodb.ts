@@ -3,7 +3,7 @@
  * no read-only sessions: this file sends only commands that read.
  */
 import { setImmediate } from 'node:timers/promises';
-import { MongoClient, MongoServerError, type CollectionInfo, type Db, type Document } from 'mongodb';
+import { MongoClient, MongoServerError, ObjectId, type CollectionInfo, type Db, type Document } from 'mongodb';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
 import { BsonSums, forEachField, nameAt } from './bson-numbers.ts';
@@ -121,14 +121,14 @@ function batchOf({ cursor }: Document): Batch {
   return batch;
 }
 
-/** Passes on all documents, in batches. The library's cursor would take several times as long. */
-async function scan(db: Db, collection: string, visit: (batch: Batch) => void): Promise<void> {
+/** Passes on the matching documents, in batches. The library's cursor would take several times as long. */
+async function scan(db: Db, collection: string, filter: Document, visit: (batch: Batch) => void): Promise<void> {
   const endsAtMs = Date.now() + STATEMENT_TIMEOUT_MS;
   // Ending the session also ends a cursor that is still open.
   await using session = db.client.startSession();
   const request = async (command: Document) =>
     batchOf(await db.command({ ...command, batchSize: BATCH_DOCUMENTS }, { session, raw: true }));
-  for (let batch = await request({ find: collection, ...LIMITED }); ;) {
+  for (let batch = await request({ find: collection, filter, ...LIMITED }); ;) {
     if (batch.id === 0n) return visit(batch);
     // `maxTimeMS` counts only the server's share of the time.
     if (Date.now() > endsAtMs) throw TOO_SLOW;
@@ -149,7 +149,11 @@ function serialsIn({ bytes, starts }: Batch, search: MarkSearch): number[] {
   return [...marked].flatMap((start) => search.serialsIn(text.slice(start, start + bytes.readInt32LE(start))));
 }
 
-async function readCollection(db: Db, listed: Listed, { search, fields, prefix }: Wanted): Promise<TableContent> {
+async function readCollection(
+  db: Db,
+  listed: Listed,
+  { search, fields, prefix, after }: Wanted,
+): Promise<TableContent> {
   const collection = db.collection(listed.name);
   const content: TableContent = { serials: [], numbers: new Map(), expires: await expires(db, listed) };
   const needsSums = fields === 'all' || fields.some((field) => field !== null);
@@ -159,7 +163,7 @@ async function readCollection(db: Db, listed: Listed, { search, fields, prefix }
   }
   const sums = new BsonSums(prefix);
   let count = 0;
-  await scan(db, listed.name, (batch) => {
+  await scan(db, listed.name, after === undefined ? {} : { _id: { $gt: after } }, (batch) => {
     count += batch.starts.length;
     if (search !== null) content.serials = content.serials.concat(serialsIn(batch, search));
     if (needsSums) for (const start of batch.starts) sums.add(batch.bytes, start);
@@ -168,12 +172,21 @@ async function readCollection(db: Db, listed: Listed, { search, fields, prefix }
   return content;
 }
 
+async function lastKeyIn(db: Db, { name, type }: Listed): Promise<ObjectId | number | null> {
+  // A time series has no index on `_id`.
+  if (type !== 'collection') return null;
+  const last = await db.collection(name).findOne({}, { sort: { _id: -1 }, projection: { _id: 1 }, ...LIMITED });
+  const key: unknown = last?.['_id'];
+  return key instanceof ObjectId || typeof key === 'number' ? key : null;
+}
+
 function tableOf(server: StoreServer, database: string, listed: Listed, bytes: number): Table {
   const read: Table['read'] = (wanted) =>
     using(server, database, (db) => readCollection(db, listed, wanted)).catch((error: unknown) =>
       error instanceof MongoServerError && error.code === UNKNOWN_COLLECTION ? null : Promise.reject(error),
     );
-  return { database, schema: null, table: listed.name, bytes, read };
+  const lastKey = () => using(server, database, (db) => lastKeyIn(db, listed));
+  return { database, schema: null, table: listed.name, bytes, read, lastKey };
 }
 
 const holdsData = ({ name, type }: Listed): boolean => type !== 'view' && !name.startsWith('system.');

@@ -2,7 +2,6 @@
 import { createConnection, escape, type Connection } from 'mysql2';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import { ConnectionPool, hostOf } from '../connections.ts';
-import type { MarkSearch } from './marks.ts';
 import {
   CONNECTION_LOST,
   FORBIDDEN,
@@ -21,17 +20,19 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
-import { readTables, sqlNumbers, type Catalog, type Table } from './tables.ts';
+import { readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
 
 const SYSTEM_DATABASES = new Set(['information_schema', 'performance_schema', 'mysql', 'sys']);
 const TEXT_TYPE = /char|text|blob|binary|json/;
-const EXACT_TYPE = /^(tiny|small|medium|big)?int$|^decimal$/;
+const INTEGER_TYPE = /^(tiny|small|medium|big)?int$/;
 const FLOAT_TYPE = /^(float|double)$/;
 /** In these character sets, a letter takes several bytes. */
 const WIDE_CHARSET = /^(ucs2|utf16|utf32)/;
 
 /** Looking into base64 makes a search three times as slow. It is for queues, which are small. */
 const BASE64_TABLE_BYTES_MAX = 32 * 1024 * 1024;
+/** The tables that have been that small. If one grew out of the search, its encoded marks would seem lost. */
+const smallTables = new Set<string>();
 
 const [UNKNOWN_DATABASE, UNKNOWN_TABLE, UNKNOWN_SETTING] = [1049, 1146, 1193];
 /** By the server's error number. */
@@ -115,10 +116,23 @@ async function select<Row extends unknown[]>(server: StoreServer, sql: string, t
 
 const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
-type Column = [table: string, name: string, type: string, charset: string | null];
+type Column = [table: string, name: string, type: string, charset: string | null, index: string];
 type Source = { from: string; columns: Column[]; bytes: number };
 
-async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, search: MarkSearch) {
+/** The quoted primary key, if it is one integer. */
+function keyOf(columns: readonly Column[]): string | null {
+  const [key, ...others] = columns.filter(([, , , , index]) => index === 'PRI');
+  return key !== undefined && others.length === 0 && INTEGER_TYPE.test(key[2]) ? quote(key[1]) : null;
+}
+
+async function lastKeyIn(server: StoreServer, { from, columns }: Source): Promise<bigint | null> {
+  const key = keyOf(columns);
+  if (key === null) return null;
+  const [[last] = []] = await select<[string | null]>(server, `SELECT CAST(max(${key}) AS CHAR) FROM ${from}`);
+  return last ? BigInt(last) : null;
+}
+
+async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, { search, after }: Wanted) {
   const serials: number[] = [];
   const texts = columns
     .filter(([, , type]) => TEXT_TYPE.test(type))
@@ -127,11 +141,15 @@ async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, 
     )
     // Read as Latin-1, any bytes are valid and are compared without regard to case, whatever the column's collation.
     .map((text) => `CONVERT(CAST(${text} AS BINARY) USING latin1)`);
-  if (texts.length === 0) return serials;
-  const needles = [search.prefix, ...(bytes > BASE64_TABLE_BYTES_MAX ? [] : search.encodedPrefixes)];
+  if (search === null || texts.length === 0) return serials;
+  const id = `${server.node} ${from}`;
+  if (bytes <= BASE64_TABLE_BYTES_MAX) smallTables.add(id);
+  const needles = [search.prefix, ...(smallTables.has(id) ? search.encodedPrefixes : [])];
   const conditions = texts.map((text) => needles.map((needle) => `LOCATE('${needle}', ${text})`).join(' OR '));
   const values = texts.map((text, index) => `IF(${conditions[index]}, ${text}, '')`);
-  const sql = `SELECT ${values.join(', ')} FROM ${from} WHERE ${conditions.join(' OR ')}`;
+  const key = keyOf(columns);
+  const isInRange = key !== null && typeof after === 'bigint' ? `${key} > ${after}` : 'TRUE';
+  const sql = `SELECT ${values.join(', ')} FROM ${from} WHERE ${isInRange} AND (${conditions.join(' OR ')})`;
   await pool.use(server, RESPONSE_TIMEOUT_MS, (connection) =>
     run(connection, sql, (row) => serials.push(...search.serialsIn(row.join(' ')))),
   );
@@ -145,7 +163,10 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
     select<Row>(server, `SELECT table_name, ${columns} FROM information_schema.${view} ${where} ${condition}`);
   const isTable = `AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED')`;
   const tables = await list<[string, number | null]>('data_length', 'tables', isTable);
-  const columns = await list<Column>('column_name, CAST(data_type AS CHAR), character_set_name', 'columns');
+  const columns = await list<Column>(
+    'column_name, CAST(data_type AS CHAR), character_set_name, CAST(column_key AS CHAR)',
+    'columns',
+  );
   const isKey = `AND (constraint_name = 'PRIMARY' OR referenced_table_name IS NOT NULL)`;
   const keys = only === undefined ? await list<[string, string]>('column_name', 'key_column_usage', isKey) : [];
   const columnsByTable = Map.groupBy(columns, ([table]) => table);
@@ -154,12 +175,9 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
     const usable = own.filter(
       ([, name]) => !keys.some((key) => key[0] === table && key[1] === name) && !isKeyName(name),
     );
-    const read = contentReader(
-      server,
-      { from: `${quote(database)}.${quote(table)}`, columns: own, bytes: Number(bytes) },
-      usable,
-    );
-    return { database, schema: null, table, bytes: Number(bytes), read };
+    const source = { from: `${quote(database)}.${quote(table)}`, columns: own, bytes: Number(bytes) };
+    const read = contentReader(server, source, usable);
+    return { database, schema: null, table, bytes: source.bytes, read, lastKey: () => lastKeyIn(server, source) };
   });
 }
 
@@ -167,7 +185,7 @@ function contentReader(server: StoreServer, source: Source, summable: Column[]):
   const { from } = source;
   const sums = new Map<string, string>();
   for (const [, name, type] of summable) {
-    if (EXACT_TYPE.test(type)) sums.set(name, `sum(${quote(name)})`);
+    if (INTEGER_TYPE.test(type) || type === 'decimal') sums.set(name, `sum(${quote(name)})`);
     // A sum of floating-point numbers would depend on the order of the rows.
     if (FLOAT_TYPE.test(type)) sums.set(name, `sum(CAST(${quote(name)} AS DECIMAL(65, 6)))`);
   }
@@ -178,7 +196,7 @@ function contentReader(server: StoreServer, source: Source, summable: Column[]):
       await select(server, `SELECT * FROM ${from} LIMIT 0`);
       // A statement uses only one core, so the two scans run side by side.
       const [serials, numbers] = await Promise.all([
-        wanted.search === null ? [] : serialsIn(server, source, wanted.search),
+        serialsIn(server, source, wanted),
         sqlNumbers(wanted, sums, selectRow),
       ]);
       return { serials, numbers, expires: false };

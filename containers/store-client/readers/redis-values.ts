@@ -1,13 +1,13 @@
-/** Reads the value of one Redis key, in pages of bounded size. Text is Latin-1, so that every byte is kept. */
+/** Reads the value of one Redis key, in pages of bounded size. */
 import { Unreadable } from './reader.ts';
+import type { Send } from './redis-connection.ts';
 
-/** Sends a command. Strings in the reply are buffers. */
-export type Send = <Reply>(command: string, ...words: (string | number | Buffer)[]) => Promise<Reply>;
+export type StoredKey = { key: string; type: string; bytes: number };
 
 /** One part of a value. `id` is the field or member, and null where equal elements may occur. */
 export type Element = { id: string | null; text: string };
 
-export type ValueVisitor = {
+type ValueVisitor = {
   visit(element: Element): void;
   /** Forgets the elements so far, because the value is read again. */
   restart(): void;
@@ -22,26 +22,23 @@ const STRING_PAGE_BYTES = 1024 * 1024;
 const STRING_OVERLAP_BYTES = 128;
 const LIST_ATTEMPTS = 3;
 
-const textOf = (reply: Buffer | null | undefined): string => reply?.toString('latin1') ?? '';
-
-type ValueReader = (send: Send, key: Buffer, page: number, visitor: ValueVisitor) => Promise<void>;
+type ValueReader = (send: Send, key: string, page: number, visitor: ValueVisitor) => Promise<void>;
 
 const readString: ValueReader = async (send, key, _, { visit }) => {
   for (let start = 0; ; start += STRING_PAGE_BYTES - STRING_OVERLAP_BYTES) {
-    const bytes = await send<Buffer>('GETRANGE', key, start, start + STRING_PAGE_BYTES - 1);
-    visit({ id: null, text: textOf(bytes) });
-    if (bytes.length < STRING_PAGE_BYTES) return;
+    const text = await send<string>('GETRANGE', key, start, start + STRING_PAGE_BYTES - 1);
+    visit({ id: null, text });
+    if (text.length < STRING_PAGE_BYTES) return;
   }
 };
 
 /** A change at the head shifts all indexes, so each page must begin with the last element of the one before. */
 const readList: ValueReader = async (send, key, page, { visit, restart }) => {
   for (let attempt = 0; attempt < LIST_ATTEMPTS; attempt += 1) {
-    for (let start = 0, last: Buffer | undefined; ; start += page) {
-      const elements = await send<Buffer[]>('LRANGE', key, start, start + page);
-      if (last !== undefined && elements[0]?.equals(last) !== true) break;
-      for (const element of last === undefined ? elements : elements.slice(1))
-        visit({ id: null, text: textOf(element) });
+    for (let start = 0, last: string | undefined; ; start += page) {
+      const elements = await send<string[]>('LRANGE', key, start, start + page);
+      if (last !== undefined && elements[0] !== last) break;
+      for (const element of last === undefined ? elements : elements.slice(1)) visit({ id: null, text: element });
       if (elements.length <= page) return;
       last = elements.at(-1);
     }
@@ -55,25 +52,25 @@ const scanWith =
   async (send, key, page, { visit }) => {
     let cursor = '0';
     do {
-      const [next, items] = await send<[Buffer, Buffer[]]>(command, key, cursor, 'COUNT', page);
+      const [next, items] = await send<[string, string[]]>(command, key, cursor, 'COUNT', page);
       for (let index = 0; index < items.length; index += hasPairs ? 2 : 1)
-        visit({ id: textOf(items[index]), text: hasPairs ? textOf(items[index + 1]) : '' });
-      cursor = textOf(next);
+        visit({ id: items[index] ?? '', text: hasPairs ? (items[index + 1] ?? '') : '' });
+      cursor = next;
     } while (cursor !== '0');
   };
 
 const readStream: ValueReader = async (send, key, page, { visit }) => {
   for (let start = '-'; ;) {
-    const entries = await send<[Buffer, Buffer[]][]>('XRANGE', key, start, '+', 'COUNT', page);
-    for (const [, fields] of entries) visit({ id: null, text: fields.map(textOf).join(' ') });
+    const entries = await send<[string, string[]][]>('XRANGE', key, start, '+', 'COUNT', page);
+    for (const [, fields] of entries) visit({ id: null, text: fields.join(' ') });
     if (entries.length < page) return;
-    const [time, sequence = '0'] = textOf(entries.at(-1)?.[0]).split('-');
+    const [time, sequence = '0'] = (entries.at(-1)?.[0] ?? '').split('-');
     start = `${time}-${BigInt(sequence) + 1n}`;
   }
 };
 
 const readJson: ValueReader = async (send, key, _, { visit }) =>
-  visit({ id: null, text: textOf(await send<Buffer | null>('JSON.GET', key)) });
+  visit({ id: null, text: (await send<string | null>('JSON.GET', key)) ?? '' });
 
 /** By the reply to `TYPE`. The types of other modules, such as Bloom filters, hold no text. */
 const READERS: Record<string, ValueReader> = {
@@ -86,10 +83,6 @@ const READERS: Record<string, ValueReader> = {
   'ReJSON-RL': readJson,
 };
 
-export async function readValue(
-  send: Send,
-  { key, type, bytes }: { key: Buffer; type: string; bytes: number },
-  visitor: ValueVisitor,
-): Promise<void> {
+export async function readValue(send: Send, { key, type, bytes }: StoredKey, visitor: ValueVisitor): Promise<void> {
   await READERS[type]?.(send, key, bytes > SMALL_VALUE_BYTES ? SMALL_PAGE_ELEMENTS : PAGE_ELEMENTS, visitor);
 }

@@ -1,9 +1,10 @@
 /** Reads Redis and Valkey, with `SCAN` and bounded reads. Keys are grouped by pattern. */
-import { Redis, ReplyError } from 'ioredis';
+import net from 'node:net';
+import tls from 'node:tls';
 import { messageOf } from '../../protocol/errors.ts';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import type { ReadRequest, ServerReading } from '../../protocol/store-reading.ts';
-import { ConnectionPool, hostOf } from '../connections.ts';
+import { ConnectionPool, hostOf, TimedOut } from '../connections.ts';
 import { MarkSearch } from './marks.ts';
 import { NamePatterns } from './name-patterns.ts';
 import {
@@ -21,17 +22,18 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
+import { RedisConnection, ReplyError, type Send } from './redis-connection.ts';
 import { PatternTally } from './redis-tally.ts';
-import { readValue, type Send } from './redis-values.ts';
+import type { StoredKey } from './redis-values.ts';
 
 const MIB = 1024 * 1024;
 const DATABASE_KEYS_MAX = 2_000_000;
 /** The names of at most this many keys are kept. Beyond it, the pattern with the most keys is skipped. */
 const KEYS_MAX = 100_000;
 const VALUE_BYTES_MAX = 256 * MIB;
-const SCAN_COUNT = 2_000;
+const SCAN_COUNT = 5_000;
 /** Keys are read concurrently, up to this number and this total size. */
-const BATCH = { keys: 200, bytes: 4 * MIB };
+const BATCH = { keys: 1_000, bytes: 4 * MIB };
 /** Assumed if the user may not run `MEMORY USAGE`. */
 const UNKNOWN_VALUE_BYTES = MIB / 4;
 
@@ -51,58 +53,38 @@ function translate(error: unknown): Unreadable | null {
   return serverError(/^[A-Z]+/.exec(message)?.[0] ?? 'ERR');
 }
 
-const pool = new ConnectionPool<Redis>(
+const pool = new ConnectionPool<RedisConnection>(
   {
     async open(server, onClosed) {
-      const redis = new Redis({
-        host: hostOf(server),
-        port: server.port,
-        // Unverified: the address comes from Docker, and no certificate is issued for it.
-        ...(server.tls === true && { tls: { rejectUnauthorized: false } }),
-        protocol: 2,
-        lazyConnect: true,
-        enableReadyCheck: false,
-        disableClientInfo: true,
-        connectTimeout: GREETING_TIMEOUT_MS,
-        socketTimeout: RESPONSE_TIMEOUT_MS,
-        retryStrategy: null,
-      });
-      // The cause of a failed connection is reported only by the `error` event.
-      const failed = new Promise<never>((_, reject) => redis.on('error', reject));
-      const greet = async () => {
-        await redis.on('end', onClosed).connect();
-        // The library's own AUTH would succeed with any password on a server that has none.
-        const { user, password } = server.login;
-        if (password !== undefined) await redis.call('AUTH', user === undefined ? [password] : [user, password]);
-        // Since version 7.2, this keeps the reads from changing which keys are evicted.
-        await redis.call('CLIENT', 'NO-TOUCH', 'ON').catch((error: unknown) => translate(error) ?? failed);
-      };
-      await Promise.race([greet(), failed]).catch((error: unknown) => {
-        redis.disconnect();
+      const target = { host: hostOf(server), port: server.port, timeout: GREETING_TIMEOUT_MS };
+      // Unverified: the address comes from Docker, and no certificate is issued for it.
+      const socket = server.tls === true ? tls.connect({ ...target, rejectUnauthorized: false }) : net.connect(target);
+      const connection = new RedisConnection(socket.setNoDelay());
+      socket.on('close', onClosed).on('timeout', () => connection.close(new TimedOut()));
+      await greet(connection.send, server.login).catch((error: unknown) => {
+        connection.close();
         throw error;
       });
-      return redis;
+      socket.setTimeout(RESPONSE_TIMEOUT_MS);
+      return connection;
     },
-    close: (redis) => redis.disconnect(),
+    close: (connection) => connection.close(),
     survives: (error) => error instanceof ReplyError,
   },
   IDLE_TIMEOUT_MS,
 );
 
-/** Commands that are sent in the same tick share one write to the socket. */
-const senderOf =
-  (redis: Redis): Send =>
-  <Reply>(command: string, ...words: (string | number | Buffer)[]) => {
-    const { stream } = redis;
-    if (stream.writableCorked === 0) {
-      stream.cork();
-      process.nextTick(() => stream.uncork());
-    }
-    return redis.callBuffer(command, words) as Promise<Reply>;
-  };
+async function greet(send: Send, { user, password }: StoreServer['login']): Promise<void> {
+  const words = [user, password].flatMap((word) => (word === undefined ? [] : Buffer.from(word).toString('latin1')));
+  if (password !== undefined) await send('AUTH', ...words);
+  // Since version 7.2, this keeps the reads from changing which keys are evicted.
+  await send('CLIENT', 'NO-TOUCH', 'ON').catch((error: unknown) => {
+    if (!['place', 'login'].includes(explain({ translate }, error).reach)) throw error;
+  });
+}
 
 async function info(send: Send, section: string): Promise<Record<string, string | undefined>> {
-  const text = String(await send<Buffer>('INFO', section));
+  const text = await send<string>('INFO', section);
   return Object.fromEntries([...text.matchAll(/^(\w+):(.*)$/gm)].map(([, name = '', value]) => [name, value]));
 }
 
@@ -156,17 +138,17 @@ class DatabaseReading {
     return found;
   }
 
-  async tally(pattern: string, keys: ReadonlySet<string>): Promise<PatternTally> {
-    const tally = new PatternTally(pattern, this.#search, this.#patterns(`fields of ${pattern}`));
+  async tally(pattern: string, keys: ReadonlySet<string>, needsNumbers: boolean): Promise<PatternTally> {
+    const tally = new PatternTally(pattern, this.#search, needsNumbers ? this.#patterns(`fields of ${pattern}`) : null);
     const names = [...keys];
     for (let start = 0; start < names.length; start += BATCH.keys) {
-      const described = await Promise.all(names.slice(start, start + BATCH.keys).map((name) => this.#describe(name)));
+      const described = await this.#describe(names.slice(start, start + BATCH.keys));
       let [reading, bytes]: [Promise<void>[], number] = [[], 0];
       // A key that has gone since the scan has no type.
       const present = described.filter(({ type }) => type !== 'none');
       if (present.some((value) => value.bytes > VALUE_BYTES_MAX)) throw VALUE_TOO_LARGE;
       for (const value of present) {
-        reading.push(tally.addKey(value, (visitor) => readValue(this.#sendInTime, value, visitor)));
+        reading.push(tally.addKey(this.#sendInTime, value));
         bytes += value.bytes;
         if (bytes < BATCH.bytes) continue;
         await Promise.all(reading);
@@ -183,7 +165,7 @@ class DatabaseReading {
   async *#scan(glob: string): AsyncGenerator<string[]> {
     let cursor = '0';
     do {
-      const [next, keys] = await this.#sendInTime<[Buffer, Buffer[]]>(
+      const [next, keys] = await this.#sendInTime<[string, string[]]>(
         'SCAN',
         cursor,
         'MATCH',
@@ -191,19 +173,19 @@ class DatabaseReading {
         'COUNT',
         SCAN_COUNT,
       );
-      yield keys.map((key) => key.toString('latin1'));
-      cursor = String(next);
+      yield keys;
+      cursor = next;
     } while (cursor !== '0');
   }
 
-  async #describe(name: string) {
-    const key = Buffer.from(name, 'latin1');
-    const [type, ttl, bytes] = await Promise.all([
-      this.#sendInTime<Buffer>('TYPE', key),
-      this.#send<number>('PTTL', key),
-      this.#send<number | null>('MEMORY', 'USAGE', key).catch(() => UNKNOWN_VALUE_BYTES),
+  async #describe(keys: readonly string[]): Promise<StoredKey[]> {
+    const [types, sizes] = await Promise.all([
+      Promise.all(keys.map((key) => this.#sendInTime<string>('TYPE', key))),
+      Promise.all(
+        keys.map((key) => this.#send<number | null>('MEMORY', 'USAGE', key).catch(() => UNKNOWN_VALUE_BYTES)),
+      ),
     ]);
-    return { name, key, type: String(type), expires: ttl !== -1, bytes: bytes ?? 0 };
+    return keys.map((key, index) => ({ key, type: types[index] ?? 'none', bytes: sizes[index] ?? 0 }));
   }
 
   #patterns(subject: string): NamePatterns {
@@ -243,6 +225,8 @@ async function read(send: Send, request: ReadRequest): Promise<ServerReading> {
       if (problem.reach !== 'place') throw problem;
       result.unread.push(...patterns.map((pattern) => ({ name: nameOf(pattern, database), cause: problem.message })));
     };
+    const needsNumbers = (pattern: string): boolean =>
+      request.scope === 'all' || request.scope.numbers.some(({ name }) => name === nameOf(pattern, database));
     const reading = new DatabaseReading(send, request, database, endsAtMs);
     const found = await send('SELECT', database)
       // A connection begins in database 0, and a user who may not select another one stays there.
@@ -250,7 +234,7 @@ async function read(send: Send, request: ReadRequest): Promise<ServerReading> {
       .then(() => reading.keys(wanted))
       .catch((error: unknown) => skip(wanted === 'all' ? ['*'] : wanted, error));
     for (const [pattern, keys] of [...(found ?? [])].toSorted(([, a], [, b]) => (a?.size ?? 0) - (b?.size ?? 0)))
-      await (keys === null ? Promise.reject(TOO_MANY_KEYS) : reading.tally(pattern, keys)).then(
+      await (keys === null ? Promise.reject(TOO_MANY_KEYS) : reading.tally(pattern, keys, needsNumbers(pattern))).then(
         (tally) => record(result, request, nameOf(pattern, database), tally),
         (error: unknown) => skip([pattern], error),
       );
@@ -259,7 +243,7 @@ async function read(send: Send, request: ReadRequest): Promise<ServerReading> {
 }
 
 const using = <Result>(server: StoreServer, timeoutMs: number, work: (send: Send) => Promise<Result>) =>
-  pool.use(server, timeoutMs, (redis) => work(senderOf(redis)));
+  pool.use(server, timeoutMs, ({ send }) => work(send));
 
 export const reader: StoreReader = {
   async role(server) {

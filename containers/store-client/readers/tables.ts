@@ -21,16 +21,30 @@ const TOO_LARGE = new Unreadable('place', `it is larger than ${TABLE_BYTES_MAX /
 /** The tables whose search has timed out, by store and name. Trying them again would delay every search of the store. */
 const tooSlow = new Set<string>();
 
+/** A smaller table is always read in full. */
+const LARGE_TABLE_ROWS = 50_000;
+
+/** For each large table: its highest key at the run's first search, and the marks of its latest reading. */
+const largeTables = new Map<string, { lastKey: RowKey; serials: number[] }>();
+
+/** A primary key that usually grows with each insert. Only the system that returned it can interpret it. */
+type RowKey = object | bigint | number;
+
 /** `schema` is null in systems that have none. */
 export type TablePath = { database: string; schema: string | null; table: string };
 
-/** What to read of a table. A null field is the number of rows. */
-export type Wanted = { prefix: string; search: MarkSearch | null; fields: 'all' | (string | null)[] };
+/** What to read of a table. A null field is the number of rows. `after` limits the search to higher keys. */
+export type Wanted = { prefix: string; search: MarkSearch | null; fields: 'all' | (string | null)[]; after?: RowKey };
 
 export type TableContent = { serials: number[]; numbers: Map<string | null, number>; expires: boolean };
 
-/** `read` resolves with null if the table has been dropped. */
-export type Table = TablePath & { bytes: number; read(wanted: Wanted): Promise<TableContent | null> };
+export type Table = TablePath & {
+  bytes: number;
+  /** Null if the table has been dropped. */
+  read(wanted: Wanted): Promise<TableContent | null>;
+  /** The highest key; null if the keys are not of a kind that grows. */
+  lastKey?(): Promise<RowKey | null>;
+};
 
 export type Catalog = Required<Pick<StoreReader, 'databases' | 'translate'>> & {
   /** The schema that names leave out; null if the system has no schemas. */
@@ -60,6 +74,12 @@ function pathOf(name: string, home: string | null, { defaultSchema }: Catalog): 
   return table === undefined || database === null ? null : { database, schema, table };
 }
 
+/** Whether `serials` has each of `others` at least as often. */
+function includesAll(serials: readonly number[], others: readonly number[]): boolean {
+  const copies = Map.groupBy(serials, (serial) => serial);
+  return others.every((serial) => copies.get(serial)?.pop() !== undefined);
+}
+
 class TableReading {
   readonly result: ServerReading = { marks: [], numbers: [], unread: [] };
   readonly #catalog: Catalog;
@@ -87,14 +107,20 @@ class TableReading {
       const name = nameOf(table, home, this.#catalog);
       await this.#attempt(name, async () => {
         if (table.bytes > TABLE_BYTES_MAX) throw TOO_LARGE;
-        const key = JSON.stringify([this.#request.store, name]);
+        const key = this.#keyOf(name);
         if (tooSlow.has(key)) throw TOO_SLOW;
-        const content = await table.read({ prefix, search: this.#search, fields: 'all' }).catch((error: unknown) => {
-          if (explain(this.#catalog, error) === TOO_SLOW) tooSlow.add(key);
-          throw error;
-        });
+        const content = await this.#read(name, table, { prefix, search: this.#search, fields: 'all' }).catch(
+          (error: unknown) => {
+            if (explain(this.#catalog, error) === TOO_SLOW) tooSlow.add(key);
+            throw error;
+          },
+        );
         if (content === null) return;
         const { serials, numbers, expires } = content;
+        if ((numbers.get(null) ?? 0) >= LARGE_TABLE_ROWS && !largeTables.has(key)) {
+          const lastKey = (await table.lastKey?.()) ?? null;
+          if (lastKey !== null) largeTables.set(key, { lastKey, serials });
+        }
         if (serials.length > 0) this.result.marks.push({ name, serials, expires });
         for (const [field, value] of expires ? [] : numbers)
           if (isExact(value)) this.result.numbers.push({ name, field, value });
@@ -110,12 +136,32 @@ class TableReading {
         const fields = scope.numbers.filter((number) => number.name === name).map(({ field }) => field);
         const path = pathOf(name, home, this.#catalog);
         const table = path && (await this.#catalog.table(server, path));
-        const { serials = [], numbers, expires = false } = (await table?.read({ prefix, search, fields })) ?? {};
+        const content =
+          table && (await this.#read(name, table, { prefix, search, fields }, scope.isInterim && fields.length === 0));
+        const { serials = [], numbers, expires = false } = content ?? {};
         const values = fields.map((field) => ({ name, field, value: numbers?.get(field) ?? 0 }));
         if (values.some(({ value }) => !Number.isFinite(value))) throw new Unreadable('place', 'a sum is not finite');
         if (search !== null) this.result.marks.push({ name, serials, expires });
         this.result.numbers.push(...values);
       });
+  }
+
+  /**
+   * An interim reading of a large table stops at the rows that are new in this run, if they hold every mark that has been
+   * seen. They do not if the application updates old rows, if its keys are random, or if a write has vanished.
+   */
+  async #read(name: string, table: Table, wanted: Wanted, isInterim = false): Promise<TableContent | null> {
+    const large = largeTables.get(this.#keyOf(name));
+    if (large === undefined || wanted.search === null) return table.read(wanted);
+    const added = isInterim && large.serials.length > 0 ? await table.read({ ...wanted, after: large.lastKey }) : null;
+    const content = added !== null && includesAll(added.serials, large.serials) ? added : await table.read(wanted);
+    large.serials = content?.serials ?? [];
+    return content;
+  }
+
+  #keyOf(name: string): string {
+    const { system, store, prefix } = this.#request;
+    return JSON.stringify([system, store, prefix, name]);
   }
 
   /** Records a problem of this place, and rejects with a problem of the whole server. */

@@ -49,16 +49,18 @@ export class AuditCounter {
     };
   }
 
-  /** Writes that ended before `sinceMs` have been counted before. Never rejects for a problem of a store. */
+  /**
+   * Writes that ended before `sinceMs` have been counted before. With 0, as at the end of every run, nothing is taken for
+   * granted. Never rejects for a problem of a store.
+   */
   async count(scope: ReadingScope, sinceMs: number): Promise<EventOf<'counted'>> {
     const startMs = Date.now();
     // A longer serial number would be read as another write's.
     if (this.#lastSerial >= 10 ** SERIAL_DIGITS) return this.#recorder.record(EXHAUSTED, false, startMs, startMs);
-    const { nodes } = await this.#client.call('cluster.picture', undefined);
-    const [stored, ...read] = await Promise.all([
-      this.#readStores(scope),
+    const [stored, read] = await Promise.all([
+      this.#readStores(scope, sinceMs > 0),
       // While writes are being sent, a read would join the traffic that is being judged.
-      ...(sinceMs === Infinity ? [] : this.#reads).map((one) => one.read(this.#writes, sinceMs, nodes, this.#closed)),
+      sinceMs === Infinity || this.#reads.length === 0 ? [] : this.#readApplication(sinceMs),
     ]);
     const reading = {
       ...stored,
@@ -68,9 +70,14 @@ export class AuditCounter {
     return this.#recorder.record(reading, scope === 'all', startMs, Date.now());
   }
 
-  async #readStores(scope: ReadingScope): Promise<Reading> {
+  async #readApplication(sinceMs: number): Promise<Pick<Reading, 'marks' | 'unread'>[]> {
+    const { nodes } = await this.#client.call('cluster.picture', undefined);
+    return Promise.all(this.#reads.map((one) => one.read(this.#writes, sinceMs, nodes, this.#closed)));
+  }
+
+  async #readStores(scope: ReadingScope, isInterim: boolean): Promise<Reading> {
     if (scope === 'all') return this.#stores.read(scope);
     const marks = scope.marks.filter(({ kind }: Place) => kind !== 'request');
-    return marks.length + scope.numbers.length === 0 ? NOTHING : this.#stores.read({ ...scope, marks });
+    return marks.length + scope.numbers.length === 0 ? NOTHING : this.#stores.read({ ...scope, marks, isInterim });
   }
 }

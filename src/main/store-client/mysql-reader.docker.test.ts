@@ -1,7 +1,7 @@
 /**
  * @module-tag real-apps
  */
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { mark, readOrThrow, serialsByName, tryReading, valuesByName } from './reader.testing.ts';
@@ -94,4 +94,28 @@ test('a user who may read only some tables or columns is told so, though the ser
 
 test('a wrong password is denied', async () => {
   expect(await tryReading(store, { ...APP, password: 'wrong' }, 'all')).toMatchObject({ status: 'denied' });
+});
+
+test('an interim count of a large table reads only its new rows, for as long as they hold every mark', async () => {
+  onTestFinished(async () => {
+    await sql('DROP TABLE shop.large');
+  });
+  await sql(`USE shop; CREATE TABLE large (\`n\`\`\` serial PRIMARY KEY, note text);
+    INSERT INTO large SELECT 9007199254740993 + seq, seq FROM seq_1_to_50000`);
+  await readOrThrow(store, APP, 'all');
+  const count = async (change: string, isInterim = true) => {
+    await sql(`USE shop; ${change}`);
+    return serialsByName(await readOrThrow(store, APP, { marks: ['large'], numbers: [], isInterim }))['large'];
+  };
+  const insert = (serial: number) => `INSERT INTO large (note) VALUES ('${mark(serial)}');`;
+  const update = (serial: number) => `UPDATE large SET note = '${mark(serial)}' WHERE note = '${serial}';`;
+
+  expect(await count(insert(1) + update(1))).toEqual([1, 1]);
+  expect(await count(update(2))).toEqual([1, 1, 2]);
+  expect(await count(`DELETE FROM large ORDER BY \`n\`\`\` LIMIT 2`)).toEqual([1]);
+  expect(await count(insert(3) + insert(3))).toEqual([1, 3, 3]);
+  expect(await count(insert(4) + update(4)), 'old rows are left out').toEqual([1, 3, 3, 4]);
+  expect(await count('', false)).toEqual([1, 3, 3, 4, 4]);
+  expect(await count('')).toEqual([1, 3, 3, 4, 4]);
+  expect(await count(`TRUNCATE large; ${insert(5)}`)).toEqual([5]);
 });

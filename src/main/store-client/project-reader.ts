@@ -37,7 +37,7 @@ function scopeOf({ name, kind }: Store, scope: ReadingScope): ServerScope | null
   const isHere = (place: Place) => place.store === name && place.kind === kind;
   const marks = scope.marks.filter(isHere).map((place) => place.name);
   const numbers = scope.numbers.filter(isHere).map((number) => ({ name: number.name, field: number.field }));
-  return marks.length + numbers.length === 0 ? null : { marks, numbers };
+  return marks.length + numbers.length === 0 ? null : { ...scope, marks, numbers };
 }
 
 export class ProjectReader {

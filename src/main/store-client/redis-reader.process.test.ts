@@ -12,7 +12,7 @@ import { freePort } from '#containers/kit/free-port.testing.ts';
 import { SELF_SIGNED } from '../load/self-signed.testing.ts';
 import { mark, readOrThrow, serialsByName, tryReading, valuesByName } from './reader.testing.ts';
 
-const LOGIN = { password: 's3cret' };
+const LOGIN = { password: 's3crét' };
 const [port, tlsPort] = [await freePort(), await freePort()];
 const store = { system: 'redis', port } as const;
 const folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-redis-'));
@@ -107,8 +107,9 @@ test('a narrow read returns what was requested, also where there is nothing', as
     { name: 'votes', field: 'value' },
     { name: 'gone', field: null },
   ];
-  const reading = await readOrThrow(store, LOGIN, { marks: ['note:*', 'gone:*', 'queue (db 2)'], numbers });
-  expect(serialsByName(reading)).toEqual({ 'note:*': [1, 2], 'gone:*': [], 'queue (db 2)': [11, 11] });
+  const reading = await readOrThrow(store, LOGIN, { marks: ['note:*', 'seen:*', 'gone:*', 'queue (db 2)'], numbers });
+  expect(serialsByName(reading)).toEqual({ 'note:*': [1, 2], 'seen:*': [3], 'gone:*': [], 'queue (db 2)': [11, 11] });
+  expect(reading.marks.filter(({ expires }) => expires)).toMatchObject([{ name: 'seen:*' }]);
   expect(valuesByName(reading)).toEqual({ 'votes/value': 41, gone: 0 });
 });
 

@@ -40,8 +40,10 @@ export type Reading = {
   unread: Unread[];
 };
 
-/** What to read: `all`, or only the marks of some places and some numbers, which is much quicker. */
-export type ReadingScope = 'all' | { marks: Place[]; numbers: (Place & { field: string | null })[] };
+/** What to read: `all`, or only the marks of some places and some numbers, which is much quicker. See `ServerScope`. */
+export type ReadingScope =
+  | 'all'
+  | { marks: Place[]; numbers: (Place & { field: string | null })[]; isInterim?: boolean | undefined };
 
 export const numberKey = (number: Pick<Place, 'store' | 'name'> & { field: string | null }): string =>
   number.field === null ? placeKey(number) : `${placeKey(number)}.${number.field}`;
