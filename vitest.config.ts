@@ -1,4 +1,5 @@
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { LongestFirst } from './scripts/test/longest-first.ts';
 import { REQUIREMENTS } from './scripts/test/requirements.mjs';
 import { TEST_TIMEOUT_MS, WAIT_TIMEOUT_MS } from './scripts/test/timeouts.ts';
 import { icons } from './src/icons-plugin.ts';
@@ -29,6 +30,7 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongestFirst },
     // scripts/test/tiers.mjs selects tests by these tags.
     tags: [
       ...Object.entries(REQUIREMENTS).map(([name, { remedy }]) => ({ name, description: remedy })),

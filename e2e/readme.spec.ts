@@ -78,7 +78,7 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   ).toBeVisible();
 }
 
-test("the README's weak spot is found, fixed and retested as printed @docker @slow", async ({ own }) => {
+test("the README's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   const sessions = [...README.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
   const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(README) ?? [];

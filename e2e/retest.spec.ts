@@ -5,7 +5,7 @@ import { expect, navigate, test } from './fixtures.ts';
 
 const EXAMPLE = path.join(import.meta.dirname, '..', 'examples', 'tickets');
 
-test('the example’s double booking is found, fixed and retested @docker', async ({ own, openWindow }) => {
+test('the example’s double booking is found, fixed and retested @docker @resilience', async ({ own, openWindow }) => {
   // Compose names a project after its folder, so the folder name must be unique.
   const folder = path.join(own.home, path.basename(own.home).toLowerCase());
   cpSync(EXAMPLE, folder, { recursive: true });

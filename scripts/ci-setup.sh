@@ -19,32 +19,19 @@ newer_docker() {
 }
 
 need=()
+get_needed() {
+  [ ${#need[@]} -gt 0 ] || return 0
+  [ -n "${is_updated:-}" ] || apt-get update -qq
+  is_updated=1
+  get "${need[@]}"
+  need=()
+}
+
 command -v dockerd >/dev/null || newer_docker || need+=(docker.io iptables)
 command -v ip >/dev/null || need+=(iproute2)
-command -v podman >/dev/null || need+=(podman)
-[ -x /usr/lib/podman/netavark ] || need+=(netavark aardvark-dns)
-# The headless shell costs half as much as a whole browser; Ubuntu has no such package, but its runners have Chrome.
-[ -x /usr/bin/chromium-headless-shell ] || [ -x /usr/bin/google-chrome ] || need+=(chromium-headless-shell)
-[ -x /bin/busybox ] || need+=(busybox-static)
-docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || need+=(docker-compose)
-command -v ps >/dev/null || need+=(procps)
-command -v strace >/dev/null || need+=(strace)
-command -v curl >/dev/null || need+=(curl)
-command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need+=(postgresql)
-command -v etcd >/dev/null || need+=(etcd-server)
-command -v redis-server >/dev/null || need+=(redis-server)
-/usr/bin/python3 -c 'import flask, gunicorn, psycopg2, redis, requests' 2>/dev/null ||
-  need+=(python3-flask python3-gunicorn python3-psycopg2 python3-redis python3-requests)
 command -v mmdebstrap >/dev/null || need+=(mmdebstrap)
 [ -f /usr/share/keyrings/debian-archive-keyring.gpg ] || need+=(debian-archive-keyring)
-command -v lintian >/dev/null || need+=(lintian)
-command -v makensis >/dev/null || need+=(nsis)
-command -v fakeroot >/dev/null || need+=(fakeroot)
-command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
-if [ ${#need[@]} -gt 0 ]; then
-  apt-get update -qq
-  get "${need[@]}"
-fi
+get_needed
 
 # dockerd waits for the process named in its pid file, and a killed daemon's pid may have been reused.
 forget_ended() {
@@ -69,8 +56,31 @@ if [ -w /sys/fs/cgroup/cpu ] && [ ! -d /run/systemd/system ]; then
 fi
 docker info --format 'Docker {{.ServerVersion}}, {{.Driver}}, {{.NCPU}} CPUs'
 
+# The image and the other packages each keep one core busy, so they are installed side by side.
 # A failure here must not stop the other tests: those that need the image are then reported as skipped.
-bash "$(dirname "$0")/../e2e/real-apps/build-image.sh" || echo 'could not build the image of the real applications' >&2
+bash "$(dirname "$0")/../e2e/real-apps/build-image.sh" || echo 'could not build the image of the real applications' >&2 &
+image_build=$!
+
+command -v podman >/dev/null || need+=(podman)
+[ -x /usr/lib/podman/netavark ] || need+=(netavark aardvark-dns)
+# The headless shell costs half as much as a whole browser; Ubuntu has no such package, but its runners have Chrome.
+[ -x /usr/bin/chromium-headless-shell ] || [ -x /usr/bin/google-chrome ] || need+=(chromium-headless-shell)
+[ -x /bin/busybox ] || need+=(busybox-static)
+docker compose version >/dev/null 2>&1 || command -v docker-compose >/dev/null || need+=(docker-compose)
+command -v ps >/dev/null || need+=(procps)
+command -v strace >/dev/null || need+=(strace)
+command -v curl >/dev/null || need+=(curl)
+command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || need+=(postgresql)
+command -v etcd >/dev/null || need+=(etcd-server)
+command -v redis-server >/dev/null || need+=(redis-server)
+/usr/bin/python3 -c 'import flask, gunicorn, psycopg2, redis, requests' 2>/dev/null ||
+  need+=(python3-flask python3-gunicorn python3-psycopg2 python3-redis python3-requests)
+command -v lintian >/dev/null || need+=(lintian)
+command -v makensis >/dev/null || need+=(nsis)
+command -v fakeroot >/dev/null || need+=(fakeroot)
+command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
+get_needed
+wait "$image_build"
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.
 podman_socket=/run/orrery-podman.sock

@@ -3,8 +3,8 @@ import { staticStages, unitStage } from './check.mjs';
 import { PODMAN_SOCKET } from './requirements.mjs';
 
 const processes = { name: 'process', vitest: 'process', workers: 3 };
-const docker = { name: 'docker', vitest: 'docker', workers: 2, needs: ['docker'] };
-const resilience = { name: 'resilience', vitest: 'resilience', workers: 2, needs: ['docker'] };
+const docker = { name: 'docker', vitest: 'docker', workers: 3, needs: ['docker'] };
+const resilience = { name: 'resilience', vitest: 'resilience', workers: 3, needs: ['docker'] };
 const podman = { name: 'podman', vitest: 'podman', needs: ['podman'], env: { ORRERY_TEST_PODMAN: PODMAN_SOCKET } };
 
 /** End-to-end tests without the tag `@docker` run their nodes as processes, which start much faster. */
@@ -15,9 +15,13 @@ const browserOnDocker = {
   name: 'e2e-docker',
   playwright: ['web', 'electron-stub'],
   required: ['docker'],
+  excluded: ['resilience'],
   needs: ['chromium', 'docker'],
   env: { ORRERY_JOURNEY_ENGINE: 'docker' },
 };
+const resilienceEndToEnd = { ...browserOnDocker, name: 'e2e-verdicts', required: ['resilience'], excluded: [] };
+
+const inBackground = (stage) => ({ ...stage, workers: 1, isBackground: true });
 
 const QUICK = [
   [
@@ -26,9 +30,9 @@ const QUICK = [
   ],
 ];
 const ALL = [
-  [staticStages, [unitStage]],
-  // Resilience verdicts are inconclusive on an overloaded machine, so only light stages run beside these tests.
-  [[resilience], [podman, desktop]],
+  // Resilience tests mostly wait, but their verdicts are inconclusive on an overloaded machine. So the stages that compute
+  // run beside them one at a time, at a lower priority.
+  [[resilience], [resilienceEndToEnd, podman, desktop], [...staticStages, unitStage].map(inBackground)],
   [
     [processes, docker],
     [browser, browserOnDocker],

@@ -1,5 +1,7 @@
 // A reporter for both Vitest and Playwright that prints how far a run is. The runner shows only these lines while a
-// stage runs.
+// stage runs. It also saves the duration of each Vitest file, which the JSON report gives without its hooks.
+import { writeFileSync } from 'node:fs';
+
 const INTERVAL_MS = 10_000;
 export const PROGRESS_PREFIX = 'progress: ';
 
@@ -12,6 +14,10 @@ export default class ProgressReporter {
   // Vitest
   onTestRunStart(files) {
     [this.#total, this.#unit] = [files.length, 'files'];
+  }
+  onTestRunEnd(modules) {
+    const durations = modules.map((one) => ({ file: one.relativeModuleId, seconds: one.diagnostic().duration / 1000 }));
+    writeFileSync(process.env.ORRERY_TEST_DURATIONS, JSON.stringify(durations));
   }
   onTestModuleEnd() {
     this.#advance();

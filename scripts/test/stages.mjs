@@ -1,4 +1,5 @@
 // Runs named stages in parallel tracks and prints a summary.
+import { cpus, loadavg } from 'node:os';
 import { runPlaywright, runVitest } from './runners.mjs';
 import { describeStage, summarize } from './summary.mjs';
 import { executeQuietly, printLine } from './tools.mjs';
@@ -7,17 +8,32 @@ export { execute } from './tools.mjs';
 
 /** A stage that counts as one test, and passes if the tool exits with 0. */
 export function tool(command, args) {
-  return ({ name }) => executeQuietly(name, command, args);
+  return (stage) => executeQuietly(stage, command, args);
+}
+
+const LOAD_SAMPLE_MS = 5_000;
+const idleMsPerCore = () => cpus().reduce((sum, { times }, _, { length }) => sum + times.idle / length, 0);
+
+/** Returns a function that ends the measurement. It covers the whole machine, and so the parallel stages too. */
+function startMeasuring() {
+  const [startedMs, idleMs] = [performance.now(), idleMsPerCore()];
+  let [peakLoad] = loadavg();
+  const sampler = setInterval(() => (peakLoad = Math.max(peakLoad, loadavg()[0])), LOAD_SAMPLE_MS).unref();
+  return () => {
+    clearInterval(sampler);
+    const elapsedMs = performance.now() - startedMs;
+    return { seconds: elapsedMs / 1000, busy: 1 - (idleMsPerCore() - idleMs) / elapsedMs, peakLoad };
+  };
 }
 
 async function runStage(stage) {
-  const startedMs = performance.now();
+  const endMeasuring = startMeasuring();
   printLine(stage.name, 'started');
   const run = stage.vitest ? runVitest : stage.playwright ? runPlaywright : runTool;
-  const { code, passed = 0, failures = [], skipped = [] } = await run(stage);
+  const { code, passed = 0, failures = [], skipped = [], durations = [] } = await run(stage);
   // A crash or an unhandled error fails the stage without failing a test.
   if (code !== 0 && failures.length === 0) failures.push(`${stage.name} exited with ${code}`);
-  const result = { name: stage.name, seconds: (performance.now() - startedMs) / 1000, passed, failures, skipped };
+  const result = { name: stage.name, ...endMeasuring(), passed, failures, skipped, durations };
   process.stdout.write(`${describeStage(result)}\n`);
   return result;
 }

@@ -3,15 +3,29 @@ import { REQUIREMENTS } from './requirements.mjs';
 
 /**
  * @typedef {{ name: string, needs?: string }} Skip
- * @typedef {{ name: string, seconds: number, passed: number, failures: string[], skipped: Skip[] }} StageResult
+ * @typedef {{ seconds: number, busy: number, peakLoad: number, durations: { file: string, seconds: number }[] }} Profile
+ * @typedef {Profile & { name: string, passed: number, failures: string[], skipped: Skip[] }} StageResult
  */
 
+const SLOWEST = { files: 10, secondsMin: 5 };
+
+const timed = (name, seconds) => `${name.padEnd(12)} ${seconds.toFixed(1).padStart(6)} s`;
 const counts = (passed, failed, skipped) =>
   `${passed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`;
 
 /** @param {StageResult} result */
-export function describeStage({ name, seconds, passed, failures, skipped }) {
-  return `${name.padEnd(12)} ${seconds.toFixed(1).padStart(6)} s   ${counts(passed, failures.length, skipped.length)}`;
+export function describeStage({ name, seconds, busy, peakLoad, passed, failures, skipped }) {
+  const machine = `CPU ${Math.round(100 * busy)} %, load up to ${peakLoad.toFixed(1)}`;
+  return `${timed(name, seconds)}   ${counts(passed, failures.length, skipped.length).padEnd(22)} ${machine}`;
+}
+
+function describeSlowest({ name, durations }) {
+  return [...Map.groupBy(durations, ({ file }) => file)]
+    .map(([file, parts]) => ({ file, seconds: parts.reduce((sum, part) => sum + part.seconds, 0) }))
+    .filter(({ seconds }) => seconds >= SLOWEST.secondsMin)
+    .toSorted((a, b) => b.seconds - a.seconds)
+    .slice(0, SLOWEST.files)
+    .map(({ file, seconds }) => `${timed(name, seconds)}   ${file}`);
 }
 
 /**
@@ -25,11 +39,12 @@ export function summarize(results, { seconds, isCi, notRun = [] }) {
   const skipped = results.flatMap((result) => result.skipped);
   const failed = failures.length + (isCi ? skipped.length : 0);
   const sections = [
+    results.flatMap(describeSlowest),
     notRun.map((what) => `not run: ${what}`),
     describeSkipped(skipped),
     failures.map((name) => `failed: ${name}`),
     isCi && skipped.length > 0 ? ['In CI, a skipped test counts as failed.'] : [],
-    [...results.map(describeStage), `${'total'.padEnd(12)} ${seconds.toFixed(1).padStart(6)} s`],
+    [...results.map(describeStage), timed('total', seconds)],
     [counts(passed, failed, skipped.length)],
   ];
   const text = sections.filter((lines) => lines.length > 0).map((lines) => lines.join('\n'));

@@ -37,8 +37,8 @@ export function execute(label, tool, args, { env = {}, ...options } = {}) {
   });
 }
 
-/** Like `execute`, but prints only progress, and the other output if the tool fails. */
-export async function executeQuietly(label, tool, args, env = {}) {
+/** Runs the tool of a stage. Prints only progress, and the other output if the tool fails. */
+export async function executeQuietly({ name: label, env, isBackground }, tool, args) {
   const lines = [];
   const onLine = (line) => {
     const [output, progress] = line.split(PROGRESS_PREFIX);
@@ -47,7 +47,7 @@ export async function executeQuietly(label, tool, args, env = {}) {
       if (output !== '') lines.push(output);
     } else lines.push(line);
   };
-  const code = await execute(label, tool, args, { env, onLine, limitMs: STAGE_TIMEOUT_MS });
+  const code = await execute(label, tool, args, { env, isBackground, onLine, limitMs: STAGE_TIMEOUT_MS });
   if (code !== 0) for (const line of lines) printLine(label, line);
   return code;
 }

@@ -1,0 +1,26 @@
+/**
+ * Starts the longest test files first, so that no stage ends with one worker busy. Vitest would go by the durations of the
+ * previous run, in which `npm test` skipped these tests.
+ */
+import path from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** By project, the first part of each file's name. The summary of a full run lists the slowest files of each stage. */
+const LONGEST: Record<string, string[]> = {
+  unit: ['properties', 'conditions', 'runner', 'recovery', 'audit', 'recordings'],
+  process: ['install', 'deb', 'run-scenario', 'elastic', 'mid-scale'],
+  docker: ['sentinel', 'etcd', 'stores', 'projects', 'docker-engine', 'faults', 'tap'],
+  resilience: ['real-apps-wordpress', 'real-apps-celery', 'harbour', 'library', 'mill', 'tower'],
+};
+
+function rankOf({ moduleId, project }: TestSpecification): number {
+  const names = LONGEST[project.name] ?? [];
+  const index = names.findIndex((name) => path.basename(moduleId).startsWith(`${name}.`));
+  return index < 0 ? 0 : index - names.length;
+}
+
+export class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+}
