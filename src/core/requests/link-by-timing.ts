@@ -62,8 +62,12 @@ export function linkByTiming(
     hasCloseAlternative: false,
   }));
   const guessesByKind = groupByKind(guesses);
-  for (let round = 0; round < ROUNDS; round += 1)
+  for (let round = 0; round < ROUNDS; round += 1) {
+    const before = guesses.map(({ parent }) => parent);
     for (const sameKind of guessesByKind) reassign(sameKind, parents, costOf);
+    // A kind's links depend only on those of the other kinds, so another round would repeat this one.
+    if (guessesByKind.length === 1 || guesses.every(({ parent }, index) => parent === before[index])) break;
+  }
   return guesses.map(({ call, parent, hasCloseAlternative }) => ({
     call,
     parent: parent?.request ?? null,

@@ -20,35 +20,38 @@ const NEIGHBOURS = 8;
 const MAX_KINDS = 30;
 const OTHER_KIND = '(others)';
 
+/** A kind of call, with the names of its triggers and actions. They are built once, because every cost looks them up. */
+type Kind = Record<'name' | 'in' | 'out' | 'start' | 'end', string> & { rank: number };
+
 /** Learns one service's typical delays from its inbound requests and outbound calls. */
 export class TimingModel {
   readonly #delays: DelayDistributions;
   /**
-   * The rank of each kind of outbound call, in order of first appearance. The start of a call can trigger only calls of
+   * The kinds of outbound call, ranked in order of first appearance. The start of a call can trigger only calls of
    * a higher rank, so two calls can never trigger each other.
    */
-  readonly #outboundRanks: ReadonlyMap<string, number>;
-  readonly #inboundRanks: ReadonlyMap<string, number>;
+  readonly #outboundKinds: ReadonlyMap<string, Kind>;
+  readonly #inboundKinds: ReadonlyMap<string, Kind>;
 
   constructor(inbound: readonly Call[], outbound: readonly Call[]) {
-    this.#outboundRanks = rankFrequentKinds(outbound);
-    this.#inboundRanks = rankFrequentKinds(inbound);
+    this.#outboundKinds = rankFrequentKinds(outbound);
+    this.#inboundKinds = rankFrequentKinds(inbound);
     const triggers: TimedEvent[] = [
-      ...inbound.map((call) => ({ kind: `in ${this.#inboundKind(call)}`, atMs: call.readyMs })),
-      ...outbound.map((call) => ({ kind: `start ${this.#outboundKind(call)}`, atMs: call.sentMs })),
-      ...outbound.filter(hasEnded).map((call) => ({ kind: `end ${this.#outboundKind(call)}`, atMs: call.returnedMs })),
+      ...inbound.map((call) => ({ kind: this.#inboundKind(call).in, atMs: call.readyMs })),
+      ...outbound.map((call) => ({ kind: this.#outboundKind(call).start, atMs: call.sentMs })),
+      ...outbound.filter(hasEnded).map((call) => ({ kind: this.#outboundKind(call).end, atMs: call.returnedMs })),
     ];
     const actions: TimedEvent[] = [
-      ...outbound.map((call) => ({ kind: this.#outboundKind(call), atMs: call.sentMs })),
-      ...inbound.filter(hasEnded).map((call) => ({ kind: `out ${this.#inboundKind(call)}`, atMs: call.repliedMs })),
+      ...outbound.map((call) => ({ kind: this.#outboundKind(call).name, atMs: call.sentMs })),
+      ...inbound.filter(hasEnded).map((call) => ({ kind: this.#inboundKind(call).out, atMs: call.repliedMs })),
     ];
     const byTime = (events: TimedEvent[]): TimedEvent[] => events.sort((a, b) => a.atMs - b.atMs);
-    const startRanks = new Map([...this.#outboundRanks].map(([kind, rank]) => [`start ${kind}`, rank]));
+    const startRanks = new Map(this.#outboundKinds.values().map(({ start, rank }) => [start, rank]));
     this.#delays = new DelayDistributions(byTime(triggers), byTime(actions), {
       noiseMs: NOISE_MS,
       canTrigger: (trigger, action) => {
         const rank = startRanks.get(trigger);
-        return rank === undefined || rank < (this.#outboundRanks.get(action) ?? -1);
+        return rank === undefined || rank < (this.#outboundKinds.get(action)?.rank ?? -1);
       },
     });
   }
@@ -78,26 +81,26 @@ export class TimingModel {
 
   /** The cost of making the call `child`, or of responding if it is null. */
   #actionCost(request: Call, children: readonly Call[], child: Call | null): number {
-    const action = child === null ? `out ${this.#inboundKind(request)}` : this.#outboundKind(child);
+    const action = child === null ? this.#inboundKind(request).out : this.#outboundKind(child).name;
     const atMs = child === null ? request.repliedMs : child.sentMs;
     // A response gets rank -1, so that the start of a call never counts as its trigger.
-    const rank = this.#outboundRanks.get(action) ?? -1;
+    const rank = this.#outboundKinds.get(action)?.rank ?? -1;
     // Find the two events that may have triggered the action. `endTrigger` is the latest end of a sibling call, or else
     // the request's arrival. `startTrigger` is the latest start of a sibling call of lower rank; it counts only if it
     // is not earlier than `endTrigger`.
-    let [endTrigger, endTriggerMs] = [`in ${this.#inboundKind(request)}`, request.readyMs];
+    let [endTrigger, endTriggerMs] = [this.#inboundKind(request).in, request.readyMs];
     let [startTrigger, startTriggerMs] = ['', -Infinity];
     for (const sibling of children) {
       if (sibling === child) continue;
       const kind = this.#outboundKind(sibling);
       const endedBeforeAction = sibling.returnedMs <= atMs + NOISE_MS;
       if (endedBeforeAction && sibling.returnedMs >= endTriggerMs)
-        [endTrigger, endTriggerMs] = [`end ${kind}`, sibling.returnedMs];
+        [endTrigger, endTriggerMs] = [kind.end, sibling.returnedMs];
 
       const startedBeforeAction = sibling.sentMs <= atMs + NOISE_MS;
-      const hasLowerRank = (this.#outboundRanks.get(kind) ?? 0) < rank;
+      const hasLowerRank = kind.rank < rank;
       if (startedBeforeAction && hasLowerRank && sibling.sentMs > startTriggerMs)
-        [startTrigger, startTriggerMs] = [`start ${kind}`, sibling.sentMs];
+        [startTrigger, startTriggerMs] = [kind.start, sibling.sentMs];
     }
     let likelihood = this.#delays.probability(endTrigger, action, atMs - endTriggerMs);
     if (startTriggerMs >= endTriggerMs)
@@ -105,12 +108,12 @@ export class TimingModel {
     return -Math.log(likelihood);
   }
 
-  #outboundKind({ kind }: Call): string {
-    return this.#outboundRanks.has(kind) ? kind : OTHER_KIND;
+  #outboundKind({ kind }: Call): Kind {
+    return this.#outboundKinds.get(kind) ?? (this.#outboundKinds.get(OTHER_KIND) as Kind);
   }
 
-  #inboundKind({ kind }: Call): string {
-    return this.#inboundRanks.has(kind) ? kind : OTHER_KIND;
+  #inboundKind({ kind }: Call): Kind {
+    return this.#inboundKinds.get(kind) ?? (this.#inboundKinds.get(OTHER_KIND) as Kind);
   }
 }
 
@@ -121,9 +124,14 @@ export function insertionIndex(children: readonly Call[], { sentMs }: Call): num
 }
 
 /** Numbers the most frequent kinds in order of first appearance. `OTHER_KIND` gets the last number. */
-function rankFrequentKinds(calls: readonly Call[]): Map<string, number> {
+function rankFrequentKinds(calls: readonly Call[]): Map<string, Kind> {
   const groups = [...Map.groupBy(calls, ({ kind }) => kind)];
   const cutoff = groups.map(([, group]) => group.length).toSorted((a, b) => b - a)[MAX_KINDS] ?? 0;
   const frequent = groups.filter(([, group]) => group.length > cutoff).map(([kind]) => kind);
-  return new Map([...frequent, OTHER_KIND].map((kind, rank) => [kind, rank]));
+  return new Map(
+    [...frequent, OTHER_KIND].map((name, rank) => [
+      name,
+      { name, rank, in: `in ${name}`, out: `out ${name}`, start: `start ${name}`, end: `end ${name}` },
+    ]),
+  );
 }
