@@ -6,7 +6,7 @@ import { message } from '../message.ts';
 import type { Cell } from '../report/cell.ts';
 import { withAudit } from './audit-verdict.ts';
 import { auditOf, type Counts, type Order } from './audit.testing.ts';
-import { inconclusive } from './claim.ts';
+import { inconclusive, type WeaknessKind } from './claim.ts';
 import { lostWork } from './lost-work.ts';
 import { keyOf, summaryOf } from './result.testing.ts';
 import type { Attempt } from './verdict.ts';
@@ -239,7 +239,7 @@ test.each<[string, Setting, string]>([
 
 const FEW = inconclusive(message('resilience.said.few'));
 const UNCLEAR = attempt({ state: 'unclear', said: [FEW.reason] }, FEW);
-const weak = (...kinds: string[]): Attempt =>
+const weak = (...kinds: WeaknessKind[]): Attempt =>
   attempt({ state: 'weak', weaknesses: kinds.map((kind) => ({ kind, said: message(`resilience.kind.${kind}`) })) });
 
 test.each<[string, Setting, string]>([

@@ -1,23 +1,26 @@
 /** Claim: the caller is still running after its dependency has failed. */
 import { edgeOf, HOST } from '../edge.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
 import { message } from '../message.ts';
 import { CONNECTION_FAULTS } from '../recording/events.ts';
-import { holds, violated, type Claim } from './claim.ts';
+import { holds, violated, type Claim, type Result } from './claim.ts';
 import { faultWitnesses } from './exposure.ts';
+
+function keepsRunning(facts: CheckFacts): Result {
+  const { edge, exits, calls, timeline } = facts;
+  const exit = exits.findLast(({ willRestart }) => !willRestart);
+  if (exit === undefined || (edge.from === HOST && !timeline.staysDown(HOST))) return holds(faultWitnesses(facts));
+  const key = exit.exitCode === null ? 'resilience.weak.caller-ends.no-code' : 'resilience.weak.caller-ends';
+  const description = message(key, { ...edgeOf(edge), code: exit.exitCode ?? '' });
+  return violated(description, 'caller', calls.slice(-2), { topic: 'caller-ends' });
+}
 
 export const callerEnds: Claim = {
   kind: 'caller-ends',
   faults: CONNECTION_FAULTS,
   supersedes: ['no-recovery', 'pool-leak'],
   needsNoCapture: true,
-  evaluate(facts) {
-    const { edge, exits, calls, timeline } = facts;
-    const exit = exits.findLast(({ willRestart }) => !willRestart);
-    if (exit === undefined || (edge.from === HOST && !timeline.staysDown(HOST))) return holds(faultWitnesses(facts));
-    const key = exit.exitCode === null ? 'resilience.weak.caller-ends.no-code' : 'resilience.weak.caller-ends';
-    const description = message(key, { ...edgeOf(edge), code: exit.exitCode ?? '' });
-    return violated(description, 'caller', calls.slice(-2), { topic: 'caller-ends' });
-  },
+  evaluate: keepsRunning,
   texts: {
     'resilience.title.caller-ends': ['A service exits', 'Un service s’arrête', 'Un servicio termina'],
     'resilience.kind.caller-ends': ['the caller exits', 'l’appelant s’arrête', 'el cliente termina'],

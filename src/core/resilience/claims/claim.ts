@@ -1,6 +1,8 @@
 /**
  * A *claim* is a statement about a caller that a check can confirm or refute, such as "every call ends". Its violation
  * is a weak spot. Each has a file in this folder and a line in `claims.ts`. No claim holds by default.
+ *
+ * A file has the statement, the function that checks it, that function's helpers, and last the declaration with its texts.
  */
 import type { Text } from '../../texts.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';

@@ -1,6 +1,6 @@
 import { cacheNeeded } from './cache-needed.ts';
 import { callerEnds } from './caller-ends.ts';
-import type { Claim } from './claim.ts';
+import type { Claim, WeaknessKind } from './claim.ts';
 import { crashes } from './crashes.ts';
 import { dropsRequests } from './drops-requests.ts';
 import { failsAtStart } from './fails-at-start.ts';
@@ -38,4 +38,7 @@ export const CLAIMS: readonly Claim[] = [
   ignoresStop,
 ];
 
-export const WEAKNESS_KINDS: readonly string[] = CLAIMS.map(({ kind }) => kind);
+export const WEAKNESS_KINDS: readonly WeaknessKind[] = CLAIMS.map(({ kind }) => kind);
+
+/** For kinds that are read from a file, which a later release may have written. */
+export const isWeaknessKind = (name: string): name is WeaknessKind => WEAKNESS_KINDS.some((kind) => kind === name);

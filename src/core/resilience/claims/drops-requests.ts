@@ -7,12 +7,52 @@ import type { Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import { holds, inconclusive, notApplicable, unobservable, violated, type Claim, type Result } from './claim.ts';
-import { KILLED, stopOf, type Stop } from './ignores-stop.ts';
+import { stopOf, type Stop } from './ignores-stop.ts';
 
 /** The signal arrives a little after Orrery asks for it, so a request that ends sooner may not have met it. */
 const SIGNAL_MS = 150;
 /** A server that drains rejects new requests faster than this. */
 const REJECTION_MS = 150;
+
+function drainsAtStop(facts: CheckFacts): Result {
+  const { normal, edge, usages, nowMs } = facts;
+  const stop = stopOf(facts);
+  const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
+  if (stop === null) return inconclusive(message('resilience.said.not-restarted'));
+  if (served.length === 0 && facts.isAudited) return notApplicable('the audit judges the work in progress');
+  if (served.length === 0)
+    return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
+  return nowMs - stop.exitMs < REPORTED_WITHIN_MS
+    ? inconclusive(message('resilience.said.none-in-flight'), { awaits: 'recovery' })
+    : finishesRequests(facts, served, stop);
+}
+
+function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Stop): Result {
+  const { normal, edge } = facts;
+  const { signalMs, exitMs, graceMs, wasKilled } = stop;
+  const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
+  const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
+  const failedBefore = inconclusive(message('resilience.said.failed-before'));
+  if (normal.excessFailures(before).length > 0) return failedBefore;
+  const unfinished = unfinishedCalls(facts, served, stop);
+  // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
+  // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
+  const lateMs = wasKilled ? exitMs - graceMs / 2 : Infinity;
+  const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
+  const [first] = dropped;
+  if (first !== undefined) {
+    // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
+    const accepted = met.filter((one) => dropped.includes(one) || !normal.fails(one));
+    if (dropped.every(hasResponse) && normal.excessFailures(accepted).length === 0) return failedBefore;
+    const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
+    const example = [first, callDuring(first, unfinished) ?? []].flat();
+    return violated(description, 'connection', example, { topic: 'drops-requests' });
+  }
+  const finished = met.filter(({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS);
+  return finished.length === 0
+    ? inconclusive(message('resilience.said.none-in-flight'))
+    : holds(finished, (count) => message('resilience.said.finishes', { count }));
+}
 
 /** The calls for requests that the service left unfinished: it closed them, or they outlived every request. */
 function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs, exitMs }: Stop): Call[] {
@@ -45,49 +85,10 @@ function isDropped(request: Call, normal: Normal, signalMs: number, before: Call
   return wasBrokenOff || callDuring(request, unfinished) !== undefined;
 }
 
-function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Stop): Result {
-  const [{ timeline, normal, edge }, { signalMs, exitMs }] = [facts, stop];
-  const begun = facts.requests.filter(({ startMs }) => startMs < exitMs);
-  const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
-  const failedBefore = inconclusive(message('resilience.said.failed-before'));
-  if (normal.excessFailures(before).length > 0) return failedBefore;
-  const unfinished = unfinishedCalls(facts, served, stop);
-  // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
-  const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
-  // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
-  const wasKilled = exitMs - signalMs >= graceMs && (stop.exit.exitCode ?? KILLED) === KILLED;
-  const lateMs = wasKilled ? exitMs - graceMs / 2 : Infinity;
-  const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
-  const [first] = dropped;
-  if (first !== undefined) {
-    // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
-    const accepted = met.filter((one) => dropped.includes(one) || !normal.fails(one));
-    if (dropped.every(hasResponse) && normal.excessFailures(accepted).length === 0) return failedBefore;
-    const description = message('resilience.weak.drops-requests', { from: edge.from, count: dropped.length });
-    const example = [first, callDuring(first, unfinished) ?? []].flat();
-    return violated(description, 'connection', example, { topic: 'drops-requests' });
-  }
-  const finished = met.filter(({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS);
-  return finished.length === 0
-    ? inconclusive(message('resilience.said.none-in-flight'))
-    : holds(finished, (count) => message('resilience.said.finishes', { count }));
-}
-
 export const dropsRequests: Claim = {
   kind: 'drops-requests',
   faults: ['stop'],
-  evaluate(facts) {
-    const { normal, edge, usages, nowMs } = facts;
-    const stop = stopOf(facts);
-    const served = usages.filter(({ parents, traffic }) => parents.size > 0 && !isRare(traffic));
-    if (stop === null) return inconclusive(message('resilience.said.not-restarted'));
-    if (served.length === 0 && facts.isAudited) return notApplicable('the audit judges the work in progress');
-    if (served.length === 0)
-      return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
-    return nowMs - stop.exitMs < REPORTED_WITHIN_MS
-      ? inconclusive(message('resilience.said.none-in-flight'), { awaits: 'recovery' })
-      : finishesRequests(facts, served, stop);
-  },
+  evaluate: drainsAtStop,
   texts: {
     'resilience.title.drops-requests': [
       'Requests dropped at a stop',

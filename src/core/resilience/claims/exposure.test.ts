@@ -25,6 +25,7 @@ import {
   type Check,
   type Traffic,
 } from '../facts/traffic.testing.ts';
+import type { WeaknessKind } from './claim.ts';
 import { exposure, faultWitnesses, firstUseMs, messagesFlow, patienceMs } from './exposure.ts';
 import { summaryOf, type Row } from './result.testing.ts';
 
@@ -309,7 +310,7 @@ test('a call that was in flight meets the fault at its start', () => {
 });
 
 test('a caller that is known to lack a timeout is waited for only under a hang', () => {
-  const waitsMs = (known: string[]) =>
+  const waitsMs = (known: WeaknessKind[]) =>
     (['hung', 'slow', 'refused'] as const).map((fault) => patienceMs(factsOf({ fault, known })));
   expect([waitsMs([]), waitsMs(['no-timeout'])]).toEqual([
     [33_000, 29_000, 33_000],

@@ -15,6 +15,26 @@ const OUTAGE_MS = 3_000;
 /** Maximum wait for that first attempt. */
 const FIRST_ATTEMPT_MS = 30_000;
 
+function worksAfterEarlyStart(facts: CheckFacts): Result {
+  const { timeline, edge, trial, during, after, recovery } = facts;
+  const signalMs = trial.phases.signalled ?? Infinity;
+  const start = timeline.starts.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
+  if (start === undefined) return inconclusive(message('resilience.said.not-restarted'), { awaits: 'fault' });
+  const refused = refusedCalls(facts, start.atMs);
+  const [exit] = timeline.crashesOf(edge.from, start.atMs);
+  const triedMs = refused.reduce((firstMs, { startMs }) => Math.min(firstMs, startMs), exit?.atMs ?? Infinity);
+  if (after === null || recovery === null) {
+    const endMs = triedMs === Infinity ? start.atMs + FIRST_ATTEMPT_MS : triedMs + OUTAGE_MS;
+    return during.endMs < endMs
+      ? inconclusive(message('resilience.said.silent'), { awaits: 'fault' })
+      : awaitsRecovery();
+  }
+  const startup = { start, refused, exit, triedMs };
+  if (timeline.staysDown(edge.from)) return stayedDown(facts, startup);
+  // The trial without names only asks whether the service exits. Its dependencies may be slow to return.
+  return trial.isFollowUp ? holds([start]) : worksAgain(facts, startup, after, recovery);
+}
+
 /** The service's calls that were refused after its start. The callee's tap sees those before the service has a new tap. */
 function refusedCalls({ timeline, normal, edge, during }: CheckFacts, startMs: number): Call[] {
   const starting = { startMs, endMs: during.endMs };
@@ -67,24 +87,7 @@ export const failsAtStart: Claim = {
   kind: 'fails-at-start',
   faults: ['start'],
   needsRestart: true,
-  evaluate(facts) {
-    const { timeline, edge, trial, during, after, recovery } = facts;
-    const signalMs = trial.phases.signalled ?? Infinity;
-    const start = timeline.starts.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
-    if (start === undefined) return inconclusive(message('resilience.said.not-restarted'), { awaits: 'fault' });
-    const [refused, [exit]] = [refusedCalls(facts, start.atMs), timeline.crashesOf(edge.from, start.atMs)];
-    const triedMs = refused.reduce((firstMs, { startMs }) => Math.min(firstMs, startMs), exit?.atMs ?? Infinity);
-    if (after === null || recovery === null) {
-      const endMs = triedMs === Infinity ? start.atMs + FIRST_ATTEMPT_MS : triedMs + OUTAGE_MS;
-      return during.endMs < endMs
-        ? inconclusive(message('resilience.said.silent'), { awaits: 'fault' })
-        : awaitsRecovery();
-    }
-    const startup = { start, refused, exit, triedMs };
-    if (timeline.staysDown(edge.from)) return stayedDown(facts, startup);
-    // The trial without names only asks whether the service exits. Its dependencies may be slow to return.
-    return trial.isFollowUp ? holds([start]) : worksAgain(facts, startup, after, recovery);
-  },
+  evaluate: worksAfterEarlyStart,
   texts: {
     'resilience.title.fails-at-start': [
       'Start order matters',

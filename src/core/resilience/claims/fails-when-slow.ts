@@ -12,6 +12,26 @@ import { holds, inconclusive, notApplicable, violated, type Claim, type Result }
 /** Failures that are this many times as frequent as normal are suspect, even if chance could explain them. */
 const SUSPECT_FACTOR = 2;
 
+function toleratesDelay(facts: CheckFacts): Result {
+  const { operations, upstream, calls, normal } = facts;
+  const judged = upstream.length > 0 ? upstream : operations;
+  const failing = operations.filter(({ result }) => result.state === 'fails' || result.state === 'fails-partly');
+  const failed = failing.flatMap((sample) => sample.failed);
+  const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
+  if (failed.length === 0) {
+    const suspects = failedByTimeout(facts, timedOut);
+    return suspects.length > 1
+      ? tooShort(facts, suspects, timedOut, namesOf(suspects.map((request) => ({ name: nameOf(request) }))))
+      : asOftenAsNormal(judged, normal, suspects.length > 0);
+  }
+  // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
+  if (failed.length === 1 && timedOut.length === 0) {
+    const count = judged.flatMap(({ ended }) => ended).length;
+    return inconclusive(message('resilience.said.one-failed', { count }), { awaits: 'fault', isContrary: true });
+  }
+  return tooShort(facts, failed, timedOut, namesOf(failing.map(({ result }) => result)));
+}
+
 /**
  * The requests that failed with a call that timed out. A few such failures vanish among those of normal operation, unless
  * they are counted among the requests with such a call.
@@ -45,35 +65,15 @@ function asOftenAsNormal(samples: readonly OperationSample[], normal: Normal, ha
     : holds(ended, describe);
 }
 
+function tooShort({ edge }: CheckFacts, failed: readonly Call[], timedOut: readonly Call[], names: string): Result {
+  const description = timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names });
+  return violated(description, 'operations', [...failed.slice(0, 1), ...timedOut.slice(0, 1)], { topic: 'timeout' });
+}
+
 export const failsWhenSlow: Claim = {
   kind: 'fails-when-slow',
   faults: ['slow'],
-  evaluate(facts) {
-    const { edge, operations, upstream, calls, normal } = facts;
-    const judged = upstream.length > 0 ? upstream : operations;
-    const failing = operations.filter(({ result }) => result.state === 'fails' || result.state === 'fails-partly');
-    const failed = failing.flatMap((sample) => sample.failed);
-    const timedOut = calls.filter(({ outcome }) => outcome === 'gave-up');
-    const failsBy = (requests: readonly Call[], names: string): Result =>
-      violated(
-        timed('resilience.weak.fails-when-slow', DELAY_MS, { ...edgeOf(edge), names }),
-        'operations',
-        [...requests.slice(0, 1), ...timedOut.slice(0, 1)],
-        { topic: 'timeout' },
-      );
-    if (failed.length === 0) {
-      const suspects = failedByTimeout(facts, timedOut);
-      return suspects.length > 1
-        ? failsBy(suspects, namesOf(suspects.map((request) => ({ name: nameOf(request) }))))
-        : asOftenAsNormal(judged, normal, suspects.length > 0);
-    }
-    // A single failure may be chance, unless a call timed out too. It is a reason to look longer.
-    if (failed.length === 1 && timedOut.length === 0) {
-      const count = judged.flatMap(({ ended }) => ended).length;
-      return inconclusive(message('resilience.said.one-failed', { count }), { awaits: 'fault', isContrary: true });
-    }
-    return failsBy(failed, namesOf(failing.map(({ result }) => result)));
-  },
+  evaluate: toleratesDelay,
   texts: {
     'resilience.title.fails-when-slow': ['Timeout too short', 'Timeout trop court', 'Timeout demasiado corto'],
     'resilience.kind.fails-when-slow': ['timeout too short', 'timeout trop court', 'timeout demasiado corto'],

@@ -27,71 +27,15 @@ import { RECOVERY_MS } from './no-recovery.ts';
 /** A kind of request writes if this fraction of its requests do. */
 const MIN_WRITE_RATIO = 0.8;
 
-const isWrite = ({ write }: Call): boolean => write !== undefined;
+function acknowledgedWritesArrive(facts: CheckFacts): Result {
+  if (facts.isAudited) return notApplicable('the audit decides');
+  if (facts.fault === 'cut') return ignoredCommits(facts) ?? withoutAudit(facts);
+  return facts.fault === 'refused' || facts.fault === 'hung'
+    ? duringOutage(facts)
+    : notApplicable('packets show lost writes only under an outage');
+}
 
-export const falseSuccess: Claim = {
-  kind: 'false-success',
-  faults: FAULT_NAMES,
-  neverWaits: FAULT_NAMES.filter((fault) => fault !== 'refused'),
-  evaluate(facts) {
-    if (facts.isAudited) return notApplicable('the audit decides');
-    if (facts.fault === 'cut') return ignoredCommits(facts) ?? withoutAudit(facts);
-    return facts.fault === 'refused' || facts.fault === 'hung'
-      ? duringOutage(facts)
-      : notApplicable('packets show lost writes only under an outage');
-  },
-  audit: (tally, { isWorker }) => (isWorker ? null : storedNowhere(tally)),
-  texts: {
-    'resilience.title.false-success': ['False success', 'Faux succès', 'Éxito falso'],
-    'resilience.kind.false-success': [
-      'succeeds without its write',
-      'réussit sans son écriture',
-      'tiene éxito sin su escritura',
-    ],
-    'resilience.weak.false-success.audit': [
-      '{count} of {total} acknowledged {request} {count, plural, one {was} other {were}} never stored in {places}',
-      '{count} {request} acquittés sur {total} n’ont jamais été stockés dans {places}',
-      '{count} de {total} {request} confirmados nunca se guardaron en {places}',
-    ],
-    'resilience.weak.false-success': [
-      '{from} responded with {status} to {count} × {names}, but {to} never got their writes',
-      '{from} a répondu {status} à {count} × {names}, mais {to} n’a jamais reçu leurs écritures',
-      '{from} respondió {status} a {count} × {names}, pero {to} nunca recibió sus escrituras',
-    ],
-    'resilience.weak.false-success.commit': [
-      '{from} responded with {status} to {count} × {names}, although the connection to {to} broke at their COMMIT',
-      '{from} a répondu {status} à {count} × {names}, bien que la connexion à {to} ait été coupée à leur COMMIT',
-      '{from} respondió {status} a {count} × {names}, aunque la conexión con {to} se cortó en su COMMIT',
-    ],
-    'resilience.remedy.false-success': [
-      'Pass the error on to the client, or keep the write and repeat it later.',
-      'Transmettez l’erreur au client, ou conservez l’écriture pour la répéter plus tard.',
-      'Transmita el error al cliente, o conserve la escritura y repítala más tarde.',
-    ],
-    'resilience.said.write-unseen': [
-      '{names} succeeds without {to}, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
-      '{names} réussit sans {to}, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
-      '{names} tiene éxito sin {to}, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
-    ],
-    // Reports of earlier releases have the following.
-    'resilience.said.side-write': [
-      'drops a secondary write: {names}',
-      'abandonne une écriture secondaire : {names}',
-      'descarta una escritura secundaria: {names}',
-    ],
-    'resilience.said.writes-elsewhere': [
-      'writes to {to} instead',
-      'écrit plutôt dans {to}',
-      'escribe en {to} en su lugar',
-    ],
-    'resilience.said.writes-later': ['makes up its writes', 'rattrape ses écritures', 'recupera sus escrituras'],
-    'resilience.said.writes-unsure': [
-      'requests succeed without their writes, which may be made up later',
-      'des requêtes réussissent sans leurs écritures, peut-être rattrapées plus tard',
-      'hay peticiones con éxito sin sus escrituras, que quizá se recuperen después',
-    ],
-  },
-};
+const isWrite = ({ write }: Call): boolean => write !== undefined;
 
 /** A write that waits in a queue is `lost-work`, and so is one that some destination has. */
 function storedNowhere(tally: Tally): Discrepancy | null {
@@ -186,44 +130,18 @@ function hasSurplusWrites(facts: CheckFacts, healedMs: number): boolean {
  * know that this one arrived. If it reports success without another call, it does so for a COMMIT that was lost, too.
  */
 function ignoredCommits(facts: CheckFacts): Result | null {
-  const { timeline, edge, during, after, nowMs, normal } = facts;
+  const { edge, after } = facts;
   if (after === null) return null;
-  const range = { ...during, endMs: nowMs };
-  const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
-  const failedMs = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit.startMs : []));
-  // Linking is costly, so it is limited to the successful requests that were in flight at a failed COMMIT.
-  const suspects = facts.requests.filter(
-    (request) =>
-      isWriteRequest(nameOf(request)) &&
-      !normal.fails(request) &&
-      failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
-  );
-  if (suspects.length === 0) return null;
-  const links = facts.link(
-    timeline.outbound(edge.from, {
-      startMs: suspects[0]?.startMs ?? 0,
-      endMs: maxOf(suspects.map(({ endMs }) => endMs ?? 0)),
-    }),
-  );
-  const ignored = [...Map.groupBy(links, ([, { parent }]) => parent)].flatMap(([request, linked]) => {
-    const calls = linked.map(([call]) => call).filter((call) => !/^ROLLBACK/i.test(nameOf(call)));
-    const last = calls.at(-1);
-    const isIgnored =
-      last !== undefined &&
-      hasFailed(last) &&
-      calls.find((call) => commits.has(call)) === last &&
-      !linked.some(([, { isDoubtful }]) => isDoubtful) &&
-      suspects.includes(request);
-    return isIgnored ? { request, last } : [];
-  });
+  const ignored = successesAfterFailedCommit(facts);
   const [first] = ignored;
+  if (first === undefined) return null;
   // If there are more writes than requests to account for them, the failed transactions were retried.
   const sent = facts.calls.filter((call) => isWrite(call) && facts.roleOf(call) !== 'background').length;
   const expected = facts.requests.reduce(
     (sum, one) => sum + typicalCount(facts.usage.parents.get(nameOf(one)), isWrite),
     0,
   );
-  if (first === undefined || sent - expected >= ignored.length) return null;
+  if (sent - expected >= ignored.length) return null;
   // One alone may be a wrong link.
   if (ignored.length === 1) return inconclusive(message('resilience.said.writes-unsure'));
   const description = message('resilience.weak.false-success.commit', {
@@ -234,3 +152,82 @@ function ignoredCommits(facts: CheckFacts): Result | null {
   });
   return violated(description, 'connection', [first.request, first.last]);
 }
+
+/** The successful requests whose last call, apart from a ROLLBACK, was their only COMMIT, and failed. */
+function successesAfterFailedCommit(facts: CheckFacts): { request: Call; last: Call }[] {
+  const { timeline, edge, during, nowMs, normal } = facts;
+  const range = { ...during, endMs: nowMs };
+  const commits = new Set(commitsOf(timeline.calls(edge, range)).values());
+  const failedMs = [...commits].flatMap((commit) => (commit && hasFailed(commit) ? commit.startMs : []));
+  // Linking is costly, so it is limited to the successful requests that were in flight at a failed COMMIT.
+  const suspects = facts.requests.filter(
+    (request) =>
+      isWriteRequest(nameOf(request)) &&
+      !normal.fails(request) &&
+      failedMs.some((ms) => request.startMs <= ms && isInFlightAt(request, ms)),
+  );
+  if (suspects.length === 0) return [];
+  const links = facts.link(
+    timeline.outbound(edge.from, {
+      startMs: suspects[0]?.startMs ?? 0,
+      endMs: maxOf(suspects.map(({ endMs }) => endMs ?? 0)),
+    }),
+  );
+  return [...Map.groupBy(links, ([, { parent }]) => parent)].flatMap(([request, linked]) => {
+    const calls = linked.map(([call]) => call).filter((call) => !/^ROLLBACK/i.test(nameOf(call)));
+    const last = calls.at(-1);
+    const isIgnored =
+      last !== undefined &&
+      hasFailed(last) &&
+      calls.find((call) => commits.has(call)) === last &&
+      !linked.some(([, { isDoubtful }]) => isDoubtful) &&
+      suspects.includes(request);
+    return isIgnored ? { request, last } : [];
+  });
+}
+
+export const falseSuccess: Claim = {
+  kind: 'false-success',
+  faults: FAULT_NAMES,
+  neverWaits: FAULT_NAMES.filter((fault) => fault !== 'refused'),
+  evaluate: acknowledgedWritesArrive,
+  audit: (tally, { isWorker }) => (isWorker ? null : storedNowhere(tally)),
+  texts: {
+    'resilience.title.false-success': ['False success', 'Faux succès', 'Éxito falso'],
+    'resilience.kind.false-success': [
+      'succeeds without its write',
+      'réussit sans son écriture',
+      'tiene éxito sin su escritura',
+    ],
+    'resilience.weak.false-success.audit': [
+      '{count} of {total} acknowledged {request} {count, plural, one {was} other {were}} never stored in {places}',
+      '{count} {request} acquittés sur {total} n’ont jamais été stockés dans {places}',
+      '{count} de {total} {request} confirmados nunca se guardaron en {places}',
+    ],
+    'resilience.weak.false-success': [
+      '{from} responded with {status} to {count} × {names}, but {to} never got their writes',
+      '{from} a répondu {status} à {count} × {names}, mais {to} n’a jamais reçu leurs écritures',
+      '{from} respondió {status} a {count} × {names}, pero {to} nunca recibió sus escrituras',
+    ],
+    'resilience.weak.false-success.commit': [
+      '{from} responded with {status} to {count} × {names}, although the connection to {to} broke at their COMMIT',
+      '{from} a répondu {status} à {count} × {names}, bien que la connexion à {to} ait été coupée à leur COMMIT',
+      '{from} respondió {status} a {count} × {names}, aunque la conexión con {to} se cortó en su COMMIT',
+    ],
+    'resilience.remedy.false-success': [
+      'Pass the error on to the client, or keep the write and repeat it later.',
+      'Transmettez l’erreur au client, ou conservez l’écriture pour la répéter plus tard.',
+      'Transmita el error al cliente, o conserve la escritura y repítala más tarde.',
+    ],
+    'resilience.said.write-unseen': [
+      '{names} succeeds without {to}, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
+      '{names} réussit sans {to}, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
+      '{names} tiene éxito sin {to}, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
+    ],
+    'resilience.said.writes-unsure': [
+      'requests succeed without their writes, which may be made up later',
+      'des requêtes réussissent sans leurs écritures, peut-être rattrapées plus tard',
+      'hay peticiones con éxito sin sus escrituras, que quizá se recuperen después',
+    ],
+  },
+};

@@ -5,11 +5,24 @@ import { elapsedMs, isInFlightAt, maxOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
 
 const MIN_REQUESTS = 3;
 /** Only the end of the fault counts. Earlier requests may still have been served from a cache. */
 const FINAL_MS = 4_000;
+
+function healthCheckFailsToo(facts: CheckFacts): Result {
+  const { edge, timeline, trial, company } = facts;
+  if (facts.inbound.length < MIN_REQUESTS) return notApplicable('the caller gets too few requests');
+  const unserved = timeline.services.get(edge.from)?.hasHealthCheck ? unservedRequests(facts) : [];
+  if (unserved.length === 0) return holds(facts.inbound);
+  // Another fault could make the requests fail, or the health check.
+  if (company.has(edge.from)) return inconclusive(message('resilience.said.concurrent'));
+  const unchecked = message('resilience.said.health-unchecked');
+  if (!trial.health) return inconclusive(unchecked, trial.health === undefined ? { awaits: 'health' } : {});
+  if (trial.health[edge.from] !== true) return holds(unserved);
+  return violated(message('resilience.weak.health-check-lies', edgeOf(edge)), 'caller', unserved.slice(0, 2));
+}
 
 /** The caller's last requests under the fault, if most of them fail or hang. */
 export function unservedRequests({ inbound, during, normal }: CheckFacts): Call[] {
@@ -29,18 +42,7 @@ export function unservedRequests({ inbound, during, normal }: CheckFacts): Call[
 export const healthCheckLies: Claim = {
   kind: 'health-check-lies',
   faults: ['hung', 'refused'],
-  evaluate(facts) {
-    const { edge, timeline, trial, company } = facts;
-    if (facts.inbound.length < MIN_REQUESTS) return notApplicable('the caller gets too few requests');
-    const unserved = timeline.services.get(edge.from)?.hasHealthCheck ? unservedRequests(facts) : [];
-    if (unserved.length === 0) return holds(facts.inbound);
-    // Another fault could make the requests fail, or the health check.
-    if (company.has(edge.from)) return inconclusive(message('resilience.said.concurrent'));
-    const unchecked = message('resilience.said.health-unchecked');
-    if (!trial.health) return inconclusive(unchecked, trial.health === undefined ? { awaits: 'health' } : {});
-    if (trial.health[edge.from] !== true) return holds(unserved);
-    return violated(message('resilience.weak.health-check-lies', edgeOf(edge)), 'caller', unserved.slice(0, 2));
-  },
+  evaluate: healthCheckFailsToo,
   texts: {
     'resilience.title.health-check-lies': ['Misleading health check', 'Health check trompeur', 'Health check engañoso'],
     'resilience.kind.health-check-lies': ['health check passes', 'le health check réussit', 'el health check pasa'],

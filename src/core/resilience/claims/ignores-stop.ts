@@ -4,24 +4,46 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import type { Exit } from '../recording/timeline.ts';
-import { holds, inconclusive, violated, type Claim } from './claim.ts';
+import { holds, inconclusive, violated, type Claim, type Result } from './claim.ts';
 
-export const KILLED = 137;
+const KILLED = 137;
 /** The stop signal is sent, and the exit is timed, within this time. */
 const TIMING_MS = 1_000;
 
-/** When Orrery asked for the stop, and the exit that followed. */
-export type Stop = { signalMs: number; exitMs: number; exit: Exit };
+function exitsByItself(facts: CheckFacts): Result {
+  const [stop, service] = [stopOf(facts), facts.timeline.services.get(facts.edge.from)];
+  if (stop === null || service === undefined) return inconclusive(message('resilience.said.not-restarted'));
+  const tookMs = stop.exitMs - stop.signalMs;
+  const asksForKill = /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS;
+  if (!stop.wasKilled || asksForKill) return holds([stop.exit], () => timed('resilience.said.stops', tookMs));
+  // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
+  const busy = workAtKill(facts, stop);
+  // Work that an earlier fault left waiting is gone in a repeat.
+  const isOwn = busy.some(({ startMs }) => startMs >= facts.trial.atMs);
+  if (busy.length > 0)
+    return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
+  const description = timed('resilience.weak.ignores-stop', service.graceMs, {
+    from: service.service,
+    signal: service.stopSignal,
+  });
+  return violated(description, 'connection', [], { topic: 'ignores-stop' });
+}
+
+/** When Orrery asked for the stop, and the exit that followed. `wasKilled` is set if the grace period ran out. */
+export type Stop = { signalMs: number; exitMs: number; exit: Exit; graceMs: number; wasKilled: boolean };
 
 /** Null until the exit. */
 export function stopOf({ timeline, trial, edge }: CheckFacts): Stop | null {
   const signalMs = trial.phases.signalled ?? Infinity;
   const exit = timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= signalMs);
-  return exit === undefined ? null : { signalMs, exitMs: exit.atMs, exit };
+  if (exit === undefined) return null;
+  const graceMs = timeline.services.get(edge.from)?.graceMs ?? Infinity;
+  const wasKilled = exit.atMs - signalMs >= graceMs && (exit.exitCode ?? KILLED) === KILLED;
+  return { signalMs, exitMs: exit.atMs, exit, graceMs, wasKilled };
 }
 
 /** The requests from before the signal, and the calls that had been waiting for long, that were in flight at the kill. */
-function workAtKill({ timeline, edge, usages }: CheckFacts, signalMs: number, exitMs: number): Call[] {
+function workAtKill({ timeline, edge, usages }: CheckFacts, { signalMs, exitMs }: Stop): Call[] {
   const requests = timeline
     .inbound(edge.from, { startMs: -Infinity, endMs: signalMs })
     .filter((request) => usages.some(({ parents }) => parents.has(nameOf(request))));
@@ -38,25 +60,7 @@ export const ignoresStop: Claim = {
   kind: 'ignores-stop',
   faults: ['stop'],
   needsNoCapture: true,
-  evaluate(facts) {
-    const [stop, service] = [stopOf(facts), facts.timeline.services.get(facts.edge.from)];
-    if (stop === null || service === undefined) return inconclusive(message('resilience.said.not-restarted'));
-    const tookMs = stop.exitMs - stop.signalMs;
-    const isKilled = tookMs >= service.graceMs && (stop.exit.exitCode ?? KILLED) === KILLED;
-    if (!isKilled || /^(?:SIG)?KILL$|^9$/i.test(service.stopSignal) || service.graceMs < TIMING_MS)
-      return holds([stop.exit], () => timed('resilience.said.stops', tookMs));
-    // A service that was still busy may only need a longer grace period. `drops-requests` reports what it provably lost.
-    const busy = workAtKill(facts, stop.signalMs, stop.exitMs);
-    // Work that an earlier fault left waiting is gone in a repeat.
-    const isOwn = busy.some(({ startMs }) => startMs >= facts.trial.atMs);
-    if (busy.length > 0)
-      return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
-    const description = timed('resilience.weak.ignores-stop', service.graceMs, {
-      from: service.service,
-      signal: service.stopSignal,
-    });
-    return violated(description, 'connection', [], { topic: 'ignores-stop' });
-  },
+  evaluate: exitsByItself,
   texts: {
     'resilience.title.ignores-stop': ['Stop signal ignored', 'Signal d’arrêt ignoré', 'Señal de parada ignorada'],
     'resilience.kind.ignores-stop': [

@@ -1,22 +1,73 @@
 /** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
-import { ARRIVAL_MS, isNowhere, type Tally } from '../audit/tally.ts';
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import { ARRIVAL_MS, isNowhere, type TalliedWrite, type Tally } from '../audit/tally.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
-import { awaitsRecovery, notApplicable, type Claim, type Discrepancy } from './claim.ts';
+import { awaitsRecovery, notApplicable, type Claim, type Discrepancy, type Result } from './claim.ts';
+
+const missingWork = (tally: Tally, { isWorker }: AuditedCheck): Discrepancy | null =>
+  removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker);
+
+function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
+  if (first === undefined) return null;
+  const { destination, count } = first;
+  const description = message('resilience.weak.lost-work.restart', { count, request, places: destination.key });
+  return { description, writes: [], lacking: [], wrong: [destination] };
+}
+
+/** A write that is nowhere at all is a `false-success`, unless a worker had taken it over. */
+function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
+  const { acknowledged, name: request } = tally;
+  const isWaiting = (write: TalliedWrite): boolean => tally.waitingIn(write).length > 0;
+  const writes = acknowledged.filter(
+    (write) => write.missing.length > 0 && (isWorker || !isNowhere(write) || isWaiting(write)),
+  );
+  if (writes.length === 0) return null;
+  const lacking = [...new Set(writes.flatMap(({ missing }) => missing))];
+  const waiting = writes.filter(isWaiting);
+  const values = {
+    count: writes.length,
+    total: acknowledged.length,
+    request,
+    places: lacking.map(({ key }) => key).join(', '),
+    waiting: waiting.length,
+    queues: [...new Set(waiting.flatMap((write) => tally.waitingIn(write)))].slice(0, 2).join(', '),
+  };
+  return {
+    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, ARRIVAL_MS, values),
+    ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
+    writes,
+    lacking,
+    wrong: [],
+  };
+}
+
+/** What a counter lacks beyond the writes that are missing everywhere. */
+function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
+  const { marked, totals, name: request } = tally;
+  const nowhere = marked.length > 0 ? 0 : tally.absentFromAllTotals;
+  const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
+  if (total === undefined) return null;
+  const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };
+  const description = timed('resilience.weak.lost-work.total', ARRIVAL_MS, values);
+  return { description, writes: [], lacking: [total.destination], wrong: [] };
+}
+
+function awaitLastCalls({ isAudited, trial, nowMs }: CheckFacts): Result {
+  // The last calls before a stop or a kill show whether a job was in progress.
+  const isUnreported = nowMs - (trial.phases.healing ?? nowMs) < REPORTED_WITHIN_MS;
+  return isAudited && trial.phases.signalled !== undefined && isUnreported
+    ? awaitsRecovery()
+    : notApplicable('the audit decides');
+}
 
 export const lostWork: Claim = {
   kind: 'lost-work',
   faults: FAULT_NAMES,
-  evaluate({ isAudited, trial, nowMs }) {
-    // The last calls before a stop or a kill show whether a job was in progress.
-    const isUnreported = nowMs - (trial.phases.healing ?? nowMs) < REPORTED_WITHIN_MS;
-    return isAudited && trial.phases.signalled !== undefined && isUnreported
-      ? awaitsRecovery()
-      : notApplicable('the audit decides');
-  },
-  audit: (tally, { isWorker }) =>
-    removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker),
+  evaluate: awaitLastCalls,
+  audit: missingWork,
   texts: {
     'resilience.title.lost-work': ['Lost or stuck work', 'Travail perdu ou bloqué', 'Trabajo perdido o atascado'],
     'resilience.kind.lost-work': ['loses work', 'perd du travail', 'pierde trabajo'],
@@ -52,48 +103,3 @@ export const lostWork: Claim = {
     ],
   },
 };
-
-function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
-  if (first === undefined) return null;
-  const { destination, count } = first;
-  const description = message('resilience.weak.lost-work.restart', { count, request, places: destination.key });
-  return { description, writes: [], lacking: [], wrong: [destination] };
-}
-
-/** A write that is nowhere at all is a `false-success`, unless a worker had taken it over. */
-function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
-  const { acknowledged, name: request } = tally;
-  const isWaiting = (write: (typeof acknowledged)[number]): boolean => tally.waitingIn(write).length > 0;
-  const writes = acknowledged.filter(
-    (write) => write.missing.length > 0 && (isWorker || !isNowhere(write) || isWaiting(write)),
-  );
-  if (writes.length === 0) return null;
-  const lacking = [...new Set(writes.flatMap(({ missing }) => missing))];
-  const waiting = writes.filter(isWaiting);
-  const values = {
-    count: writes.length,
-    total: acknowledged.length,
-    request,
-    places: lacking.map(({ key }) => key).join(', '),
-    waiting: waiting.length,
-    queues: [...new Set(waiting.flatMap((write) => tally.waitingIn(write)))].slice(0, 2).join(', '),
-  };
-  return {
-    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, ARRIVAL_MS, values),
-    ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
-    writes,
-    lacking,
-    wrong: [],
-  };
-}
-
-/** What a counter lacks beyond the writes that are missing everywhere. */
-function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
-  const { marked, totals, name: request } = tally;
-  const nowhere = marked.length > 0 ? 0 : tally.absentFromAllTotals;
-  const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
-  if (total === undefined) return null;
-  const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };
-  const description = timed('resilience.weak.lost-work.total', ARRIVAL_MS, values);
-  return { description, writes: [], lacking: [total.destination], wrong: [] };
-}

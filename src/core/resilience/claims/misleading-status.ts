@@ -1,27 +1,30 @@
 /** Claim: a request that fails because of the fault gets a 5xx status, so that alerts on server errors see it. */
 import { edgeOf } from '../edge.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
 import { namesOf } from '../facts/operations.ts';
 import { message } from '../message.ts';
-import { holds, NETWORK_FAULTS, notApplicable, violated, type Claim } from './claim.ts';
+import { holds, NETWORK_FAULTS, notApplicable, violated, type Claim, type Result } from './claim.ts';
 
 /** These tell the client to retry later, or that a dependency has failed. */
 const TRUTHFUL = [408, 424, 429];
 
+function failuresAreServerErrors({ edge, upstream }: CheckFacts): Result {
+  const ended = upstream.flatMap((sample) => sample.ended);
+  if (ended.length === 0) return notApplicable('no request has ended');
+  const misleading = upstream.filter(({ result: { status } }) => status && !TRUTHFUL.includes(status.during));
+  if (misleading.length === 0)
+    return upstream.some(({ result }) => result.state === 'stalls')
+      ? notApplicable('requests get no status')
+      : holds(ended);
+  const names = namesOf(misleading.map(({ result }) => result));
+  const examples = misleading.flatMap(({ failed }) => failed.filter(({ status = 500 }) => status < 500).slice(0, 1));
+  return violated(message('resilience.weak.misleading-status', { ...edgeOf(edge), names }), 'operations', examples);
+}
+
 export const misleadingStatus: Claim = {
   kind: 'misleading-status',
   faults: NETWORK_FAULTS,
-  evaluate({ edge, upstream }) {
-    const ended = upstream.flatMap((sample) => sample.ended);
-    if (ended.length === 0) return notApplicable('no request has ended');
-    const misleading = upstream.filter(({ result: { status } }) => status && !TRUTHFUL.includes(status.during));
-    if (misleading.length === 0)
-      return upstream.some(({ result }) => result.state === 'stalls')
-        ? notApplicable('requests get no status')
-        : holds(ended);
-    const names = namesOf(misleading.map(({ result }) => result));
-    const examples = misleading.flatMap(({ failed }) => failed.filter(({ status = 500 }) => status < 500).slice(0, 1));
-    return violated(message('resilience.weak.misleading-status', { ...edgeOf(edge), names }), 'operations', examples);
-  },
+  evaluate: failuresAreServerErrors,
   texts: {
     'resilience.title.misleading-status': ['Misleading status', 'Statut trompeur', 'Estado engañoso'],
     'resilience.kind.misleading-status': ['misleading status', 'statut trompeur', 'estado engañoso'],

@@ -4,32 +4,6 @@ import { message } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
 import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
 
-export const partialWrite: Claim = {
-  kind: 'partial-write',
-  faults: FAULT_NAMES,
-  neverWaits: FAULT_NAMES,
-  evaluate: () => notApplicable('the audit decides'),
-  audit: (tally) => partialMarks(tally) ?? unevenTotals(tally),
-  texts: {
-    'resilience.title.partial-write': ['Partial write', 'Écriture partielle', 'Escritura parcial'],
-    'resilience.kind.partial-write': [
-      'stores half a write',
-      'stocke une écriture à moitié',
-      'guarda una escritura a medias',
-    ],
-    'resilience.weak.partial-write': [
-      '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored in {kept}, but not in {places}',
-      '{count} {request} en échec sur {total} sont stockés dans {kept}, mais pas dans {places}',
-      '{count} de {total} {request} fallidos están guardados en {kept}, pero no en {places}',
-    ],
-    'resilience.remedy.partial-write': [
-      'Make the writes in one transaction. If they go to different stores, commit one together with a record of the other (an outbox), and deliver that later.',
-      'Faites les écritures dans une seule transaction. Si elles vont dans des stockages différents, validez l’une avec une trace de l’autre (outbox), et livrez celle-ci plus tard.',
-      'Haga las escrituras en una sola transacción. Si van a almacenes distintos, confirme una junto con un registro de la otra (outbox), y entregue esta más tarde.',
-    ],
-  },
-};
-
 function partialMarks({ writes: all, marked, name: request }: Tally): Discrepancy | null {
   const failed = all.filter(({ isAcknowledged }) => !isAcknowledged);
   const writes = failed.filter((write) => write.missing.length > 0 && !isNowhere(write));
@@ -62,3 +36,29 @@ function unevenTotals({ unevenTotals: totals, name: request }: Tally): Discrepan
     wrong: [],
   };
 }
+
+export const partialWrite: Claim = {
+  kind: 'partial-write',
+  faults: FAULT_NAMES,
+  neverWaits: FAULT_NAMES,
+  evaluate: () => notApplicable('the audit decides'),
+  audit: (tally) => partialMarks(tally) ?? unevenTotals(tally),
+  texts: {
+    'resilience.title.partial-write': ['Partial write', 'Écriture partielle', 'Escritura parcial'],
+    'resilience.kind.partial-write': [
+      'stores half a write',
+      'stocke une écriture à moitié',
+      'guarda una escritura a medias',
+    ],
+    'resilience.weak.partial-write': [
+      '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored in {kept}, but not in {places}',
+      '{count} {request} en échec sur {total} sont stockés dans {kept}, mais pas dans {places}',
+      '{count} de {total} {request} fallidos están guardados en {kept}, pero no en {places}',
+    ],
+    'resilience.remedy.partial-write': [
+      'Make the writes in one transaction. If they go to different stores, commit one together with a record of the other (an outbox), and deliver that later.',
+      'Faites les écritures dans une seule transaction. Si elles vont dans des stockages différents, validez l’une avec une trace de l’autre (outbox), et livrez celle-ci plus tard.',
+      'Haga las escrituras en una sola transacción. Si van a almacenes distintos, confirme una junto con un registro de la otra (outbox), y entregue esta más tarde.',
+    ],
+  },
+};

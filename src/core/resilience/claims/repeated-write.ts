@@ -2,13 +2,24 @@
  * Claim: no write is stored more often than normal. The audit decides that. Without it, packets can show that a write was
  * sent and accepted twice, but not that it took effect only once.
  */
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { Tally } from '../audit/tally.ts';
 import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isDatabase, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Usage } from '../facts/usage.ts';
 import { commitsOf, servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import { FAULT_NAMES, type Call } from '../recording/events.ts';
-import { awaitsRecovery, inconclusive, notApplicable, violated, type Claim, type Result } from './claim.ts';
+import {
+  awaitsRecovery,
+  inconclusive,
+  notApplicable,
+  violated,
+  type Claim,
+  type Discrepancy,
+  type Result,
+} from './claim.ts';
 import { uncutWrites, withoutAudit } from './cut-writes.ts';
 
 /** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
@@ -18,37 +29,165 @@ const MAX_RATIO_SUM = 1.2;
 /** A job's retry is expected within this time. */
 const RETRY_MS = 3_000;
 
+function noWriteIsRepeated(facts: CheckFacts): Result {
+  if (facts.fault !== 'cut') return notApplicable('packets show repeated writes only under `cut`');
+  if (facts.isAudited) return uncutWrites(facts) ?? notApplicable('the audit decides');
+  return sentTwice(facts) ?? withoutAudit(facts);
+}
+
+function storedTwice(tally: Tally, { hasSurvivor }: AuditedCheck): Discrepancy | null {
+  const writes = tally.writes.filter(({ surplus }) => surplus.length > 0);
+  // Unless a retry was seen, a single step of a counter may be the work of a rare job.
+  const totals = tally.totals.filter(({ surplus }) => surplus > (hasSurvivor ? 0 : 1));
+  const wrong = [...new Set([...writes.flatMap(({ surplus }) => surplus), ...totals.map((one) => one.destination)])];
+  const [total] = totals;
+  if (wrong.length === 0) return null;
+  const [request, places] = [tally.name, wrong.map(({ key }) => key).join(', ')];
+  const description =
+    writes.length > 0 || total === undefined
+      ? message('resilience.weak.repeated-write.audit', {
+          count: writes.length,
+          total: tally.writes.length,
+          request,
+          places,
+        })
+      : message('resilience.weak.repeated-write.total', {
+          request,
+          places,
+          count: total.surplus,
+        });
+  return { description, writes, lacking: [], wrong };
+}
+
+/** Null unless a write whose response was cut seems to have been accepted again, or the check has to wait for that. */
+function sentTwice(facts: CheckFacts): Result | null {
+  const { usage, edge, after } = facts;
+  if (commitsOf(usage.calls).size === 0) return null;
+  const accepted = acceptedWrites(facts);
+  const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
+  const unmet = message('resilience.said.no-write-cut');
+  if (cut.size === 0) return after === null ? inconclusive(unmet, { awaits: 'fault' }) : null;
+  if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS) return awaitsRecovery();
+  const names = new Set([...cut].map(nameOf));
+  const writes = accepted
+    .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
+    .toSorted((a, b) => a.startMs - b.startMs);
+  return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut);
+}
+
+/** The writes that took effect since the fault began. `isCut` is set if the caller never learned that. */
+function acceptedWrites(facts: CheckFacts): { write: Call; isCut: boolean }[] {
+  const { usage, timeline, edge, during, nowMs } = facts;
+  const usual = commitsOf(usage.calls);
+  // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
+  const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
+  return [edge, ...alternativesOf(facts)].flatMap((one) =>
+    [...commitsOf(servedCalls(timeline, one, { ...during, endMs: nowMs }))].flatMap(([write, commit]) => {
+      const decisive = inTransaction.has(nameOf(write)) ? commit : write;
+      return decisive?.outcome === 'answered' && write.outcome === 'answered'
+        ? { write, isCut: decisive.isCut === true }
+        : [];
+    }),
+  );
+}
+
+/**
+ * The other callees to which a retry may go, such as a load balancer's second upstream. Normally a request writes to
+ * either, not to both.
+ */
+const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceEdge[] =>
+  timeline.edges.filter(
+    (other) =>
+      other.from === edge.from &&
+      other.to !== edge.to &&
+      usage.parents.size > 0 &&
+      [...usage.parents].every(
+        ([name, { writeRatio }]) =>
+          writeRatio + (normal.usage(other)?.parents.get(name)?.writeRatio ?? 0) <= MAX_RATIO_SUM,
+      ),
+  );
+
+/**
+ * A store that accepts a plain write twice has it twice. A service may recognise the second copy by a key in its body,
+ * unless other writes have the very same content.
+ */
+function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
+  const last = calls.at(-1) as Call;
+  const values = { ...edgeOf(edge), name: nameOf(last) };
+  const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
+  const hasNoKey =
+    last.hash !== undefined && usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
+  return isStore || hasNoKey
+    ? violated(message('resilience.weak.repeated-write', values), 'connection', calls, { topic: 'repeated-write' })
+    : inconclusive(message('resilience.said.sent-twice', values), { isContrary: true, isFinal: true });
+}
+
+function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
+  const { usage, timeline, edge, during, nowMs } = facts;
+  const requests = [...facts.inbound, ...timeline.inbound(edge.from, { startMs: during.endMs, endMs: nowMs })];
+  let suspicion: Result | null = null;
+  for (const [name, sameName] of Map.groupBy(writes, nameOf)) {
+    const usual = usualCounts(usage, name);
+    const allowedFor = (request: Call): number => usual.get(nameOf(request)) ?? 0;
+    const writers = requests.filter((request) => allowedFor(request) > 0);
+    const links = facts.link(sameName, writers);
+    // Whichever request made which write, there are more writes than all of them account for.
+    const surplus = links.size - writers.reduce((sum, request) => sum + allowedFor(request), 0);
+    if (surplus > 0) suspicion = surplus >= MIN_SURPLUS ? twice(facts, sameName.slice(0, 2)) : mayRepeat(name);
+    for (const [request, calls] of Map.groupBy(sameName, (write) => links.get(write)?.parent)) {
+      if (request === undefined || calls.length <= Math.max(1, allowedFor(request))) continue;
+      const [first, ...later] = fromFirstCut(calls, cut);
+      const retry = later.find(({ startMs }) => startMs >= (first?.endMs ?? Infinity));
+      if (first === undefined || retry === undefined) continue;
+      const isCertain = surplus > 0 || calls.every((call) => !links.get(call)?.isDoubtful);
+      if (isCertain) return twice(facts, [request, first, retry]);
+      suspicion ??= mayRepeat(name);
+    }
+  }
+  return suspicion;
+}
+
+/** How often each kind of request normally makes this call: the 90th percentile, because a few links are wrong. */
+function usualCounts({ parents }: Usage, name: string): Map<string, number> {
+  return new Map(
+    [...parents].map(([request, { samples }]) => {
+      const counts = samples.map((calls) => calls.filter((call) => nameOf(call) === name).length);
+      return [request, counts.toSorted((a, b) => a - b)[Math.floor(0.9 * counts.length)] ?? 0];
+    }),
+  );
+}
+
+function fromFirstCut(calls: readonly Call[], cut: ReadonlySet<Call>): Call[] {
+  const index = calls.findIndex((call) => cut.has(call));
+  return index === -1 ? [] : calls.slice(index);
+}
+
+const mayRepeat = (name: string): Result =>
+  inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
+
+/** A job has no request to count by. Its repeated write shows if the content is equal, and normally never is. */
+function repeatedByJob(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
+  const own = writes.filter((write) => facts.roleOf(write) === 'background');
+  for (const calls of Map.groupBy(own, (write) => `${nameOf(write)} ${write.hash}`).values()) {
+    const [first, again] = fromFirstCut(calls, cut);
+    if (first === undefined || again === undefined) continue;
+    const usual = facts.usage.calls.filter((call) => nameOf(call) === nameOf(first));
+    if (usual.length > 1 && new Set(usual.map(({ hash }) => hash)).size === usual.length)
+      return twice(facts, [first, again]);
+    const shortestMs = Math.min(
+      RETRY_MS,
+      ...usual.slice(1).map((call, at) => call.startMs - (usual[at]?.startMs ?? 0)),
+    );
+    if (again.startMs - first.startMs < shortestMs / 2) return mayRepeat(nameOf(first));
+  }
+  return null;
+}
+
 export const repeatedWrite: Claim = {
   kind: 'repeated-write',
   faults: FAULT_NAMES,
-  evaluate(facts) {
-    if (facts.fault !== 'cut') return notApplicable('packets show repeated writes only under `cut`');
-    if (facts.isAudited) return uncutWrites(facts) ?? notApplicable('the audit decides');
-    return sentTwice(facts) ?? withoutAudit(facts);
-  },
-  audit(tally, { hasSurvivor }) {
-    const writes = tally.writes.filter(({ surplus }) => surplus.length > 0);
-    // Unless a retry was seen, a single step of a counter may be the work of a rare job.
-    const totals = tally.totals.filter(({ surplus }) => surplus > (hasSurvivor ? 0 : 1));
-    const wrong = [...new Set([...writes.flatMap(({ surplus }) => surplus), ...totals.map((one) => one.destination)])];
-    const [total] = totals;
-    if (wrong.length === 0) return null;
-    const [request, places] = [tally.name, wrong.map(({ key }) => key).join(', ')];
-    const description =
-      writes.length > 0 || total === undefined
-        ? message('resilience.weak.repeated-write.audit', {
-            count: writes.length,
-            total: tally.writes.length,
-            request,
-            places,
-          })
-        : message('resilience.weak.repeated-write.total', {
-            request,
-            places,
-            count: total.surplus,
-          });
-    return { description, writes, lacking: [], wrong };
-  },
+  evaluate: noWriteIsRepeated,
+  audit: storedTwice,
   texts: {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],
     'resilience.kind.repeated-write': ['writes twice', 'écrit deux fois', 'escribe dos veces'],
@@ -82,146 +221,10 @@ export const repeatedWrite: Claim = {
       '{name} a été envoyé deux fois, et seul {to} sait s’il a agi deux fois ; auditez-le avec une marque et --read',
       '{name} se envió dos veces, y solo {to} sabe si tuvo efecto dos veces; audítelo con una marca y --read',
     ],
-    // Reports of earlier releases have the following.
-    'resilience.said.written-once': [
-      '0 of {count} writes repeated',
-      '0 écriture répétée sur {count}',
-      '0 de {count} escrituras repetidas',
-    ],
     'resilience.said.no-write-cut': [
       'no write met the fault',
       'aucune écriture n’a subi la panne',
       'ninguna escritura sufrió el fallo',
     ],
-    'resilience.said.writes-hidden': [
-      'writes cannot be seen in this protocol',
-      'les écritures ne sont pas visibles dans ce protocole',
-      'las escrituras no se ven en este protocolo',
-    ],
   },
 };
-
-/**
- * The other callees to which a retry may go, such as a load balancer's second upstream. Normally a request writes to
- * either, not to both.
- */
-const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceEdge[] =>
-  timeline.edges.filter(
-    (other) =>
-      other.from === edge.from &&
-      other.to !== edge.to &&
-      usage.parents.size > 0 &&
-      [...usage.parents].every(
-        ([name, { writeRatio }]) =>
-          writeRatio + (normal.usage(other)?.parents.get(name)?.writeRatio ?? 0) <= MAX_RATIO_SUM,
-      ),
-  );
-
-/** Null unless a write whose response was cut seems to have been accepted again, or the check has to wait for that. */
-function sentTwice(facts: CheckFacts): Result | null {
-  const { usage, timeline, edge, during, after, nowMs } = facts;
-  const usual = commitsOf(usage.calls);
-  if (usual.size === 0) return null;
-  // In a transaction, a write takes effect with its COMMIT. One whose connection breaks earlier is rolled back.
-  const inTransaction = new Set([...usual].flatMap(([write, commit]) => (commit === null ? [] : nameOf(write))));
-  const accepted = [edge, ...alternativesOf(facts)].flatMap((one) =>
-    [...commitsOf(servedCalls(timeline, one, { ...during, endMs: nowMs }))].flatMap(([write, commit]) => {
-      const decisive = inTransaction.has(nameOf(write)) ? commit : write;
-      return decisive?.outcome === 'answered' && write.outcome === 'answered'
-        ? { write, isCut: decisive.isCut === true }
-        : [];
-    }),
-  );
-  const cut = new Set(accepted.flatMap(({ write, isCut }) => (isCut ? write : [])));
-  const unmet = message('resilience.said.no-write-cut');
-  if (cut.size === 0) return after === null ? inconclusive(unmet, { awaits: 'fault' }) : null;
-  if (after === null || after.endMs - after.startMs < REPORTED_WITHIN_MS) return awaitsRecovery();
-  const names = new Set([...cut].map(nameOf));
-  const writes = accepted
-    .flatMap(({ write }) => (write.to === edge.to || names.has(nameOf(write)) ? write : []))
-    .toSorted((a, b) => a.startMs - b.startMs);
-  return repeatedForRequest(facts, writes, cut) ?? repeatedByJob(facts, writes, cut);
-}
-
-/**
- * A store that accepts a plain write twice has it twice. A service may recognise the second copy by a key in its body,
- * unless other writes have the very same content.
- */
-function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
-  const last = calls.at(-1) as Call;
-  const values = { ...edgeOf(edge), name: nameOf(last) };
-  const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
-  const hasNoKey =
-    last.hash !== undefined && usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
-  return isStore || hasNoKey
-    ? violated(message('resilience.weak.repeated-write', values), 'connection', calls, { topic: 'repeated-write' })
-    : inconclusive(message('resilience.said.sent-twice', values), { isContrary: true, isFinal: true });
-}
-
-function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
-  const { usage, timeline, edge, during, nowMs } = facts;
-  const requests = [...facts.inbound, ...timeline.inbound(edge.from, { startMs: during.endMs, endMs: nowMs })];
-  // The 90th percentile, because a few of the links in normal operation are wrong.
-  const allowed = (request: Call, name: string): number => {
-    const counts = (usage.parents.get(nameOf(request))?.samples ?? []).map(
-      (calls) => calls.filter((call) => nameOf(call) === name).length,
-    );
-    return counts.toSorted((a, b) => a - b)[Math.floor(0.9 * counts.length)] ?? 0;
-  };
-  let doubt: Result | null = null;
-  for (const [name, sameName] of Map.groupBy(writes, nameOf)) {
-    const limits = new Map(
-      [...Map.groupBy(requests, nameOf)].map(([kind, [first]]) => [kind, first ? allowed(first, name) : 0]),
-    );
-    const writers = requests.filter((request) => (limits.get(nameOf(request)) ?? 0) > 0);
-    const links = facts.link(sameName, writers);
-    // Whichever request made which write, there are more writes than all of them account for.
-    const surplus = links.size - writers.reduce((sum, one) => sum + (limits.get(nameOf(one)) ?? 0), 0);
-    const isSurplus = surplus > 0;
-    if (isSurplus)
-      doubt =
-        surplus >= MIN_SURPLUS
-          ? twice(facts, sameName.slice(0, 2))
-          : inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
-    for (const [parent, calls] of Map.groupBy(sameName, (write) => links.get(write)?.parent)) {
-      const [first, ...later] = calls.slice(
-        Math.max(
-          0,
-          calls.findIndex((call) => cut.has(call)),
-        ),
-      );
-      const again = later.find(({ startMs }) => startMs >= (first?.endMs ?? Infinity));
-      if (
-        !parent ||
-        !first ||
-        !again ||
-        !cut.has(first) ||
-        calls.length <= Math.max(1, limits.get(nameOf(parent)) ?? 0)
-      )
-        continue;
-      if (isSurplus || calls.every((call) => !links.get(call)?.isDoubtful)) return twice(facts, [parent, first, again]);
-      doubt ??= inconclusive(message('resilience.said.may-repeat', { name }), { isContrary: true });
-    }
-  }
-  return doubt;
-}
-
-/** A job has no request to count by. Its repeated write shows if the content is equal, and normally never is. */
-function repeatedByJob(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
-  const own = writes.filter((write) => facts.roleOf(write) === 'background');
-  for (const calls of Map.groupBy(own, (write) => `${nameOf(write)} ${write.hash}`).values()) {
-    const index = calls.findIndex((call) => cut.has(call));
-    const [first, again] = index === -1 ? [] : calls.slice(index);
-    if (first === undefined || again === undefined) continue;
-    const usual = facts.usage.calls.filter((call) => nameOf(call) === nameOf(first));
-    if (usual.length > 1 && new Set(usual.map(({ hash }) => hash)).size === usual.length)
-      return twice(facts, [first, again]);
-    const shortestMs = Math.min(
-      RETRY_MS,
-      ...usual.slice(1).map((call, at) => call.startMs - (usual[at]?.startMs ?? 0)),
-    );
-    if (again.startMs - first.startMs < shortestMs / 2)
-      return inconclusive(message('resilience.said.may-repeat', { name: nameOf(first) }), { isContrary: true });
-  }
-  return null;
-}

@@ -26,7 +26,7 @@ import {
 import { message } from '../message.ts';
 import type { Call, FaultName } from '../recording/events.ts';
 import type { CellState } from '../report/cell.ts';
-import { holds, inconclusive } from './claim.ts';
+import { holds, inconclusive, type WeaknessKind } from './claim.ts';
 import { keyOf, type Row } from './result.testing.ts';
 import { awaitedBy, combine, verdictOf, type Attempt } from './verdict.ts';
 
@@ -293,7 +293,8 @@ function attempts(fault: FaultName, ...specs: string[]): Attempt[] {
   return specs.map((spec, atMs) => {
     const [state, ...words] = spec.split(' ') as [CellState, ...string[]];
     const said = message('resilience.said.few');
-    const weaknesses = state === 'weak' ? words.map((kind) => ({ kind, said: { ...said, values: { atMs } } })) : [];
+    const weaknesses =
+      state === 'weak' ? (words as WeaknessKind[]).map((kind) => ({ kind, said: { ...said, values: { atMs } } })) : [];
     const doubt =
       state === 'unclear' ? inconclusive(said, words.includes('contrary') ? { isContrary: true } : {}) : null;
     return {

@@ -8,7 +8,7 @@ import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Cell, Conditions, EvidenceStep, Exposure, Weakness } from '../report/cell.ts';
-import { inconclusive, type Claim, type Inconclusive, type Result, type Violated } from './claim.ts';
+import { inconclusive, type Claim, type Inconclusive, type Result, type Violated, type WeaknessKind } from './claim.ts';
 import { CLAIMS } from './claims.ts';
 import { brokenConnections, exposure } from './exposure.ts';
 import { impactOf } from './impact.ts';
@@ -87,7 +87,7 @@ export function verdictOf(facts: CheckFacts): Attempt {
 
   const patience = isService(facts.edge) ? null : callerTiming(facts);
   const impact = impactOf(facts, patience);
-  const basis = (isWanted: (kind?: string) => boolean): ResilienceMessage[] =>
+  const basis = (isWanted: (kind?: WeaknessKind) => boolean): ResilienceMessage[] =>
     outcomes.flatMap(({ claim, result }) => (result.is === 'holds' && isWanted(claim?.kind) ? result.basis : []));
   const said = [...basis((kind) => kind === 'no-timeout'), ...impact.said, ...basis((kind) => kind !== 'no-timeout')];
   const weaknesses = standing.map(({ claim, result }) => weaknessOf(claim, result, facts));
@@ -126,7 +126,7 @@ const exposureOf = (facts: CheckFacts): Exposure => ({
 });
 
 /** The claims that hold under enough exposure. A caller that has crashed shows nothing about its traffic. */
-function heldKinds(outcomes: readonly Outcome[], { exits }: CheckFacts): string[] {
+function heldKinds(outcomes: readonly Outcome[], { exits }: CheckFacts): WeaknessKind[] {
   if (outcomes.some(({ claim, result }) => claim === null && result.is !== 'holds')) return [];
   const hasCrashed = exits.length > 0 && outcomes.some(({ result }) => result.is === 'violated');
   return outcomes.flatMap(({ claim, result }) =>

@@ -4,6 +4,7 @@
  * In `browser → web → db` with the fault on `web → db`, web is the *caller*, its queries are *calls*, and the browser's
  * requests to web are *requests*. Each fact is derived when it is first read.
  */
+import type { WeaknessKind } from '../claims/claim.ts';
 import { hasFailed } from '../../compose/requests.ts';
 import { isService, type ServiceEdge } from '../edge.ts';
 import type { ResilienceMessage } from '../message.ts';
@@ -37,7 +38,7 @@ export type CheckContext = {
   subject: ServiceEdge;
   nowMs: number;
   /** The kinds of weak spots that earlier checks found on this subject. */
-  known: ReadonlySet<string>;
+  known: ReadonlySet<WeaknessKind>;
   /** The faults that this subject has met since the caller last started. */
   earlierFaults: FaultName[];
   /** The services that the operations of concurrent trials pass through. */
@@ -52,7 +53,7 @@ export class CheckFacts {
   readonly trial: Trial;
   readonly fault: FaultName;
   readonly edge: ServiceEdge;
-  readonly known: ReadonlySet<string>;
+  readonly known: ReadonlySet<WeaknessKind>;
   readonly earlierFaults: FaultName[];
   readonly company: ReadonlySet<string>;
   /** The connection under test. For a service or an idle connection, the caller's connections with traffic follow. */

@@ -2,6 +2,7 @@
  * Builds small recordings by hand. Unless a test says otherwise, `api` serves `GET /` with one query to `db`. The project
  * is observed from -20 s to -10 s, and the fault begins at 0.
  */
+import type { WeaknessKind } from '../claims/claim.ts';
 import { OUTSIDE } from '../../compose/traffic.ts';
 import { serviceSubject, type ServiceEdge } from '../edge.ts';
 import type { Call, EventOf, FaultName, KnownConnection, RecordedEvent, Service } from '../recording/events.ts';
@@ -135,7 +136,7 @@ export type Check = {
   /** The time since the fault ended. Without it, the fault is still in force. */
   afterMs?: number;
   isFollowUp?: true;
-  known?: string[];
+  known?: WeaknessKind[];
   company?: string[];
   earlierFaults?: FaultName[];
   isAudited?: boolean;

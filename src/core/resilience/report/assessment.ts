@@ -1,8 +1,10 @@
 /** Reduces the events of a recording to the verdicts of its checks. A live run and a replay use it alike. Pure. */
+import type { WeaknessKind } from '../claims/claim.ts';
 import { Audit } from '../audit/audit.ts';
 import { AuditedCheck } from '../audit/audited-check.ts';
 import { isAudited, writePath } from '../audit/write-path.ts';
 import { withAudit } from '../claims/audit-verdict.ts';
+import { isWeaknessKind } from '../claims/claims.ts';
 import { combine, verdictOf, type Attempt } from '../claims/verdict.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
 import { CheckFacts, type Trial } from '../facts/check-facts.ts';
@@ -99,7 +101,7 @@ export class Assessment {
   }
 
   /** The kinds of weak spots that the subject's checks have found, apart from those of trial `except`. */
-  known(subject: ServiceEdge, except = 0): Set<string> {
+  known(subject: ServiceEdge, except = 0): Set<WeaknessKind> {
     const checked = this.#checked.get(connectionKey(subject)) ?? [];
     return new Set(
       checked.flatMap(({ trial, attempt }) =>
@@ -143,7 +145,8 @@ export class Assessment {
 
   #note({ note, unseen }: EventOf<'note'>): void {
     if (unseen === undefined) this.notes.push(note);
-    else this.#unseen.set(`${connectionKey(unseen.subject)} ${unseen.fault}`, { kind: unseen.kind, reason: note });
+    else if (isWeaknessKind(unseen.kind))
+      this.#unseen.set(`${connectionKey(unseen.subject)} ${unseen.fault}`, { kind: unseen.kind, reason: note });
   }
 
   #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {

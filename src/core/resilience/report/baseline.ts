@@ -7,6 +7,8 @@ import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import { decodeText, detectEncoding } from '../../records/file-encoding.ts';
 import { exceeds, TOLERANCES } from '../../statistics.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
+import { isWeaknessKind } from '../claims/claims.ts';
 import {
   connectionKey,
   edgeFilter,
@@ -66,14 +68,14 @@ const baselineFile = z.object({
 export type Baseline = z.infer<typeof baselineFile>;
 
 /** The weak spots that earlier releases found, each with the faults under which they did. */
-const isFirstKind = (kind: string, fault: FaultName): boolean =>
+const isFirstKind = (kind: WeaknessKind, fault: FaultName): boolean =>
   FIRST_FAULTS.includes(fault) &&
   (kind === 'no-timeout'
     ? fault === 'hung'
     : !['crashes', 'false-success', 'repeated-write', 'pool-leak'].includes(kind));
 
 /** Whether the release that wrote the baseline could have found this weak spot. The audit came with `requests`. */
-function knows({ services, requests }: Baseline, kind: string, fault: FaultName): boolean {
+function knows({ services, requests }: Baseline, kind: WeaknessKind, fault: FaultName): boolean {
   if (services === undefined) return isFirstKind(kind, fault);
   return requests !== undefined || !(fault === 'kill' || kind === 'lost-work' || kind === 'partial-write');
 }
@@ -174,7 +176,7 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   const retested = checksOf(report).flatMap(({ edge, cell }) => {
     const { requests, weaknesses = [], shownBy } = entryOf(edge, cell.fault) ?? {};
     if (requests === undefined) return [];
-    return weaknesses.map((kind) => {
+    return weaknesses.filter(isWeaknessKind).map((kind) => {
       const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
       return { edge, cell, kind, reason };
     });

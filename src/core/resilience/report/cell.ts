@@ -5,6 +5,7 @@
 import type { TapOutcome } from '#protocol/tap.ts';
 import type { SettingTopic } from '../advice/settings-entry.ts';
 import type { Proof } from '../audit/proof.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
@@ -37,7 +38,7 @@ export type Conditions = Partial<Exposure> & { earlierFaults?: FaultName[]; requ
 
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
 export type Weakness = {
-  kind: string;
+  kind: WeaknessKind;
   said: ResilienceMessage;
   /** The short text for a cell, if it differs from the kind's. */
   label?: ResilienceMessage;
@@ -67,12 +68,12 @@ export type Cell = Verdict & {
   patience: CallerTiming | null;
   recoveredMs: number | null;
   /** The kinds of weak spots whose claims hold. */
-  held?: string[];
+  held?: WeaknessKind[];
   exposure?: Exposure;
   /** By kind of weak spot, the observation that rules it out. */
-  ruledOut?: Record<string, ResilienceMessage>;
+  ruledOut?: Partial<Record<WeaknessKind, ResilienceMessage>>;
   /** The claims that could not be observed, each with the reason. */
-  unseen?: { kind: string; reason: ResilienceMessage }[];
+  unseen?: { kind: WeaknessKind; reason: ResilienceMessage }[];
   /** When the check ended. */
   atMs?: number;
   /** The other attempt, if the check was repeated. */
@@ -80,7 +81,7 @@ export type Cell = Verdict & {
   /** The weak spots that an earlier run found here, and this one does not. */
   fixed?: Weakness[];
   /** Those that this run neither shows nor shows to be fixed, each with the reason. */
-  unconfirmed?: { kind: string; reason: ResilienceMessage }[];
+  unconfirmed?: { kind: WeaknessKind; reason: ResilienceMessage }[];
 };
 
 export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state === 'unclear';

@@ -1,5 +1,6 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
 import { OUTSIDE } from '../../compose/traffic.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
@@ -10,7 +11,7 @@ import { checksOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './re
 export type Fix = { edge: ServiceEdge; fault: FaultName; was: ResilienceMessage; now: ResilienceMessage };
 /** A weak spot that was neither seen again nor shown to be gone. */
 export type Unconfirmed = Omit<Fix, 'now'> & { reason: ResilienceMessage };
-export type WeakSpot = { edge: ServiceEdge; kind: string };
+export type WeakSpot = { edge: ServiceEdge; kind: WeaknessKind };
 
 /** A retest must reach this fraction of the connections that showed a weak spot. Their number varies a little. */
 const MIN_CONNECTIONS_RATIO = 0.8;
@@ -33,7 +34,7 @@ export const cellsOf = (report: ResilienceReport, edge: ServiceEdge): Cell[] =>
 export function whyNotFixed(
   cell: Cell,
   siblings: readonly Cell[],
-  kind: string,
+  kind: WeaknessKind,
   shownBy: Conditions,
 ): ResilienceMessage | null {
   if (isInconclusive(cell)) return cell.said[0] ?? message('resilience.baseline.unclear');
@@ -55,7 +56,7 @@ export function whyNotFixed(
   return unseen?.reason ?? message(`resilience.unconfirmed.${cell.weaknesses.length > 0 ? 'hidden' : 'untested'}`);
 }
 
-export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
+export const fixOf = (edge: ServiceEdge, cell: Cell, kind: WeaknessKind): Fix => ({
   edge,
   fault: cell.fault,
   was: message(`resilience.kind.${kind}`),
@@ -63,7 +64,7 @@ export const fixOf = (edge: ServiceEdge, cell: Cell, kind: string): Fix => ({
 });
 
 /** Whether any fault shows this kind of weak spot on the connection or service. */
-const isShown = (report: ResilienceReport, edge: ServiceEdge, kind: string): boolean =>
+const isShown = (report: ResilienceReport, edge: ServiceEdge, kind: WeaknessKind): boolean =>
   weaknessesOf(report).some((weakness) => weakSpotKey(weakness) === weakSpotKey({ edge, kind }));
 
 /** The checks that show a weak spot. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { baselineText, readBaseline, type Baseline } from './baseline.ts';
 import type { Cell } from './cell.ts';
 import { discoveryNotes } from './discovery-notes.ts';
@@ -14,7 +15,7 @@ function legacy(store: object = entry('broken')): Baseline {
 }
 const plain = (report: ResilienceReport): ResilienceReport => ({ ...report, notes: discoveryNotes([], 2) });
 const hung = (change: Partial<Cell> = {}) => reportOf(cellOf('hung', change));
-const weak = (kind: string) => hung({ weaknesses: [{ ...missingTimeout(), kind }] });
+const weak = (kind: WeaknessKind) => hung({ weaknesses: [{ ...missingTimeout(), kind }] });
 
 function compare(baseline: Baseline, report: ResilienceReport): string[] {
   const { outcome, needsRequests } = compareLikeForLike(baseline, report);

@@ -2,6 +2,7 @@
 import type { TapProtocol } from '#protocol/tap.ts';
 import type { IdentifiedCaller } from '../advice/settings.ts';
 import type { AuditSummary } from '../audit/summary.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isFailing, namesOf } from '../facts/operations.ts';
@@ -133,12 +134,12 @@ export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins
   });
 }
 
-export const remedyFor = (kind: string): ResilienceMessage => message(`resilience.remedy.${kind}`);
+export const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
 
 export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName; remedy: ResilienceMessage };
 
 /** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
-export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: string }): string =>
+export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: WeaknessKind }): string =>
   `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
 
 /**
@@ -159,7 +160,7 @@ export function weaknessesOf(report: Checked): ReportedWeakness[] {
 
 /** The weak spots of one kind. They share a title and a remedy. */
 export type FindingGroup = {
-  kind: string;
+  kind: WeaknessKind;
   title: ResilienceMessage;
   remedy: ResilienceMessage;
   weaknesses: ReportedWeakness[];

@@ -5,6 +5,7 @@ import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
 import { learningTexts } from './learning-texts.ts';
+import { legacyTexts } from './legacy-texts.ts';
 import { preflightTexts } from './preflight-texts.ts';
 import { repairTexts } from './repair-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
@@ -16,6 +17,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...preflightTexts,
   ...discoveryTexts,
   ...learningTexts,
+  ...legacyTexts,
   ...repairTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],
@@ -115,12 +117,6 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'se recupera tras {now}, antes {before}',
   ],
 
-  /** No longer produced. Kept so that reports stored by earlier releases can still be displayed. */
-  'resilience.note.failing': [
-    'Not tested, since most requests fail without a fault: {edges}',
-    'Non testé, car la plupart des requêtes échouent sans panne : {edges}',
-    'Sin probar, porque la mayoría de las peticiones fallan sin un fallo inyectado: {edges}',
-  ],
   'resilience.note.unwell': [
     'The project did not recover after {done} of {of} trials; the others were not run',
     'Le projet ne s’est pas remis après {done} essais sur {of} ; les autres n’ont pas eu lieu',
@@ -152,11 +148,6 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'no request after the fault showed recovery',
     'aucune requête après la panne n’a montré de reprise',
     'ninguna petición tras el fallo mostró recuperación',
-  ],
-  'resilience.said.some-wait': [
-    'some requests time out, others are still open after {time}',
-    'certaines requêtes expirent, d’autres restent ouvertes après {time}',
-    'algunas peticiones expiran, otras siguen abiertas tras {time}',
   ],
   'resilience.said.unsettled': [
     'the project did not return to normal after this fault',
@@ -207,20 +198,6 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'idle, or used too rarely',
     'inactive, ou trop rarement utilisée',
     'inactiva, o usada muy rara vez',
-  ],
-  /**
-   * This message and the next are no longer produced. They are kept so that reports stored by earlier releases can
-   * still be displayed.
-   */
-  'resilience.untested.broker': [
-    'broker messages cannot be judged',
-    'les messages d’un broker ne peuvent pas être jugés',
-    'los mensajes de un broker no se pueden juzgar',
-  ],
-  'resilience.untested.one-way': [
-    'stream or one-way messages, no responses to judge',
-    'flux ou messages à sens unique, aucune réponse à juger',
-    'flujo o mensajes en un sentido, sin respuestas que juzgar',
   ],
   'resilience.untested.replicas': [
     'between replicas of one service',
@@ -273,12 +250,6 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'fuera de la referencia: {count}',
   ],
 
-  /** No longer produced. Kept so that reports stored by earlier releases can still be displayed. */
-  'resilience.note.rare': [
-    'Traffic is too rare for a reliable verdict on {edges}; send at least one request every 3 s',
-    'Le trafic est trop rare pour un verdict fiable sur {edges} ; envoyez au moins une requête toutes les 3 s',
-    'El tráfico es demasiado escaso para un veredicto fiable en {edges}; envíe al menos una petición cada 3 s',
-  ],
   'resilience.note.untestable': [
     'Cannot be tested: {edges}; the summary gives the reasons',
     'Ne peut pas être testé : {edges} ; le résumé donne les raisons',

@@ -30,30 +30,10 @@ export const trafficTexts = {
     'rétabli sur {replica} après {time}',
     'se recupera en {replica} tras {time}',
   ],
-  'resilience.said.calls-unseen': [
-    'requests are affected, but no waiting call was seen',
-    'des requêtes sont touchées, mais aucun appel en attente n’a été vu',
-    'hay peticiones afectadas, pero no se vio ninguna llamada en espera',
-  ],
-  'resilience.said.long-polls': [
-    'only long polls, which also wait without a fault',
-    'uniquement du long polling, qui attend aussi sans panne',
-    'solo long polling, que también espera sin un fallo',
-  ],
-  'resilience.said.too-slow': [
-    'requests are too slow without the fault for the delay to show',
-    'les requêtes sont trop lentes sans panne pour que le délai soit visible',
-    'las peticiones son demasiado lentas sin el fallo para que se note el retardo',
-  ],
   'resilience.said.disturbed': [
     'the caller had to be restarted for another check',
     'l’appelant a dû être redémarré pour une autre vérification',
     'hubo que reiniciar el cliente por otra comprobación',
-  ],
-  'resilience.said.out-of-time': [
-    'not run: traffic is too rare for the time limit; select this connection alone',
-    'non exécuté : trafic trop rare pour la durée limite ; sélectionnez cette connexion seule',
-    'no ejecutado: tráfico demasiado escaso para el límite de tiempo; seleccione solo esta conexión',
   ],
 
   'resilience.summary.links': [

@@ -5,7 +5,7 @@ import { cellOf, EDGE, missingTimeout, reportOf } from '#core/resilience/report/
 import type { ResilienceReport } from '#core/resilience/report/report.ts';
 import { describeRetest, fixedIn, retestOf } from './retest.ts';
 
-const WEAK_SPOT = { edge: EDGE, kind: 'no-timeout' };
+const WEAK_SPOT = { edge: EDGE, kind: 'no-timeout' } as const;
 const weak = { weaknesses: [missingTimeout()] };
 const BEFORE = reportOf(cellOf('slow'), cellOf('hung', weak), cellOf('refused', weak));
 const timesOut = cellOf('hung', {
@@ -24,7 +24,7 @@ test('a retest repeats the checks that showed the weak spot, and no other', () =
 });
 
 test('a retest of lasting damage also repeats the faults that led up to it', () => {
-  const leak = { ...missingTimeout(), kind: 'pool-leak', shownBy: { earlierFaults: ['hung' as const] } };
+  const leak = { ...missingTimeout(), kind: 'pool-leak' as const, shownBy: { earlierFaults: ['hung' as const] } };
   const report = reportOf(cellOf('slow'), cellOf('hung'), cellOf('refused', { weaknesses: [leak] }));
   expect(retestOf(report, { edge: EDGE, kind: 'pool-leak' }).faults).toEqual(['hung', 'refused']);
 });
