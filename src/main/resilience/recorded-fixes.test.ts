@@ -43,7 +43,7 @@ describe('a leak that showed only after an earlier fault had grown the pool', ()
   const afterHang = (connections: number): ResilienceReport => {
     const [hung, refused] = [leak, unmet].map(({ rows }) => rows[0]?.cells[0] ?? expect.unreachable());
     if (hung === undefined || refused === undefined) return expect.unreachable();
-    const cells = [hung, { ...refused, held: ['pool-leak'], exposure: { connections, outageMs: 5_000 } }];
+    const cells = [hung, { ...refused, held: ['pool-leak' as const], exposure: { connections, outageMs: 5_000 } }];
     return { ...unmet, rows: unmet.rows.map((row) => ({ ...row, cells })) };
   };
 
