@@ -92,42 +92,46 @@ function gapsOf(report: ResilienceReport, translate: TranslateMessage): { text: 
   ];
 }
 
-/** Everything that was left out, in one sentence; null if nothing was. */
-export function describeUntested(report: ResilienceReport, translate: TranslateMessage = englishText): string | null {
-  const list = gapsOf(report, translate)
-    .map(({ text }) => text)
-    .join(', ');
-  return list === '' ? null : translate(message('resilience.summary.untested', { list }));
-}
+const notTested = (list: string, translate: TranslateMessage): string =>
+  translate(message('resilience.summary.untested', { list }));
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** The connections that passed a short outage. Their clients may still give up during a long one. */
-function shortOutages(report: ResilienceReport): string[] {
+function shortOutages(report: ResilienceReport, translate: TranslateMessage): string[] {
   const short = checksOf(report).flatMap(({ edge, cell: { fault, held = [], exposure } }) =>
     fault === 'refused' && held.includes('no-recovery') && exposure && exposure.outageMs < LONG_OUTAGE_MS
       ? `${edgeLabel(report, edge)} (${formatRoundedMs(exposure.outageMs)})`
       : [],
   );
-  return short.length === 0 ? [] : [`Not tested: longer outages of ${short.join(', ')}`];
+  return short.length === 0 ? [] : [translate(message('resilience.summary.outages', { names: short.join(', ') }))];
 }
 
-/** The same for a terminal: a line for each reason, with the option that would test it, and one for short outages. */
-export const untestedLines = (report: ResilienceReport): string[] => [
-  ...gapsOf(report, englishText).map(({ text, edges: [first] }) => {
-    const hints: Partial<Record<Untested['reason'], string>> = {
-      rare: '. Name a request that reaches it with --request',
-      host: `. Name a request to that program, such as --request "GET localhost:3000/"`,
-      external: `. Test one with --only "${first?.from} -> outside:${first?.port}"`,
-    };
-    return `Not tested: ${text}${(first && hints[first.reason]) ?? ''}`;
-  }),
-  ...shortOutages(report),
-];
+/** The command-line option that would test these connections, as a further sentence. */
+function optionHint([first]: readonly Untested[]): string {
+  const hints: Partial<Record<Untested['reason'], string>> = {
+    rare: '. Name a request that reaches it with --request',
+    host: `. Name a request to that program, such as --request "GET localhost:3000/"`,
+    external: `. Test one with --only "${first?.from} -> outside:${first?.port}"`,
+  };
+  return (first && hints[first.reason]) ?? '';
+}
+
+/** What was left out: a line for each reason, and one for short outages. The defaults are for a terminal. */
+export function untestedLines(
+  report: ResilienceReport,
+  translate: TranslateMessage = englishText,
+  hintFor: typeof optionHint = optionHint,
+): string[] {
+  const gaps = gapsOf(report, translate).map(({ text, edges }) => text + hintFor(edges));
+  return [...gaps, ...shortOutages(report, translate)].map((text) => capitalize(notTested(text, translate)));
+}
 
 /** What the checks could not see: a line for each reason, with the checks to which it applies. */
-export function unseenLines(report: ResilienceReport): string[] {
+export function unseenLines(report: ResilienceReport, translate: TranslateMessage = englishText): string[] {
   const all = checksOf(report).flatMap(({ edge, cell }) =>
     unseenIn(cell).map((reason) => ({
-      reason: englishText(reason),
+      reason: translate(reason),
       subject: edgeLabel(report, edge),
       fault: cell.fault,
     })),
@@ -136,12 +140,14 @@ export function unseenLines(report: ResilienceReport): string[] {
     const subjects = [...Map.groupBy(checks, ({ subject }) => subject)].map(
       ([subject, own]) => `${subject}: ${own.map(({ fault }) => fault).join(', ')}`,
     );
-    return `${reason.charAt(0).toUpperCase()}${reason.slice(1)} (${subjects.join('; ')})`;
+    return `${capitalize(reason)} (${subjects.join('; ')})`;
   });
 }
 
-export const summaryOf = (report: ResilienceReport): string =>
-  [headlineOf(report), describeUntested(report) ?? []].flat().join('; ');
+export function summaryOf(report: ResilienceReport): string {
+  const gaps = gapsOf(report, englishText).map(({ text }) => text);
+  return [headlineOf(report), ...(gaps.length === 0 ? [] : [notTested(gaps.join(', '), englishText)])].join('; ');
+}
 
 /** Names a connection, adding the port where the service names alone are ambiguous. */
 export function edgeLabel({ rows, untested = [] }: ResilienceReport, edge: ServiceEdge): string {

@@ -181,6 +181,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     '{inconclusive} sin conclusión',
   ],
   'resilience.summary.untested': ['not tested: {list}', 'non testé : {list}', 'sin probar: {list}'],
+  'resilience.summary.outages': [
+    'longer outages of {names}',
+    'pannes plus longues de {names}',
+    'cortes más largos de {names}',
+  ],
   'resilience.summary.silent': [
     '{names} (no connection seen)',
     '{names} (aucune connexion vue)',

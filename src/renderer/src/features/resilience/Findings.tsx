@@ -7,7 +7,7 @@ import { adviceFor, type SettingAdvice } from '#core/resilience/advice/settings.
 import { isAuditScope } from '#core/resilience/audit/summary.ts';
 import { edgeText, isOnEdge } from '#core/resilience/edge.ts';
 import { compareWithBaseline, describeComparison, type BaselineComparison } from '#core/resilience/report/baseline.ts';
-import { describeUntested, edgeLabel, headlineOf } from '#core/resilience/report/coverage.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from '#core/resilience/report/coverage.ts';
 import {
   weakSpotKey,
   checksOf,
@@ -33,7 +33,7 @@ export function Findings({ state }: { state: ResilienceState }) {
   if (report === undefined) return null;
   const [groups, isFinished] = [findingsOf(report), state.report !== null];
   if (!isFinished && groups.length === 0) return null;
-  const gaps = isFinished ? describeUntested(report, translate) : null;
+  const gaps = isFinished ? [...unseenLines(report, translate), ...untestedLines(report, translate, () => '')] : [];
   const notes =
     state.progress === null ? report.notes.filter((note) => !isAboutRequests(note) && !isAuditScope(note)) : [];
   const isSingle = groups.flatMap(({ weaknesses }) => weaknesses).length === 1;
@@ -60,7 +60,11 @@ export function Findings({ state }: { state: ResilienceState }) {
             ))}
           </section>
         ))}
-        {gaps !== null && <p className={`dim ${styles['note']}`}>{gaps}.</p>}
+        {gaps.map((gap) => (
+          <p key={gap} className={`dim ${styles['note']}`}>
+            {gap}.
+          </p>
+        ))}
         {notes.map((note) => (
           <p key={translate(note)} className={note.text === 'resilience.note.left-broken' ? 'alert' : styles['note']}>
             {translate(note)}.
