@@ -95,6 +95,14 @@ describe('pages', () => {
     expect(page.headers.get('content-security-policy')).toContain("script-src 'self' 'nonce-");
   });
 
+  test('a used link leads a signed-in browser to the page, without new credentials', async () => {
+    const link = host.newLink();
+    const [cookie = ''] = (await get(link)).headers.get('set-cookie')?.split(';') ?? [];
+    const { status, headers } = await get(link, { Cookie: cookie });
+    expect([status, headers.get('location'), headers.get('set-cookie')]).toEqual([303, '/', null]);
+    expect((await get(`${host.origin}/?token=`, { Cookie: cookie })).status).toBe(401);
+  });
+
   test('a missing or wrong cookie, or a wrong token, gets 401', async () => {
     const [cookie] = (await letIn()).split('=');
     const responses = await Promise.all([

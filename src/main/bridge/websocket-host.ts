@@ -122,9 +122,15 @@ async function handleRequest(access: Access, folder: string, request: IncomingMe
     response.end();
     return;
   }
-  // A valid login link was handled above. If the URL still has a token here, that token is invalid or already used.
-  const isInvalidLink = url.searchParams.has('token');
-  if (isInvalidLink || !sessions.hasCookie(readCookie(headers.cookie, cookieName))) throw new OrreryError('no-session');
+  // The page asks for an empty token if it has lost its key.
+  const token = url.searchParams.get('token');
+  if (token === '' || !sessions.hasCookie(readCookie(headers.cookie, cookieName))) throw new OrreryError('no-session');
+  if (token !== null) {
+    // A signed-in browser has opened its used link again. It gets only the page, which its cookie allows anyway.
+    response.writeHead(303, { ...SECURITY_HEADERS, Location: '/', 'Cache-Control': 'no-store' });
+    response.end();
+    return;
+  }
   const file = await readRendererFile(folder, url.pathname);
   response.writeHead(file.status, { ...file.headers, 'Content-Length': Buffer.byteLength(file.body) });
   response.end(method === 'HEAD' ? undefined : file.body);
