@@ -7,7 +7,13 @@ export type ProjectInfo = {
   folder: string | null;
   /** The project's state before Orrery opened it. By default, closing the project restores this state. */
   before: 'running' | 'stopped' | 'absent';
+  /** Set if its folder does not identify it, as after `docker compose -p`. */
+  needsName?: true;
 };
+
+/** The project as a saved scenario names it. `.` works on any machine, once the file is in the project's folder. */
+export const scenarioProject = ({ name, folder, needsName }: ProjectInfo): string =>
+  folder === null || needsName ? name : '.';
 
 /** A container port and the host port at which it is published. `address` is set if 127.0.0.1 does not reach it. */
 export type ServicePort = { container: number; protocol: 'tcp' | 'udp'; host: number; address?: string };

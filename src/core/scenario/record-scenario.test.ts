@@ -152,6 +152,13 @@ describe('a load on a project', () => {
     expect(load?.target).toBe(recorded);
   });
 
+  test('names a project that its folder does not identify', () => {
+    const named = { ...snapshot, project: { ...project, needsName: true as const }, nodes: [web] };
+    const text = recordScenario({ snapshot: named, events: [], load: null });
+    expect(text).toContain(`project: ${project.name}\n`);
+    expect(text).not.toContain('any machine');
+  });
+
   test('keeps the retries and headers, and omits secrets', () => {
     const headers = {
       'Content-Type': 'application/json',

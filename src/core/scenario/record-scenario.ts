@@ -1,6 +1,7 @@
 /** Generates a scenario that replays the actions taken on a running system. */
 import { stringify } from 'yaml';
 import { isLoopbackHost } from '#protocol/browser-origin.ts';
+import { scenarioProject } from '../compose/project.ts';
 import type { ClusterSnapshot } from '../state/cluster-snapshot.ts';
 import { kindOf, type FaultSpec } from '../faults/fault-kinds.ts';
 import { FAULT_MS_MIN, writeNames } from '../faults/spec-fields.ts';
@@ -31,23 +32,19 @@ export function recordScenario({ snapshot, events, load }: Recorded): string {
   const recordedEvents = runEvents.filter(({ atMs }) => atMs >= zeroMs);
   const recorded = stepsOf(recordedEvents, nodesBefore(snapshot, recordedEvents), zeroMs);
   const steps = load === null ? withoutIdleStart(recorded) : withoutIdleGaps(recorded, load.plan.durationMs);
-  // If the project's folder is known, the scenario is meant to be saved there. Its project path is then `.`.
-  const folder = snapshot.project?.folder ?? null;
+  const project = snapshot.project && scenarioProject(snapshot.project);
   const expect = load === null ? {} : expectationsOf(load.plan);
   const hasExpectation = Object.keys(expect).length > 0;
   const scenario = {
-    name: `Recorded from ${snapshot.name ?? snapshot.cluster ?? 'a cluster'}`,
-    open:
-      snapshot.project === null
-        ? nodesBefore(snapshot, recordedEvents)
-        : { project: folder === null ? snapshot.project.name : '.' },
+    name: `Recorded from ${snapshot.name ?? 'a cluster'}`,
+    open: project === null ? nodesBefore(snapshot, recordedEvents) : { project },
     ...(load !== null && { load: loadOf(extendedToCover(load.plan, steps), snapshot), seed: load.plan.seed }),
     steps: steps.map(({ atMs, action }) => ({ at: formatDuration(atMs), ...action })),
     ...(hasExpectation && { expect }),
   };
   const remarks = [
     'Run it with: orrery test <this file>',
-    ...(folder === null ? [] : ['Keep this file in the folder of the project, so that it works on any machine.']),
+    ...(project === '.' ? ['Keep this file in the folder of the project, so that it works on any machine.'] : []),
     ...(hasExpectation ? [] : ['Add `expect`: a run without expectations checks nothing and is inconclusive.']),
     ...unsupportedThresholds(load?.plan).map((threshold) => `Scenarios have no expectation for ${threshold}.`),
   ];

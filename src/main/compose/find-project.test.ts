@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { DiscoveredProject } from '#contract/contract.ts';
-import { resolveProject, stateBefore } from './find-project.ts';
+import { needsName, resolveProject, stateBefore } from './find-project.ts';
 
 const found = (folder: string, running: number): DiscoveredProject => ({
   name: 'app',
@@ -67,6 +67,16 @@ describe('with several projects from one folder', () => {
         found: { name: 'old' },
         neighbours: ['new'],
       });
+  });
+
+  test('only the one that Compose names is identified by the folder', () => {
+    const { named } = setUp('name: old');
+    const [own, other] = [named('old', 1), named('x', 1)];
+    expect([needsName([own, other], own), needsName([own, other], other), needsName([other], other)]).toEqual([
+      false,
+      true,
+      true,
+    ]);
   });
 
   test.each(['', 'name: old'])('one that was started with -p is neither taken nor duplicated (%j)', (compose) => {

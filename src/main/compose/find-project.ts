@@ -68,6 +68,19 @@ export function resolveProject(
   return resolved(found?.name ?? chosen.name, found, place);
 }
 
+/** Whether the project's folder would mean another project, or none. */
+export function needsName(
+  projects: readonly DiscoveredProject[],
+  { name, folder }: Pick<DiscoveredProject, 'name' | 'folder'>,
+): boolean {
+  try {
+    return folder === null || resolveProject(projects, { path: folder }).name !== name;
+  } catch {
+    // The folder is ambiguous, gone or unreadable.
+    return true;
+  }
+}
+
 /** A project that was started through a symlink to its folder is named after the link. */
 const hasName = ({ name, folder }: DiscoveredProject, chosen: ProjectName): boolean =>
   name === chosen.name || (chosen.source === 'folder' && name === nameOfFolder(folder ?? ''));

@@ -16,7 +16,14 @@ import { pause } from '../engine/concurrency.ts';
 import type { DetachedCluster } from '../open-system.ts';
 import { ComposeRunner, type ProjectEngine, type RunTarget } from './compose-runner.ts';
 import { NOTHING_STARTED, locationFromLabels, type ProjectLocation } from './compose-tool.ts';
-import { isSameFolder, resolveProject, locationOf, stateBefore, type ResolvedProject } from './find-project.ts';
+import {
+  isSameFolder,
+  needsName,
+  resolveProject,
+  locationOf,
+  stateBefore,
+  type ResolvedProject,
+} from './find-project.ts';
 import { withContainerLogs } from './failure-logs.ts';
 import { findOrphanedProject } from './orphaned-project.ts';
 import { OpenProject, type OpenProjectOptions } from './open-project.ts';
@@ -248,7 +255,8 @@ export class Projects {
     return this.#open;
   }
 
-  async #startSession(target: ProjectEngine, project: ProjectInfo, place: ProjectLocation | null): Promise<void> {
+  async #startSession(target: ProjectEngine, info: ProjectInfo, place: ProjectLocation | null): Promise<void> {
+    const project: ProjectInfo = needsName(await target.docker.projects(), info) ? { ...info, needsName: true } : info;
     const { title } = await target.engine.info();
     const detachedCluster = await this.#options.detachCluster();
     this.#open = new OpenProject(target, { project, place, detachedCluster }, this.#compose, this.#options);
