@@ -1,5 +1,6 @@
 import { marked } from 'marked';
 import { expect, test } from 'vitest';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { message } from '../message.ts';
 import { baselineText, compareWithBaseline, readBaseline } from './baseline.ts';
 import type { Weakness } from './cell.ts';
@@ -11,7 +12,7 @@ import { reportMarkdown } from './report-markdown.ts';
 import type { ResilienceReport } from './report.ts';
 
 const quote = (text: string) => message('resilience.said.quote', { text });
-const weak = (kind: string, text: string): { weaknesses: Weakness[] } => ({
+const weak = (kind: WeaknessKind, text: string): { weaknesses: Weakness[] } => ({
   weaknesses: [{ kind, said: quote(text) }],
 });
 
