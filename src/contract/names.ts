@@ -20,3 +20,13 @@ export const KEY_PREFIX = 'key.';
 export const WORKERS_MAX = NODES_MAX.worker;
 export const DATANODES_MAX = NODES_MAX.datanode;
 export const CLUSTER_NAME = /^[a-z0-9][a-z0-9-]{0,30}$/;
+
+/** Generates a cluster name from the date, such as `orrery-20261126`. Appends a number if that name is taken. */
+export function generateName(nowMs: number, taken: readonly string[]): string {
+  // The Swedish locale formats dates as ISO 8601, in the user's time zone.
+  const day = new Date(nowMs).toLocaleDateString('sv').replaceAll('-', '');
+  for (let n = 1; ; n += 1) {
+    const name = n === 1 ? `orrery-${day}` : `orrery-${day}-${n}`;
+    if (!taken.includes(name)) return name;
+  }
+}

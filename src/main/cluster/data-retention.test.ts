@@ -1,10 +1,10 @@
 /** Every way in which a cluster ends without the user being asked. */
 import { rmSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { generateName } from '#contract/names.ts';
 import { fakePorts, RunningCommand } from '../command-line/command-line.testing.ts';
 import { bodies, snapshotOf, PanelBench, ready, start, until } from '../panel.testing.ts';
 import type { Panel } from '../panel.ts';
-import { generateName } from './data-retention.ts';
 
 const GENERATED = /^orrery-\d{8}(-\d+)?$/;
 let bench: PanelBench;

@@ -4,6 +4,7 @@
  * only named clusters keep their volumes.
  */
 import { z } from 'zod';
+import { generateName } from '#contract/names.ts';
 import { callNode, jsonOf } from '../nodes/node-http.ts';
 import type { ClusterFile, ClusterFiles } from './cluster-files.ts';
 import type { ClusterState } from './cluster-state.ts';
@@ -39,16 +40,6 @@ export async function retain(
 export function withdrawConsent(state: ClusterState): void {
   state.change({ disposable: undefined });
   state.save();
-}
-
-/** Generates a cluster name from the date, such as `orrery-20261126`. Appends a number if that name is taken. */
-export function generateName(nowMs: number, taken: readonly string[]): string {
-  // The Swedish locale formats dates as ISO 8601, in the user's time zone.
-  const day = new Date(nowMs).toLocaleDateString('sv').replaceAll('-', '');
-  for (let n = 1; ; n += 1) {
-    const name = n === 1 ? `orrery-${day}` : `orrery-${day}-${n}`;
-    if (!taken.includes(name)) return name;
-  }
 }
 
 const noRecords = z.object({ records: z.tuple([]), next: z.null() });

@@ -1,13 +1,13 @@
 /** App-level dialogs: stop cluster, open project, keyboard shortcuts. */
 import { Button, Group, Kbd, Text } from '@mantine/core';
 import { useWindowEvent } from '@mantine/hooks';
-import { useState } from 'react';
 import { CLUSTER_NAME } from '#contract/names.ts';
 import type { ProjectInfo } from '#core/compose/project.ts';
 import { closeProject, stopCluster } from '../actions.ts';
 import { t, type MessageKey } from '../messages/i18n.ts';
 import { isDialogOver } from '../parts/dialog-keys.ts';
 import { OpenProject } from '../parts/OpenProject.tsx';
+import { useKeepName } from '../parts/use-keep-name.ts';
 import { fireAndForget } from '../event-handlers.ts';
 import { closeDialog, openKeysDialog, useNavigation, type ProjectOffer } from '../stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../stores/cluster-store.ts';
@@ -30,9 +30,7 @@ export function StopDialog() {
 /** Dialog body that lets the user delete the cluster's data or keep it under a name. */
 function StopCluster() {
   const savedName = useCluster((snapshot) => snapshot.name);
-  const [typed, setTyped] = useState<string | null>(null);
-  const cluster = useCluster((snapshot) => snapshot.cluster);
-  const name = typed ?? savedName ?? `lab-${cluster?.slice(0, 4) ?? '1'}`;
+  const [name, setName] = useKeepName();
   const valid = CLUSTER_NAME.test(name);
   const stop = (keepAs: string | null): void => {
     closeDialog();
@@ -47,7 +45,7 @@ function StopCluster() {
         description={t('stop.name-rule')}
         value={name}
         error={name !== '' && !valid}
-        onChange={setTyped}
+        onChange={setName}
       />
       <Group mt="lg" gap="sm" justify="flex-end">
         <Button onClick={closeDialog}>{t('action.cancel')}</Button>

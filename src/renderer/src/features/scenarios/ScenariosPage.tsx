@@ -11,6 +11,7 @@ import { notify } from '../../actions.ts';
 import { pathOf } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
 import { OpenFile } from '../../parts/buttons.tsx';
+import { useKeepName } from '../../parts/use-keep-name.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { startRecording, useRecorder } from '../../player/recorder.ts';
@@ -172,7 +173,7 @@ function ConsentForm({ reach }: { reach: Reach }) {
   const current = useCluster((snapshot) => snapshot);
   const isRunning = current.phase !== 'none' && current.phase !== 'stopped';
   const isOwnCluster = isRunning && current.project === null;
-  const [name, setName] = useState(current.name ?? `lab-${current.cluster?.slice(0, 4) ?? '1'}`);
+  const [name, setName] = useKeepName();
   const [typedHosts, setTypedHosts] = useState('');
   const hosts = reach.remote.map(({ hostname }) => hostname);
   const areHostsTyped = hosts.every((host) => typedHosts.split(/[\s,]+/).includes(host));
