@@ -3,6 +3,7 @@
  * driver's setting is named only if exactly one known program or library matches. Frameworks add theirs. Pure.
  */
 import { inEnglish, type Text } from '../../texts.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { DATABASE_DRIVERS } from './settings-databases.ts';
 import { joinNotes, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';
@@ -106,7 +107,7 @@ export type SettingAdvice = { program: string; evidence: string; setting: string
 
 type Row = ServiceEdge & { protocol: string; longestBlockMs?: number; cells: readonly TimedCell[] };
 type Report = { rows: readonly Row[]; callers?: readonly IdentifiedCaller[] };
-type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: string };
+type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind };
 
 const BLOCKS: Text = [
   'some calls on this connection block, and do so for longer when idle: keep the timeout above their own, or give them their own client',

@@ -303,7 +303,7 @@ const waiting = (faultMs: number, traffic: Traffic = [], more: Check = {}): Chec
   ...more,
 });
 const retries = (count: number) => every(500, 1, 500 * count, (atMs) => query(atMs, 1, REFUSED));
-const KNOWN = { known: ['no-timeout'] };
+const KNOWN = { known: ['no-timeout' as const] };
 
 test.each<Row>([
   ['has waited for a second', waiting(1_000), 'not-applicable: nothing had to wait'],

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readScenario } from '../../scenario/read-scenario.ts';
 import type { ClusterSnapshot } from '../../state/cluster-snapshot.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { message } from '../message.ts';
 import { cellScenario } from './cell-scenario.ts';
 import type { Cell, Weakness } from './cell.ts';
@@ -21,7 +22,7 @@ function scenarioOf(cell: Cell): unknown {
   return parse(text);
 }
 
-const weak = (kind: string, change: Partial<Weakness> = {}): Partial<Cell> => ({
+const weak = (kind: WeaknessKind, change: Partial<Weakness> = {}): Partial<Cell> => ({
   weaknesses: [{ kind, said: message(`resilience.weak.${kind}`), ...change }],
 });
 
