@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { WeaknessKind } from '../claims/claim.ts';
 import { serviceSubject } from '../edge.ts';
 import { isDatabase } from '../facts/calls.ts';
 import type { Call } from '../recording/events.ts';
@@ -55,7 +56,7 @@ test('the setting depends on the finding and the protocol', () => {
   const edge = { from: 'proxy', to: 'app', port: 9000 };
   const callers = [{ ...edge, program: 'nginx', evidence: 'process nginx' }];
   // As an earlier release stored it, without a topic.
-  const settings = (protocol: string, kind: string, text = '') => {
+  const settings = (protocol: string, kind: WeaknessKind, text = '') => {
     const cells = [{ weaknesses: [{ kind, said: { text } }] }];
     const report = upgradeReport({ rows: [{ ...edge, protocol, cells }], callers } as unknown as ResilienceReport);
     return weaknessesOf(report).flatMap((weakness) => settingsFor(report, weakness).map(({ setting }) => setting));
@@ -183,7 +184,7 @@ test.each<[string, TimedCell[], TimedCell[], number, number]>([
     { from: 'web', to: 'api', port: 80, protocol: 'http', cells: upstream },
     { ...EDGE, protocol: 'http', cells: own },
   ];
-  const setting = (program: string, kind: string) =>
+  const setting = (program: string, kind: WeaknessKind) =>
     settingsFor({ rows, callers: [{ ...EDGE, program, evidence: '' }] }, { edge: EDGE, topic: 'timeout', kind })[0]
       ?.setting;
   expect(setting('axios', 'no-timeout')).toBe(`timeout: ${ms}`);

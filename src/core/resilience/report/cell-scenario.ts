@@ -3,6 +3,7 @@
  * once it is fixed. A scenario sees only the responses to its own load, so it cannot express every claim. Pure.
  */
 import { stringify } from 'yaml';
+import { scenarioProject } from '../../compose/project.ts';
 import { formatDuration } from '../../format.ts';
 import { faultStep } from '../../scenario/record-scenario.ts';
 import type { ClusterSnapshot } from '../../state/cluster-snapshot.ts';
@@ -121,7 +122,7 @@ export function cellScenario(snapshot: ClusterSnapshot, edge: ServiceEdge, cell:
   return stringify({
     name: `${edge.from} → ${edge.to}, ${cell.fault}`,
     about,
-    open: { project: project.folder === null ? project.name : '.' },
+    open: { project: scenarioProject(project) },
     load: { target, rate: PER_S, duration: formatDuration(loadMs), ...load },
     steps: [{ at: formatDuration(FAULT_AT_MS), ...faultStep(effect ? link : { kind: 'restart', nodes: to }) }],
     expect,
