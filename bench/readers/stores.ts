@@ -1,10 +1,9 @@
 /** The servers of the readers' benchmark: how each is started on loopback, filled and written to. */
+import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { createConnection } from 'mysql2/promise';
-// oxlint-disable-next-line no-restricted-imports -- fills a server of the benchmark's own
-import pg from 'pg';
 import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 
@@ -92,9 +91,13 @@ export const STORES: Record<string, Store> = {
       `postgres -D ${folder} -k ${folder} -h ${HOST} -p ${port}`,
     ],
     async connect(port) {
-      const client = new pg.Client({ host: HOST, port, user: 'postgres' });
-      await client.connect();
-      return { insert: sqlInsert((sql) => client.query(sql)), close: () => client.end() };
+      const query = async (input: string) =>
+        execFileSync('psql', ['-v', 'ON_ERROR_STOP=1', `postgres://postgres@${HOST}:${port}`], {
+          input,
+          stdio: 'pipe',
+        });
+      await query('SELECT 1');
+      return { insert: sqlInsert(query), close: async () => undefined };
     },
   },
   mysql: {

@@ -5,6 +5,7 @@ import { messageOf } from '../../protocol/errors.ts';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import type { ReadRequest, ServerReading } from '../../protocol/store-reading.ts';
 import { ConnectionPool, hostOf, TimedOut } from '../connections.ts';
+import { LargePlaces } from './large-places.ts';
 import { MarkSearch } from './marks.ts';
 import { NamePatterns } from './name-patterns.ts';
 import {
@@ -30,6 +31,8 @@ const MIB = 1024 * 1024;
 const DATABASE_KEYS_MAX = 2_000_000;
 /** The names of at most this many keys are kept. Beyond it, the pattern with the most keys is skipped. */
 const KEYS_MAX = 100_000;
+/** A pattern with fewer keys is always read in full. */
+const LARGE_PATTERN_KEYS = 10_000;
 const VALUE_BYTES_MAX = 256 * MIB;
 const SCAN_COUNT = 5_000;
 /** Keys are read concurrently, up to this number and this total size. */
@@ -98,18 +101,21 @@ function parseName(name: string): { pattern: string; database: number } {
 
 /** Kept between reads, so that a key or a hash's field keeps its pattern. */
 const knownPatterns = new Map<string, NamePatterns>();
+const largePatterns = new LargePlaces<ReadonlySet<string>>();
 
 /** One reading of one numbered database. */
 class DatabaseReading {
   readonly #send: Send;
   readonly #search: MarkSearch;
   readonly #id: string;
+  readonly #isInterim: boolean;
   readonly #endsAtMs: number;
 
-  constructor(send: Send, { store, prefix }: ReadRequest, database: number, endsAtMs: number) {
+  constructor(send: Send, { store, prefix, scope }: ReadRequest, database: number, endsAtMs: number) {
     this.#send = send;
     this.#search = new MarkSearch(prefix);
     this.#id = `${store} ${prefix} ${database}`;
+    this.#isInterim = scope !== 'all' && scope.isInterim === true;
     this.#endsAtMs = endsAtMs;
   }
 
@@ -139,6 +145,15 @@ class DatabaseReading {
   }
 
   async tally(pattern: string, keys: ReadonlySet<string>, needsNumbers: boolean): Promise<PatternTally> {
+    const id = `${this.#id} ${pattern}`;
+    const tally = await largePatterns.search(id, this.#isInterim && !needsNumbers, (old) =>
+      this.#read(pattern, old === undefined ? keys : keys.difference(old), needsNumbers),
+    );
+    if (keys.size >= LARGE_PATTERN_KEYS) largePatterns.add(id, keys, tally.serials);
+    return tally;
+  }
+
+  async #read(pattern: string, keys: ReadonlySet<string>, needsNumbers: boolean): Promise<PatternTally> {
     const tally = new PatternTally(pattern, this.#search, needsNumbers ? this.#patterns(`fields of ${pattern}`) : null);
     const names = [...keys];
     for (let start = 0; start < names.length; start += BATCH.keys) {

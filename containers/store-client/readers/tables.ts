@@ -1,6 +1,7 @@
 /** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
 import type { StoreServer } from '../../protocol/store-client.ts';
 import type { ReadRequest, ServerReading, ServerScope } from '../../protocol/store-reading.ts';
+import { LargePlaces } from './large-places.ts';
 import { MarkSearch } from './marks.ts';
 import {
   explain,
@@ -24,8 +25,8 @@ const tooSlow = new Set<string>();
 /** A smaller table is always read in full. */
 const LARGE_TABLE_ROWS = 50_000;
 
-/** For each large table: its highest key at the run's first search, and the marks of its latest reading. */
-const largeTables = new Map<string, { lastKey: RowKey; serials: number[] }>();
+/** For each large table: its highest key at the run's first search. */
+const largeTables = new LargePlaces<RowKey>();
 
 /** A primary key that usually grows with each insert. Only the system that returned it can interpret it. */
 type RowKey = object | bigint | number;
@@ -34,7 +35,12 @@ type RowKey = object | bigint | number;
 export type TablePath = { database: string; schema: string | null; table: string };
 
 /** What to read of a table. A null field is the number of rows. `after` limits the search to higher keys. */
-export type Wanted = { prefix: string; search: MarkSearch | null; fields: 'all' | (string | null)[]; after?: RowKey };
+export type Wanted = {
+  prefix: string;
+  search: MarkSearch | null;
+  fields: 'all' | (string | null)[];
+  after?: RowKey | undefined;
+};
 
 export type TableContent = { serials: number[]; numbers: Map<string | null, number>; expires: boolean };
 
@@ -74,12 +80,6 @@ function pathOf(name: string, home: string | null, { defaultSchema }: Catalog): 
   return table === undefined || database === null ? null : { database, schema, table };
 }
 
-/** Whether `serials` has each of `others` at least as often. */
-function includesAll(serials: readonly number[], others: readonly number[]): boolean {
-  const copies = Map.groupBy(serials, (serial) => serial);
-  return others.every((serial) => copies.get(serial)?.pop() !== undefined);
-}
-
 class TableReading {
   readonly result: ServerReading = { marks: [], numbers: [], unread: [] };
   readonly #catalog: Catalog;
@@ -117,9 +117,9 @@ class TableReading {
         );
         if (content === null) return;
         const { serials, numbers, expires } = content;
-        if ((numbers.get(null) ?? 0) >= LARGE_TABLE_ROWS && !largeTables.has(key)) {
+        if ((numbers.get(null) ?? 0) >= LARGE_TABLE_ROWS) {
           const lastKey = (await table.lastKey?.()) ?? null;
-          if (lastKey !== null) largeTables.set(key, { lastKey, serials });
+          if (lastKey !== null) largeTables.add(key, lastKey, serials);
         }
         if (serials.length > 0) this.result.marks.push({ name, serials, expires });
         for (const [field, value] of expires ? [] : numbers)
@@ -146,17 +146,9 @@ class TableReading {
       });
   }
 
-  /**
-   * An interim reading of a large table stops at the rows that are new in this run, if they hold every mark that has been
-   * seen. They do not if the application updates old rows, if its keys are random, or if a write has vanished.
-   */
-  async #read(name: string, table: Table, wanted: Wanted, isInterim = false): Promise<TableContent | null> {
-    const large = largeTables.get(this.#keyOf(name));
-    if (large === undefined || wanted.search === null) return table.read(wanted);
-    const added = isInterim && large.serials.length > 0 ? await table.read({ ...wanted, after: large.lastKey }) : null;
-    const content = added !== null && includesAll(added.serials, large.serials) ? added : await table.read(wanted);
-    large.serials = content?.serials ?? [];
-    return content;
+  #read(name: string, table: Table, wanted: Wanted, isInterim = false): Promise<TableContent | null> {
+    if (wanted.search === null) return table.read(wanted);
+    return largeTables.search(this.#keyOf(name), isInterim, (after) => table.read({ ...wanted, after }));
   }
 
   #keyOf(name: string): string {

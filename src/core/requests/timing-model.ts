@@ -46,7 +46,7 @@ export class TimingModel {
       ...inbound.filter(hasEnded).map((call) => ({ kind: this.#inboundKind(call).out, atMs: call.repliedMs })),
     ];
     const byTime = (events: TimedEvent[]): TimedEvent[] => events.sort((a, b) => a.atMs - b.atMs);
-    const startRanks = new Map(this.#outboundKinds.values().map(({ start, rank }) => [start, rank]));
+    const startRanks = new Map([...this.#outboundKinds.values()].map(({ start, rank }) => [start, rank]));
     this.#delays = new DelayDistributions(byTime(triggers), byTime(actions), {
       noiseMs: NOISE_MS,
       canTrigger: (trigger, action) => {

@@ -113,6 +113,21 @@ test('a narrow read returns what was requested, also where there is nothing', as
   expect(valuesByName(reading)).toEqual({ 'votes/value': 41, gone: 0 });
 });
 
+test('an interim count of a large pattern reads only its new keys, for as long as they hold every mark', async () => {
+  const keys = Array.from({ length: 10_000 }, (_, index) => `large:${index}`);
+  await redis.mset(keys.flatMap((key) => [key, 'old']));
+  await readOrThrow(store, LOGIN, 'all');
+  const count = async (serialsById: Record<number, number>, isInterim = true) => {
+    for (const [id, serial] of Object.entries(serialsById)) await redis.set(`large:${id}`, mark(serial));
+    return serialsByName(await readOrThrow(store, LOGIN, { marks: ['large:*'], numbers: [], isInterim }))['large:*'];
+  };
+  expect(await count({ 10_001: 1 })).toEqual([1]);
+  expect(await count({ 10_002: 2, 10_003: 2, 7: 1 }), 'old keys are left out').toEqual([1, 2, 2]);
+  expect(await count({}, false)).toEqual([1, 1, 2, 2]);
+  expect(await count({ 8: 3 })).toEqual([1, 1, 2, 2, 3]);
+  await redis.del(keys);
+});
+
 test('a user who may read only some keys gets the others listed', async () => {
   await redis.call('ACL', 'SETUSER', 'clerk', 'on', '>pw', '~note:*', '+@read', '+info', '+select');
   const reading = await readOrThrow(store, { user: 'clerk', password: 'pw' }, 'all');
