@@ -31,8 +31,8 @@ const WIDE_CHARSET = /^(ucs2|utf16|utf32)/;
 
 /** Looking into base64 makes a search three times as slow. It is for queues, which are small. */
 const BASE64_TABLE_BYTES_MAX = 32 * 1024 * 1024;
-/** The tables that have been that small. If one grew out of the search, its encoded marks would seem lost. */
-const smallTables = new Set<string>();
+/** The size comes from statistics, which may predate a bulk load. More rows than this show that they do. */
+const BASE64_TABLE_ROWS_MAX = 500_000;
 
 const [UNKNOWN_DATABASE, UNKNOWN_TABLE, UNKNOWN_SETTING] = [1049, 1146, 1193];
 /** By the server's error number. */
@@ -132,7 +132,20 @@ async function lastKeyIn(server: StoreServer, { from, columns }: Source): Promis
   return last ? BigInt(last) : null;
 }
 
-async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, { search, after }: Wanted) {
+/** Decided once for each table. If one grew out of the search, its encoded marks would seem lost. */
+const smallByTable = new Map<string, boolean>();
+
+async function isSmall(server: StoreServer, { from, bytes }: Source): Promise<boolean> {
+  const id = `${server.node} ${from}`;
+  const surplus = `SELECT 1 FROM ${from} LIMIT 1 OFFSET ${BASE64_TABLE_ROWS_MAX}`;
+  const small =
+    smallByTable.get(id) ?? (bytes <= BASE64_TABLE_BYTES_MAX && (await select(server, surplus)).length === 0);
+  smallByTable.set(id, small);
+  return small;
+}
+
+async function serialsIn(server: StoreServer, source: Source, { search, after }: Wanted) {
+  const { from, columns } = source;
   const serials: number[] = [];
   const texts = columns
     .filter(([, , type]) => TEXT_TYPE.test(type))
@@ -142,9 +155,7 @@ async function serialsIn(server: StoreServer, { from, columns, bytes }: Source, 
     // Read as Latin-1, any bytes are valid and are compared without regard to case, whatever the column's collation.
     .map((text) => `CONVERT(CAST(${text} AS BINARY) USING latin1)`);
   if (search === null || texts.length === 0) return serials;
-  const id = `${server.node} ${from}`;
-  if (bytes <= BASE64_TABLE_BYTES_MAX) smallTables.add(id);
-  const needles = [search.prefix, ...(smallTables.has(id) ? search.encodedPrefixes : [])];
+  const needles = [search.prefix, ...((await isSmall(server, source)) ? search.encodedPrefixes : [])];
   const conditions = texts.map((text) => needles.map((needle) => `LOCATE('${needle}', ${text})`).join(' OR '));
   const values = texts.map((text, index) => `IF(${conditions[index]}, ${text}, '')`);
   const key = keyOf(columns);
