@@ -147,13 +147,13 @@ class DatabaseReading {
   async tally(pattern: string, keys: ReadonlySet<string>, needsNumbers: boolean): Promise<PatternTally> {
     const id = `${this.#id} ${pattern}`;
     const tally = await largePatterns.search(id, this.#isInterim && !needsNumbers, (old) =>
-      this.#read(pattern, old === undefined ? keys : keys.difference(old), needsNumbers),
+      this.#read(pattern, old === undefined ? keys : [...keys].filter((key) => !old.has(key)), needsNumbers),
     );
     if (keys.size >= LARGE_PATTERN_KEYS) largePatterns.add(id, keys, tally.serials);
     return tally;
   }
 
-  async #read(pattern: string, keys: ReadonlySet<string>, needsNumbers: boolean): Promise<PatternTally> {
+  async #read(pattern: string, keys: Iterable<string>, needsNumbers: boolean): Promise<PatternTally> {
     const tally = new PatternTally(pattern, this.#search, needsNumbers ? this.#patterns(`fields of ${pattern}`) : null);
     const names = [...keys];
     for (let start = 0; start < names.length; start += BATCH.keys) {
