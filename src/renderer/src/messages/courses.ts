@@ -10,19 +10,11 @@ export const courses = {
   'courses.tabs': ['Page sections', 'Sections de la page', 'Secciones de la página'],
   'courses.tab-systems': ['Systems', 'Systèmes', 'Sistemas'],
   'courses.tab-connect': ['Connect your program', 'Connecter votre programme', 'Conectar su programa'],
-  'courses.links': ['Your own work', 'Votre propre travail', 'Su propio trabajo'],
-  'courses.open-project': ['Open your whole project', 'Ouvrir votre projet entier', 'Abrir su proyecto entero'],
-  'courses.open-project-text': [
-    'unchanged, if it has a Compose file',
-    'tel quel, s’il a un fichier Compose',
-    'tal como es, si tiene un archivo Compose',
+  'courses.own-work': [
+    'Your own program can replace one component. If your whole system has a Compose file, open it as a project instead.',
+    'Votre programme peut remplacer un composant. Si votre système entier a un fichier Compose, ouvrez-le plutôt comme projet.',
+    'Su programa puede sustituir a un componente. Si su sistema entero tiene un archivo Compose, ábralo como proyecto.',
   ],
-  'courses.join': [
-    'Connect your program to the cluster',
-    'Connecter votre programme au cluster',
-    'Conectar su programa al clúster',
-  ],
-  'courses.join-text': ['in place of one component', 'à la place d’un composant', 'en lugar de un componente'],
   'courses.listening': ['listening', 'à l’écoute', 'a la escucha'],
   'courses.would-respond': [
     'once its ports are published',

@@ -25,6 +25,11 @@ export const elastic = {
     'Graphiques des workers : les flèches déplacent le curseur',
     'Gráficos de los workers: las flechas mueven el cursor',
   ],
+  'elastic.no-load': [
+    'Turn it on and start a load test. Demo traffic does not count here.',
+    'Activez-le et lancez un test de charge. Le trafic de démo ne compte pas ici.',
+    'Enciéndalo e inicie una prueba de carga. El tráfico de demo no cuenta aquí.',
+  ],
   'elastic.cursor-none': [
     'Hover over a chart to read its values. Dotted lines are decisions.',
     'Survolez un graphique pour lire ses valeurs. Les lignes pointillées sont des décisions.',

@@ -119,9 +119,9 @@ export const load = {
   ],
   'load.none': ['No runs yet', 'Pas encore d’essai', 'Todavía no hay pruebas'],
   'load.none-text': [
-    'Choose a target and a rate, then start. Results appear live.',
-    'Choisissez une cible et un débit, puis démarrez : les chiffres apparaissent à mesure.',
-    'Elija un objetivo y una tasa y empiece: las cifras aparecen según se miden.',
+    'Choose a test and start it. Results appear live.',
+    'Choisissez un test et démarrez-le : les chiffres apparaissent à mesure.',
+    'Elija una prueba e iníciela: las cifras aparecen según se miden.',
   ],
   'load.none-open': ['No run selected', 'Aucun essai sélectionné', 'Ninguna prueba seleccionada'],
   'load.open-newest': [

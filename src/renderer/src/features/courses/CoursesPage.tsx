@@ -20,7 +20,7 @@ import { CopyCurl } from '../../parts/buttons.tsx';
 import { fireAndForget } from '../../event-handlers.ts';
 import { LastFailure } from '../../parts/LastFailure.tsx';
 import { saveFile } from '../../save-file.ts';
-import { openPage, openProjectDialog } from '../../stores/navigation-store.ts';
+import { openPage } from '../../stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../../stores/cluster-store.ts';
 import { useSettings } from '../../stores/settings-store.ts';
 import { CommandText } from '../../ui/CommandText.tsx';
@@ -53,7 +53,7 @@ export function CoursesPage() {
         <ConnectTab />
       ) : (
         <>
-          <JoinOptions onConnect={() => setTab('connect')} />
+          <p className="dim">{t('courses.own-work')}</p>
           {!hasCluster && <LastFailure />}
           <div className="columns">
             {COURSES.map((course) => (
@@ -63,26 +63,6 @@ export function CoursesPage() {
         </>
       )}
     </Page>
-  );
-}
-
-/** Offers two ways to run a student's program: open it as a Compose project, or connect it to the cluster. */
-function JoinOptions({ onConnect }: { onConnect: () => void }) {
-  return (
-    <ul className="row wide-gap links" aria-label={t('courses.links')}>
-      <li>
-        <Button variant="subtle" onClick={() => openProjectDialog()}>
-          {t('courses.open-project')}
-        </Button>
-        <span className="dim">{t('courses.open-project-text')}</span>
-      </li>
-      <li>
-        <Button variant="subtle" onClick={onConnect}>
-          {t('courses.join')}
-        </Button>
-        <span className="dim">{t('courses.join-text')}</span>
-      </li>
-    </ul>
   );
 }
 
@@ -164,7 +144,7 @@ function CourseCard({ course }: { course: Course }) {
         </ul>
         {course === 'salad' && hasCluster && <MasterSwitch setting="native" />}
         {course === 'elastic' && hasCluster && <MasterSwitch setting="quit-stops" />}
-        <div className="row links">
+        <div className="row">
           <Button variant="subtle" onClick={() => openPage(page)}>
             {t('courses.open-page', { page: t(`page.${page}`) })}
           </Button>

@@ -94,6 +94,7 @@ function CurrentVerdict({ autoscaler }: { autoscaler: AutoscalerSnapshot }) {
       <ReadoutLine>
         <em data-testid="scaling-verdict">{describeCurrentVerdict(autoscaler)}</em>
         {nextTrigger !== '' && <span>{nextTrigger}</span>}
+        {!settings.enabled && facts.p95Ms === null && <span>{t('elastic.no-load')}</span>}
       </ReadoutLine>
       <ReadoutLine>
         <ReadoutValue name={t('elastic.active')} value={settings.enabled ? `${active} / ${desired}` : String(active)} />
