@@ -15,6 +15,16 @@ export const courses = {
     'Votre programme peut remplacer un composant. Si votre système entier a un fichier Compose, ouvrez-le plutôt comme projet.',
     'Su programa puede sustituir a un componente. Si su sistema entero tiene un archivo Compose, ábralo como proyecto.',
   ],
+  'courses.needs-cluster': [
+    'Courses run on the built-in cluster',
+    'Les cours utilisent le cluster intégré',
+    'Los cursos usan el clúster integrado',
+  ],
+  'courses.close-project': [
+    'Close {project} to start one.',
+    'Fermez {project} pour en démarrer un.',
+    'Cierre {project} para iniciar uno.',
+  ],
   'courses.listening': ['listening', 'à l’écoute', 'a la escucha'],
   'courses.would-respond': [
     'once its ports are published',

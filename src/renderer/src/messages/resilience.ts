@@ -26,9 +26,9 @@ export const resilience = {
   'resilience.compare': ['Compare with baseline', 'Comparer à une référence', 'Comparar con una referencia'],
   'resilience.none': ['Not tested yet', 'Pas encore testé', 'Aún sin probar'],
   'resilience.none-text': [
-    'Orrery injects faults into the connections and services of {project}, and shows what to fix.',
-    'Orrery injecte des pannes dans les connexions et les services de {project}, et montre quoi corriger.',
-    'Orrery inyecta fallos en las conexiones y los servicios de {project}, y muestra qué corregir.',
+    'Orrery breaks the connections of {project}, restarts its services, and shows what to fix.',
+    'Orrery coupe les connexions de {project}, redémarre ses services et montre quoi corriger.',
+    'Orrery corta las conexiones de {project}, reinicia sus servicios y muestra qué corregir.',
   ],
   'resilience.found': ['Found so far', 'Trouvé jusqu’ici', 'Encontrado hasta ahora'],
   'resilience.weak-spots': [

@@ -25,7 +25,7 @@ import { useHasCluster, useCluster } from '../../stores/cluster-store.ts';
 import { useSettings } from '../../stores/settings-store.ts';
 import { CommandText } from '../../ui/CommandText.tsx';
 import { Toggle } from '../../ui/fields.tsx';
-import { Page, Section } from '../../ui/layout.tsx';
+import { EmptyState, Page, Section } from '../../ui/layout.tsx';
 import { ConnectTab } from './ConnectTab.tsx';
 import { startCourse } from './start-course.ts';
 import { useAddresses } from './use-addresses.ts';
@@ -33,10 +33,24 @@ import { useAddresses } from './use-addresses.ts';
 type Tab = 'systems' | 'connect';
 
 export function CoursesPage() {
+  const project = useCluster((snapshot) => snapshot.project?.name);
+  const isRunning = useHasCluster();
+  return (
+    <Page title={t('page.courses')} text={t('courses.text')}>
+      {isRunning && project !== undefined ? (
+        <EmptyState title={t('courses.needs-cluster')} text={t('courses.close-project', { project })} />
+      ) : (
+        <Courses />
+      )}
+    </Page>
+  );
+}
+
+function Courses() {
   const [tab, setTab] = useState<Tab>('systems');
   const hasCluster = useHasCluster();
   return (
-    <Page title={t('page.courses')} text={t('courses.text')}>
+    <>
       <div className="row wide-gap between">
         <SegmentedControl
           aria-label={t('courses.tabs')}
@@ -62,7 +76,7 @@ export function CoursesPage() {
           </div>
         </>
       )}
-    </Page>
+    </>
   );
 }
 
