@@ -98,12 +98,13 @@ test('a hanging connection opens and accepts requests, but its responses are hel
   expect(faults.states[0]).toMatchObject({ connections: { of: 1, affected: 1 } });
 });
 
-test("a refusal rejects the caller's packets, but passes resets and the callee's packets", () => {
+test("a refusal rejects the caller's packets and the callee's data, but passes resets", () => {
   const { decide } = faulty([{ kind: 'refusal', share: 1 }]);
   expect(decide({ ...ALICE, flags: SYN }).action).toBe('refuse');
   expect(decide({ ...ALICE, text: 'on an open one' }).action).toBe('refuse');
   expect(decide({ ...ALICE, flags: RST }).action).toBe('pass');
-  expect(decide({ ...ALICE, text: 'answer', isOutgoing: true }).action).toBe('pass');
+  expect(decide({ ...ALICE, flags: RST, isOutgoing: true }).action).toBe('pass');
+  expect(decide({ ...ALICE, text: 'answer', isOutgoing: true })).toMatchObject({ action: 'refuse', cut: 'after' });
 });
 
 test('a fraction of the connections is refused, decided once per connection', () => {

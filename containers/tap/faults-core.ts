@@ -170,6 +170,7 @@ function covers(fault: TapFault, packet: Packet, isOfCaller: boolean): boolean {
     if (followsCalls(effect)) return true;
     // A hang holds back the receiver's replies.
     if (kind === 'hang') return !isOfSender;
+    if (kind === 'refusal' && !isOfSender) return hasPayload && packet.transport === TCP;
     // Acknowledgements and handshakes are not delayed.
     if (kind === 'delay') return isOfSender && hasPayload;
     // Other effects apply to all the sender's packets. With `passesAcks`, ACKs without a payload are exempt, because
@@ -206,8 +207,11 @@ function hangOrRefuse(
     return { action: 'drop', until: active.fault.id, ...(verdict !== 'hold' && verdict) };
   }
   // Let RST through, so that the other end learns of the reset.
-  if (outcome === null || !isOfCaller || (packet.flags & RST) !== 0) return null;
+  if (outcome === null || (packet.flags & RST) !== 0) return null;
+  if (!isOfCaller && (packet.transport !== TCP || packet.payloadBytes === 0)) return null;
   active.dropped += 1;
+  // A service that is down sends nothing more, so a caller that waits in a blocking read meets the outage there.
+  if (!isOfCaller) return { action: 'refuse', cut: 'after' };
   return { action: packet.transport === TCP ? 'refuse' : 'drop' };
 }
 

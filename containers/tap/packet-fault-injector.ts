@@ -103,9 +103,9 @@ export class PacketFaultInjector {
   #setRules(): void {
     const faults = this.#faults.list;
     const has = ({ effects }: TapFault, ...kinds: string[]) => effects.some(({ kind }) => kinds.includes(kind));
-    // A hang or refusal at the caller passes payloads to the capture.
+    // A refusal, and a hang at the caller, pass payloads to the capture.
     const needsPayloads = (fault: TapFault) =>
-      fault.effects.some(followsCalls) || (fault.direction === 'out' && has(fault, 'hang', 'refusal'));
+      fault.effects.some(followsCalls) || has(fault, 'refusal') || (fault.direction === 'out' && has(fault, 'hang'));
     const refuses = faults.some((fault) => has(fault, 'refusal', 'cut'));
     this.#queue?.copyPayloads(faults.some(needsPayloads));
     this.#queue?.setRules(faults.flatMap(rulesOf), refuses);

@@ -87,7 +87,7 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 export function rulesOf({ direction, peers, isInverted, effects }: TapFault): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
-  if (effects.some(followsCalls)) hooks.add(sent).add(returned);
+  if (effects.some((effect) => followsCalls(effect) || effect.kind === 'refusal')) hooks.add(sent).add(returned);
   const matches = isInverted === true ? allExcept(peers) : peers.map((peer) => ({ peer }));
   return [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
 }
