@@ -322,7 +322,17 @@ test.each<Row>([
     waiting(33_000),
     'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
   ],
-  ['queues behind one that timed out', waiting(33_000, request(1, 5_000, FAILED)), 'holds: 1 witnesses'],
+  [
+    'queues behind others that time out',
+    waiting(33_000, [request(1, 5_000, FAILED), request(2, 10_000, FAILED)]),
+    'holds: 2 witnesses',
+  ],
+  ['queues behind one with a long timeout', waiting(33_000, request(1, 20_000, FAILED)), 'holds: 1 witnesses'],
+  [
+    'waits for a new connection, after the open one timed out',
+    waiting(33_000, request(1, 5_000, FAILED)),
+    'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
+  ],
   [
     'queues behind one whose client left',
     waiting(33_000, request(1, 5_000, GAVE_UP)),

@@ -39,6 +39,8 @@ import { firstUseMs, OVERDUE_MS, patienceMs, reconnectedReads, SAMPLES } from '.
 const TIMEOUT_MARGIN_MS = 2_000;
 /** A caller with more calls than this for each request is in a retry loop. */
 const MIN_RETRIES = 5;
+/** A response that follows the first by this fraction of a timeout belongs to a later attempt. */
+const SECOND_ROUND = 0.9;
 const WORST_FIRST = ['violated', 'inconclusive', 'unobservable', 'holds'] as const;
 
 function evaluate(facts: CheckFacts): Result {
@@ -84,10 +86,9 @@ function everyRequestEnds(facts: CheckFacts): Result {
   const { requests, during } = facts;
   const late = lateRequests(facts, during.endMs);
   const ended = requests.filter((request) => !isInFlightAt(request, during.endMs));
-  // Once a late request has had a response, a timeout exists, and the others only queue behind it.
-  if (late.some((request) => hasResponse(request) && !isInFlightAt(request, during.endMs))) return holds(ended);
+  if (keepTimingOut(late, facts)) return holds(ended);
 
-  const oldest = late.find((request) => isInFlightAt(request, during.endMs));
+  const oldest = late.find((request) => isInFlightAt(request, during.endMs) && !isHalf(request));
   if (oldest === undefined) {
     const lost = lostRequests(facts);
     return lost.length === 0 && ended.length > 0 ? holds(ended) : lostTrack(lost);
@@ -137,6 +138,23 @@ const lateRequests = ({ requests, normal }: CheckFacts, atMs: number): Call[] =>
     (one) => elapsedMs(one, atMs) > lateAfterMs(normal.kind(keyOfCall(one))?.longestMs ?? 0) && !isBlockingRead(one),
   );
 
+/**
+ * Whether the requests that still wait only queue behind others that time out. The first timeouts do not show that: they
+ * may be those of the open connections, while a new connection has none.
+ */
+function keepTimingOut(late: readonly Call[], { during: { endMs } }: CheckFacts): boolean {
+  const answered = late.filter((request) => hasResponse(request) && !isInFlightAt(request, endMs));
+  const [first] = answered.toSorted((a, b) => (a.endMs ?? 0) - (b.endMs ?? 0));
+  if (first === undefined) return false;
+  const secondRoundMs = (first.endMs ?? 0) + SECOND_ROUND * elapsedMs(first);
+  // The second round of a long timeout comes too late to tell a queue from a hang.
+  return (
+    2 * elapsedMs(first) >= OVERDUE_MS ||
+    answered.some((request) => (request.endMs ?? 0) >= secondRoundMs) ||
+    !late.some((request) => isInFlightAt(request, endMs) && request.startMs <= first.startMs + SAMPLES.hung.ms)
+  );
+}
+
 /** Whether calls like this one time out, but only until their response begins. */
 function timesOutOnlyAtFirst(call: Call, timely: readonly Call[]): boolean {
   const alike = timely.filter((other) => nameOf(other) === nameOf(call));
@@ -146,7 +164,8 @@ function timesOutOnlyAtFirst(call: Call, timely: readonly Call[]): boolean {
 /** False if each waiting call began after the sample, and is like one that has ended in about as much time. */
 function mayLackTimeout(facts: CheckFacts, calls: Call[], waiting: Call[], timely: Call[]): boolean {
   const { startMs, endMs } = facts.during;
-  const endedNames = new Set([...new Set(calls).difference(new Set(waiting))].map(nameOf));
+  const unfinished = new Set(waiting);
+  const endedNames = new Set(calls.filter((call) => !unfinished.has(call)).map(nameOf));
   const sampleEndMs = (firstUseMs(facts) ?? startMs) + SAMPLES.hung.ms;
   const limitMs = timely.length > 0 ? maxOf(timely.map((call) => elapsedMs(call))) + TIMEOUT_MARGIN_MS : Infinity;
   const hasHalfEnded = calls.filter(isHalf).length > waiting.filter(isHalf).length;
