@@ -1,6 +1,7 @@
 /** Reads PostgreSQL. The search runs in the server, which returns only the marks. */
 import pg from 'pg';
 import { messageOf } from '../../protocol/errors.ts';
+import { isQueueName, JOB_STATES } from '../../protocol/job-states.ts';
 import type { StoreServer } from '../../protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf, NotSent } from '../connections.ts';
 import type { MarkSearch } from './marks.ts';
@@ -193,6 +194,13 @@ function tableOf(server: StoreServer, database: string, [schema, table, all, sto
   // A sum of floating-point numbers would depend on the order of the rows.
   const sumOf = ({ name, kind }: Column) => `sum(${pg.escapeIdentifier(name)}${kind === 'decimal' ? '::numeric' : ''})`;
   const sums = new Map(summed.map((column) => [column.name, sumOf(column)]));
+  const state = isQueueName(from) ? all?.find(({ name }) => /^(?:state|status)$/i.test(name)) : undefined;
+  if (state !== undefined)
+    for (const [field, states] of Object.entries(JOB_STATES))
+      sums.set(
+        field,
+        `count(*) FILTER (WHERE lower(${pg.escapeIdentifier(state.name)}::text) IN ('${states.join("', '")}'))`,
+      );
   const read: Table['read'] = async (wanted) => {
     const { search } = wanted;
     const serials = search && texts.length > 0 ? await serialsIn(server, from, texts, storage, search) : [];

@@ -1,10 +1,12 @@
 /** The state of the audit: what it has learned, and which destinations still hold. Pure. */
 import type { RecordedEvent } from '../recording/events.ts';
 import { learnDestinations, type AuditedRequest, type Destination } from './destinations.ts';
+import { drainedAmong, jobPlacesOf, type JobTable } from './job-tables.ts';
 import { Ledger, type Period } from './ledger.ts';
 
 export class Audit {
   readonly ledger = new Ledger();
+  jobTables: JobTable[] = [];
   /** Null until it has learned, and in a run without write requests. */
   #learned: AuditedRequest[] | null = null;
   /** The periods in which a container exited. */
@@ -13,8 +15,10 @@ export class Audit {
   add(event: RecordedEvent): void {
     const { ledger } = this;
     ledger.add(event);
-    if (event.type === 'learned') this.#learned = learnDestinations(ledger, ledger.periods);
-    else if (event.type === 'exited') this.#restarts.add(ledger.periods.length);
+    if (event.type === 'learned') {
+      this.#learned = learnDestinations(ledger, ledger.periods);
+      this.jobTables = drainedAmong(jobPlacesOf(this.#learned), ledger);
+    } else if (event.type === 'exited') this.#restarts.add(ledger.periods.length);
   }
 
   /** The indexes of the user's requests that write. */

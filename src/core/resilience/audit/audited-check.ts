@@ -1,4 +1,5 @@
 /** What the audit keeps of a check. The last count may come long after the check's traffic has been forgotten. Pure. */
+import { IN_PROGRESS } from '#protocol/job-states.ts';
 import { hasFailed } from '../../compose/requests.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
@@ -96,10 +97,12 @@ export class AuditedCheck {
   isBlamedFor(destinations: readonly Destination[]): boolean {
     const fills = ({ usage, isBackground }: { usage: Usage; isBackground: boolean }): boolean =>
       destinations.every(
-        ({ place, lagMs }) =>
+        ({ place, lagMs, counter }) =>
           place.store === usage.to &&
-          (usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
-            (isBackground && lagMs > 0)),
+          (counter?.field === IN_PROGRESS
+            ? isBackground
+            : usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
+              (isBackground && lagMs > 0)),
       );
     const blamed =
       this.#rivals.find(fills) ?? this.#rivals.find(({ isBackground }) => !isBackground) ?? this.#rivals[0];

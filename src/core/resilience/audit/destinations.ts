@@ -2,6 +2,7 @@
  * Learns where each write request is stored, from the writes before the first fault. A *destination* is a place in which
  * every acknowledged write lands the same number of times, or a number that each moves by the same amount. Pure.
  */
+import { IN_PROGRESS, isQueueName, WAITING } from '#protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import { classOf } from '../facts/normal.ts';
 import type { Gauge, Holdings, Ledger, Period, Write } from './ledger.ts';
@@ -35,9 +36,7 @@ const MIN_WRITES = 3;
 /** Sums of decimal columns are inexact. */
 const EPSILON = 1e-6;
 
-const named = (words: string): RegExp => new RegExp(`(?:^|[^a-z])(?:${words})(?:[^a-z]|$)`, 'i');
-const BEST_EFFORT = named('caches?|sessions?|logs?|metrics|stats|transients?');
-const QUEUE = named('jobs?|queues?|outbox|bull|rq|celery|pgboss');
+const BEST_EFFORT = /(?:^|[^a-z])(?:caches?|sessions?|logs?|metrics|stats|transients?)(?:[^a-z]|$)/i;
 
 /** Matches `orders`, `db: orders`, `db` or `db: order*`, in any case. */
 export function destinationFilter(patterns: readonly string[]): (key: string, place: Place) => boolean {
@@ -138,7 +137,9 @@ export function countersOf(ledger: Ledger, periods: readonly Period[], own: numb
 
 /** The numbers that have moved, apart from those of places in which the marks say more. */
 export const counterCandidates = (ledger: Ledger): Gauge[] =>
-  [...ledger.gauges.values()].filter(({ place }) => !ledger.holdings.has(placeKey(place)));
+  [...ledger.gauges.values()].filter(
+    ({ place, field }) => !ledger.holdings.has(placeKey(place)) && field !== IN_PROGRESS && field !== WAITING,
+  );
 
 /**
  * Not every copy is a promise. Beside a real destination, caches, sessions and logs are best effort, and so are the
@@ -147,7 +148,7 @@ export const counterCandidates = (ledger: Ledger): Gauge[] =>
 function promisesAmong(found: readonly Destination[]): Destination[] {
   const isBestEffort = ({ place, counter }: Destination): boolean =>
     place.kind !== 'request' && (BEST_EFFORT.test(place.name) || (counter !== null && place.kind === 'keys'));
-  const isQueue = ({ place }: Destination): boolean => place.kind !== 'request' && QUEUE.test(place.name);
+  const isQueue = ({ place }: Destination): boolean => place.kind !== 'request' && isQueueName(place.name);
   const promised = found.filter((one) => !isBestEffort(one));
   if (promised.every(isQueue)) return promised.length > 0 ? promised : found.filter((one) => !isBookkeeping(one));
   return promised.map((one) => ({ ...one, isQueue: isQueue(one) }));

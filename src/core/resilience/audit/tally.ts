@@ -2,6 +2,7 @@
 import { maxOf } from '../facts/calls.ts';
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
+import { stuckJobsIn, type StuckJobs } from './job-tables.ts';
 import type { Ledger, Period, Write } from './ledger.ts';
 import { totalOf, type Total } from './total.ts';
 
@@ -31,6 +32,7 @@ export class Tally {
   readonly wiped: { destination: Destination; count: number }[];
   /** The destinations that were not read after the period's last write. */
   readonly unread: Destination[];
+  readonly stuck: StuckJobs[];
   readonly #ledger: Ledger;
   readonly #period: Period;
 
@@ -51,6 +53,7 @@ export class Tally {
     const intact = read.filter((destination) => !this.wiped.some((one) => one.destination === destination));
     this.marked = intact.filter(({ counter }) => counter === null);
     this.writes = own.map((write) => this.#tallied(write));
+    this.stuck = audit.jobTables.flatMap((table) => stuckJobsIn(table, period, ledger) ?? []);
     this.totals = intact.flatMap((destination) => (destination.counter ? totalOf(audit, destination, period) : []));
   }
 
@@ -89,6 +92,8 @@ export class Tally {
 
   /** Whether what the destination lacks has had its time since the recovery, and is not just behind a backlog. */
   isOverdue({ key, counter }: Destination): boolean {
+    const jobs = this.stuck.find(({ destination }) => destination.key === key);
+    if (jobs) return jobs.readMs - recoveredMs(this.#period) >= ARRIVAL_MS && jobs.stillMs >= BACKLOG_MS;
     const state = counter === null ? this.#ledger.holdings.get(key) : this.#period.gauges.get(key);
     if (state === undefined || state.readMs - recoveredMs(this.#period) < ARRIVAL_MS) return false;
     const lastSerial = this.#period.writes.at(-1)?.serial ?? Infinity;

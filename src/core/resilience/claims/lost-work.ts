@@ -1,5 +1,6 @@
 /** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
 import type { AuditedCheck } from '../audit/audited-check.ts';
+import { placeKey } from '../audit/reading.ts';
 import { ARRIVAL_MS, isNowhere, type TalliedWrite, type Tally } from '../audit/tally.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
@@ -8,7 +9,7 @@ import { FAULT_NAMES } from '../recording/events.ts';
 import { awaitsRecovery, notApplicable, type Claim, type Discrepancy, type Result } from './claim.ts';
 
 const missingWork = (tally: Tally, { isWorker }: AuditedCheck): Discrepancy | null =>
-  removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker);
+  removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker) ?? stuckJobs(tally);
 
 function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
   if (first === undefined) return null;
@@ -40,6 +41,22 @@ function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
     ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
     writes,
     lacking,
+    wrong: [],
+  };
+}
+
+function stuckJobs({ stuck: [first] }: Tally): Discrepancy | null {
+  if (first === undefined) return null;
+  const { destination, count } = first;
+  const description = timed('resilience.weak.lost-work.stuck', ARRIVAL_MS, {
+    count,
+    places: placeKey(destination.place),
+  });
+  return {
+    description,
+    label: message('resilience.kind.lost-work.stuck'),
+    writes: [],
+    lacking: [destination],
     wrong: [],
   };
 }
@@ -85,6 +102,16 @@ export const lostWork: Claim = {
       '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places} {time} after the recovery; {waiting} of them {waiting, plural, one {is} other {are}} still in {queues}',
       '{count} {request} acquittés sur {total} n’ont pas atteint {places} {time} après la reprise ; {waiting} d’entre eux sont encore dans {queues}',
       '{count} de {total} {request} confirmados no han llegado a {places} {time} después de la recuperación; {waiting} de ellos siguen en {queues}',
+    ],
+    'resilience.kind.lost-work.stuck': [
+      'leaves jobs unfinished',
+      'laisse des tâches inachevées',
+      'deja tareas sin terminar',
+    ],
+    'resilience.weak.lost-work.stuck': [
+      '{count, plural, one {# job is} other {# jobs are}} still marked as in progress in {places}, {time} after the recovery',
+      '{count, plural, one {# tâche reste marquée} other {# tâches restent marquées}} en cours dans {places}, {time} après la reprise',
+      '{count, plural, one {# tarea sigue marcada} other {# tareas siguen marcadas}} en curso en {places}, {time} después de la recuperación',
     ],
     'resilience.weak.lost-work.total': [
       '{places} lacks {count} of {total} acknowledged {request}, {time} after the recovery',

@@ -1,5 +1,6 @@
 /** The procedures of the audit: they learn the destinations, and count the writes of each trial. Pure. */
-import { counterCandidates, countersOf, type Destination } from '../audit/destinations.ts';
+import { counterCandidates, countersOf, learnDestinations, type Destination } from '../audit/destinations.ts';
+import { drainedAmong, jobNumbersOf, jobPlacesOf, type JobTable } from '../audit/job-tables.ts';
 import type { Gauge, Period } from '../audit/ledger.ts';
 import type { ReadingScope } from '../audit/reading.ts';
 import { ARRIVAL_MS, BACKLOG_MS, recoveredMs, talliesOf } from '../audit/tally.ts';
@@ -21,9 +22,12 @@ const SAMPLE_MS = 1_250;
 /** The pause between readings grows with the wait, within these limits. */
 const [MIN_POLL_MS, POLL_MS] = [100, 2_000];
 
-const scopeOf = (destinations: readonly Destination[]): ReadingScope => ({
+const scopeOf = (destinations: readonly Destination[], jobTables: readonly JobTable[] = []): ReadingScope => ({
   marks: destinations.flatMap(({ place, counter }) => (counter ? [] : place)),
-  numbers: destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
+  numbers: [
+    ...destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
+    ...jobTables.flatMap(({ place }) => jobNumbersOf(place)),
+  ],
 });
 
 /** Reads the stores until `isDone`, which is given the time since the first reading. */
@@ -77,7 +81,18 @@ export function* learn(run: Run): Procedure {
       yield* run.perform({ type: 'send-burst', request: own, count });
       yield* settle();
     }
+  yield* drainJobs(run);
   run.record({ type: 'learned' });
+}
+
+/** Gives the jobs of the learning their time to end. */
+function* drainJobs(run: Run): Procedure {
+  const { ledger } = run.assessment.audit;
+  const places = jobPlacesOf(learnDestinations(ledger, ledger.periods));
+  if (places.length === 0) return;
+  const isDone = (waitedMs: number): boolean =>
+    drainedAmong(places, ledger).length === places.length || waitedMs >= STALLED_MS;
+  yield* poll(run, () => ({ marks: [], numbers: places.flatMap(jobNumbersOf) }), isDone);
 }
 
 const isSame = (a: Gauge, b: Gauge): boolean =>
@@ -139,6 +154,7 @@ export function* countWrites(run: Run, trial: number | null): Procedure {
   const tallies = () => talliesOf(audit, ledger.openPeriod(trial, run.nowMs));
   const lagMs = maxOf(audit.destinations.map((destination) => destination.lagMs));
   const isSettled = (waitedMs: number): boolean => {
+    if (tallies().some((tally) => tally.stuck.some(({ destination }) => !tally.isOverdue(destination)))) return false;
     const incomplete = tallies().filter(({ isComplete }) => !isComplete);
     // A failed write that is on its way is expected nowhere, and a counter cannot tell it from an acknowledged one.
     const hasFailures = tallies().some(({ writes }) => writes.some(({ isAcknowledged }) => !isAcknowledged));
@@ -152,7 +168,7 @@ export function* countWrites(run: Run, trial: number | null): Procedure {
       ? waitedMs >= ARRIVAL_MS && quietMs >= BACKLOG_MS + POLL_MS
       : quietMs >= Math.max(STALLED_MS, 3 * lagMs);
   };
-  yield* poll(run, () => scopeOf(audit.destinations), isSettled, ledger.periods.at(-1)?.endMs);
+  yield* poll(run, () => scopeOf(audit.destinations, audit.jobTables), isSettled, ledger.periods.at(-1)?.endMs);
   run.record({ type: 'settled', trial });
 }
 

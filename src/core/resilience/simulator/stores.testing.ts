@@ -1,4 +1,5 @@
 /** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
+import { IN_PROGRESS } from '#protocol/job-states.ts';
 import type { Action } from '../planning/run.ts';
 import { CountRecorder } from '../recording/count-recorder.ts';
 import { placeKey, type Place, type Reading } from '../audit/reading.ts';
@@ -14,7 +15,7 @@ const LOCK_MS = 5_000;
 const JOB_MS = 300;
 
 /** `cause` is the request that wrote it. A job is not handed out before `lockedUntilMs`. */
-type Row = { cause: Cause; lockedUntilMs: number };
+type Row = { cause: Cause; lockedUntilMs: number; isActive?: boolean };
 
 export class Stores {
   /** The indexes of the write requests that are not being sent. */
@@ -97,7 +98,10 @@ export class Stores {
         .map(({ place, rows }) => ({ ...place, serials: rows.map(({ cause }) => cause.id), expires: false })),
       numbers: tables
         .filter(({ place }) => scope === 'all' || isIn(scope.numbers, place))
-        .map(({ place, rows }) => ({ ...place, field: null, value: rows.length })),
+        .flatMap(({ place, rows }) => [
+          { ...place, field: null, value: rows.length },
+          { ...place, field: IN_PROGRESS, value: rows.filter(({ isActive }) => isActive).length },
+        ]),
       unread: all.flatMap(({ service }) =>
         stores.includes(service) ? [] : { store: service, name: null, cause: 'denied' },
       ),
@@ -113,7 +117,8 @@ export class Stores {
     for (; ; yield* clock.sleep(150)) {
       if (!process.isListening || !(yield* process.client.perform(poll))) continue;
       for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs)) {
-        row.lockedUntilMs = clock.nowMs + LOCK_MS;
+        row.lockedUntilMs = clock.nowMs + (consumer.expiresMs ?? LOCK_MS);
+        row.isActive = true;
         process.spawn(this.#run(process, consumer, rows, row));
       }
     }
@@ -121,13 +126,15 @@ export class Stores {
 
   *#run(
     process: Process,
-    { steps, acknowledges = 'after', retryMs = 1_000 }: QueueConsumer,
+    { steps, acknowledges = 'after', retryMs = 1_000, expiresMs }: QueueConsumer,
     rows: Row[],
     row: Row,
   ): Task {
-    const remove = (): unknown => rows.includes(row) && rows.splice(rows.indexOf(row), 1);
+    const remove = (): unknown =>
+      expiresMs ? (row.lockedUntilMs = Infinity) : rows.includes(row) && rows.splice(rows.indexOf(row), 1);
     if (acknowledges === 'first') remove();
     if (yield* process.work(steps, row.cause, JOB_MS)) remove();
     else row.lockedUntilMs = this.#world.clock.nowMs + retryMs;
+    row.isActive = false;
   }
 }

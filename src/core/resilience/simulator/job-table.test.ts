@@ -1,0 +1,39 @@
+/** Writes that are stored only as jobs, whose worker stores nothing. */
+import { expect, test } from 'vitest';
+import { checksOf } from '../report/report.ts';
+import { englishText } from '../report/texts.ts';
+import type { ProjectModel } from './model.testing.ts';
+import { simulate } from './simulate.testing.ts';
+
+const STUCK = expect.stringMatching(/^\d+ jobs? \w+ still marked as in progress in db: jobs, 60 s after/);
+
+test.each([
+  ['dies', 900_000, false, [STUCK]],
+  ['dies', 900_000, true, [STUCK]],
+  ['dies', 30_000, false, []],
+  ['drains', 900_000, false, []],
+] as const)(
+  'a worker that %s at a stop, whose jobs expire after %i ms (marked: %s)',
+  (onStop, expiresMs, isMarked, expected) => {
+    const call = { to: 'db', timeoutMs: 2_000 };
+    const model: ProjectModel = {
+      services: {
+        api: { routes: { 'POST /reports': [{ ...call, command: 'INSERT jobs', stores: { table: 'jobs' } }] } },
+        worker: {
+          onStop,
+          consumer: { to: 'db', queue: 'jobs', expiresMs, steps: [{ ...call, command: 'UPDATE jobs' }] },
+        },
+        db: { protocol: 'postgres' },
+      },
+      requests: [{ to: 'api', command: 'POST /reports', everyMs: 200 }],
+      audit: { isMarked },
+    };
+    const checks = checksOf(simulate(model, { faults: ['stop'] }).report);
+    expect(
+      checks.map(({ edge, cell }) => [edge.from, cell.state, cell.weaknesses.map(({ said }) => englishText(said))]),
+    ).toEqual([
+      ['api', 'fine', []],
+      ['worker', expected.length > 0 ? 'weak' : 'fine', expected],
+    ]);
+  },
+);
