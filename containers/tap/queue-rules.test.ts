@@ -21,7 +21,10 @@ test('only the packets that a fault affects are queued to the tap', () => {
   expect(rulesOf(fault(DELAY, { direction: 'out' }))).toEqual([{ hook: 'output', peer }]);
   expect(rulesOf(fault(LOSS))).toEqual([{ hook: 'input', peer }]);
   expect(rulesOf(fault({ kind: 'hang', share: 1 }))).toEqual([{ hook: 'output', peer }]);
-  expect(rulesOf(fault({ kind: 'refusal', share: 1 }))).toEqual([{ hook: 'input', peer }]);
+  expect(rulesOf(fault({ kind: 'refusal', share: 1 }))).toEqual([
+    { hook: 'input', peer },
+    { hook: 'output', peer },
+  ]);
   expect(rulesOf(fault(LOSS, { peers: ['10.0.0.2', '10.0.0.3'] }))).toHaveLength(2);
 });
 
