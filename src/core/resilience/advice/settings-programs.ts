@@ -121,6 +121,11 @@ export const PROGRAMS: readonly KnownCaller[] = [
         'sur sa propre ligne, dans le bloc « transport http » de reverse_proxy',
         'en su propia línea, en el bloque «transport http» de reverse_proxy',
       ]),
+      timeout(['http'], 'read_timeout {10 s}s', CADDY_DOCS, [
+        'in the same block, for the rest of a response; it also ends idle streams and WebSockets',
+        'dans le même bloc, pour la suite d’une réponse ; il interrompt aussi les flux et WebSockets inactifs',
+        'en el mismo bloque, para el resto de una respuesta; también corta los streams y WebSockets inactivos',
+      ]),
       timeout(['fastcgi'], 'read_timeout {10 s}s', 'https://caddyserver.com/docs/caddyfile/directives/php_fastcgi', [
         'on its own line, in the block of php_fastcgi or “transport fastcgi”',
         'sur sa propre ligne, dans le bloc de php_fastcgi ou « transport fastcgi »',

@@ -93,7 +93,7 @@ test('a service’s finding gets the settings of its connections, each once', ()
 });
 
 test('a proxy’s timeout can be pasted, and spares idle database connections', () => {
-  expect(settingsOf('caddy', 'http', 'timeout')).toEqual(['response_header_timeout 10s']);
+  expect(settingsOf('caddy', 'http', 'timeout')).toEqual(['response_header_timeout 10s', 'read_timeout 10s']);
   expect(settingsOf('haproxy', 'http', 'timeout')).toEqual(['timeout server 10s']);
   expect(settingsOf('haproxy', 'postgres', 'timeout')).toEqual([expect.stringContaining('shutdown-sessions')]);
 });
@@ -249,7 +249,7 @@ test('beside RabbitMQ, Celery gets no settings of a Redis broker', () => {
   const report = { rows, callers: [{ ...EDGE, program: 'celery', evidence: 'process celery' }] };
   const settings = [
     ...settingsFor(report, { edge: serviceSubject('api'), topic: 'lost-work' }),
-    ...settingsFor(report, { edge: EDGE, topic: 'timeout' }),
+    ...settingsFor({ ...report, rows: rows.slice(0, 1), untested: rows.slice(1) }, { edge: EDGE, topic: 'timeout' }),
   ];
   expect(settings.map(({ setting }) => setting)).toEqual(containing('task_acks_late', 'redis_socket_timeout'));
   expect(advise('redis', { processes: ['celery'] }, 'timeout')).toEqual(

@@ -106,7 +106,11 @@ const onlyOne = (matches: readonly Identification[]): Identification | null =>
 export type SettingAdvice = { program: string; evidence: string; setting: string; note: Text | null; docs: string };
 
 type Row = ServiceEdge & { protocol: string; longestBlockMs?: number; cells: readonly TimedCell[] };
-type Report = { rows: readonly Row[]; callers?: readonly IdentifiedCaller[] };
+type Report = {
+  rows: readonly Row[];
+  untested?: readonly { from: string; protocol?: string }[];
+  callers?: readonly IdentifiedCaller[];
+};
 type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind };
 
 const BLOCKS: Text = [
@@ -125,7 +129,10 @@ function entriesOf({ program, evidence }: Identification): Pick<KnownCaller, 'na
 }
 
 /** A service's finding gets the settings of the programs behind all of its connections. */
-export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }: Finding): SettingAdvice[] {
+export function adviceFor(
+  { rows, untested = [], callers = [] }: Report,
+  { edge, topic, kind }: Finding,
+): SettingAdvice[] {
   const concerned = rows.filter((row) => (isService(edge) ? row.from === edge.from : isOnEdge(row, edge)));
   const subject = isService(edge) ? 'service' : 'connection';
   const advice = concerned.flatMap((row) => {
@@ -133,12 +140,13 @@ export function adviceFor({ rows, callers = [] }: Report, { edge, topic, kind }:
     if (caller === undefined || topic === undefined) return [];
     // A timeout that is already too short must not be lowered.
     const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
+    const used = [...rows, ...untested].filter(({ from }) => from === row.from).map(({ protocol }) => protocol);
     const floorMs = timeoutFloorMs(row.longestBlockMs);
     return entriesOf(caller).flatMap(({ name, settings }) =>
       settings
         .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
         .filter((one) => fits(one, row.protocol, caller.evidence) && (floorMs > 0 || !one.needsBlocking))
-        .filter((one) => !rows.some(({ from, protocol }) => from === row.from && protocol === one.unlessUses))
+        .filter((one) => one.unlessUses === undefined || !used.includes(one.unlessUses))
         .map(({ code, note, docs }) => ({
           program: name,
           evidence: caller.evidence,

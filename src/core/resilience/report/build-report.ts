@@ -40,7 +40,7 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     const reason = tested.has(connectionKey(connection))
       ? null
       : reasonUntested(connection, normal?.usage(connection), only);
-    return reason === null ? [] : [{ ...edgeOf(connection), reason }];
+    return reason === null ? [] : [{ ...edgeOf(connection), protocol: connection.protocol, reason }];
   });
   const requests = workload.requests.map((request, index) =>
     checkRequest(request, normal && servicesReached(normal.trees, index)),

@@ -39,6 +39,8 @@ export const faultsOf = ({ isKilled }: Pick<ServiceRow, 'isKilled'>): FaultName[
  * releases stored.
  */
 export type Untested = ServiceEdge & {
+  /** Missing from reports that earlier releases stored. */
+  protocol?: string;
   /**
    * - `excluded`: not selected. `failing`: fails without a fault. `rare`: has no regular traffic.
    * - `replicas`: between replicas of one service. `external`: leaves the project.
@@ -152,7 +154,8 @@ export function weaknessesOf(report: Checked): ReportedWeakness[] {
     for (const weakness of cell.weaknesses) {
       const { kind } = weakness;
       const key = weakSpotKey({ edge, kind });
-      if (!byKey.has(key))
+      // A request that a mere reset strands is worse than one that waits for a hung service.
+      if (!byKey.has(key) || (kind === 'no-timeout' && cell.fault === 'cut'))
         byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: weakness.remedy ?? remedyFor(kind) });
     }
   return [...byKey.values()].toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
