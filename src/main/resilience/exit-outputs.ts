@@ -6,7 +6,8 @@ const TAIL_LINES = 2_000;
 /** The cause of an exit is searched for in this time before it. A long stack trace or object dump may follow it. */
 const SEARCHED_MS = 3_000;
 const LENGTH_MAX = 200;
-const CAUSES = [/^(?:panic|fatal error):/, /^[\w.]*(?:Error|Exception)\b.*:/i, /error|exception|fatal/i];
+/** The best first. A line that ends in a comma or a brace is a field of a dumped object. */
+const CAUSES = [/^(?:panic|fatal error):/, /^[\w.]*(?:Error|Exception)\b.*:.*(?<![,{])$/i, /error|exception|fatal/i];
 /** The log's clock and the exit's may differ by this much. */
 const CLOCK_MS = 50;
 

@@ -193,6 +193,11 @@ test.each<Row>([
     'violated: weak.no-recovery.dead-socket(45 s); connection at [6000]; remedy.no-recovery.dead-socket; topic timeout',
   ],
   [
+    'makes no attempt after one that got no response',
+    recovering(35_000, nothing, moved(query(3_000, 1, { outcome: 'unanswered', command: null }), SUBSCRIBER)),
+    'violated: weak.no-recovery.subscription(35 s); caller at []; kind.no-recovery.within(35 s); remedy.no-recovery.connecting; topic no-recovery',
+  ],
+  [
     'called it last during the restart',
     recovering(45_000, silent, moved(query(4_900, 1, ASTRAY))),
     'violated: weak.no-recovery.address(45 s); connection at []; kind.no-recovery.address(45 s); topic address',

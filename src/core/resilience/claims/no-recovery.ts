@@ -171,9 +171,14 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
     });
   const cause = symptom === '' ? null : gaveUp(facts);
   if (cause !== null) return cause;
+  // Without a connect timeout, one attempt to an address that is gone takes about two minutes.
+  const last = facts.timeline.calls(edge, { ...facts.during, endMs: after.endMs }).at(-1);
+  const mayBeConnecting =
+    last?.outcome === 'unanswered' && after.endMs - last.startMs >= RECOVERY_MS && !hasReached(facts, last.startMs);
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
+    ...(mayBeConnecting && { remedy: message('resilience.remedy.no-recovery.connecting') }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.
     dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
   });
@@ -309,6 +314,11 @@ export const noRecovery: Claim = {
       '{from} still waits on an open connection to the old address of {to} {time} after its restart',
       '{from} attend encore sur une connexion ouverte vers l’ancienne adresse de {to} {time} après son redémarrage',
       '{from} sigue esperando en una conexión abierta a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.remedy.no-recovery.connecting': [
+      'Its last attempt to connect got no response. Set a connect timeout, and keep trying.',
+      'Sa dernière tentative de connexion est restée sans réponse. Définissez un timeout de connexion, et continuez d’essayer.',
+      'Su último intento de conexión no obtuvo respuesta. Configure un timeout de conexión, y siga intentándolo.',
     ],
     'resilience.remedy.no-recovery.dead-socket': [
       'Set a socket timeout, so that the client closes a dead connection and opens a new one.',

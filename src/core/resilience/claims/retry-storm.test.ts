@@ -165,6 +165,11 @@ test.each<Row>([
     worker(attempts(0, 7)),
     'violated: weak.retry-storm(7, 7); connection at [0, 10, 20, 30, 40, 50]; topic retry-storm',
   ],
+  [
+    'backs off 2 ms longer each time',
+    worker(Array.from({ length: 50 }, (_, index) => attempts(index * (index + 2), 1))),
+    'holds: 50 witnesses',
+  ],
   ['makes six', worker(attempts(0, 6)), 'holds: 6 witnesses'],
   ['makes seven, and no more than its normal rate', worker(attempts(0, 7), { faultMs: 6_000 }), 'holds: 7 witnesses'],
   ['makes two runs of four', worker([attempts(0, 4), attempts(281, 4)]), 'holds: 8 witnesses'],

@@ -113,6 +113,14 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   });
 }
 
+/** Whether a backoff that began small has doubled, and left the range of a tight loop. */
+function isGrowing(gapsMs: readonly number[]): boolean {
+  const third = Math.ceil(gapsMs.length / 3);
+  const [first, middle, last] = [gapsMs.slice(0, third), gapsMs.slice(third, -third), gapsMs.slice(-third)];
+  const [firstMs, middleMs, lastMs] = [median(first) ?? 0, median(middle) ?? 0, median(last) ?? 0];
+  return middleMs >= 1.5 * firstMs && lastMs >= 2 * firstMs && Math.min(...last) >= LOOP_SHORTEST_GAP_MS;
+}
+
 /** A job's retries follow each other much sooner than its calls normally do. */
 function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const { usage, normal, during, requests } = facts;
@@ -134,6 +142,7 @@ function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const isFaster = (own.length * 1_000) / facts.faultMs > 1.5 * normalPerS;
   return (isFaster ? loops : []).flatMap((calls) => {
     const gapsMs = backoffsMs(calls, during.endMs);
+    if (isGrowing(gapsMs)) return [];
     const isTight = gapsMs.some((ms) => ms < LOOP_SHORTEST_GAP_MS);
     return gapsMs.length > MAX_ATTEMPTS && calls.length > allowedForJobs(facts, calls)
       ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS }
