@@ -23,7 +23,7 @@ test('only the packets that a fault affects are queued to the tap', () => {
   expect(rulesOf(fault({ kind: 'hang', share: 1 }))).toEqual([{ hook: 'output', peer }]);
   expect(rulesOf(fault({ kind: 'refusal', share: 1 }))).toEqual([
     { hook: 'input', peer },
-    { hook: 'output', peer },
+    { hook: 'output', peer, sparesRefusals: true },
   ]);
   expect(rulesOf(fault(LOSS, { peers: ['10.0.0.2', '10.0.0.3'] }))).toHaveLength(2);
 });

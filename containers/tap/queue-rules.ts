@@ -18,6 +18,7 @@ import {
   u16,
   u32,
 } from './netlink.ts';
+import { ACK, RST } from './packet.ts';
 
 /** Netfilter mark set on packets that a fault refuses. A later chain rejects them with a TCP reset. */
 export const REFUSED_MARK = 7_411;
@@ -37,6 +38,8 @@ const MESSAGE = {
 const OWNED = 2;
 const HOOK = { input: 1, output: 3 } as const;
 const NETWORK_HEADER = 1;
+const TRANSPORT_HEADER = 2;
+const TCP_FLAGS_OFFSET = 13;
 const EQUAL = 0;
 const NOT_EQUAL = 1;
 const REGISTER = 1;
@@ -62,7 +65,13 @@ type Hook = keyof typeof HOOK;
  * A rule that queues the packets from (`input`) or to (`output`) one peer address. With `andExcept`, it queues those of
  * all other addresses of the same IP version instead.
  */
-export type QueueRule = { hook: Hook; peer: string; andExcept?: readonly string[] };
+export type QueueRule = {
+  hook: Hook;
+  peer: string;
+  andExcept?: readonly string[];
+  /** Leaves out the resets that refuse a connection. The kernel drops those instead of queueing them. */
+  sparesRefusals?: true;
+};
 
 /** Loopback addresses, each with those that are spared along with it: here, Docker's DNS server. */
 const LOOPBACKS = { '127.0.0.1': ['127.0.0.11'], '0:0:0:0:0:0:0:1': [] } as const;
@@ -87,9 +96,11 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 export function rulesOf({ direction, peers, isInverted, effects }: TapFault): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
-  if (effects.some((effect) => followsCalls(effect) || effect.kind === 'refusal')) hooks.add(sent).add(returned);
+  if (effects.some(followsCalls)) hooks.add(sent).add(returned);
   const matches = isInverted === true ? allExcept(peers) : peers.map((peer) => ({ peer }));
-  return [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
+  const rules: QueueRule[] = [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
+  if (hooks.has(returned) || !effects.some(({ kind }) => kind === 'refusal')) return rules;
+  return [...rules, ...matches.map((match): QueueRule => ({ hook: returned, ...match, sparesRefusals: true }))];
 }
 
 /** One match for each IP version that the project uses. */
@@ -153,7 +164,8 @@ export function ruleBatch(
     ]);
   const rule = (name: string, expressions: Uint8Array[]) =>
     command(version, MESSAGE.newRule, NLM_F_CREATE | NLM_F_APPEND, [inTable, text(2, name), nested(4, expressions)]);
-  const queueing = (match: QueueRule) => rule(match.hook, [...addressMatch(version, match), enqueue(table)]);
+  const queueing = (match: QueueRule) =>
+    rule(match.hook, [...addressMatch(version, match), ...(match.sparesRefusals ? isNoRefusal() : []), enqueue(table)]);
   const refusing = (hook: Hook) => {
     const name = `${hook}-refuse`;
     return [chain(name, hook, REFUSING_PRIORITY), rule(name, [...markIs(REFUSED_MARK), reset()])];
@@ -198,6 +210,11 @@ function markIs(mark: number): Uint8Array[] {
     expression('cmp', [u32(1, REGISTER), u32(2, EQUAL), nested(3, [attribute(1, value)])]),
   ];
 }
+
+const isNoRefusal = (): Uint8Array[] => [
+  expression('payload', [u32(1, REGISTER), u32(2, TRANSPORT_HEADER), u32(3, TCP_FLAGS_OFFSET), u32(4, 1)]),
+  expression('cmp', [u32(1, REGISTER), u32(2, NOT_EQUAL), nested(3, [attribute(1, Uint8Array.of(RST | ACK))])]),
+];
 
 const reset = (): Uint8Array => expression('reject', [u32(1, TCP_RESET), attribute(2, Uint8Array.of(0))]);
 
