@@ -35,7 +35,7 @@ export function stuckJobsIn({ place, idle }: JobTable, period: Period, { periods
   const key = numberKey({ ...place, field: IN_PROGRESS });
   const [now = idle, waiting = idle] = jobNumbersOf(place).map((number) => period.gauges.get(numberKey(number)));
   const previous = periods[period.index - 1]?.gauges.get(key) ?? idle;
-  const count = now.offset - Math.max(idle.offset, previous.readMs > idle.readMs ? previous.offset : -Infinity);
+  const count = now.offset - (previous.readMs > idle.readMs ? previous : idle).offset;
   if (count <= 0) return null;
   const destination = { key, place, counter: { field: IN_PROGRESS }, amount: 1, lagMs: 0, isQueue: true };
   return { destination, count, readMs: now.readMs, stillMs: now.readMs - Math.max(now.changedMs, waiting.changedMs) };

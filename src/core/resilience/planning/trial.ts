@@ -23,6 +23,8 @@ const STRETCH_MS = 800;
 const CONTROL_MS = 5_000;
 /** A worker whose results take longer than this is busy without any help. */
 const QUICK_JOB_MS = 2_000;
+/** A flood of jobs ends this long after the signal at the latest, because the worker has to catch up with it. */
+const FLOOD_MS = 3_000;
 /** Covers a `stop_grace_period` far above the default. */
 const STOP_MS = 120_000;
 
@@ -107,12 +109,11 @@ export class TrialRun {
     const signalMs = run.nowMs;
     this.#enter('signalled');
     const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
-    yield* run.until(
-      () =>
-        run.outcomes.has(restart) ||
-        run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs),
-    );
+    const hasExited = (): boolean =>
+      run.outcomes.has(restart) || run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
+    yield* run.until(hasExited, floods ? FLOOD_MS : Infinity);
     run.start({ type: 'hurry', requests: [] });
+    yield* run.until(hasExited);
     yield* this.#heal();
     yield* run.until(() => run.outcomes.has(restart));
   }
