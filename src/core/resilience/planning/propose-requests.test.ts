@@ -34,3 +34,8 @@ test('keeps the requests of a baseline, and adds others only for further connect
   expect(labelsOf(CANDIDATES, ['b', 'e', 'gone'])).toEqual(['b', 'e']);
   expect(labelsOf(CANDIDATES, ['a', 'e'])).toEqual(['a', 'e', 'b']);
 });
+
+test('adds requests to a heavy page only for further connections', () => {
+  const heavy = { label: 'issues', connections: ['x', 'y'], commands: 20 };
+  expect(labelsOf([...CANDIDATES, heavy])).toEqual(['issues', 'e']);
+});

@@ -4,6 +4,8 @@ import { REQUEST_LIMITS } from '../../input/request-spec.ts';
 
 /** Further requests add code paths, but dilute the traffic of each. */
 const ENOUGH_REQUESTS = 3;
+/** Several pages of this many distinct calls can saturate an application on a busy machine. */
+const ENOUGH_COMMANDS = 12;
 
 /** `commands` counts the distinct calls, as a measure of how much of the application the request runs. */
 export type Reach = { connections: string[]; commands: number };
@@ -49,14 +51,18 @@ export function proposeRequests<Candidate extends Reach & { label: string }>(
   const chosen = candidates.filter(({ label }) => preferred.includes(label));
   // A baseline does not say which GraphQL operations were sent, only how many.
   const addresses = candidates.map(({ label }) => label.replace(/ #\w+$/, ''));
-  const enough = preferred.filter((label) => addresses.includes(label)).length || ENOUGH_REQUESTS;
+  const inBaseline = preferred.filter((label) => addresses.includes(label)).length;
+  const isEnough = (): boolean =>
+    inBaseline > 0
+      ? chosen.length >= inBaseline
+      : chosen.length >= ENOUGH_REQUESTS || chosen.some(({ commands }) => commands >= ENOUGH_COMMANDS);
   const gainOf = ({ connections }: Candidate): number =>
     connections.filter((connection) => !chosen.some((one) => one.connections.includes(connection))).length;
   while (chosen.length < REQUEST_LIMITS.fromHar) {
     const [best] = candidates
       .filter((one) => one.connections.length > 0 && !chosen.includes(one))
       .toSorted((a, b) => gainOf(b) - gainOf(a) || b.commands - a.commands || (a.label < b.label ? -1 : 1));
-    if (best === undefined || (gainOf(best) === 0 && chosen.length >= enough)) break;
+    if (best === undefined || (gainOf(best) === 0 && isEnough())) break;
     chosen.push(best);
   }
   return chosen.slice(0, REQUEST_LIMITS.fromHar);
