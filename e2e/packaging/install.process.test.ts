@@ -14,6 +14,7 @@ import {
   readdirSync,
   realpathSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from 'node:fs';
 import os from 'node:os';
@@ -158,7 +159,10 @@ test('npm install -g of the tarball takes under 60 MB and uninstalls cleanly', a
   await asUser('older', ['install', '--global', tarball]);
   expect(await megabytes(prefix)).toBeLessThan(60);
   expect(exampleFiles(path.join(prefix, 'lib/node_modules/orrery'))).toEqual(exampleFiles(ROOT));
+  const builtAtMs = () => statSync(path.join(prefix, 'lib/node_modules/orrery/out/.built-from')).mtimeMs;
+  const installedAtMs = builtAtMs();
   await expectBoth(() => path.join(prefix, 'lib/node_modules/orrery'), 'orrery');
+  expect(builtAtMs(), 'the tarball built itself again').toBe(installedAtMs);
   await asUser('current', ['uninstall', '--global', 'orrery']);
   expect([...readdirSync(path.join(prefix, 'bin')), ...readdirSync(path.join(prefix, 'lib/node_modules'))]).toEqual([]);
 });

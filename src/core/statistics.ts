@@ -21,6 +21,8 @@ export const TOLERANCES = {
   noticeable: { factor: 1.3, marginMs: 15 },
   /** Detects a regression against a saved resilience baseline, which may come from another machine. */
   regression: { factor: 1.5, marginMs: 250 },
+  /** The same for a recovery time, which includes the wait for the next request and the work on a backlog. */
+  slowerRecovery: { factor: 1.5, marginMs: 1_500 },
   /** A scenario has not recovered from a fault while its per-second p95 latency exceeds this tolerance. */
   notRecovered: { factor: 3, marginMs: 50 },
   /**

@@ -6,6 +6,7 @@ import { isService } from '../edge.ts';
 import { callerTiming } from '../facts/caller-timing.ts';
 import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import { withCachedReads } from '../facts/variation.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Cell, Conditions, EvidenceStep, Exposure, Weakness } from '../report/cell.ts';
 import { inconclusive, type Claim, type Inconclusive, type Result, type Violated, type WeaknessKind } from './claim.ts';
@@ -101,7 +102,7 @@ export function verdictOf(facts: CheckFacts): Attempt {
     state: weaknesses.length > 0 ? 'weak' : doubt === null ? impact.state : 'unclear',
     said: weaknesses.length === 0 && doubt !== null ? [doubt.reason] : said,
     weaknesses,
-    operations: facts.operations.map(({ result }) => result),
+    operations: withCachedReads(facts),
     patience: patience && { ...patience, ...(lacksTimeout && { givesUpAfterMs: null }) },
     recoveredMs: facts.recovery?.recoveredMs ?? null,
     held: disqualified === null ? heldKinds(outcomes, facts) : [],

@@ -65,6 +65,7 @@ test('the timing of a caller counts the attempts for each call of its requests',
     longestWaitMs: 5_100,
     attempts: 1.5,
     pauseMs: 100,
+    longestPauseMs: 200,
     perS: 1.6,
   });
 });

@@ -16,6 +16,8 @@ export type CallerTiming = {
   attempts: number | null;
   /** Median time from a failed call to the next call. */
   pauseMs: number | null;
+  /** The longest such time. Missing from reports that earlier releases stored. */
+  longestPauseMs?: number;
   /** New calls per second. */
   perS: number;
 };
@@ -70,6 +72,7 @@ export function callerTiming(facts: CheckFacts): CallerTiming | null {
     longestWaitMs: maxOf(calls.map((call) => elapsedMs(call, during.endMs))),
     attempts: expected === 0 ? null : forRequests.length / expected,
     pauseMs: median(backoffsMs(attempts, during.endMs)),
+    longestPauseMs: maxOf(backoffsMs(attempts, during.endMs)),
     perS: (attempts.length * 1_000) / Math.max(1, facts.faultMs),
   };
 }

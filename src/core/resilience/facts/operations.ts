@@ -17,6 +17,8 @@ export type OperationResult = Omit<Origin, 'share'> & {
   duringMs: number | null;
   /** The 90th percentile of the latency during the fault. Missing from reports that earlier releases stored. */
   highMs?: number;
+  /** Set if it worked without meeting the fault, which it may not in another run. */
+  isCached?: true;
   /** Failure ratio during the fault, 0 to 1. */
   failed: number;
   /** The most common HTTP status before the fault, and that of the failures during it. Set only if that is below 500. */

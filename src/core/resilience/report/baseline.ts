@@ -6,9 +6,8 @@
 import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import { decodeText, detectEncoding } from '../../records/file-encoding.ts';
-import { exceeds, TOLERANCES } from '../../statistics.ts';
 import type { WeaknessKind } from '../claims/claim.ts';
-import { isWeaknessKind } from '../claims/claims.ts';
+import { CLAIMS, isWeaknessKind, WEAKNESS_KINDS } from '../claims/claims.ts';
 import {
   connectionKey,
   edgeFilter,
@@ -18,48 +17,24 @@ import {
   serviceSubject,
   type ServiceEdge,
 } from '../edge.ts';
-import { maxOf } from '../facts/calls.ts';
-import { isFailing, type OperationResult } from '../facts/operations.ts';
-import { isRare } from '../facts/traffic-pattern.ts';
-import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
-import type { Cell, CellState } from './cell.ts';
-import { cellsOf, requestsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from './comparison.ts';
+import { entrySchema, findRegression, toEntry, type BaselineEntry } from './baseline-entry.ts';
+import type { Cell, Weakness } from './cell.ts';
+import { cellsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from './comparison.ts';
 import { FIRST_FAULTS, isStoreLink } from './coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from './report.ts';
 
-const STATES = ['fine', 'slower', 'broken', 'weak', 'unclear'] as const satisfies readonly CellState[];
-const entrySchema = z.object({
-  state: z.enum(STATES),
-  weaknesses: z.array(z.string()).default([]),
-  /** Latency that the fault added to the slowest operation, ms. */
-  addedMs: z.number().nullable().default(null),
-  /** The top of its range within that run: for a slow request, or for the one with the most calls. */
-  addedUpToMs: z.number().optional(),
-  /** The caller's timeout. */
-  givesUpAfterMs: z.number().nullable().default(null),
-  recoveredMs: z.number().nullable().default(null),
-  /** For a check in which some requests failed or that found a weak spot: the operations that still worked. */
-  unaffected: z.array(z.string()).optional(),
-  /** For a weak spot: the requests that showed it. Only a run that sends them again can call it fixed. */
-  requests: z.array(z.string()).optional(),
-  /** By kind of weak spot, what else it took to show it. */
-  shownBy: z
-    .record(
-      z.string(),
-      z.object({
-        connections: z.number().exactOptional(),
-        outageMs: z.number().exactOptional(),
-        earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
-      }),
-    )
-    .optional(),
-});
-type BaselineEntry = z.infer<typeof entrySchema>;
+/** Raised when faults become harsher. 1 added the long outage and responses that stop halfway. */
+const REVISION = 1;
+/** The outage of `refused` before revision 1. */
+const SHORT_OUTAGE_MS = 6_000;
+
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
 const baselineFile = z.object({
   resilience: z.literal(REPORT_VERSION),
+  revision: z.number().optional(),
   connections: entries,
   services: entries.optional(),
   /** The requests that Orrery sent, masked. Missing in the baselines of earlier releases. */
@@ -67,15 +42,24 @@ const baselineFile = z.object({
 });
 export type Baseline = z.infer<typeof baselineFile>;
 
+const LATER_KINDS: readonly WeaknessKind[] = ['crashes', 'false-success', 'repeated-write', 'pool-leak'];
+
 /** The weak spots that earlier releases found, each with the faults under which they did. */
 const isFirstKind = (kind: WeaknessKind, fault: FaultName): boolean =>
-  FIRST_FAULTS.includes(fault) &&
-  (kind === 'no-timeout'
-    ? fault === 'hung'
-    : !['crashes', 'false-success', 'repeated-write', 'pool-leak'].includes(kind));
+  FIRST_FAULTS.includes(fault) && (kind === 'no-timeout' ? fault === 'hung' : !LATER_KINDS.includes(kind));
+
+/** Whether it takes the faults of revision 1 to show this weak spot. */
+function needsHarsherFault({ said, evidence }: Weakness, fault: FaultName): boolean {
+  if (/no-timeout\.(?:body|stranded)$/.test(said.text)) return true;
+  const { steps = [], faultMs = 0 } = evidence ?? {};
+  const end = said.text.endsWith('no-recovery.gives-up') ? steps.at(-1) : steps.find(({ type }) => type === 'exit');
+  return fault === 'refused' && end !== undefined && end.atMs > SHORT_OUTAGE_MS && end.atMs < faultMs;
+}
 
 /** Whether the release that wrote the baseline could have found this weak spot. The audit came with `requests`. */
-function knows({ services, requests }: Baseline, kind: WeaknessKind, fault: FaultName): boolean {
+function knows({ revision, services, requests }: Baseline, weakness: Weakness, fault: FaultName): boolean {
+  const { kind } = weakness;
+  if (revision === undefined && needsHarsherFault(weakness, fault)) return false;
   if (services === undefined) return isFirstKind(kind, fault);
   return requests !== undefined || !(fault === 'kill' || kind === 'lost-work' || kind === 'partial-write');
 }
@@ -97,6 +81,7 @@ function baselineOf(report: ResilienceReport): Baseline {
   };
   return {
     resilience: REPORT_VERSION,
+    revision: REVISION,
     connections: sectionOf(false),
     ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
@@ -170,6 +155,28 @@ function entriesOf({
   return (edge, fault) => byKey.get(normalizeEdge(keyOf(edge)))?.[fault];
 }
 
+/** Whether the baseline already has this weak spot. */
+function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, kind: WeaknessKind): boolean {
+  // A write that is not atomic is torn by whichever fault happens to fall between its steps.
+  if (kind === 'partial-write')
+    return Object.entries({ ...baseline.connections, ...baseline.services })
+      .filter(([key]) => subjectOf(key).from === edge.from)
+      .some(([, faults]) => Object.values(faults).some(({ weaknesses }) => weaknesses.includes(kind)));
+  // A more harmful weak spot that supersedes this one has hidden it.
+  const hiding = CLAIMS.slice(0, WEAKNESS_KINDS.indexOf(kind)).filter(({ supersedes }) => supersedes?.includes(kind));
+  const kinds = [kind, ...hiding.map((claim) => claim.kind)];
+  const entryOf = entriesOf(baseline);
+  const own = entryOf(edge, fault);
+  // A check that could not decide the claim leaves it to the other faults on the connection.
+  const deciding = own === undefined || own.unseen?.includes(kind) ? FAULT_NAMES : [fault];
+  return deciding.some((name) => kinds.some((one) => entryOf(edge, name)?.weaknesses.includes(one)));
+}
+
+function subjectOf(key: string): ServiceEdge {
+  const [, from = '', to, port] = /^(.*?)(?:→(.*?)(?::(\d+))?)?$/.exec(normalizeEdge(key)) ?? [];
+  return to === undefined ? serviceSubject(from) : { from, to, port: Number(port ?? -1) };
+}
+
 /** An entry without `requests` is too old to tell whether this run repeats it. */
 function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   const entryOf = entriesOf(baseline);
@@ -200,9 +207,16 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const check = { edge: keyOf(edge), fault: cell.fault };
     const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
-    const unknown = cell.weaknesses.filter(({ kind }) => !knows(baseline, kind, cell.fault));
-    const known = { ...cell, weaknesses: cell.weaknesses.filter((weakness) => !unknown.includes(weakness)) };
-    const said = findRegression(before ?? NO_ENTRY, known, toEntry(report, edge, known));
+    const unknown = cell.weaknesses.filter((weakness) => !knows(baseline, weakness, cell.fault));
+    const newKinds = cell.weaknesses
+      .filter((weakness) => !unknown.includes(weakness) && !isListed(baseline, edge, cell.fault, weakness.kind))
+      .map(({ kind }) => kind);
+    const said =
+      newKinds.length > 0
+        ? message('resilience.worse.weak', { kinds: newKinds.toSorted().join(', ') })
+        : before === undefined
+          ? null
+          : findRegression(before, cell, toEntry(report, edge, cell));
     result.isOutdated ||= unknown.length > 0 || (baseline.services === undefined && !FIRST_FAULTS.includes(cell.fault));
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
@@ -219,8 +233,7 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     (report.untested ?? []).filter(isStoreLink).map((link) => normalizeEdge(connectionKey(link))),
   );
   for (const [key, faults] of saved) {
-    const [, from = '', to, port] = /^(.*?)(?:→(.*?)(?::(\d+))?)?$/.exec(normalizeEdge(key)) ?? [];
-    const subject = to === undefined ? serviceSubject(from) : { from, to, port: Number(port ?? -1) };
+    const subject = subjectOf(key);
     for (const fault of FAULT_NAMES.filter((name) => faults[name] !== undefined)) {
       const said = whyNotCompared(report, normalizeEdge(key), fault);
       if (!report.faults.includes(fault) || !isSelected(subject) || storeLinks.has(normalizeEdge(key)))
@@ -260,69 +273,4 @@ export function describeComparison(
     ]),
     ...(isOutdated ? [message('resilience.comparison.outdated')] : []),
   ];
-}
-
-const NO_ENTRY: BaselineEntry = entrySchema.parse({ state: 'unclear' });
-
-/** Describes the first way in which the check is worse than `before`; null if it is not worse. */
-function findRegression(before: BaselineEntry, cell: Cell, after: BaselineEntry): ResilienceMessage | null {
-  const newKinds = after.weaknesses.filter((kind) => !before.weaknesses.includes(kind));
-  if (newKinds.length > 0) return message('resilience.worse.weak', { kinds: newKinds.join(', ') });
-  const isWorking = ({ state }: BaselineEntry): boolean => state === 'fine' || state === 'slower';
-  const hasNewFailure = operationsIn(cell, isFailing).some((operation) => before.unaffected?.includes(operation));
-  if (hasNewFailure || (isWorking(before) && after.state === 'broken' && cell.fault !== 'cut'))
-    return message('resilience.worse.fails');
-  for (const field of ['addedMs', 'givesUpAfterMs', 'recoveredMs'] as const) {
-    // The baseline stores no added latency for a check that was `fine`, so compare with 0.
-    const previous = field === 'addedMs' && before.state === 'fine' ? 0 : before[field];
-    const current = after[field];
-    // A median jumps if an operation has a fast and a slow path, so it is compared with the top of the earlier range.
-    const highest = field === 'addedMs' ? (before.addedUpToMs ?? previous) : previous;
-    if (previous !== null && current !== null && exceeds(current, highest ?? previous, TOLERANCES.regression))
-      return message(`resilience.worse.${field}`, { now: formatRoundedMs(current), before: formatRoundedMs(previous) });
-  }
-  return null;
-}
-
-/** A slower operation still works, for example by falling back after a timeout. */
-const stillWorks = ({ state }: OperationResult): boolean => state === 'same' || state === 'slower';
-
-/** Names the selected operations, such as `(outside) → web GET /orders`. */
-const operationsIn = ({ operations }: Cell, isSelected: (operation: OperationResult) => boolean): string[] =>
-  operations
-    .filter(isSelected)
-    .map(({ from, to, name }) => `${from} → ${to} ${name}`)
-    .toSorted();
-
-/** The top of the range of an operation's added latency. Each call in a row adds the same delay. */
-function addedUpToMs({ beforeMs, duringMs, highMs = 0, calls, mostCalls = calls }: OperationResult): number {
-  if (beforeMs === null || duringMs === null) return 0;
-  return Math.round(Math.max(highMs - beforeMs, ((duringMs - beforeMs) * mostCalls) / calls || 0));
-}
-
-function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): BaselineEntry {
-  const traffic = rows.find((row) => connectionKey(row) === connectionKey(edge))?.traffic;
-  const { state, weaknesses, operations, patience, recoveredMs } = cell;
-  const added = operations.flatMap(({ beforeMs, duringMs }) =>
-    beforeMs === null || duringMs === null ? [] : [Math.round(duringMs - beforeMs)],
-  );
-  const isSlower = state === 'slower' && added.length > 0;
-  const upToMs = maxOf(operations.map(addedUpToMs));
-  const shownBy = weaknesses.flatMap((one) => (one.shownBy ? [[one.kind, one.shownBy] as const] : []));
-  const rounded = (ms: number | null | undefined): number | null =>
-    ms === null || ms === undefined ? null : Math.round(ms);
-  const unaffected =
-    FIRST_FAULTS.includes(cell.fault) && (state === 'broken' || state === 'weak') ? operationsIn(cell, stillWorks) : [];
-  return {
-    state,
-    weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),
-    addedMs: isSlower ? Math.max(...added) : null,
-    ...(isSlower && upToMs > Math.max(...added) && { addedUpToMs: upToMs }),
-    givesUpAfterMs: rounded(patience?.givesUpAfterMs),
-    // Omit the recovery time for rare traffic. It is mostly the wait for the next request, and differs from run to run.
-    recoveredMs: isService(edge) || (traffic !== undefined && isRare(traffic)) ? null : rounded(recoveredMs),
-    ...(unaffected.length > 0 && { unaffected }),
-    ...(state === 'weak' && { requests: requestsOf(cell) }),
-    ...(shownBy.length > 0 && { shownBy: Object.fromEntries(shownBy) }),
-  };
 }

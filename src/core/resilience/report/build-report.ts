@@ -5,6 +5,7 @@ import { auditSummaryOf, describeAudit } from '../audit/summary.ts';
 import { connectionKey, edgeFilter, edgeOf, edgeText, HOST, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { checkRequest, servicesReached } from '../facts/preflight.ts';
 import { isIdle, isRare } from '../facts/traffic-pattern.ts';
+import { callsAfterRestart } from '../facts/variation.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { reasonUntested } from '../planning/plan.ts';
 import { FAULT_NAMES, type RecordedEvent } from '../recording/events.ts';
@@ -22,18 +23,35 @@ export function replay(events: readonly RecordedEvent[]): ResilienceReport {
     : report;
 }
 
-export function buildReport(assessment: Assessment, nowMs: number): ResilienceReport {
-  const { project, startedAtMs, faults, only, plan, normal, workload, timeline, ended, callers } = assessment;
-  const cellsOf = (subject: ServiceEdge): Cell[] =>
-    FAULT_NAMES.flatMap((fault) => assessment.cell(subject, fault) ?? []);
-  const rows = (plan?.rows ?? [])
+const cellsOf = (assessment: Assessment, subject: ServiceEdge): Cell[] =>
+  FAULT_NAMES.flatMap((fault) => assessment.cell(subject, fault) ?? []);
+
+function rowsOf(assessment: Assessment, nowMs: number): ConnectionRow[] {
+  const { plan, normal, timeline, ended } = assessment;
+  return (plan?.rows ?? [])
     .filter(({ usage }) => !assessment.isUnused(usage))
     .map(({ usage, faults: applying }): ConnectionRow => {
       const { protocol, traffic, origins } = usage;
       const blockMs = longestBlockMs(usage, normal?.range.endMs ?? nowMs);
       const blocks = blockMs !== undefined && { longestBlockMs: blockMs };
-      return { ...edgeOf(usage), protocol, traffic, ...blocks, origins, faults: applying, cells: cellsOf(usage) };
+      const calls = ended && normal && callsAfterRestart(timeline, usage, { ...normal.range, endMs: ended.atMs });
+      const restarted = calls !== null && { callsAfterRestart: calls };
+      return {
+        ...edgeOf(usage),
+        protocol,
+        traffic,
+        ...blocks,
+        ...restarted,
+        origins,
+        faults: applying,
+        cells: cellsOf(assessment, usage),
+      };
     });
+}
+
+export function buildReport(assessment: Assessment, nowMs: number): ResilienceReport {
+  const { project, startedAtMs, faults, only, plan, normal, workload, timeline, ended, callers } = assessment;
+  const rows = rowsOf(assessment, nowMs);
   // An idle connection has a row for its restart, and is untested in every other respect.
   const tested = new Set(rows.flatMap((row) => (row.traffic && isIdle(row.traffic) ? [] : connectionKey(row))));
   const untested = [...timeline.connections.values()].flatMap((connection): Untested[] => {
@@ -63,7 +81,7 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
     services: (plan?.services ?? []).map((service) => ({
       service,
       ...(plan?.killed?.includes(service) && { isKilled: true }),
-      cells: cellsOf(serviceSubject(service)),
+      cells: cellsOf(assessment, serviceSubject(service)),
     })),
     untested,
     silent: [...timeline.services.values()].flatMap(({ service, isUp }) =>

@@ -22,6 +22,8 @@ export type ConnectionRow = ServiceEdge & {
   traffic?: TrafficPattern;
   /** The longest blocking read or long poll in normal operation. Missing if there was none. */
   longestBlockMs?: number;
+  /** Mean calls per request at the end of the run, if it restarted the caller. */
+  callsAfterRestart?: number;
   origins: Origin[];
   /** The faults that apply to the connection. Missing from reports that earlier releases stored. */
   faults?: FaultName[];

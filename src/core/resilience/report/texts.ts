@@ -111,6 +111,11 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
     'timeout après {now}, avant {before}',
     'timeout tras {now}, antes {before}',
   ],
+  'resilience.worse.longestWaitMs': [
+    'a call waits {now}, before at most {before}',
+    'un appel attend {now}, avant au plus {before}',
+    'una llamada espera {now}, antes como máximo {before}',
+  ],
   'resilience.worse.recoveredMs': [
     'recovers after {now}, before {before}',
     'rétabli après {now}, avant {before}',
