@@ -52,7 +52,16 @@ export const HTTP_CLIENTS: readonly KnownCaller[] = [
     process: NODE,
     library: { client: /^axios\b/ },
     settings: [
-      timeout(['http'], 'timeout: {5000 ms}', 'https://github.com/axios/axios#request-config', IN_OPTIONS),
+      timeout(
+        ['http'],
+        'timeout: {5000 ms}',
+        'https://github.com/axios/axios#request-config',
+        joinNotes(IN_OPTIONS, [
+          'in early 0.x releases it ends with the headers, so upgrade those',
+          'dans les premières versions 0.x, il s’arrête aux en-têtes : mettez-les à jour',
+          'en las primeras versiones 0.x termina con las cabeceras, así que actualícelas',
+        ]),
+      ),
       {
         topics: ['repeated-write'],
         protocols: ['http'],

@@ -2,6 +2,7 @@
  * Judges a counter over one period. It must grow by at least the acknowledged writes, and by at most all writes. Several
  * requests may share it. Pure.
  */
+import { isQueueName } from '#protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
@@ -24,7 +25,7 @@ function arrivalMs(ledger: Ledger, { destinations }: AuditedRequest, { serial }:
 }
 
 export function totalOf(audit: Audit, destination: Destination, period: Period): Total {
-  const { key, amount, isQueue } = destination;
+  const { key, amount, isQueue, place } = destination;
   const { requests, ledger } = audit;
   const weigh = (writes: readonly Write[]) =>
     writes.flatMap((write) => {
@@ -65,6 +66,10 @@ export function totalOf(audit: Audit, destination: Destination, period: Period):
     acknowledged: Math.round(sum(writes) - sum(failed)),
     failed: failed.length,
     deficit: Math.max(0, Math.round(sum(punctual) + sum(failed.filter(({ share }) => share < 0)) - stored)),
-    surplus: isQueue ? 0 : Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
+    // A job library also adds rows of its own, for its maintenance.
+    surplus:
+      isQueue || (place.kind === 'table' && isQueueName(place.name))
+        ? 0
+        : Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
   };
 }

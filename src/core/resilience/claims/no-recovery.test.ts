@@ -194,8 +194,13 @@ test.each<Row>([
   ],
   [
     'makes no attempt after one that got no response',
-    recovering(35_000, nothing, moved(query(3_000, 1, { outcome: 'unanswered', command: null }), SUBSCRIBER)),
-    'violated: weak.no-recovery.subscription(35 s); caller at []; kind.no-recovery.within(35 s); remedy.no-recovery.connecting; topic no-recovery',
+    recovering(78_000, nothing, moved(query(3_000, 1, { outcome: 'unanswered', command: null }), SUBSCRIBER)),
+    'violated: weak.no-recovery.subscription(78 s); caller at []; kind.no-recovery.within(78 s); remedy.no-recovery.connecting; topic no-recovery',
+  ],
+  [
+    'may still be in that attempt',
+    recovering(77_000, nothing, moved(query(3_000, 1, { outcome: 'unanswered', command: null }), SUBSCRIBER)),
+    'inconclusive: said.recovery-unseen; awaits recovery',
   ],
   [
     'called it last during the restart',

@@ -19,6 +19,8 @@ import { affectedCalls, faultWitnesses } from './exposure.ts';
 export const RECOVERY_MS = 35_000;
 /** Covers the 30 s for which the JVM and gRPC cache names, and a last connection attempt to the old address. */
 export const STALE_ADDRESS_MS = 45_000;
+/** Linux fails a connect to an address that has just gone once its ARP entry has expired, which can take over a minute. */
+const UNREACHABLE_MS = 80_000;
 /** A caller that has already failed to recover is not waited for as long again. */
 const KNOWN_MS = 8_000;
 /** How long a restarted service may refuse connections. */
@@ -69,6 +71,7 @@ function describeRecovery(
 export function hasHadItsTime(facts: CheckFacts): boolean {
   const { after, timeline, edge, known, usage } = facts;
   if (after === null || after.endMs < nextAttemptByMs(reconnectAttempts(facts))) return false;
+  if (after.endMs - (pendingConnect(facts)?.startMs ?? -Infinity) < UNREACHABLE_MS) return false;
   const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
   const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
   const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
@@ -79,6 +82,14 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
     ? 0
     : Math.max(nextRequestWithinMs(usage.traffic), usage.subscriptionMs ?? 0);
   return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
+}
+
+/** The caller's last attempt, if it went to the callee just as a restart took its address away. */
+function pendingConnect(facts: CheckFacts): Call | undefined {
+  const { fault, timeline, edge, during, nowMs } = facts;
+  const last = fault === 'restarted' ? timeline.calls(edge, { ...during, endMs: nowMs }).at(-1) : undefined;
+  if (last?.outcome !== 'unanswered' || last.startMs >= during.endMs) return undefined;
+  return lastStaleCall(facts) || hasReached(facts, last.startMs) ? undefined : last;
 }
 
 const reconnectAttempts = ({ fault, timeline, edge, during }: CheckFacts): Call[] =>
@@ -171,14 +182,10 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
     });
   const cause = symptom === '' ? null : gaveUp(facts);
   if (cause !== null) return cause;
-  // Without a connect timeout, one attempt to an address that is gone takes about two minutes.
-  const last = facts.timeline.calls(edge, { ...facts.during, endMs: after.endMs }).at(-1);
-  const mayBeConnecting =
-    last?.outcome === 'unanswered' && after.endMs - last.startMs >= RECOVERY_MS && !hasReached(facts, last.startMs);
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
-    ...(mayBeConnecting && { remedy: message('resilience.remedy.no-recovery.connecting') }),
+    ...(pendingConnect(facts) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.
     dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
   });
