@@ -113,6 +113,11 @@ test.each<Row>([
     'inconclusive: said.waits(2.0 s); awaits fault',
   ],
   [
+    'did so in one that was reported after the fault',
+    hung([timedOut(0), visit(6_000, Infinity, { command: 'SELECT rare' })], 8_000, { afterMs: 1_000 }),
+    'holds: 1 witnesses; said.gives-up(2.0 s)',
+  ],
+  [
     'waits in a call like one that was reset',
     hung([visit(0, 2_000, RESET, FAILED), hanging(6_000)], 20_000),
     'holds: 2 witnesses; said.lets-go',

@@ -15,6 +15,7 @@ import {
   isInFlightAt,
   maxOf,
   nameOf,
+  REPORTED_WITHIN_MS,
   UNKNOWN_COMMAND,
 } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
@@ -169,13 +170,17 @@ function mayLackTimeout(facts: CheckFacts, calls: Call[], waiting: Call[], timel
   const sampleEndMs = (firstUseMs(facts) ?? startMs) + SAMPLES.hung.ms;
   const limitMs = timely.length > 0 ? maxOf(timely.map((call) => elapsedMs(call))) + TIMEOUT_MARGIN_MS : Infinity;
   const hasHalfEnded = calls.filter(isHalf).length > waiting.filter(isHalf).length;
-  return waiting.some(
-    (call) =>
-      call.startMs <= sampleEndMs ||
-      !endedNames.has(nameOf(call)) ||
-      (isHalf(call) && !hasHalfEnded) ||
-      elapsedMs(call, endMs) > limitMs,
-  );
+  // A busy tap may report a young call only after the runner has ended the fault.
+  const reportedMs = facts.after === null ? endMs : Math.max(sampleEndMs, endMs - 2 * REPORTED_WITHIN_MS);
+  return waiting
+    .filter((call) => call.startMs <= reportedMs)
+    .some(
+      (call) =>
+        call.startMs <= sampleEndMs ||
+        !endedNames.has(nameOf(call)) ||
+        (isHalf(call) && !hasHalfEnded) ||
+        elapsedMs(call, endMs) > limitMs,
+    );
 }
 
 const isHalf = ({ isStalled }: Call): boolean => isStalled === true;

@@ -17,6 +17,19 @@ function outlivedFirstErrors({ during }: CheckFacts, broken: readonly Call[]): b
   return broken.filter(({ startMs }) => startMs > firstErrorMs).length >= MIN_CONNECTIONS;
 }
 
+/**
+ * The connections that the caller neither closed nor used again after their response stalled under `hung`. They count if
+ * it then did not even try to connect, because this fault took the last of its pool.
+ */
+function lostToHang({ timeline, edge, during, calls }: CheckFacts): Call[] {
+  if (calls.some(isFailedConnect)) return [];
+  const sinceStart = timeline.calls(edge, { startMs: timeline.startedMs(edge.from), endMs: during.endMs });
+  const lastCalls = [...new Map(sinceStart.map((call) => [call.callerPort, call])).values()];
+  return lastCalls.filter(
+    ({ isStalled, outcome, endMs }) => isStalled && outcome === 'answered' && (endMs ?? Infinity) < during.startMs,
+  );
+}
+
 export const poolLeak: Claim = {
   kind: 'pool-leak',
   faults: NETWORK_FAULTS,
@@ -33,9 +46,16 @@ export const poolLeak: Claim = {
     const broken = affectedCalls(facts).filter((call) => !isFailedConnect(call));
     const requests = timeline.inbound(edge.from, after);
     const hasRunOut = requests.length > 0 && timeline.calls(edge, after).every(isHousekeeping) && hasHadItsTime(facts);
-    if (connections.length < MIN_CONNECTIONS || !outlivedFirstErrors(facts, broken) || !hasRunOut)
+    const earlier = lostToHang(facts);
+    const hasReconnected =
+      earlier.length >= MIN_CONNECTIONS ||
+      (connections.length >= MIN_CONNECTIONS && outlivedFirstErrors(facts, broken));
+    if (!hasReconnected || !hasRunOut)
       return notApplicable('the calls have stopped for another reason, which `no-recovery` reports');
-    const description = message('resilience.weak.pool-leak', { ...edgeOf(edge), count: connections.length });
+    const description = message('resilience.weak.pool-leak', {
+      ...edgeOf(edge),
+      count: earlier.length + connections.length,
+    });
     const examples = [...broken.slice(-2), ...requests.slice(-1)];
     return violated(description, 'connection', examples, { dependsOn: ['connections'] });
   },

@@ -170,6 +170,11 @@ test.each<Row>([
     worker(Array.from({ length: 50 }, (_, index) => attempts(index * (index + 2), 1))),
     'holds: 50 witnesses',
   ],
+  [
+    'storms once, and then polls again',
+    worker([attempts(0, 7), attempts(400, 14, 300)], { faultMs: 5_000 }),
+    'violated: weak.retry-storm(7, 7); connection at [0, 10, 20, 30, 40, 50]; topic retry-storm',
+  ],
   ['makes six', worker(attempts(0, 6)), 'holds: 6 witnesses'],
   ['makes seven, and no more than its normal rate', worker(attempts(0, 7), { faultMs: 6_000 }), 'holds: 7 witnesses'],
   ['makes two runs of four', worker([attempts(0, 4), attempts(281, 4)]), 'holds: 8 witnesses'],

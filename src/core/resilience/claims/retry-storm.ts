@@ -113,12 +113,17 @@ function requestSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   });
 }
 
-/** Whether a backoff that began small has doubled, and left the range of a tight loop. */
+/** Whether a backoff that began small grows steadily, and has left the range of a tight loop. */
 function isGrowing(gapsMs: readonly number[]): boolean {
   const third = Math.ceil(gapsMs.length / 3);
   const [first, middle, last] = [gapsMs.slice(0, third), gapsMs.slice(third, -third), gapsMs.slice(-third)];
   const [firstMs, middleMs, lastMs] = [median(first) ?? 0, median(middle) ?? 0, median(last) ?? 0];
-  return middleMs >= 1.5 * firstMs && lastMs >= 2 * firstMs && Math.min(...last) >= LOOP_SHORTEST_GAP_MS;
+  return (
+    middleMs >= 1.5 * firstMs &&
+    lastMs >= 1.2 * middleMs &&
+    lastMs <= 3 * middleMs &&
+    Math.min(...last) >= LOOP_SHORTEST_GAP_MS
+  );
 }
 
 /** A job's retries follow each other much sooner than its calls normally do. */
@@ -128,6 +133,7 @@ function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const own = failed.filter(
     (call) => facts.roleOf(call) === 'background' || requestsEndMs(call.startMs) < call.startMs,
   );
+  if (isGrowing(backoffsMs(own, during.endMs))) return [];
   const normalCount = usage.calls.filter((call) => facts.roleOf(call) !== 'request').length;
   const normalPerS = (normalCount * 1_000) / (normal.range.endMs - normal.range.startMs);
   const maxGapMs = Math.min(LOOP_GAP_MS, 500 / Math.max(1, normalPerS));
@@ -142,7 +148,6 @@ function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   const isFaster = (own.length * 1_000) / facts.faultMs > 1.5 * normalPerS;
   return (isFaster ? loops : []).flatMap((calls) => {
     const gapsMs = backoffsMs(calls, during.endMs);
-    if (isGrowing(gapsMs)) return [];
     const isTight = gapsMs.some((ms) => ms < LOOP_SHORTEST_GAP_MS);
     return gapsMs.length > MAX_ATTEMPTS && calls.length > allowedForJobs(facts, calls)
       ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS }
