@@ -18,11 +18,12 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   'tap-idle': () => import('./tap-idle.ts'),
   peers: () => import('./peers.ts'),
   resilience: () => import('./resilience.ts'),
+  'public-bugs': () => import('./public-bugs.ts'),
   requests: () => import('./requests.ts'),
   readers: () => import('./readers.ts'),
 };
 /** Benchmarks that accept arguments. */
-const WITH_ARGUMENTS = new Set(['readers', 'requests', 'tap-idle']);
+const WITH_ARGUMENTS = new Set(['public-bugs', 'readers', 'requests', 'tap-idle']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
 

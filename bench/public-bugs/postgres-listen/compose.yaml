@@ -1,0 +1,13 @@
+name: postgres-listen-${V}
+services:
+  db:
+    extends: { file: ../common.yaml, service: db }
+  api:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: api }
+    command: postgres-listen/api.js
+    depends_on: { db: { condition: service_healthy } }
+  worker:
+    extends: { file: ../common.yaml, service: node }
+    command: postgres-listen/worker.js
+    depends_on: { db: { condition: service_healthy } }
