@@ -54,7 +54,7 @@ const environment = (node: NodeName): NodeJS.ProcessEnv => ({
   npm_config_cache: path.join(work, 'cache'),
   npm_config_prefix: prefix,
   npm_config_update_notifier: 'false',
-  ORRERY_PORTS: '44900-44999',
+  ORRERY_PORTS: '44920-44999',
 });
 
 /** Runs npm as the user, with that Node. */
