@@ -47,6 +47,13 @@ test.each([2, 20])('a request of 25 calls of %i ms has each write cut on both si
   expect(run(workloads, 10_000).cuts).toEqual(expect.arrayContaining(bothSides([...writes, COMMIT])));
 });
 
+test.each([800, 950, 1_100, 1_300])('a request every %i ms has each write cut on both sides in time', (everyMs) => {
+  const writes = [INSERT, at('write', 'UPDATE'), COMMIT];
+  const post = { calls: [...reads(20, 'r'), BEGIN, ...writes], everyMs, callMs: 10 };
+  const page = { calls: reads(50, 'r'), everyMs: 700, callMs: 10 };
+  expect(run([post, page], 28_000).cuts).toEqual(expect.arrayContaining(bothSides(writes)));
+});
+
 test.each([
   ['a read', reads(1, 'r')],
   ['a write', [INSERT]],

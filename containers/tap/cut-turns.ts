@@ -21,6 +21,8 @@ const SETTLE_MS = [1_200, 1_700, 3_200];
 const AFTER_MS_MAX = 8_000;
 /** How long a stage waits for a position that has not had its turn. */
 const WAIT_MS = 1_000;
+/** After the first sweep, how long it waits for a write that has never had one. Slow requests come a second apart. */
+const MISSED_WAIT_MS = 3_000;
 const SWEEP_MS = 4_000;
 /** Time between rounds, in which the retries of the sweep's calls pass. */
 const PAUSE_MS = 400;
@@ -54,6 +56,7 @@ export class CutTurns {
   #round = 0;
   /** Whether the `after` stage ended before all writes had their turn. */
   #isUnfinished = false;
+  #hasSwept = false;
   #rotation = 0;
   #rotationStartMs = 0;
   #cutsSinceSetup = 0;
@@ -82,6 +85,7 @@ export class CutTurns {
     this.#lastCallMs = realMs;
     const ageMs = this.#nowMs - this.#stageStartMs;
     const idleMs = Math.min(ageMs, this.#nowMs - this.#lastCutMs);
+    if (this.#hasSwept && idleMs < MISSED_WAIT_MS && ageMs < AFTER_MS_MAX && this.#hasMissedWrite()) return;
     if (this.#stage === 'after') {
       this.#isUnfinished = idleMs < (SETTLE_MS[this.#round % SETTLE_MS.length] ?? 0);
       if (!this.#isUnfinished || ageMs >= AFTER_MS_MAX) this.#enter('before');
@@ -90,10 +94,18 @@ export class CutTurns {
         turn.side === 'before' && this.#isDue(turn) && turn.seenMs >= this.#stageStartMs - WAIT_MS;
       if (idleMs >= WAIT_MS || ageMs >= SWEEP_MS || ![...this.#writes.values()].some(isAwaited)) this.#enter('sweep');
     } else if (ageMs >= SWEEP_MS) {
+      this.#hasSwept = true;
       this.#round += Number(!this.#isUnfinished);
       this.#quietUntilMs = Math.max(this.#quietUntilMs, this.#nowMs + PAUSE_MS);
       this.#enter('after');
     }
+  }
+
+  /** Whether a recurring write has never been cut on this stage's side. */
+  #hasMissedWrite(): boolean {
+    const isMissed = ({ side, round, passes }: WriteTurn) =>
+      side === this.#stage && round < 0 && passes > PASSES_MIN + 1;
+    return [...this.#writes.values()].some(isMissed);
   }
 
   #enter(stage: Stage): void {
