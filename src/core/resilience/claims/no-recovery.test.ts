@@ -203,6 +203,15 @@ test.each<Row>([
     'inconclusive: said.recovery-unseen; awaits recovery',
   ],
   [
+    'has only just got out of it',
+    recovering(
+      70_000,
+      nothing,
+      moved([query(3_000, 1, { outcome: 'unanswered', command: null }), reopened(74_000)], SUBSCRIBER),
+    ),
+    'inconclusive: said.recovery-unseen; awaits recovery',
+  ],
+  [
     'called it last during the restart',
     recovering(45_000, silent, moved(query(4_900, 1, ASTRAY))),
     'violated: weak.no-recovery.address(45 s); connection at []; kind.no-recovery.address(45 s); topic address',

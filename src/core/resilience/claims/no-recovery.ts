@@ -84,12 +84,14 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
   return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
 }
 
-/** The caller's last attempt, if it went to the callee just as a restart took its address away. */
+/** The attempt that went to the callee just as a restart took its address away, if it held the caller up for long. */
 function pendingConnect(facts: CheckFacts): Call | undefined {
-  const { fault, timeline, edge, during, nowMs } = facts;
-  const last = fault === 'restarted' ? timeline.calls(edge, { ...during, endMs: nowMs }).at(-1) : undefined;
-  if (last?.outcome !== 'unanswered' || last.startMs >= during.endMs) return undefined;
-  return lastStaleCall(facts) || hasReached(facts, last.startMs) ? undefined : last;
+  const { fault, timeline, edge, during } = facts;
+  const last = fault === 'restarted' ? timeline.calls(edge, during).at(-1) : undefined;
+  if (last?.outcome !== 'unanswered' || lastStaleCall(facts)) return undefined;
+  const soon = { startMs: during.endMs, endMs: last.startMs + RECOVERY_MS };
+  const hasMovedOn = (timeline.openedMs(edge) ?? Infinity) < soon.endMs || timeline.calls(edge, soon).length > 0;
+  return hasMovedOn ? undefined : last;
 }
 
 const reconnectAttempts = ({ fault, timeline, edge, during }: CheckFacts): Call[] =>
@@ -185,7 +187,8 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     topic: 'no-recovery',
-    ...(pendingConnect(facts) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
+    ...(pendingConnect(facts) &&
+      !hasReached(facts, after.startMs) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.
     dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
   });
