@@ -2,7 +2,7 @@
 import { OUTSIDE } from '../../compose/traffic.ts';
 import type { Call, RepairReason } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
-import { elapsedMs, isInFlightAt, maxOf } from './calls.ts';
+import { elapsedMs, hasResponse, isFailedConnect, isInFlightAt, maxOf } from './calls.ts';
 import type { Normal } from './normal.ts';
 import { lateAfterMs } from './operations.ts';
 import { isRare } from './traffic-pattern.ts';
@@ -12,6 +12,19 @@ import { keyOfCall, type Usage } from './usage.ts';
 const RECENT_MS = 8_000;
 /** A request that began longer ago is not looked at. */
 const OLDEST_MS = 45_000;
+/** On a busy machine, an application can take this long to listen. */
+const STARTING_MS = 150_000;
+
+/** Whether a service does not listen yet after a restart that Orrery requested. Another would only set it back. */
+export function isStarting(timeline: Timeline, service: string, nowMs: number): boolean {
+  const startMs = timeline.startedMs(service);
+  const lastExit = timeline.exits.findLast((exit) => exit.service === service);
+  if (nowMs - startMs > STARTING_MS || !lastExit?.isRequested) return false;
+  const requests = timeline.inbound(service, { startMs, endMs: nowMs });
+  return (
+    requests.some((one) => isFailedConnect(one) && one.startMs >= nowMs - RECENT_MS) && !requests.some(hasResponse)
+  );
+}
 
 export function symptomOf(timeline: Timeline, normal: Normal, service: string, nowMs: number): RepairReason | null {
   if (timeline.staysDown(service)) return 'down';

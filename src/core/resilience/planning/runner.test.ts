@@ -40,6 +40,14 @@ test('a repair is noted with its reason, and spares the database', () => {
   expect(joinMessages(report.notes)).toBe('Orrery restarted api once, because it did not recover from a fault');
 });
 
+test.each([
+  [100_000, false],
+  [1_000_000, true],
+])('a service that takes %i ms to listen after its stop is restarted again: %s', (migratesMs, isRepaired) => {
+  const { report, events } = run({ api: { migratesMs } }, ['stop']);
+  expect([events.some(({ type }) => type === 'repair'), report.leftWorking]).toEqual([isRepaired, !isRepaired]);
+});
+
 test('a service whose requests succeed without their calls is not restarted', () => {
   const intercept: SimulationOptions['intercept'] = (inputs, _, { assessment }) =>
     inputs.map((input) =>
