@@ -27,10 +27,10 @@ export default defineConfig({
           index: resolve(root, 'src/main/index.ts'),
           headless: resolve(root, 'src/main/headless.ts'),
           // Started as threads, so each must be a file of its own.
-          'journal-thread': resolve(root, 'src/main/store/journal-thread.ts'),
+          'journal-thread': resolve(root, 'src/main/shared/store/journal-thread.ts'),
           // A process of its own, which outlives the panel.
-          'fault-watchdog': resolve(root, 'src/main/faults/fault-watchdog.ts'),
-          'generator-thread': resolve(root, 'src/main/load/generator-thread.ts'),
+          'fault-watchdog': resolve(root, 'src/main/app/fault-watchdog.ts'),
+          'generator-thread': resolve(root, 'src/main/shared/load/generator-thread.ts'),
         },
         // The installed package has a size limit. Names stay, for stack traces.
         output: { chunkFileNames: 'chunks/[name]-[hash].js', minify: { mangle: false } },

@@ -2,7 +2,7 @@
 import { get } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CONTAINER_PORTS } from '#protocol/roles.ts';
-import { docker } from '#main/tap/tapped-project.testing.ts';
+import { docker } from '#main/compose/tap/tapped-project.testing.ts';
 
 type Inspected = {
   Config: { Image: string; Env: string[]; Cmd: string[] | null };

@@ -4,11 +4,11 @@ import { homedir, tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
-import { FAILOVER_FAULTS, type FailoverReport } from '#core/failover/report.ts';
-import { discoverDocker, machineContext } from '#main/engine/docker/docker-discovery.ts';
-import { connectDocker, type DockerClient } from '#main/engine/docker/docker-engine-client.ts';
-import { STORE_CLIENT_LABEL } from '#main/engine/docker/docker-engine-store-clients.ts';
-import { writeStoreProject } from '#main/failover/store-project.testing.ts';
+import { FAILOVER_FAULTS, type FailoverReport } from '#core/compose/failover/report.ts';
+import { discoverDocker, machineContext } from '#main/shared/engine/docker/docker-discovery.ts';
+import { connectDocker, type DockerClient } from '#main/shared/engine/docker/docker-engine-client.ts';
+import { STORE_CLIENT_LABEL } from '#main/shared/engine/docker/docker-engine-store-clients.ts';
+import { writeStoreProject } from '#main/compose/failover/store-project.testing.ts';
 import { logMachine, type Figures, type Options } from './measure.ts';
 import { withPanel } from './own-panel.ts';
 

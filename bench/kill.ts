@@ -4,7 +4,7 @@
  */
 import type { Page } from '@playwright/test';
 import type { Client } from '#contract/contract.ts';
-import { docker } from '#main/tap/tapped-project.testing.ts';
+import { docker } from '#main/compose/tap/tapped-project.testing.ts';
 import { describe, interleaved, median, type Figures, type Options } from './measure.ts';
 import { isRunning, until, withPanel } from './own-panel.ts';
 import { openWindow } from './panel/window.ts';

@@ -3,10 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Client } from '#contract/contract.ts';
-import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
-import { localClient } from '#main/command-line/panel-client.ts';
-import { waitFor } from '#main/cluster/wait-for.ts';
-import { createPanel, type Panel } from '#main/panel.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { localClient } from '#main/shared/command-line/panel-client.ts';
+import { waitFor } from '#main/shared/system/wait-for.ts';
+import { createPanel, type Panel } from '#main/app/panel/panel.ts';
 
 /** An image may have to be built first. */
 const LIMIT_MS = 300_000;

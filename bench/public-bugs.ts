@@ -4,11 +4,11 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { edgeText } from '#core/resilience/edge.ts';
-import { FAULT_NAMES, type FaultName } from '#core/resilience/recording/events.ts';
-import { reportText } from '#core/resilience/report/report-text.ts';
-import { checksOf, type ResilienceReport } from '#core/resilience/report/report.ts';
-import { runResilience } from '#main/resilience/run-resilience.ts';
+import { edgeText } from '#core/compose/resilience/edge.ts';
+import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { reportText } from '#core/compose/resilience/report/report-text.ts';
+import { checksOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { runResilience } from '#main/compose/resilience/run-resilience.ts';
 import { logMachine, type Figures, type Options } from './measure.ts';
 import { withPanel } from './own-panel.ts';
 

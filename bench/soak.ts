@@ -65,7 +65,12 @@ async function main(): Promise<number> {
 async function searchSeeds(from: number, seeds: number): Promise<{ seeds: number }> {
   for (const scenario of ['compute', 'store']) {
     const range = ['--from', String(from), '--seeds', String(seeds)];
-    const code = await execute('simulation', 'node', ['containers/sim/run.ts', '--scenario', scenario, ...range]);
+    const code = await execute('simulation', 'node', [
+      'containers/cluster/sim/run.ts',
+      '--scenario',
+      scenario,
+      ...range,
+    ]);
     if (code !== 0) throw new Error('a seed failed');
   }
   return { seeds };

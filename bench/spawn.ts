@@ -9,7 +9,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Client } from '#contract/contract.ts';
-import { docker } from '#main/tap/tapped-project.testing.ts';
+import { docker } from '#main/compose/tap/tapped-project.testing.ts';
 import { DockerFloor } from './docker-floor.ts';
 import { describe, interleaved, median, type Figures, type Options } from './measure.ts';
 import { isRunning, memoryMb, removeNodes, spawnWorkers, until, withPanel } from './own-panel.ts';

@@ -4,12 +4,12 @@
  */
 import os from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
-import { Semaphore } from '#main/engine/concurrency.ts';
-import { discoverDocker, machineContext } from '#main/engine/docker/docker-discovery.ts';
-import { connectDocker, type DockerClient } from '#main/engine/docker/docker-engine-client.ts';
-import { dockerTestEngine, type DockerTestEngine } from '#main/engine/docker/docker-engine.testing.ts';
-import { attachTap, type Tap } from '#main/tap/tap.ts';
-import { docker, TappedProject } from '#main/tap/tapped-project.testing.ts';
+import { Semaphore } from '#main/shared/engine/concurrency.ts';
+import { discoverDocker, machineContext } from '#main/shared/engine/docker/docker-discovery.ts';
+import { connectDocker, type DockerClient } from '#main/shared/engine/docker/docker-engine-client.ts';
+import { dockerTestEngine, type DockerTestEngine } from '#main/shared/engine/docker/docker-engine.testing.ts';
+import { attachTap, type Tap } from '#main/compose/tap/tap.ts';
+import { docker, TappedProject } from '#main/compose/tap/tapped-project.testing.ts';
 import { BUNDLES } from './compute/cluster.ts';
 import { logMachine, type Figures, type Options } from './measure.ts';
 import { statsOf } from './tap.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { rolldown } from 'rolldown';
 import { isBuilt } from '../scripts/launcher/build.mjs';
-import { IMAGE_PROGRAMS, sourceOf } from './protocol/roles.ts';
+import { IMAGE_PROGRAMS, sourceOf } from './shared/protocol/roles.ts';
 import { httpAlone } from './rolldown.config.ts';
 
 const FOLDER = 'ORRERY_TEST_PROGRAMS';

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { defineConfig, type Plugin } from 'rolldown';
-import { IMAGE_PROGRAMS, sourceOf } from './protocol/roles.ts';
+import { IMAGE_PROGRAMS, sourceOf } from './shared/protocol/roles.ts';
 
 /** Matches `import name, { a, b as c } from "node:http";`. Captures the default import, the list and the module. */
 const IMPORT = /^import ([\w$]+)?(?:, )?(?:\{ ([^}]+) \})? from "(node:https?)";$/gm;

@@ -14,7 +14,7 @@ import {
   type Page,
   type TestInfo,
 } from '@playwright/test';
-import { shareCache } from '#main/engine/shared-cache.testing.ts';
+import { shareCache } from '#main/shared/engine/shared-cache.testing.ts';
 import { OrreryWindow } from './pages/orrery-window.ts';
 import { ClusterApi } from './support/cluster-api.ts';
 import { logsOf } from './support/docker.ts';

@@ -58,7 +58,7 @@ docker info --format 'Docker {{.ServerVersion}}, {{.Driver}}, {{.NCPU}} CPUs'
 
 # The image and the other packages each keep one core busy, so they are installed side by side.
 # A failure here must not stop the other tests: those that need the image are then reported as skipped.
-bash "$(dirname "$0")/../e2e/real-apps/build-image.sh" || echo 'could not build the image of the real applications' >&2 &
+bash "$(dirname "$0")/../e2e/compose/real-apps/build-image.sh" || echo 'could not build the image of the real applications' >&2 &
 image_build=$!
 
 command -v podman >/dev/null || need+=(podman)

@@ -9,8 +9,8 @@ import { Marked } from 'marked';
 import type { Plugin } from 'vite';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const STYLE = 'src/renderer/src/theme/guide.css';
-const SCRIPT = 'src/renderer/src/guide/search.ts';
+const STYLE = 'src/renderer/src/shared/theme/guide.css';
+const SCRIPT = 'src/renderer/src/shared/guide/search.ts';
 /** The page that lists all others. Its headings are the groups of the navigation. */
 const CONTENTS = 'docs/README.md';
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'vite';
 
 const ID = 'virtual:icons';
-const createIcon = fileURLToPath(new URL('renderer/src/ui/drawn-icon.tsx', import.meta.url));
+const createIcon = fileURLToPath(new URL('renderer/src/shared/ui/drawn-icon.tsx', import.meta.url));
 
 /** `player-play` becomes `IconPlayerPlay`. */
 const componentName = (name: string): string =>

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { freePort } from '#containers/kit/free-port.testing.ts';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { PEERS_FOLDER } from './peer-versions.ts';
 import type { Child, Stage } from './processes.ts';
 

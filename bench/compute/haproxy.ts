@@ -3,7 +3,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { freePort } from '#containers/kit/free-port.testing.ts';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Stage } from './processes.ts';
 
 const WORKER = path.join(import.meta.dirname, 'http-worker.ts');

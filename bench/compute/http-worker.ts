@@ -1,6 +1,6 @@
 /** A plain Node HTTP worker for use behind a load balancer. It parses and evaluates the same expression. */
 import { createServer } from 'node:http';
-import { evaluateProgram, formatValue, parseExpression } from '#algorithms/expression.ts';
+import { evaluateProgram, formatValue, parseExpression } from '#containers/cluster/algorithms/expression.ts';
 
 const server = createServer({ keepAliveTimeout: 65_000, noDelay: true }, (request, response) => {
   const chunks: Buffer[] = [];

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { createRandom } from '#algorithms/seeded-random.ts';
-import { nameOfPlan, type LoadRun } from '#core/load/load-run.ts';
-import { RunningSummary } from '#core/load/running-summary.ts';
-import { runVirtually } from '#core/load/virtual-run.testing.ts';
-import { saveRun } from '#main/load/stored-runs.ts';
-import { openStore } from '#main/store/store.ts';
+import { nameOfPlan, type LoadRun } from '#core/shared/load/load-run.ts';
+import { RunningSummary } from '#core/shared/load/running-summary.ts';
+import { runVirtually } from '#core/shared/load/virtual-run.testing.ts';
+import { saveRun } from '#main/shared/load/stored-runs.ts';
+import { openStore } from '#main/shared/store/store.ts';
 
 const DAY_S = 86_400;
 const PART_S = 200;

@@ -1,9 +1,9 @@
 /** Runs the generator in its own process, so its CPU time is measured like a peer's. Prints a JSON summary. */
-import { completePlan, type LoadPlan } from '#core/load/load-plan.ts';
-import type { LoadSecond } from '#core/load/load-second.ts';
-import { summarise } from '#core/load/load-summary.ts';
-import { startGenerator } from '#main/load/generator.ts';
-import { wireTarget } from '#main/load/target-requests.ts';
+import { completePlan, type LoadPlan } from '#core/shared/load/load-plan.ts';
+import type { LoadSecond } from '#core/shared/load/load-second.ts';
+import { summarise } from '#core/shared/load/load-summary.ts';
+import { startGenerator } from '#main/shared/load/generator.ts';
+import { wireTarget } from '#main/shared/load/target-requests.ts';
 
 const [given = '{}'] = process.argv.slice(2);
 const plan = completePlan({ seed: 'bench', warmupMs: 0, ...(JSON.parse(given) as Partial<LoadPlan>) });

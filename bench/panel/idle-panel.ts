@@ -1,5 +1,5 @@
 /** Runs a panel with idle nodes on the fake engine and prints its CPU usage as a fraction of a core. */
-import { PanelBench, ready, start } from '#main/panel.testing.ts';
+import { PanelBench, ready, start } from '#main/app/panel/panel.testing.ts';
 
 const [workers = 58, datanodes = 40, restMs = 1_000, seconds = 8] = process.argv.slice(2).map(Number);
 const bench = new PanelBench({ beats: true });

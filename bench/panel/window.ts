@@ -2,10 +2,10 @@
 import path from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { WORKERS_MAX } from '#contract/names.ts';
-import { NODES_MAX } from '#core/doctor/preflight.ts';
-import { startWebHost } from '#main/bridge/websocket-host.ts';
-import type { Panel } from '#main/panel.ts';
-import { PanelBench, ready, start, until } from '#main/panel.testing.ts';
+import { NODES_MAX } from '#core/shared/doctor/preflight.ts';
+import { startWebHost } from '#main/shared/bridge/websocket-host.ts';
+import type { Panel } from '#main/app/panel/panel.ts';
+import { PanelBench, ready, start, until } from '#main/app/panel/panel.testing.ts';
 
 export type BenchWindow = { page: Page; close(): Promise<void> };
 

@@ -1,6 +1,6 @@
 // A worker of BullMQ that computes the same expression: node bullmq-worker.mjs <redis port> <concurrency>
 import { Worker } from 'bullmq';
-import { evaluateProgram, formatValue, parseExpression } from '../../containers/algorithms/expression.ts';
+import { evaluateProgram, formatValue, parseExpression } from '../../containers/cluster/algorithms/expression.ts';
 import { connection, fail, QUEUE } from './bullmq-queue.mjs';
 
 const TELL_EVERY_MS = 10;

@@ -1,6 +1,6 @@
 /** Reads recorded calls with known parents from a file, and shifts them in time to reach a given concurrency. */
 import { readFileSync } from 'node:fs';
-import type { Call } from '#core/requests/call.ts';
+import type { Call } from '#core/compose/requests/call.ts';
 
 /** A call and its true parent; null for a root call. */
 export type KnownCall = Call & { parent: number | null; request: string };

@@ -1,9 +1,9 @@
 /** A headnode and datanodes as real containers, with fault injection. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Role } from '#protocol/roles.ts';
-import { dockerTestEngine, type DockerTestEngine } from '#main/engine/docker/docker-engine.testing.ts';
-import type { ContainerEngine, NodeRef, NodeSpec } from '#main/engine/engine.ts';
-import { freePort } from '#containers/kit/free-port.testing.ts';
+import { dockerTestEngine, type DockerTestEngine } from '#main/shared/engine/docker/docker-engine.testing.ts';
+import type { ContainerEngine, NodeRef, NodeSpec } from '#main/shared/engine/engine.ts';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import { BUNDLES } from '../compute/cluster.ts';
 import { isWhole } from '../storage/cluster.ts';
 

@@ -6,8 +6,8 @@ import { readdirSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createRandom } from '#algorithms/seeded-random.ts';
-import type { FaultSpec } from '#core/faults/fault.ts';
-import { TestPanel } from '#main/faults/panel.testing.ts';
+import type { FaultSpec } from '#core/shared/faults/fault.ts';
+import { TestPanel } from '#main/shared/faults/panel.testing.ts';
 
 const LEASE_MS = 4_000;
 const GRACE_MS = 5_000;

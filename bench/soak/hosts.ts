@@ -5,8 +5,8 @@
 import { checkRegisterHistory } from '#algorithms/register-history.ts';
 import { createRandom } from '#algorithms/seeded-random.ts';
 import type { Client } from '#contract/contract.ts';
-import type { ClusterSnapshot } from '#core/state/cluster-snapshot.ts';
-import { startDockerHosts, type TestHost } from '#main/engine/docker/docker-hosts.testing.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { startDockerHosts, type TestHost } from '#main/shared/engine/docker/docker-hosts.testing.ts';
 import { until, withPanel } from '../own-panel.ts';
 import { Checker, Producer, type QueueApi } from './queue-clients.ts';
 import { RecordClients } from './record-clients.ts';

@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { createRandom } from '#algorithms/seeded-random.ts';
-import { ComputeProcesses } from '#containers/master/compute-processes.testing.ts';
+import { ComputeProcesses } from '#containers/cluster/master/compute-processes.testing.ts';
 import { Checker, Producer } from './queue-clients.ts';
 
 /** Range of the master's uptime between a start and the next kill. */

@@ -4,7 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import type { Client } from '#contract/contract.ts';
-import { docker } from '#main/tap/tapped-project.testing.ts';
+import { docker } from '#main/compose/tap/tapped-project.testing.ts';
 import { isRunning, memoryMb, removeNodes, spawnWorkers, until, withPanel } from '../own-panel.ts';
 
 /** Allowed growth: pools and caches still grow after the first rounds. */

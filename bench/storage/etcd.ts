@@ -1,7 +1,7 @@
 /** The baseline: three of Debian's etcd members on loopback, called through the leader's JSON gateway. */
 import path from 'node:path';
 import { HttpClient } from '../compute/http-client.ts';
-import { freePort } from '#containers/kit/free-port.testing.ts';
+import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Stage } from '../compute/processes.ts';
 
 const MEMBERS = 3;

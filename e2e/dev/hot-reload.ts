@@ -34,10 +34,10 @@ try {
   await expect(page.getByRole('banner', { name: 'Cluster' })).toContainText('4/4 ready');
   await page.evaluate(() => (document.body.dataset['loaded'] = 'once'));
 
-  const component = path.join(sources, 'frame/Rail.tsx');
+  const component = path.join(sources, 'app/frame/Rail.tsx');
   writeFileSync(component, readFileSync(component, 'utf8').replace('<nav ', '<nav data-testid="edited" '));
   await expect(page.getByTestId('edited')).toBeVisible();
-  appendFileSync(path.join(sources, 'theme/tokens.css'), 'body { --edited: yes; }\n');
+  appendFileSync(path.join(sources, 'shared/theme/tokens.css'), 'body { --edited: yes; }\n');
   await expect(page.locator('body')).toHaveCSS('--edited', 'yes');
   await expect(page.locator('body')).toHaveAttribute('data-loaded', 'once');
   console.log('updated in place');

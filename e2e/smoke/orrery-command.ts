@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { interruptTree, spawnTree } from '#main/platform.ts';
+import { interruptTree, spawnTree } from '#main/shared/platform.ts';
 
 export type Result = { code: number | null; stdout: string; stderr: string };
 export type Running = {

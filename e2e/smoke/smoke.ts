@@ -8,12 +8,12 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
-import { isWindows, retryWhileLocked } from '#containers/platform.ts';
+import { isWindows, retryWhileLocked } from '#containers/shared/platform.ts';
 import { WAIT_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
-import type { ClusterReport, NodeReport } from '#main/command-line/cluster-report.ts';
-import { EXIT } from '#main/command-line/exit.ts';
-import { callPanel } from '#main/command-line/panel-client.ts';
-import { NO_SIGSTOP, ProcessEngine } from '#main/engine/process/process-engine.ts';
+import type { ClusterReport, NodeReport } from '#main/shared/command-line/cluster-report.ts';
+import { EXIT } from '#main/shared/command-line/exit.ts';
+import { callPanel } from '#main/shared/command-line/panel-client.ts';
+import { NO_SIGSTOP, ProcessEngine } from '#main/cluster/process-engine/process-engine.ts';
 import { describe, OrreryCommand, type Running } from './orrery-command.ts';
 
 const CLUSTER = 'smoke';

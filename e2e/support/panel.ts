@@ -7,8 +7,8 @@ import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, type ElectronApplication, type Page } from '@playwright/test';
-import { createClusterFiles, isKept } from '#main/cluster/cluster-files.ts';
-import { ProcessEngine } from '#main/engine/process/process-engine.ts';
+import { createClusterFiles, isKept } from '#main/cluster/supervisor/cluster-files.ts';
+import { ProcessEngine } from '#main/cluster/process-engine/process-engine.ts';
 import { leftoversOf, NOTHING, removeAll, runningContainers } from './docker.ts';
 import { COMMAND, ENGINE, startElectron, startWeb, type HostKind, type Started } from './hosts.ts';
 

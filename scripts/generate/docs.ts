@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Command } from 'commander';
 import { z } from 'zod';
-import type { CommandPorts } from '#main/command-line/ports.ts';
-import { createProgram } from '#main/command-line/program.ts';
-import { FAULT_KINDS } from '#core/faults/fault-kinds.ts';
-import { scenarioSchema } from '#core/scenario/scenario-schema.ts';
-import { INVARIANTS } from '#containers/sim/invariant-table.ts';
+import type { CommandPorts } from '#main/shared/command-line/ports.ts';
+import { createProgram } from '#main/app/command-line/program.ts';
+import { FAULT_KINDS } from '#core/shared/faults/fault-kinds.ts';
+import { scenarioSchema } from '#core/shared/scenario/scenario-schema.ts';
+import { INVARIANTS } from '#containers/cluster/sim/invariant-table.ts';
 import { ERRORS } from '#protocol/error-table.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -22,7 +22,7 @@ function errorReference(): string {
     '',
     'Every error of Orrery, at the HTTP APIs, on the command line and in the window, carries one of these codes.',
     '*Definite* says whether the operation certainly did not happen. A code in brackets is the one of earlier releases,',
-    'which answers carry as `former_code`. Generated from `containers/protocol/error-table.ts`.',
+    'which answers carry as `former_code`. Generated from `containers/shared/protocol/error-table.ts`.',
     '',
     '| Code | HTTP | Definite | What happened | What to do |',
     '| --- | --- | --- | --- | --- |',
@@ -66,7 +66,7 @@ function commandReference(): string {
     '# Command line',
     '',
     'In a clone `orrery` is `npm run --silent orrery --`. Results go to stdout, everything else to stderr. Exit codes: 0 done,',
-    '1 failed, 2 bad usage; `load` and `test` also 3 inconclusive and 4 invalid. Generated from `src/main/command-line`.',
+    '1 failed, 2 bad usage; `load` and `test` also 3 inconclusive and 4 invalid. Generated from `src/main/app/command-line/program.ts`.',
     '',
     '`orrery desktop` opens the window; it takes the options of `orrery up`, without `--json`.',
     '',

@@ -1,6 +1,6 @@
 /**
  * Records the traffic between a client and a server, for the tests of the tap's decoders:
- *   node scripts/generate/record-conversation.ts 5672 containers/tap/recorded/rabbitmq.json
+ *   node scripts/generate/record-conversation.ts 5672 containers/compose/tap/recorded/rabbitmq.json
  * Connect the client to the printed port. Ctrl-C writes the file.
  */
 import { once } from 'node:events';

@@ -1,13 +1,13 @@
 /**
- * Records another release's responses to the calls in containers/contracts. Usage: `node
+ * Records another release's responses to the calls in containers/cluster/contracts. Usage: `node
  * scripts/generate/record-responses.ts <folder with that release, packages installed> <commit>`
  */
 import { globSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { playCalls } from '#containers/contracts/responses.testing.ts';
-import { CALLS, type Release } from '#containers/contracts/calls.testing.ts';
+import { playCalls } from '#containers/cluster/contracts/responses.testing.ts';
+import { CALLS, type Release } from '#containers/cluster/contracts/calls.testing.ts';
 import { IMAGE_PROGRAMS } from '#protocol/roles.ts';
 
 const [folder, given] = process.argv.slice(2);
@@ -25,7 +25,7 @@ process.env['ORRERY_TEST_PROGRAMS'] = programs;
 try {
   const answers = await playCalls(commit);
   const lines = answers.map((answer) => JSON.stringify(answer));
-  await writeFile(`containers/contracts/${commit}.json`, `[\n${lines.join(',\n')}\n]\n`);
+  await writeFile(`containers/cluster/contracts/${commit}.json`, `[\n${lines.join(',\n')}\n]\n`);
 } finally {
   await rm(programs, { recursive: true });
 }

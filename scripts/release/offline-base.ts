@@ -1,6 +1,6 @@
 /**
- * Builds the base image that ships in the packages (src/main/engine/docker/bundled-base.ts) from this machine's Node
- * and C library. Linux only. Writes build/base/linux-<processor>.tar.zst with its hash and licence notice. Usage:
+ * Builds the base image that ships in the packages (src/main/shared/engine/docker/bundled-base.ts) from this machine's
+ * Node and C library. Linux only. Writes build/base/linux-<processor>.tar.zst with its hash and licence notice. Usage:
  * `offline-base.ts [level]`, where `level` is the zstd level, 1 to 19.
  */
 import { spawnSync } from 'node:child_process';
@@ -9,9 +9,9 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { constants, createZstdCompress } from 'node:zlib';
-import { bundledBaseName } from '#main/engine/docker/bundled-base.ts';
-import { planOfflineBase, stripped } from '#main/engine/docker/docker-base.ts';
-import { tarOf } from '#main/engine/docker/tar-entries.ts';
+import { bundledBaseName } from '#main/shared/engine/docker/bundled-base.ts';
+import { planOfflineBase, stripped } from '#main/shared/engine/docker/docker-base.ts';
+import { tarOf } from '#main/shared/engine/docker/tar-entries.ts';
 import { baseNotice } from './base-notice.ts';
 
 /** Maps Node's architecture names to Docker's. */

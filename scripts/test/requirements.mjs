@@ -46,7 +46,7 @@ export const REQUIREMENTS = {
   },
   'real-apps': {
     present: () => answers('docker', 'image', 'inspect', 'debian-real-apps:test'),
-    remedy: 'install mmdebstrap, and run e2e/real-apps/build-image.sh as root',
+    remedy: 'install mmdebstrap, and run e2e/compose/real-apps/build-image.sh as root',
   },
   procps: { present: () => answers('ps', '-A'), remedy: 'install procps' },
   namespaces: {

@@ -80,7 +80,8 @@ const testsIgnoreMachineSpeed: Rule = (sources) => sources.flatMap(timingComplai
 const testSupportStaysInTests: Rule = (sources) =>
   sources
     .filter(
-      ({ name }) => /^(containers|src)\//.test(name) && !/^containers\/sim\/|\.(test|testing|cases)\.tsx?$/.test(name),
+      ({ name }) =>
+        /^(containers|src)\//.test(name) && !/^containers\/cluster\/sim\/|\.(test|testing|cases)\.tsx?$/.test(name),
     )
     .flatMap(({ name, text }) =>
       [...text.matchAll(/from '([.#][^']*(?:\.testing\.ts|\/sim\/[^']*))'/g)].map(
@@ -102,7 +103,7 @@ const MASTER_LAYERS = [
 
 const masterImportsDownwards: Rule = (sources) => {
   const layerOf = (file: string) =>
-    MASTER_LAYERS.findIndex((folders) => new RegExp(`^containers/${folders}(/|$)`).test(file));
+    MASTER_LAYERS.findIndex((folders) => new RegExp(`^containers/cluster/${folders}(/|$)`).test(file));
   return sources.flatMap(({ name, text }) => {
     if (layerOf(name) === -1 || name.endsWith('.test.ts')) return [];
     return [...text.matchAll(/from '(\.[^']*)'/g)]

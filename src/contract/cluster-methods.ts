@@ -21,7 +21,7 @@ import {
   redriveBody,
   type TaskView,
 } from '#protocol/tasks.ts';
-import type { UserRequest } from '#core/state/journal.ts';
+import type { UserRequest } from '#core/shared/state/journal.ts';
 import * as inputs from './inputs.ts';
 import { call, nothing } from './methods.ts';
 import * as weather from './weather-schema.ts';

@@ -4,8 +4,8 @@ import { autoscalerBody } from '#protocol/autoscaler.ts';
 import { linesBody } from '#protocol/control.ts';
 import { orderSettingsBody } from '#protocol/external.ts';
 import { STORE_MODES } from '#protocol/stream.ts';
-import { COURSE_PORTS } from '#core/course/course-ports.ts';
-import { DEFAULT_NODES } from '#core/doctor/preflight.ts';
+import { COURSE_PORTS } from '#core/cluster/course/course-ports.ts';
+import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
 import { CLUSTER_NAME, DATANODES_MAX, WORKERS_MAX } from './names.ts';
 
 export const coursePorts = z.array(z.enum(COURSE_PORTS)).max(COURSE_PORTS.length).default([]);

@@ -1,7 +1,7 @@
 /** RPC types for the failover report of the open project. */
 import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
-import { FAILOVER_FAULTS, type FailoverProgress, type FailoverReport } from '#core/failover/report.ts';
+import { FAILOVER_FAULTS, type FailoverProgress, type FailoverReport } from '#core/compose/failover/report.ts';
 
 const text = z.string().min(1).max(1_000);
 

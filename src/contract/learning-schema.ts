@@ -1,6 +1,6 @@
 /** RPC methods for learning requests. Headers and bodies stay in the panel: clients get only masked labels. */
 import { z } from 'zod';
-import type { ResilienceMessage } from '#core/resilience/message.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { call, nothing, stream } from './methods.ts';
 import { resilienceStart } from './resilience-schema.ts';
 

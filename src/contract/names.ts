@@ -2,7 +2,7 @@
  * Constants shared by both ends of the RPC bridge. This file has no schemas, because the sandboxed preload script
  * imports it and cannot load them.
  */
-import { NODES_MAX } from '#core/doctor/preflight.ts';
+import { NODES_MAX } from '#core/shared/doctor/preflight.ts';
 
 export const BRIDGE_GLOBAL = 'orrery';
 export const CONNECT_CHANNEL = 'orrery:connect';

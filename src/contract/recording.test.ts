@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Connection } from '#core/compose/traffic.ts';
+import type { Connection } from '#core/shared/services/traffic.ts';
 import type { SamplePush } from './contract.ts';
 import { eventsUntil, readRecording, writeRecording, type Recording } from './recording.ts';
 

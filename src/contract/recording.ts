@@ -5,8 +5,8 @@
  */
 import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
-import type { JournalEvent } from '#core/state/journal.ts';
-import { upgradedBody, upgradedSample } from '#core/state/upgrade-events.ts';
+import type { JournalEvent } from '#core/shared/state/journal.ts';
+import { upgradedBody, upgradedSample } from '#core/shared/state/upgrade-events.ts';
 import type { CallMethod, NodeUsage, SamplePush } from './contract.ts';
 
 export type RecordedItem = { atMs: number } & (

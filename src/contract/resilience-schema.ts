@@ -1,12 +1,12 @@
 /** RPC types for the resilience report of the open project. */
 import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
-import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/input/found-requests.ts';
-import { requestInputs } from '#core/input/request-schema.ts';
-import type { ResilienceProgress } from '#core/resilience/planning/progress.ts';
-import { FAULT_NAMES } from '#core/resilience/recording/events.ts';
-import type { ResilienceReport } from '#core/resilience/report/report.ts';
-import type { ProjectChanges } from '#core/compose/project-changes.ts';
+import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/compose/workload/found-requests.ts';
+import { requestInputs } from '#core/compose/workload/request-schema.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
+import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
+import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 
 export const resilienceStart = z.strictObject({
   faults: z.array(z.enum(FAULT_NAMES)).min(1),

@@ -1,7 +1,7 @@
 /** RPC types for listing, saving and running scenarios. */
 import { z } from 'zod';
 import { CLUSTER_NAME } from './names.ts';
-import type { LiveScenarioEntry, ScenarioResult } from '#core/scenario/scenario-result.ts';
+import type { LiveScenarioEntry, ScenarioResult } from '#core/shared/scenario/scenario-result.ts';
 
 /** Same value as `SCENARIO_BYTES_MAX`. Importing that constant would load the YAML parser along with the contract. */
 const TEXT_MAX = 1_000_000;

@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { WeatherResponse, WeatherErrorResponse, WeatherStatus } from '#protocol/weather.ts';
 import { CITY_LENGTH_MAX, WEATHER_SOURCES } from '#protocol/weather-limits.ts';
-import type { UserRequest } from '#core/state/journal.ts';
-import type { WeatherPoint } from '#core/weather/weather-points.ts';
+import type { UserRequest } from '#core/shared/state/journal.ts';
+import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
 
 const name = z.string().min(1).max(CITY_LENGTH_MAX);
 

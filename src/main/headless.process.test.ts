@@ -7,8 +7,8 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { lockCoursePorts } from '#scripts/test/course-port-lock.ts';
-import type { ClusterReport } from './command-line/cluster-report.ts';
-import { fakePorts, RunningCommand } from './command-line/command-line.testing.ts';
+import type { ClusterReport } from './shared/command-line/cluster-report.ts';
+import { fakePorts, RunningCommand } from './app/command-line/command-line.testing.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 let home = '';

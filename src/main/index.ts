@@ -11,36 +11,42 @@ import { toOrreryError } from '#protocol/errors.ts';
 import manifest from '../../package.json' with { type: 'json' };
 import type { Client, ClusterOptions, Method } from '#contract/contract.ts';
 import { generateName } from '#contract/names.ts';
-import { pageOfRunningPanel } from './bridge/links.ts';
-import { publishPanel } from './bridge/published-panel.ts';
-import { homeFolder } from './cluster/home.ts';
-import { sizeForMachine, readClusterOptions } from './command-line/cluster-options.ts';
-import { tryStartCluster } from './command-line/hosted-panel.ts';
-import { localClient } from './command-line/panel-client.ts';
-import { registerScheme, serveScheme, serveWindows } from './desktop/app-scheme.ts';
-import { watchCluster, type Watcher } from './desktop/cluster-watch.ts';
-import { LINK_SCHEME, readCommand, readLaunchTargets, watchdogCommand } from './desktop/arguments.ts';
-import { chooseFile } from './desktop/choose-file.ts';
-import { commandOffer } from './desktop/command-offer.ts';
-import { CrashReports } from './desktop/crash-reports.ts';
-import { showLastCrash, watchCrashes } from './desktop/crashes.ts';
-import { openGuide } from './desktop/guide-window.ts';
-import { setMenu } from './desktop/menu.ts';
-import { resumeKeptCluster, KEPT_AT_QUIT } from './desktop/next-start.ts';
-import { type Notice, noticeOf } from './desktop/notices.ts';
-import { notify } from './desktop/notifications.ts';
-import { followPreferences, type Preferences } from './desktop/preferences.ts';
-import { chooseQuit, createQuitSequence, type QuitIntent } from './desktop/quit-choice.ts';
-import { askQuit } from './desktop/quit-question.ts';
-import { trayView } from './desktop/tray-view.ts';
-import { SaveOutcomes } from './desktop/save-outcomes.ts';
-import { createTray } from './desktop/tray.ts';
-import { createUpdater, type Updater } from './desktop/updater.ts';
-import { utilityProcesses } from './desktop/utility-launcher.ts';
-import { guardWindows, saveFrontWindowState, openWindow, showWindow, type WindowOptions } from './desktop/window.ts';
-import type { DesktopTranslate } from './desktop/desktop-texts.ts';
-import { WindowRequests } from './window-requests.ts';
-import { createPanel } from './panel.ts';
+import { pageOfRunningPanel } from './shared/bridge/links.ts';
+import { publishPanel } from './shared/bridge/published-panel.ts';
+import { homeFolder } from './shared/home.ts';
+import { sizeForMachine, readClusterOptions } from './cluster/command-line/cluster-options.ts';
+import { tryStartCluster } from './shared/command-line/hosted-panel.ts';
+import { localClient } from './shared/command-line/panel-client.ts';
+import { registerScheme, serveScheme, serveWindows } from './shared/desktop/app-scheme.ts';
+import { watchCluster, type Watcher } from './shared/desktop/cluster-watch.ts';
+import { LINK_SCHEME, readCommand, readLaunchTargets, watchdogCommand } from './shared/desktop/arguments.ts';
+import { chooseFile } from './shared/desktop/choose-file.ts';
+import { commandOffer } from './shared/desktop/command-offer.ts';
+import { CrashReports } from './shared/desktop/crash-reports.ts';
+import { showLastCrash, watchCrashes } from './shared/desktop/crashes.ts';
+import { openGuide } from './shared/desktop/guide-window.ts';
+import { setMenu } from './shared/desktop/menu.ts';
+import { resumeKeptCluster, KEPT_AT_QUIT } from './shared/desktop/next-start.ts';
+import { type Notice, noticeOf } from './shared/desktop/notices.ts';
+import { notify } from './shared/desktop/notifications.ts';
+import { followPreferences, type Preferences } from './shared/desktop/preferences.ts';
+import { chooseQuit, createQuitSequence, type QuitIntent } from './shared/desktop/quit-choice.ts';
+import { askQuit } from './shared/desktop/quit-question.ts';
+import { trayView } from './shared/desktop/tray-view.ts';
+import { SaveOutcomes } from './shared/desktop/save-outcomes.ts';
+import { createTray } from './shared/desktop/tray.ts';
+import { createUpdater, type Updater } from './shared/desktop/updater.ts';
+import { utilityProcesses } from './shared/desktop/utility-launcher.ts';
+import {
+  guardWindows,
+  saveFrontWindowState,
+  openWindow,
+  showWindow,
+  type WindowOptions,
+} from './shared/desktop/window.ts';
+import type { DesktopTranslate } from './shared/desktop/desktop-texts.ts';
+import { WindowRequests } from './app/panel/window-requests.ts';
+import { createPanel } from './app/panel/panel.ts';
 
 const WATCHDOG = '--watchdog';
 /** Must match the app ID in build/electron-builder.mjs. */
@@ -278,7 +284,7 @@ function startSingleInstance(): void {
  */
 async function runAsCommand(command: readonly string[]): Promise<void> {
   process.argv.splice(1, Infinity, 'orrery', ...command);
-  const { runCommands } = await import('./command-host.ts');
+  const { runCommands } = await import('./app/command-line/command-host.ts');
   const done = runCommands(rendererFolder, { launcher: utilityProcesses, watchdog: watchdog() });
   if (process.platform === 'linux' && !process.env['DISPLAY'] && !process.env['WAYLAND_DISPLAY']) await done;
   else done.catch((error: unknown) => onFault('start', error));
@@ -286,7 +292,7 @@ async function runAsCommand(command: readonly string[]): Promise<void> {
 
 const command = readCommand(process.argv.slice(app.isPackaged ? 1 : 2));
 if (command === null && process.argv.includes(WATCHDOG)) {
-  await import('./faults/fault-watchdog.ts');
+  await import('./app/fault-watchdog.ts');
   app.exit(0);
 } else if (command !== null) await runAsCommand(command);
 else startSingleInstance();

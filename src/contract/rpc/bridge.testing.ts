@@ -1,7 +1,7 @@
 /** Shared setup for the RPC tests. */
 import { OrreryError } from '#protocol/errors.ts';
 import { contract, type Client, type Handlers, type Method } from '../contract.ts';
-import type { JournalEvent } from '#core/state/journal.ts';
+import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { createClient } from './client.ts';
 import { createMemoryPair, type MemoryPair } from './memory-channel.ts';
 import { serveChannel, type ServeOptions } from './server.ts';

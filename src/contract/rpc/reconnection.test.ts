@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
-import type { JournalEvent } from '#core/state/journal.ts';
+import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { WINDOW } from './frames.ts';
 import { createClient } from './client.ts';
 import { createMemoryPair, type MemoryPair } from './memory-channel.ts';

@@ -1,6 +1,6 @@
 /** Icons used by the window. A name missing from the icon set fails the build. See src/icons-plugin.ts. */
 declare module 'virtual:icons' {
-  import type { Icon } from './ui/drawn-icon.tsx';
+  import type { Icon } from './shared/ui/drawn-icon.tsx';
 
   export const IconActivityHeartbeat: Icon;
   export const IconAlertTriangle: Icon;

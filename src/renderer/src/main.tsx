@@ -2,19 +2,19 @@
 import '@mantine/core/styles.css';
 import '@mantine/notifications/styles.css';
 import '@mantine/spotlight/styles.css';
-import './theme/tokens.css';
-import './theme/widgets.css';
-import './theme/parts.css';
+import './shared/theme/tokens.css';
+import './shared/theme/widgets.css';
+import './shared/theme/parts.css';
 import { setNonce } from 'get-nonce';
 import { createRoot } from 'react-dom/client';
-import { App } from './App.tsx';
-import { getClient } from './bridge.ts';
-import { startClock } from './stores/clock-store.ts';
-import { followHostRequests } from './player/host-requests.ts';
-import { watchInput } from './stores/idle-store.ts';
-import { connectFeeds } from './stores/feeds.ts';
-import { installFonts } from './theme/fonts.ts';
-import { followUrlHash } from './stores/navigation-store.ts';
+import { App } from './app/App.tsx';
+import { getClient } from './shared/bridge.ts';
+import { startClock } from './shared/stores/clock-store.ts';
+import { followHostRequests } from './app/host-requests.ts';
+import { watchInput } from './shared/stores/idle-store.ts';
+import { connectFeeds } from './shared/stores/feeds.ts';
+import { installFonts } from './shared/theme/fonts.ts';
+import { followUrlHash } from './shared/stores/navigation-store.ts';
 
 // Read the CSP nonce from the `nonce` property, because browsers hide the attribute's value from scripts.
 const meta = document.querySelector<HTMLMetaElement>('meta[property="csp-nonce"]');

@@ -1,0 +1,190 @@
+/** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
+import type { StoreServer } from '../../../shared/protocol/store-client.ts';
+import type { ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
+import { LargePlaces } from './large-places.ts';
+import { MarkSearch } from './marks.ts';
+import {
+  explain,
+  isExact,
+  OUT_OF_TIME,
+  PARTLY_FORBIDDEN,
+  STORE_BUDGET_MS,
+  TOO_SLOW,
+  Unreadable,
+  type StoreReader,
+} from './reader.ts';
+
+const GIB = 1024 ** 3;
+/** A search of the whole store skips larger tables. A table that is requested by name has only the timeout. */
+const TABLE_BYTES_MAX = GIB;
+const TOO_LARGE = new Unreadable('place', `it is larger than ${TABLE_BYTES_MAX / GIB} GiB`);
+
+/** The tables whose search has timed out, by store and name. Trying them again would delay every search of the store. */
+const tooSlow = new Set<string>();
+
+/** A smaller table is always read in full. */
+const LARGE_TABLE_ROWS = 50_000;
+
+/** For each large table: its highest key at the run's first search. */
+const largeTables = new LargePlaces<RowKey>();
+
+/** A primary key that usually grows with each insert. Only the system that returned it can interpret it. */
+type RowKey = object | bigint | number;
+
+/** `schema` is null in systems that have none. */
+export type TablePath = { database: string; schema: string | null; table: string };
+
+/** What to read of a table. A null field is the number of rows. `after` limits the search to higher keys. */
+export type Wanted = {
+  prefix: string;
+  search: MarkSearch | null;
+  fields: 'all' | (string | null)[];
+  after?: RowKey | undefined;
+};
+
+export type TableContent = { serials: number[]; numbers: Map<string | null, number>; expires: boolean };
+
+export type Table = TablePath & {
+  bytes: number;
+  /** Null if the table has been dropped. */
+  read(wanted: Wanted): Promise<TableContent | null>;
+  /** The highest key; null if the keys are not of a kind that grows. */
+  lastKey?(): Promise<RowKey | null>;
+};
+
+export type Catalog = Required<Pick<StoreReader, 'databases' | 'translate'>> & {
+  /** The schema that names leave out; null if the system has no schemas. */
+  defaultSchema: string | null;
+  /** `isComplete` is false if the server may hide further tables from the login. */
+  tables(server: StoreServer, database: string): Promise<{ tables: Table[]; isComplete: boolean }>;
+  /** Null if there is no such table. */
+  table(server: StoreServer, path: TablePath): Promise<Table | null>;
+};
+
+const quote = (part: string): string => (/[."*]/.test(part) ? `"${part.replaceAll('"', '""')}"` : part);
+
+/** Such as `orders`, `billing.orders` or `shop.public.orders`: the database and schema are left out where they are the default. */
+function nameOf({ database, schema, table }: TablePath, home: string | null, { defaultSchema }: Catalog): string {
+  const parts = database === home ? [schema === defaultSchema ? null : schema, table] : [database, schema, table];
+  return parts.flatMap((part) => (part === null ? [] : quote(part))).join('.');
+}
+
+/** The inverse of `nameOf`. */
+function pathOf(name: string, home: string | null, { defaultSchema }: Catalog): TablePath | null {
+  const parts = [...name.matchAll(/"((?:[^"]|"")*)"|[^.]+/g)].map(
+    ([bare, quoted]) => quoted?.replaceAll('""', '"') ?? bare,
+  );
+  const table = parts.pop();
+  const schema = defaultSchema === null ? null : (parts.pop() ?? defaultSchema);
+  const database = parts.pop() ?? home;
+  return table === undefined || database === null ? null : { database, schema, table };
+}
+
+class TableReading {
+  readonly result: ServerReading = { marks: [], numbers: [], unread: [] };
+  readonly #catalog: Catalog;
+  readonly #request: ReadRequest;
+  readonly #search: MarkSearch;
+  readonly #endsAtMs = Date.now() + STORE_BUDGET_MS;
+
+  constructor(catalog: Catalog, request: ReadRequest) {
+    this.#catalog = catalog;
+    this.#request = request;
+    this.#search = new MarkSearch(request.prefix);
+  }
+
+  async readAll(): Promise<void> {
+    const { server, home, prefix } = this.#request;
+    const tables: Table[] = [];
+    for (const database of await this.#catalog.databases(server))
+      await this.#attempt(`${quote(database)}.*`, async () => {
+        const listing = await this.#catalog.tables(server, database);
+        tables.push(...listing.tables);
+        if (!listing.isComplete) throw PARTLY_FORBIDDEN;
+      });
+    // Smallest first, so that as few tables as possible are left when the time is used up.
+    for (const table of tables.toSorted((a, b) => a.bytes - b.bytes)) {
+      const name = nameOf(table, home, this.#catalog);
+      await this.#attempt(name, async () => {
+        if (table.bytes > TABLE_BYTES_MAX) throw TOO_LARGE;
+        const key = this.#keyOf(name);
+        if (tooSlow.has(key)) throw TOO_SLOW;
+        const content = await this.#read(name, table, { prefix, search: this.#search, fields: 'all' }).catch(
+          (error: unknown) => {
+            if (explain(this.#catalog, error) === TOO_SLOW) tooSlow.add(key);
+            throw error;
+          },
+        );
+        if (content === null) return;
+        const { serials, numbers, expires } = content;
+        if ((numbers.get(null) ?? 0) >= LARGE_TABLE_ROWS) {
+          const lastKey = (await table.lastKey?.()) ?? null;
+          if (lastKey !== null) largeTables.add(key, lastKey, serials);
+        }
+        if (serials.length > 0) this.result.marks.push({ name, serials, expires });
+        for (const [field, value] of expires ? [] : numbers)
+          if (isExact(value)) this.result.numbers.push({ name, field, value });
+      });
+    }
+  }
+
+  async readSome(scope: Exclude<ServerScope, 'all'>): Promise<void> {
+    const { server, home, prefix } = this.#request;
+    for (const name of new Set([...scope.marks, ...scope.numbers.map((number) => number.name)]))
+      await this.#attempt(name, async () => {
+        const search = scope.marks.includes(name) ? this.#search : null;
+        const fields = scope.numbers.filter((number) => number.name === name).map(({ field }) => field);
+        const path = pathOf(name, home, this.#catalog);
+        const table = path && (await this.#catalog.table(server, path));
+        const content =
+          table && (await this.#read(name, table, { prefix, search, fields }, scope.isInterim && fields.length === 0));
+        const { serials = [], numbers, expires = false } = content ?? {};
+        const values = fields.map((field) => ({ name, field, value: numbers?.get(field) ?? 0 }));
+        if (values.some(({ value }) => !Number.isFinite(value))) throw new Unreadable('place', 'a sum is not finite');
+        if (search !== null) this.result.marks.push({ name, serials, expires });
+        this.result.numbers.push(...values);
+      });
+  }
+
+  #read(name: string, table: Table, wanted: Wanted, isInterim = false): Promise<TableContent | null> {
+    if (wanted.search === null) return table.read(wanted);
+    return largeTables.search(this.#keyOf(name), isInterim, (after) => table.read({ ...wanted, after }));
+  }
+
+  #keyOf(name: string): string {
+    const { system, store, prefix } = this.#request;
+    return JSON.stringify([system, store, prefix, name]);
+  }
+
+  /** Records a problem of this place, and rejects with a problem of the whole server. */
+  async #attempt(name: string, read: () => Promise<void>): Promise<void> {
+    try {
+      if (Date.now() > this.#endsAtMs) throw OUT_OF_TIME;
+      await read();
+    } catch (error) {
+      const problem = explain(this.#catalog, error);
+      if (problem.reach !== 'place') throw problem;
+      this.result.unread.push({ name, cause: problem.message });
+    }
+  }
+}
+
+export async function readTables(catalog: Catalog, request: ReadRequest): Promise<ServerReading> {
+  const reading = new TableReading(catalog, request);
+  await (request.scope === 'all' ? reading.readAll() : reading.readSome(request.scope));
+  return reading.result;
+}
+
+/**
+ * Counts and sums in one SQL statement. `sums` has the expression for each numeric column, and `select` returns the one
+ * row for a list of expressions.
+ */
+export async function sqlNumbers(
+  { fields }: Wanted,
+  sums: ReadonlyMap<string, string>,
+  select: (expressions: string) => Promise<unknown[] | undefined>,
+): Promise<TableContent['numbers']> {
+  const wanted = [[null, 'count(*)'] as const, ...sums].filter(([field]) => fields === 'all' || fields.includes(field));
+  const row = wanted.length === 0 ? [] : await select(wanted.map(([, expression]) => expression).join(', '));
+  return new Map(wanted.map(([field], index) => [field, Number(row?.[index] ?? 0)]));
+}

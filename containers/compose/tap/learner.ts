@@ -1,0 +1,36 @@
+/**
+ * Captures whole requests for as long as it exists. It has a ring buffer of its own, because the tap's is sampled and
+ * truncates long packets.
+ */
+import type { TapLearning } from '../../shared/protocol/tap.ts';
+import { Exchanges } from './exchanges.ts';
+import { PacketRing } from './packet-ring.ts';
+import { Packet } from './packet.ts';
+import { send } from './panel-channel.ts';
+
+const READ_MS = 25;
+/** Holds the longest IP packet. */
+const BLOCK_BYTES = 256 * 1_024;
+
+export class Learner {
+  readonly #ring: PacketRing;
+  readonly #exchanges: Exchanges;
+  readonly #packet = new Packet();
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(scope: TapLearning) {
+    this.#ring = new PacketRing({ requestsTo: scope.ports }, BLOCK_BYTES);
+    this.#exchanges = new Exchanges(scope, (lesson) => send({ type: 'lesson', lesson }));
+    this.#timer = setInterval(() => this.#read(), READ_MS);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#read();
+    this.#ring.close();
+  }
+
+  #read(): void {
+    this.#ring.read(this.#packet, () => this.#exchanges.add(this.#packet));
+  }
+}

@@ -1,0 +1,33 @@
+/** Switching the window's language. */
+import { expect, test } from '../fixtures.ts';
+import { PAGE_NAMES } from '../pages/orrery-window.ts';
+
+const PAGES = {
+  en: PAGE_NAMES.join(' '),
+  fr: 'Topologie Battements Latence Journaux Charge Autoscaling Tâches Données Météo Scénarios Cours Réglages',
+  es: 'Topología Latidos Latencia Logs Carga Escalado Tareas Registros Clima Escenarios Cursos Ajustes',
+};
+
+test('switching between English, French and Spanish applies at once and persists', async ({
+  window: { page, settings },
+  openWindow,
+  shared: { panel },
+}) => {
+  const links = page.getByRole('navigation').locator('a[href^="#"]');
+  await links.last().click();
+  for (const language of ['en', 'es', 'fr'] as const) {
+    await settings.choose(language);
+    expect((await links.allInnerTexts()).map((text) => text.trim()).join(' ')).toBe(PAGES[language]);
+    await expect(page.locator('#language'), 'the keyboard stays where it was').toBeFocused();
+  }
+
+  await test.step('a browser without stored settings gets the language from the panel', async () => {
+    await page.evaluate(() => localStorage.removeItem('orrery.settings'));
+    const next = await openWindow(panel);
+    await expect(next.page.locator('html')).toHaveAttribute('lang', 'fr');
+    await next.page.getByRole('navigation').locator('a[href="#/settings"]').click();
+    await next.settings.choose('en');
+  });
+  // The next test reuses this window.
+  await settings.choose('en');
+});

@@ -1,0 +1,102 @@
+/** Scenarios as lessons: predicting a failure's effect, running it, and reading the explanation. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import { readRecording } from '#contract/recording.ts';
+import { expect, test } from '../fixtures.ts';
+
+const LESSON = `name: A worker goes
+open: { workers: 1, datanodes: 1 }
+steps:
+  - { at: 0s, fault: { kind: pause, nodes: worker-1, for: 4s } }
+  - wait: worker-1 is suspect
+lesson:
+  answer: 2
+  en: { name: My own lesson, predict: Is it noticed?, choices: ['No', 'Yes'], explain: Its heartbeats are missing. }
+`;
+
+test('the running system is saved as a scenario; a scenario is predicted, run and explained', async ({
+  own,
+  openWindow,
+}) => {
+  const { panel } = await own.start({ args: ['--workers', '2', '--datanodes', '1'] });
+  const window = await openWindow(panel);
+  const { page } = window;
+  await window.open('Scenarios');
+  await page.getByRole('button', { name: 'Save as scenario' }).click();
+  const text = page.getByRole('textbox', { name: 'Text' });
+  await expect(text).toHaveValue(/open:\n {2}workers: 2\n {2}datanodes: 1\n/);
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByRole('button', { name: 'Save as a file' }).click(),
+  ]);
+  expect(readFileSync(await download.path(), 'utf8')).toBe(await text.inputValue());
+
+  await page.getByRole('button', { name: 'A partition with eventual consistency' }).click();
+  await page.getByRole('radio', { name: 'Occasional stale reads' }).click();
+  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  // A running cluster is not stopped without confirmation.
+  const question = page.getByRole('dialog', { name: /^Run “A partition with eventual/ });
+  await expect(question).toContainText('The running cluster (5 nodes) and its load test will be stopped.');
+  await question.getByRole('button', { name: 'Delete its data and run' }).click();
+  await expect(page.getByText('You were right: Occasional stale reads')).toBeVisible();
+  await expect(page.getByRole('row', { name: /violated: Every read sees the latest write/ })).toContainText(
+    'As expected',
+  );
+  await expect(page.getByRole('figure', { name: 'Every read sees the latest write' })).toContainText('violation');
+  await expect(page.getByText(/1 of 1 checks decided/)).toBeVisible();
+  await expect(page.getByText('These operations are not consistent')).toBeVisible();
+});
+
+test('a teacher opens a lesson, corrects it, opens it again, and shows it to a class', async ({
+  own,
+  openWindow,
+}, info) => {
+  const { panel } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
+  const window = await openWindow(panel);
+  const { page } = window;
+  await window.open('Scenarios');
+  mkdirSync(info.outputDir, { recursive: true });
+  const file = path.join(info.outputDir, 'mine.yaml');
+  const open = async (text: string) => {
+    writeFileSync(file, text);
+    const [chooser] = await Promise.all([
+      page.waitForEvent('filechooser'),
+      page.getByRole('button', { name: 'Open a file…' }).click(),
+    ]);
+    await chooser.setFiles(file);
+  };
+  await open(LESSON.replace('steps:', 'stepps:'));
+  await expect(page.getByText('mine.yaml:3:1: stepps: is not known here')).toBeVisible();
+  await open(LESSON);
+  await page.getByRole('button', { name: 'Present', exact: true }).click();
+  const slide = page.getByRole('dialog', { name: 'Present' });
+  await slide.getByRole('button', { name: /^No/ }).click();
+  await slide.getByRole('button', { name: /^Yes/ }).click();
+  await slide.getByRole('button', { name: /^Yes/ }).click();
+  await expect(slide.getByRole('button', { name: /^Yes/ })).toContainText('2 votes');
+  await slide.getByRole('button', { name: 'Run', exact: true }).click();
+  await page.getByRole('button', { name: 'Delete its data and run' }).click();
+  await expect(slide.getByText('The answer is hidden until you show it.')).toBeVisible();
+  await expect(slide.getByText('Its heartbeats are missing.')).toBeHidden();
+  await slide.getByRole('button', { name: 'Show the answer' }).click();
+  await expect(slide.getByText('Its heartbeats are missing.')).toBeVisible();
+});
+
+test('a lesson recorded in the window contains the user’s request', async ({ window }) => {
+  const { page, calculator } = window;
+  await window.open('Scenarios');
+  await page.getByRole('button', { name: 'Record a lesson' }).click();
+  const bar = page.getByRole('region', { name: 'Recording' });
+  await bar.getByRole('textbox', { name: 'Name' }).fill('Six times seven');
+  await window.open('Topology');
+  await calculator.calculate('6 * 7', '42');
+  const download = page.waitForEvent('download');
+  await bar.getByRole('button', { name: 'Stop and save' }).click();
+  const file = await download;
+  expect(file.suggestedFilename()).toBe('Six-times-seven.orrery');
+  const { name, items } = readRecording(gunzipSync(readFileSync(await file.path())).toString('utf8'));
+  expect(name).toBe('Six times seven');
+  expect(JSON.stringify(items)).toContain('6 * 7');
+  await expect(bar).toBeHidden();
+});

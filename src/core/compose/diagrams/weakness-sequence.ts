@@ -1,0 +1,252 @@
+/** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
+import { OUTSIDE } from '../../shared/services/traffic.ts';
+import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
+import { placeKey } from '../resilience/audit/reading.ts';
+import { edgeText, isService, type ServiceEdge } from '../resilience/edge.ts';
+import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
+import type { EvidenceStep } from '../resilience/report/cell.ts';
+import type { ReportedWeakness } from '../resilience/report/report.ts';
+import type { Text } from '../../shared/texts.ts';
+import { firstWrongWrite, signsOf } from './proof-layout.ts';
+import { proofTexts } from './proof-texts.ts';
+import {
+  lanesOf,
+  type ArrowStyle,
+  type Lane,
+  type Sequence,
+  type Span,
+  type Step,
+} from '../../shared/sequence/sequence.ts';
+import type { TranslateSequence } from '../../shared/sequence/texts.ts';
+
+type Call = Extract<EvidenceStep, { type: 'call' }>;
+
+const FAULT_STARTS: Record<ReportedWeakness['fault'], Text> = {
+  slow: ['Calls to {to} are delayed', 'Les appels vers {to} sont retardés', 'Las llamadas a {to} se retrasan'],
+  hung: ['{to} stops responding', '{to} cesse de répondre', '{to} deja de responder'],
+  refused: ['{to} refuses connections', '{to} refuse les connexions', '{to} rechaza las conexiones'],
+  cut: ['Calls to {to} are cut', 'Les appels vers {to} sont coupés', 'Las llamadas a {to} se cortan'],
+  restarted: ['{to} is restarted', '{to} est redémarré', '{to} se reinicia'],
+  stop: ['{to} is about to be stopped', '{to} va être arrêté', '{to} va a detenerse'],
+  kill: ['{to} is about to be killed', '{to} va être tué', '{to} va a ser matado'],
+  start: [
+    '{to} is restarted while its dependencies refuse connections',
+    '{to} redémarre pendant que ses dépendances refusent les connexions',
+    '{to} se reinicia mientras sus dependencias rechazan las conexiones',
+  ],
+};
+
+const TEXTS = {
+  fault: ['fault', 'panne', 'fallo'],
+  end: ['fault ends', 'fin de panne', 'fin del fallo'],
+  ended: ['The fault ended', 'La panne a pris fin', 'El fallo terminó'],
+  call: ['{from} sent {name} to {to}', '{from} a envoyé {name} à {to}', '{from} envió {name} a {to}'],
+  response: ['{to} responded after {time}', '{to} a répondu après {time}', '{to} respondió tras {time}'],
+  cut: [
+    '{to} served the call, but its response was dropped',
+    '{to} a traité l’appel, mais sa réponse a été perdue',
+    '{to} atendió la llamada, pero su respuesta se perdió',
+  ],
+  dropped: ['response dropped', 'réponse perdue', 'respuesta perdida'],
+  unserved: [
+    'The connection was reset before {to} served the call',
+    'La connexion a été coupée avant que {to} ne traite l’appel',
+    'La conexión se cortó antes de que {to} atendiera la llamada',
+  ],
+  kill: ['SIGKILL', 'SIGKILL', 'SIGKILL'],
+  killed: ['{to} was killed', '{to} a été tué', 'Se mató a {to}'],
+  reset: ['reset', 'coupé', 'cortada'],
+  refused: ['refused', 'refusé', 'rechazada'],
+  failed: ['The call failed after {time}', 'L’appel a échoué après {time}', 'La llamada falló tras {time}'],
+  gaveUp: ['gave up', 'abandon', 'desistió'],
+  closed: ['{from} gave up after {time}', '{from} a abandonné après {time}', '{from} desistió tras {time}'],
+  waiting: ['still waiting', 'attend encore', 'sigue esperando'],
+  waits: [
+    '{from} has had no response for {time}',
+    '{from} est sans réponse depuis {time}',
+    '{from} lleva {time} sin respuesta',
+  ],
+  stop: ['stop', 'arrêt', 'parada'],
+  signal: [
+    '{service} was asked to stop',
+    'L’arrêt de {service} a été demandé',
+    'Se pidió a {service} que se detuviera',
+  ],
+  exit: ['exit {code}', 'sortie {code}', 'salida {code}'],
+  exited: ['{service} exited', '{service} s’est arrêté', '{service} terminó'],
+  weak: ['weak spot', 'point faible', 'punto débil'],
+  failure: ['failure', 'échec', 'error'],
+} satisfies Record<string, Text>;
+
+/**
+ * Null for a weak spot without evidence, as in the reports of earlier releases. Times count from the fault's start. Of a
+ * weak spot with a proof, the diagram follows one `write`, and ends with what the stores hold of it.
+ */
+export function weaknessSequence(
+  weakness: ReportedWeakness,
+  t: TranslateSequence,
+  translate: (said: ResilienceMessage) => string,
+  write = weakness.proof && firstWrongWrite(weakness.proof),
+): Sequence | null {
+  const { edge, fault, said, evidence, proof } = weakness;
+  if (evidence === undefined) return null;
+  const { faultMs, watchedMs } = evidence;
+  const events = write === undefined ? evidence.steps : (write.steps ?? bareSteps(write, evidence.steps));
+  const calls = events.filter((step) => step.type === 'call');
+  // The evidence shows a call that the fault held back as it was when the fault ended.
+  const lastSeenMs = ({ atMs, endMs }: Call): number =>
+    endMs ?? (fault === 'hung' && atMs < faultMs ? faultMs : watchedMs);
+  // Under `cut`, a proof has the callee's view, in which a served call has its own outcome.
+  const isCalleeView = (call: Call): boolean =>
+    write !== undefined && fault === 'cut' && call.from === edge.from && call.to !== OUTSIDE;
+  const kill = fault === 'kill' ? events.find(({ type }) => type === 'exit') : undefined;
+  // A process that was killed did not give up on its calls.
+  const isAborted = ({ from, outcome }: Call): boolean =>
+    kill !== undefined && from === edge.to && outcome === 'gave-up';
+  const exchanges = calls.map((call) =>
+    callSteps(isAborted(call) ? { ...call, outcome: 'sent' } : call, lastSeenMs(call), isCalleeView(call), t),
+  );
+  // Within one millisecond, a call ends before the request that waits for it.
+  const seen = [
+    ...exchanges.flatMap((steps) => steps.slice(0, 1)),
+    ...exchanges.toReversed().flatMap((steps) => steps.slice(1)),
+    ...events.flatMap((step) => (step.type === 'call' || step === kill ? [] : processStep(step, t))),
+  ];
+  const startMs = kill?.atMs ?? 0;
+  // Without steps, the evidence is that nothing happened until the check ended.
+  const verdictMs = seen.length === 0 ? watchedMs : Math.max(startMs, ...seen.map(({ atMs }) => atMs));
+  const hasEnded = faultMs < verdictMs && fault !== 'stop' && (fault !== 'kill' || faultMs > startMs);
+  const onFault = { kind: 'note', lane: edge.to, tone: 'warning' } as const;
+  const [label, title] = kill ? [TEXTS.kill, TEXTS.killed] : [TEXTS.fault, FAULT_STARTS[fault]];
+  const verdict: Step[] =
+    proof && write
+      ? storedSteps(write, proof, verdictMs + 2, t)
+      : [
+          {
+            kind: 'note',
+            lane: edge.from,
+            tone: 'error',
+            atMs: verdictMs,
+            label: t(TEXTS.weak),
+            title: translate(said),
+          },
+        ];
+  const steps: Step[] = [
+    { ...onFault, atMs: startMs, label: t(label), title: t(title, { to: edge.to }) },
+    ...(hasEnded ? [{ ...onFault, atMs: faultMs, label: t(TEXTS.end), title: t(TEXTS.ended) }] : []),
+    ...seen,
+    ...verdict,
+  ];
+  const spans: Span[] = [
+    // The stores are counted after the fault.
+    { kind: 'fault', lanes: [edge.to], fromMs: startMs, toMs: hasEnded ? faultMs : write ? verdictMs + 1 : null },
+    ...calls.map(({ from, atMs, endMs }): Span => ({ kind: 'busy', lanes: [from], fromMs: atMs, toMs: endMs })),
+  ];
+  return {
+    title: `${edgeText(edge)}: ${write ? `${proof?.request}, ${write.mark}` : translate(said)}`,
+    zeroMs: 0,
+    lanes: lanesFor(edge, calls, steps),
+    steps,
+    spans,
+    legend: {
+      success: t('sequence.operation.response'),
+      failure: t(TEXTS.failure),
+      unknown: t(TEXTS.dropped),
+      fault: t('sequence.legend.fault'),
+      busy: t('sequence.legend.busy'),
+    },
+  };
+}
+
+/** Upstream comes first. */
+function lanesFor(edge: ServiceEdge, calls: readonly Call[], steps: readonly Step[]): Lane[] {
+  const upstream = calls.filter(({ from, to }) => from !== edge.from && (to !== edge.to || isService(edge)));
+  const ids = new Set([
+    ...upstream.map(({ from }) => from),
+    ...upstream.flatMap(({ from, to }) => (from === OUTSIDE ? to : [])),
+    ...calls.map(({ from }) => from),
+    edge.from,
+    edge.to,
+    ...steps.flatMap(lanesOf),
+  ]);
+  return [...ids].map((id) => ({ id, title: id, kind: id.startsWith('(') ? 'client' : 'node' }));
+}
+
+/** The steps of a write whose calls were not kept: its own request, and the signal and exit that `model` has. */
+function bareSteps({ atMs, endMs, status }: ProofWrite, model: readonly EvidenceStep[]): EvidenceStep[] {
+  const outcome = status === null ? 'reset' : status >= 500 ? 'error' : 'answered';
+  return model.flatMap((step): EvidenceStep[] => {
+    if (step.type !== 'call') return [step];
+    const { type, from, to, name } = step;
+    return from === OUTSIDE ? [{ type, from, to, name, atMs, endMs, outcome, ...(status !== null && { status }) }] : [];
+  });
+}
+
+/** A note for each destination, with how often it holds the write. */
+function storedSteps(write: ProofWrite, proof: Proof, atMs: number, t: TranslateSequence): Step[] {
+  const [, ...signs] = signsOf(write, proof);
+  return proof.destinations.map((destination, index): Step => {
+    const [sign = 'missing', count = 0] = [signs[index], write.stored[index]];
+    const values = { place: placeKey(destination), mark: write.mark ?? '', count };
+    return {
+      kind: 'note',
+      lane: destination.store,
+      tone: sign === 'stored' ? 'success' : 'error',
+      atMs,
+      when: t(proofTexts.counted),
+      label: t(proofTexts[sign]),
+      title: t(count === 0 ? proofTexts.lacks : proofTexts.holds, values),
+      ...(sign !== 'stored' && { reason: t(proofTexts.expected, { count: destination.copies }) }),
+    };
+  });
+}
+
+/** The request, and how it ended or that it had not ended by `atMs`. */
+function callSteps(call: Call, atMs: number, isCalleeView: boolean, t: TranslateSequence): Step[] {
+  const { from, to, name, outcome, status, isCut } = call;
+  const values = { from, to, name, time: formatRoundedMs(atMs - call.atMs) };
+  const request: Step = {
+    kind: 'arrow',
+    from,
+    to,
+    style: 'plain',
+    atMs: call.atMs,
+    label: name,
+    title: t(TEXTS.call, values),
+  };
+  const reply = (style: ArrowStyle, label: string, title: Text): Step[] => [
+    request,
+    { kind: 'arrow', from: to, to: from, style, atMs, label, title: t(title, values) },
+  ];
+  const wait = (label: Text, title: Text): Step[] => [
+    request,
+    { kind: 'wait', lane: from, atMs, label: t(label), title: t(title, values) },
+  ];
+  if (isCut) return reply('unknown', t(TEXTS.dropped), TEXTS.cut);
+  if (isCalleeView && outcome === 'reset') return reply('failure', t(TEXTS.reset), TEXTS.unserved);
+  switch (outcome) {
+    case 'sent':
+      return [request];
+    case 'answered':
+      return reply('success', String(status ?? t('sequence.operation.response')), TEXTS.response);
+    case 'error':
+      return reply('failure', String(status ?? t(TEXTS.failure)), TEXTS.response);
+    case 'reset':
+    case 'refused':
+      return reply('failure', t(TEXTS[outcome]), TEXTS.failed);
+    case 'gave-up':
+      return wait(TEXTS.gaveUp, TEXTS.closed);
+    case 'unanswered':
+    case 'waiting':
+      return wait(TEXTS.waiting, TEXTS.waits);
+  }
+}
+
+function processStep(step: Exclude<EvidenceStep, Call>, t: TranslateSequence): Step {
+  const { service, atMs } = step;
+  const [label, title] =
+    step.type === 'signal'
+      ? [t(TEXTS.stop), TEXTS.signal]
+      : [t(TEXTS.exit, { code: step.exitCode ?? '' }), TEXTS.exited];
+  return { kind: 'note', lane: service, tone: 'plain', atMs, label: label.trim(), title: t(title, { service }) };
+}

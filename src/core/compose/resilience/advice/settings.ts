@@ -1,0 +1,170 @@
+/**
+ * Identifies the program or library that makes a connection's calls, and names the setting that fixes its weak spot. A
+ * driver's setting is named only if exactly one known program or library matches. Frameworks add theirs. Pure.
+ */
+import { inEnglish, type Text } from '../../../shared/texts.ts';
+import type { WeaknessKind } from '../claims/claim.ts';
+import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
+import { DATABASE_DRIVERS } from './settings-databases.ts';
+import { joinNotes, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';
+import { FRAMEWORKS } from './settings-frameworks.ts';
+import { HTTP_CLIENTS } from './settings-http.ts';
+import { MESSAGING_CLIENTS } from './settings-messaging.ts';
+import { PROGRAMS } from './settings-programs.ts';
+import { hasResponseTimeout, timeoutFloorMs, timeoutLimitMs, withTimeouts, type TimedCell } from './timeout-value.ts';
+
+export const LIBRARIES: readonly KnownCaller[] = [...DATABASE_DRIVERS, ...MESSAGING_CLIENTS, ...HTTP_CLIENTS];
+
+/** What runs in a container. `libraries` holds shared objects, JAR files, Go modules and `node_modules/NAME`. */
+export type ContainerPrograms = { processes: string[]; libraries: string[] };
+
+/**
+ * What is known about a caller, to identify its program. `client` is the name that it sends to the server, such as its
+ * User-Agent.
+ */
+export type CallerEvidence = ContainerPrograms & { protocol: string; image: string; client: string | null };
+
+/**
+ * The id of a recognized program or library. `evidence` says what identified it, such as `process nginx`, and then
+ * each framework that was found: `client ioredis, library node_modules/bullmq`. Stored in reports.
+ */
+export type Identification = { program: string; evidence: string };
+export type IdentifiedCaller = ServiceEdge & Identification;
+
+/** Matches language runtimes and application servers, which can make calls of any protocol. */
+const RUNTIME =
+  /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|node|next-server|bun|deno|java|dotnet|ruby|puma|php(?:-fpm)?[\d.]*)$/;
+
+const speaks = (protocol: string) => (caller: KnownCaller) =>
+  caller.settings.some(({ protocols }) => protocols.includes(protocol));
+
+/** Strips the registry, tag and digest from an image: `registry/library/nginx:1.27` becomes `nginx`. */
+const imageName = (image: string): string => image.replace(/@.*/, '').replace(/.*\//, '').replace(/:.*/, '');
+
+/** Whether a setting applies to a connection of this protocol, whose caller was identified by this evidence. */
+const fits = ({ protocols, evidence: variant }: Setting, protocol: string, evidence: string): boolean =>
+  (protocols.length === 0 || protocols.includes(protocol)) && (variant?.test(evidence) ?? true);
+
+export function identifyCaller(evidence: CallerEvidence): Identification | null {
+  const driver = identifyProgram(evidence);
+  const frameworks = FRAMEWORKS.flatMap(({ id, marker, settings }) => {
+    if (!settings.some((setting) => fits(setting, evidence.protocol, driver?.evidence ?? ''))) return [];
+    const process = evidence.processes.find((name) => marker.test(name));
+    const file = evidence.libraries.find((name) => marker.test(name));
+    if (process !== undefined) return { program: id, evidence: `process ${process}` };
+    return file === undefined ? [] : { program: id, evidence: `library ${file}` };
+  });
+  const found = [...(driver === null ? [] : [driver]), ...frameworks];
+  const allEvidence = [...new Set(found.map((one) => one.evidence))].join(', ');
+  return found[0] === undefined ? null : { program: found[0].program, evidence: allEvidence };
+}
+
+function identifyProgram(evidence: CallerEvidence): Identification | null {
+  const { protocol, processes, image } = evidence;
+  // Use the image name only if the processes are unknown, because a container may run a command other than its image's
+  // default.
+  const [source, names] = processes.length > 0 ? ['process', processes] : ['image', [imageName(image)]];
+  const programs = PROGRAMS.filter(speaks(protocol)).flatMap(({ id, process }) => {
+    const name = names.find((one) => process?.test(one));
+    return name === undefined ? [] : { program: id, evidence: `${source} ${name}` };
+  });
+  if (programs.length === 0) return identifyLibrary(evidence);
+  // Return null for HTTP if the container also runs a language runtime. For example, either nginx or the Python
+  // application behind it could be making the calls.
+  const isShared = protocol.startsWith('http') && processes.some((name) => RUNTIME.test(name));
+  return isShared ? null : onlyOne(programs);
+}
+
+function identifyLibrary({ protocol, processes, libraries, client }: CallerEvidence): Identification | null {
+  const candidates = LIBRARIES.filter(speaks(protocol)).filter(
+    ({ process }) => process === undefined || processes.some((name) => process.test(name)),
+  );
+  // An entry without `library` patterns applies to every client of its protocol.
+  const byProtocol = candidates.find(({ library }) => library === undefined);
+  if (byProtocol !== undefined) return { program: byProtocol.id, evidence: `protocol ${protocol}` };
+  // Prefer the name that the client sends to the server. A loaded file is weaker evidence, because it may be used for
+  // another connection.
+  const byClient = candidates.flatMap(({ id, library }) => {
+    const name = client === null ? undefined : library?.client?.exec(client)?.[0];
+    return name === undefined ? [] : { program: id, evidence: `client ${name}` };
+  });
+  if (byClient.length > 0) return onlyOne(byClient);
+  // Give up if a competing library (`rival`) is installed. It has no entry in the table, but could be making the calls.
+  if (candidates.some(({ rival }) => libraries.some((name) => rival?.test(name)))) return null;
+  return onlyOne(
+    candidates.flatMap(({ id, library }) => {
+      const file = libraries.find((name) => library?.file?.test(name));
+      return file === undefined ? [] : { program: id, evidence: `library ${file}` };
+    }),
+  );
+}
+
+const onlyOne = (matches: readonly Identification[]): Identification | null =>
+  matches.length === 1 ? (matches[0] ?? null) : null;
+
+/** A setting for one weak spot. `program` is the program's display name. */
+export type SettingAdvice = { program: string; evidence: string; setting: string; note: Text | null; docs: string };
+
+type Row = ServiceEdge & { protocol: string; longestBlockMs?: number; cells: readonly TimedCell[] };
+type Report = {
+  rows: readonly Row[];
+  untested?: readonly { from: string; protocol?: string }[];
+  callers?: readonly IdentifiedCaller[];
+};
+type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind };
+
+const BLOCKS: Text = [
+  'some calls on this connection block, and do so for longer when idle: keep the timeout above their own, or give them their own client',
+  'certains appels de cette connexion bloquent, et plus longtemps au repos : gardez le timeout au-dessus du leur, ou donnez-leur leur propre client',
+  'algunas llamadas de esta conexión bloquean, y más tiempo en reposo: mantenga el timeout por encima del suyo, o deles su propio cliente',
+];
+
+/** The caller's program or library, and then its frameworks. */
+function entriesOf({ program, evidence }: Identification): Pick<KnownCaller, 'name' | 'settings'>[] {
+  const names = evidence.split(', ').map((part) => part.slice(part.indexOf(' ') + 1));
+  return [
+    ...[...PROGRAMS, ...LIBRARIES].filter(({ id }) => id === program),
+    ...FRAMEWORKS.filter(({ marker }) => names.some((name) => marker.test(name))),
+  ];
+}
+
+/** A service's finding gets the settings of the programs behind all of its connections. */
+export function adviceFor(
+  { rows, untested = [], callers = [] }: Report,
+  { edge, topic, kind }: Finding,
+): SettingAdvice[] {
+  const concerned = rows.filter((row) => (isService(edge) ? row.from === edge.from : isOnEdge(row, edge)));
+  const subject = isService(edge) ? 'service' : 'connection';
+  const advice = concerned.flatMap((row) => {
+    const caller = callers.find((one) => isOnEdge(one, row));
+    if (caller === undefined || topic === undefined) return [];
+    // A timeout that is already too short must not be lowered.
+    const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
+    const used = [...rows, ...untested].filter(({ from }) => from === row.from).map(({ protocol }) => protocol);
+    const floorMs = timeoutFloorMs(row.longestBlockMs);
+    return entriesOf(caller).flatMap(({ name, settings }) =>
+      settings
+        .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
+        .filter((one) => fits(one, row.protocol, caller.evidence) && (floorMs > 0 || !one.needsBlocking))
+        .filter((one) => one.unlessUses === undefined || !used.includes(one.unlessUses))
+        .map(({ code, note, docs }) => ({
+          program: name,
+          evidence: caller.evidence,
+          setting: withTimeouts(code, limitMs, floorMs)
+            .replaceAll('{to}', row.to)
+            .replaceAll('{port}', String(row.port)),
+          note: floorMs > 0 && hasResponseTimeout(code) ? joinNotes(note, BLOCKS) : (note ?? null),
+          docs,
+        })),
+    );
+  });
+  return [...new Map(advice.map((one) => [one.setting, one])).values()];
+}
+
+/** The advice in English, for the terminal and for JSON. */
+export const settingsFor = (report: Report, finding: Finding) =>
+  adviceFor(report, finding).map((advice) => {
+    const note = advice.note && inEnglish(advice.note);
+    const sentence = `${advice.program}: \`${advice.setting}\`${note === null ? '' : ` (${note})`}. See ${advice.docs}`;
+    return { ...advice, note, sentence };
+  });

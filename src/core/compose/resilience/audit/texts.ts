@@ -1,0 +1,111 @@
+/** The audit's messages. They are part of `resilienceTexts`. */
+import type { Text } from '../../../shared/texts.ts';
+
+export const auditTexts = {
+  'resilience.audit.destinations': [
+    '{request} is audited in {places}',
+    '{request} est audité dans {places}',
+    '{request} se audita en {places}',
+  ],
+  'resilience.audit.unmarked': [
+    'Writes were not audited: {request} moves no count in the stores. Put {mark} into one of its text fields',
+    'Les écritures n’ont pas été auditées : {request} ne change aucun compte dans les stockages. Mettez {mark} dans l’un de ses champs de texte',
+    'Las escrituras no se auditaron: {request} no cambia ningún recuento en los almacenes. Ponga {mark} en uno de sus campos de texto',
+  ],
+  'resilience.audit.not-found': [
+    'Writes were not audited: the {mark} of {request} was found in no store. Use a field that is stored as it is, or count through the application with --read',
+    'Les écritures n’ont pas été auditées : la {mark} de {request} n’est dans aucun stockage. Utilisez un champ stocké tel quel, ou comptez via l’application avec --read',
+    'Las escrituras no se auditaron: el {mark} de {request} no está en ningún almacén. Use un campo que se guarde tal cual, o cuente a través de la aplicación con --read',
+  ],
+  'resilience.audit.no-destination': [
+    'Writes were not audited: no place keeps every {request}',
+    'Les écritures n’ont pas été auditées : aucun emplacement ne conserve chaque {request}',
+    'Las escrituras no se auditaron: ningún lugar conserva cada {request}',
+  ],
+  'resilience.audit.ignored': [
+    'Left out of the audit of {request}, as selected: {names}',
+    'Exclu de l’audit de {request}, comme demandé : {names}',
+    'Excluido de la auditoría de {request}, según lo indicado: {names}',
+  ],
+  'resilience.audit.temporary': [
+    'Left out of the audit of {request}, as a cache, a log or data that expires: {names}',
+    'Exclu de l’audit de {request}, en tant que cache, journal ou données qui expirent : {names}',
+    'Excluido de la auditoría de {request}, por ser caché, registro o datos que caducan: {names}',
+  ],
+  'resilience.audit.uneven': [
+    'Left out of the audit of {request}, because only some writes stay there, as when each overwrites the last: {names}',
+    'Exclu de l’audit de {request}, car seules certaines écritures y restent, comme lorsque chacune écrase la précédente : {names}',
+    'Excluido de la auditoría de {request}, porque solo quedan algunas escrituras, como cuando cada una sobrescribe la anterior: {names}',
+  ],
+  'resilience.audit.not-read': [
+    'The audit could not read {names}: {cause}',
+    'L’audit n’a pas pu lire {names} : {cause}',
+    'La auditoría no pudo leer {names}: {cause}',
+  ],
+  'resilience.audit.marks': [
+    'Orrery sent {writes} writes, and deletes none. Their values begin with {prefix}',
+    'Orrery a envoyé {writes} écritures, et n’en supprime aucune. Leurs valeurs commencent par {prefix}',
+    'Orrery envió {writes} escrituras, y no borra ninguna. Sus valores empiezan por {prefix}',
+  ],
+  'resilience.audit.writes': [
+    'Orrery sent {writes} writes, and deletes none',
+    'Orrery a envoyé {writes} écritures, et n’en supprime aucune',
+    'Orrery envió {writes} escrituras, y no borra ninguna',
+  ],
+  'resilience.audit.stored-once': [
+    '{count} of {count} acknowledged writes stored exactly once',
+    '{count} écritures acquittées sur {count} stockées exactement une fois',
+    '{count} de {count} escrituras confirmadas guardadas exactamente una vez',
+  ],
+  'resilience.audit.stored-in-total': [
+    'the totals match {count} acknowledged writes',
+    'les totaux correspondent à {count} écritures acquittées',
+    'los totales coinciden con {count} escrituras confirmadas',
+  ],
+  'resilience.audit.not-among': [
+    'none of {count} counted writes shows it',
+    'aucune des {count} écritures comptées ne le montre',
+    'ninguna de las {count} escrituras contadas lo muestra',
+  ],
+  'resilience.audit.failed-stored': [
+    '{stored} of {failed} failed writes were stored too',
+    '{stored} écritures en échec sur {failed} ont aussi été stockées',
+    'también se guardaron {stored} de {failed} escrituras fallidas',
+  ],
+  'resilience.audit.late': [
+    'some writes have not arrived yet',
+    'certaines écritures ne sont pas encore arrivées',
+    'algunas escrituras aún no han llegado',
+  ],
+  'resilience.audit.repaired': [
+    'some writes are missing, but a service had to be restarted before they were counted',
+    'des écritures manquent, mais un service a dû être redémarré avant leur comptage',
+    'faltan escrituras, pero hubo que reiniciar un servicio antes de contarlas',
+  ],
+  'resilience.audit.uncounted': [
+    'the writes have not been counted',
+    'les écritures n’ont pas été comptées',
+    'las escrituras no se han contado',
+  ],
+  'resilience.audit.unread': ['{name} could not be read', '{name} n’a pas pu être lu', 'no se pudo leer {name}'],
+  'resilience.audit.ahead': [
+    '{name} counts {stored} writes for {acknowledged} acknowledged and {failed} failed ones; only a mark can tell whether one is doubled',
+    '{name} compte {stored} écritures pour {acknowledged} acquittées et {failed} en échec ; seule une marque dirait si l’une est doublée',
+    '{name} cuenta {stored} escrituras para {acknowledged} confirmadas y {failed} fallidas; solo una marca diría si alguna está duplicada',
+  ],
+  'resilience.unseen.writes': [
+    'not seen: writes were not audited',
+    'non observé : les écritures n’ont pas été auditées',
+    'no observado: las escrituras no se auditaron',
+  ],
+  'resilience.said.uncut': [
+    'the cut did not meet {names} both before and after it was served, or met its retry too',
+    'la coupure n’a pas touché {names} à la fois avant et après son traitement, ou a aussi touché son réessai',
+    'el corte no alcanzó a {names} tanto antes como después de atenderse, o alcanzó también su reintento',
+  ],
+  'resilience.said.cut-unseen': [
+    '{name} succeeds although its call was cut, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
+    '{name} réussit bien que son appel ait été coupé, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
+    '{name} tiene éxito aunque su llamada se cortó, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
+  ],
+} satisfies Record<string, Text>;

@@ -1,0 +1,389 @@
+/** Claim: after the fault, the connection works again, and so do the requests that use it. */
+import { hasFailed } from '../../project/requests.ts';
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { edgeOf } from '../edge.ts';
+import { hasResponse, isBroker, isFailedConnect, isInFlightAt, maxOf } from '../facts/calls.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import { commonStatus } from '../facts/normal.ts';
+import { namesOf, requestsOf } from '../facts/operations.ts';
+import type { Recovery } from '../facts/recovery.ts';
+import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { operationKey } from '../facts/usage.ts';
+import { message, timed, type ResilienceMessage } from '../message.ts';
+import { CONNECTION_FAULTS, type Call } from '../recording/events.ts';
+import type { TimeRange } from '../recording/timeline.ts';
+import { awaitsRecovery, holds, inconclusive, NETWORK_FAULTS, violated, type Claim, type Result } from './claim.ts';
+import { affectedCalls, faultWitnesses } from './exposure.ts';
+
+/** Covers a backoff or an open circuit breaker of 30 s. */
+export const RECOVERY_MS = 35_000;
+/** Covers the 30 s for which the JVM and gRPC cache names, and a last connection attempt to the old address. */
+export const STALE_ADDRESS_MS = 45_000;
+/** Linux fails a connect to an address that has just gone once its ARP entry has expired, which can take over a minute. */
+const UNREACHABLE_MS = 80_000;
+/** A caller that has already failed to recover is not waited for as long again. */
+const KNOWN_MS = 8_000;
+/** How long a restarted service may refuse connections. */
+const STARTUP_MS = 60_000;
+/** An idle connection has no traffic to wait for. Its caller is watched for this long. */
+const IDLE_WATCH_MS = 4_000;
+/** A backoff that doubles, with jitter, grows by at most this factor from one attempt to the next. */
+const BACKOFF_GROWTH = 3;
+const LASTING_MS = 10_000;
+const MIN_REQUESTS = 3;
+
+function worksAgain(facts: CheckFacts): Result {
+  const { after, recovery, usage, timeline, edge } = facts;
+  if (after === null || recovery === null) return awaitsRecovery();
+  if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds(faultWitnesses(facts));
+  const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
+  if (recovery.isSteady && isWatched)
+    return holds(recovery.witnesses.length > 0 ? recovery.witnesses : faultWitnesses(facts), () =>
+      describeRecovery(facts, recovery),
+    );
+  const exited = [...usage.services].find((service) => service !== edge.from && timeline.staysDown(service));
+  if (exited !== undefined)
+    return inconclusive(message('resilience.said.exited', { names: exited }), { isContrary: true });
+  if (!hasHadItsTime(facts)) return awaitsRecovery();
+  if (isCalleeStarting(facts, after)) return inconclusive(message('resilience.said.starting'));
+  return recovery.missing.length > 0
+    ? brokenConnection(facts, recovery, after)
+    : lastingFailures(facts, recovery, after);
+}
+
+/** A poller whose calls all succeeded has nothing to recover from, which saves waiting for its next poll. */
+const sawNoFailure = ({ calls, during, exits }: CheckFacts): boolean =>
+  exits.length === 0 && calls.every((call) => hasResponse(call) && !call.isCut && !isInFlightAt(call, during.endMs));
+
+function describeRecovery(
+  { usage: { traffic }, fault }: CheckFacts,
+  { recoveredMs, replica }: Recovery,
+): ResilienceMessage[] {
+  if (fault === 'slow' || (fault === 'hung' && hasCalls(traffic))) return [];
+  if (isIdle(traffic)) return [message('resilience.said.idle')];
+  // With rare traffic, the time would mostly be the wait for the next request.
+  if (isRare(traffic)) return [message('resilience.said.recovers')];
+  if (replica !== null) return [timed('resilience.said.failed-over', recoveredMs ?? 0, { replica })];
+  return [timed(hasCalls(traffic) ? 'resilience.said.back' : 'resilience.said.messages-resume', recoveredMs ?? 0)];
+}
+
+/** Whether the caller has had enough time to recover, counted from when both it and the callee were up. */
+export function hasHadItsTime(facts: CheckFacts): boolean {
+  const { after, timeline, edge, known, usage } = facts;
+  if (after === null || after.endMs < nextAttemptByMs(reconnectAttempts(facts))) return false;
+  if (after.endMs - (pendingConnect(facts)?.startMs ?? -Infinity) < UNREACHABLE_MS) return false;
+  const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
+  const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
+  const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
+  const isKnown = known.has('no-recovery') || known.has('pool-leak');
+  const allowedMs = lastStaleCall(facts) ? STALE_ADDRESS_MS : isKnown ? KNOWN_MS : RECOVERY_MS;
+  // A poller's first call may still fail on a dead connection from its pool, so it gets two intervals.
+  const intervalMs = isIdle(usage.traffic)
+    ? 0
+    : Math.max(nextRequestWithinMs(usage.traffic), usage.subscriptionMs ?? 0);
+  return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
+}
+
+/** The attempt that went to the callee just as a restart took its address away, if it held the caller up for long. */
+function pendingConnect(facts: CheckFacts): Call | undefined {
+  const { fault, timeline, edge, during } = facts;
+  const last = fault === 'restarted' ? timeline.calls(edge, during).at(-1) : undefined;
+  if (last?.outcome !== 'unanswered' || lastStaleCall(facts)) return undefined;
+  const soon = { startMs: during.endMs, endMs: last.startMs + RECOVERY_MS };
+  const hasMovedOn = (timeline.openedMs(edge) ?? Infinity) < soon.endMs || timeline.calls(edge, soon).length > 0;
+  return hasMovedOn ? undefined : last;
+}
+
+const reconnectAttempts = ({ fault, timeline, edge, during }: CheckFacts): Call[] =>
+  fault === 'refused' ? timeline.calls(edge, during).filter(isFailedConnect) : [];
+
+/** When a caller whose backoff has grown during the outage must have tried again. */
+function nextAttemptByMs(attempts: readonly Call[]): number {
+  const gapsMs = attempts.map(({ startMs }, index) => startMs - (attempts[index - 1]?.startMs ?? startMs));
+  return (attempts.at(-1)?.startMs ?? -Infinity) + BACKOFF_GROWTH * maxOf(gapsMs);
+}
+
+/** Whether the callee itself refused the call or responded with 5xx, as a service does while it starts. */
+const wasRejected = ({ outcome, status = 0, isAstray }: Call): boolean =>
+  !isAstray && (outcome === 'refused' || status >= 500);
+
+const firstServed = ({ timeline, edge }: CheckFacts, after: TimeRange): Call | undefined =>
+  timeline.inbound(edge.to, after).find(({ port, outcome }) => port === edge.port && outcome === 'answered');
+
+function isCalleeStarting(facts: CheckFacts, after: TimeRange): boolean {
+  const last = facts.timeline.calls(facts.edge, after).findLast(({ endMs }) => endMs !== null);
+  return last !== undefined && wasRejected(last) && firstServed(facts, after) === undefined;
+}
+
+/** The caller's last call to the address that the callee had before its restart. */
+function lastStaleCall({ fault, timeline, edge, during, nowMs, normal }: CheckFacts): Call | undefined {
+  if (fault !== 'restarted') return undefined;
+  // Include the fault itself: once the kernel knows an address to be unreachable, it sends nothing there for a while.
+  const calls = timeline.seen(edge, { startMs: during.startMs, endMs: nowMs }, 'caller');
+  const astray = calls.findLast((call) => call.isAstray && (call.startMs >= during.endMs || call === calls.at(-1)));
+  // No container has the old address, so a call to it may be recorded as leaving the project. So is a call to the new
+  // address, until Orrery has learned it.
+  const outside = { ...edge, to: OUTSIDE };
+  if (astray !== undefined || normal.usage(outside) !== undefined) return astray;
+  return timeline.calls(outside, { startMs: timeline.addressedMs(edge.to), endMs: nowMs }).findLast(hasFailed);
+}
+
+/** Whether the caller has reached the callee since `sinceMs`: it got a response, or opened a connection that is still open. */
+const hasReached = ({ timeline, edge, nowMs }: CheckFacts, sinceMs: number): boolean =>
+  (timeline.openedMs(edge) ?? -Infinity) > sinceMs ||
+  timeline.calls(edge, { startMs: sinceMs, endMs: nowMs }).some(hasResponse);
+
+/** Whether the call was sent on a connection that is still open, and has waited for longer than a connect would. */
+const hangsOn = (call: Call, { endMs }: TimeRange): boolean =>
+  call.command !== null && isInFlightAt(call, endMs) && endMs - call.startMs >= LASTING_MS;
+
+type Symptom =
+  | ''
+  | '.address'
+  | '.dead-socket'
+  | '.silent'
+  | '.connected'
+  | '.subscription'
+  | '.resubscribe'
+  | '.publisher';
+
+/** The violation of a caller that kept trying for a part of the outage, and never again; null for any other. */
+function gaveUp(facts: CheckFacts): Result | null {
+  const { edge, during } = facts;
+  const attempts = reconnectAttempts(facts);
+  const triedMs = (attempts.at(-1)?.startMs ?? 0) - during.startMs;
+  if (attempts.length < MIN_REQUESTS || nextAttemptByMs(attempts) >= during.endMs || hasReached(facts, during.endMs))
+    return null;
+  return violated(timed('resilience.weak.no-recovery.gives-up', triedMs, edgeOf(edge)), 'caller', attempts.slice(-2), {
+    label: timed('resilience.kind.no-recovery.gives-up', triedMs),
+    topic: 'no-recovery',
+    remedy: message('resilience.remedy.no-recovery.gives-up'),
+    dependsOn: ['outageMs'],
+  });
+}
+
+function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, examples: Call[]): Result {
+  const { edge, fault } = facts;
+  const waitedMs = after.endMs - after.startMs;
+  const description = timed(`resilience.weak.no-recovery${symptom}`, waitedMs, edgeOf(edge));
+  if (symptom === '.address')
+    return violated(description, 'connection', examples, {
+      label: timed('resilience.kind.no-recovery.address', waitedMs),
+      topic: 'address',
+    });
+  if (symptom === '.dead-socket')
+    return violated(description, 'connection', examples, {
+      topic: 'timeout',
+      remedy: message('resilience.remedy.no-recovery.dead-socket'),
+    });
+  if (symptom === '.resubscribe')
+    return violated(description, 'caller', examples, {
+      label: message('resilience.kind.no-recovery.resubscribe'),
+      topic: 'subscription',
+      remedy: message('resilience.remedy.no-recovery.resubscribe'),
+    });
+  const cause = symptom === '' ? null : gaveUp(facts);
+  if (cause !== null) return cause;
+  return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
+    label: timed('resilience.kind.no-recovery.within', waitedMs),
+    topic: 'no-recovery',
+    ...(pendingConnect(facts) &&
+      !hasReached(facts, after.startMs) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
+    // A client may give up after a number of attempts, which a shorter outage does not reach.
+    dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
+  });
+}
+
+function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeRange): Result {
+  const { edge, timeline, usage, during } = facts;
+  const lastCalls = timeline.calls(edge, after).slice(-2);
+  const lacksCalls = missing.includes('calls');
+  const stale = lacksCalls || !hasCalls(usage.traffic) ? lastStaleCall(facts) : undefined;
+  if (stale !== undefined && !timeline.calls(edge, { ...after, startMs: stale.startMs }).some(hasResponse))
+    return unrecovered(facts, after, hangsOn(stale, after) ? '.dead-socket' : '.address', lastCalls);
+  if (lacksCalls && lastCalls.some(hasFailed)) return unrecovered(facts, after, '', lastCalls);
+
+  // No call fails, but some of the usual traffic is missing. That is a weak spot only if there was something to carry.
+  const unseen = inconclusive(
+    message('resilience.said.recovery-unseen'),
+    isRare(usage.traffic) ? {} : { isContrary: true },
+  );
+  if (hasIdleProducers(facts, after)) return inconclusive(message('resilience.said.producers-idle'));
+  const isConnected = hasReached(facts, facts.fault === 'restarted' ? timeline.startedMs(edge.to) : during.endMs);
+  if (missing.includes('pushed')) {
+    const expectsMessages = isIdle(usage.traffic) || (usage.subscriptionMs !== null && !isRare(usage.traffic));
+    return expectsMessages
+      ? unrecovered(facts, after, isConnected ? '.resubscribe' : '.subscription', lastCalls)
+      : unseen;
+  }
+  const inbound = timeline.inbound(edge.from, after);
+  const hasReasonToCall = usage.parents.size === 0 || inbound.length >= MIN_REQUESTS;
+  // A connection that was already silent during the fault did not stop because of it.
+  const wasInUse = facts.fault === 'restarted' || !hasCalls(usage.traffic) || affectedCalls(facts).length > 0;
+  if (isRare(usage.traffic) || !hasReasonToCall || !wasInUse) return unseen;
+  return unrecovered(
+    facts,
+    after,
+    lacksCalls ? (isConnected ? '.connected' : '.silent') : '.publisher',
+    inbound.slice(-2),
+  );
+}
+
+/** Whether the caller consumes from a queue whose producers have sent nothing since the fault. */
+function hasIdleProducers({ edge, normal, timeline }: CheckFacts, after: TimeRange): boolean {
+  const queues = normal.usages.filter(
+    ({ from, protocol, traffic }) => from === edge.from && (isBroker(protocol) || traffic.flows.includes('pushed')),
+  );
+  return queues.some(({ to }) => {
+    const producers = normal.usages.filter(
+      (one) => one.to === to && one.from !== edge.from && !isRare(one.traffic) && !one.traffic.flows.includes('pushed'),
+    );
+    return (
+      producers.length > 0 &&
+      !producers.some((producer) => timeline.seen(producer, after, 'callee').some((call) => !hasFailed(call)))
+    );
+  });
+}
+
+/** The connection works again, but requests do not: for example, because a pool keeps dead connections. */
+function lastingFailures(facts: CheckFacts, { abnormal }: Recovery, after: TimeRange): Result {
+  const { timeline, normal, edge } = facts;
+  const lately = { ...after, startMs: Math.max(after.startMs, after.endMs - LASTING_MS) };
+  const lostLogins = lostLoginsOf(facts, lately);
+  if (lostLogins !== null) return inconclusive(lostLogins, { isContrary: true });
+  const requests = abnormal.flatMap((origin) => requestsOf(timeline, origin, lately));
+  const failed = requests.filter(normal.fails);
+  // If only the callee's own responses are errors, or the caller's are all fine, the caller is not at fault.
+  const isCalleeFailing = timeline.calls(edge, lately).some(({ status = 0 }) => status >= 500);
+  const failsAtCaller = facts.usage.parents.size === 0 || timeline.inbound(edge.from, lately).some(normal.fails);
+  if (failed.length < MIN_REQUESTS || isCalleeFailing || !failsAtCaller)
+    return inconclusive(message('resilience.said.unsettled'), { isContrary: true });
+  const values = { ...edgeOf(edge), percent: Math.round((100 * failed.length) / requests.length) };
+  return violated(message('resilience.weak.no-recovery.partly', values), 'operations', failed.slice(-2), {
+    topic: 'no-recovery',
+  });
+}
+
+/** The note about requests from outside that are now redirected or denied, because a restart ended their session. */
+export function lostLoginsOf(
+  { timeline, normal, fault }: Pick<CheckFacts, 'timeline' | 'normal' | 'fault'>,
+  lately: TimeRange,
+): ResilienceMessage | null {
+  if (NETWORK_FAULTS.includes(fault)) return null;
+  const origins = normal.usages.filter(({ from }) => from === OUTSIDE).flatMap((usage) => usage.origins);
+  const lost = origins.flatMap((origin) => {
+    const [before, during] = [
+      normal.kind(operationKey(origin))?.status ?? null,
+      commonStatus(requestsOf(timeline, origin, lately)),
+    ];
+    const isLost = before !== null && before < 300 && during !== null && [302, 303, 307, 401, 403].includes(during);
+    return isLost ? { name: origin.name, status: { before, during } } : [];
+  });
+  return lost.length === 0 ? null : message('resilience.note.logged-out', { names: namesOf(lost) });
+}
+
+export const noRecovery: Claim = {
+  kind: 'no-recovery',
+  faults: CONNECTION_FAULTS,
+  needsRestart: true,
+  evaluate: worksAgain,
+  texts: {
+    'resilience.title.no-recovery': ['No recovery', 'Aucune reprise', 'Sin recuperación'],
+    'resilience.kind.no-recovery': ['does not recover', 'ne se rétablit pas', 'no se recupera'],
+    'resilience.kind.no-recovery.within': [
+      'no recovery within {time}',
+      'aucune reprise en {time}',
+      'sin recuperación en {time}',
+    ],
+    'resilience.kind.no-recovery.address': [
+      'still calls the old address after {time}',
+      'appelle encore l’ancienne adresse après {time}',
+      'sigue llamando a la dirección anterior tras {time}',
+    ],
+    'resilience.weak.no-recovery': [
+      '{from} does not reach {to} again within {time}: its requests keep failing',
+      '{from} ne joint plus {to} en {time} : ses requêtes échouent toujours',
+      '{from} no vuelve a alcanzar a {to} en {time}: sus peticiones siguen fallando',
+    ],
+    'resilience.weak.no-recovery.silent': [
+      '{from} does not reach {to} again within {time}: it sends no more requests',
+      '{from} ne joint plus {to} en {time} : il n’envoie plus de requêtes',
+      '{from} no vuelve a alcanzar a {to} en {time}: ya no envía peticiones',
+    ],
+    'resilience.weak.no-recovery.partly': [
+      '{percent}% of the requests to {from} keep failing after {to} is back',
+      '{percent} % des requêtes à {from} échouent encore après le retour de {to}',
+      'El {percent} % de las peticiones a {from} sigue fallando tras volver {to}',
+    ],
+    'resilience.weak.no-recovery.address': [
+      '{from} still calls the old address of {to} {time} after its restart',
+      '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
+      '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.weak.no-recovery.dead-socket': [
+      '{from} still waits on an open connection to the old address of {to} {time} after its restart',
+      '{from} attend encore sur une connexion ouverte vers l’ancienne adresse de {to} {time} après son redémarrage',
+      '{from} sigue esperando en una conexión abierta a la dirección anterior de {to} {time} después de su reinicio',
+    ],
+    'resilience.remedy.no-recovery.connecting': [
+      'Its last attempt to connect got no response. Set a connect timeout, and keep trying.',
+      'Sa dernière tentative de connexion est restée sans réponse. Définissez un timeout de connexion, et continuez d’essayer.',
+      'Su último intento de conexión no obtuvo respuesta. Configure un timeout de conexión, y siga intentándolo.',
+    ],
+    'resilience.remedy.no-recovery.dead-socket': [
+      'Set a socket timeout, so that the client closes a dead connection and opens a new one.',
+      'Définissez un timeout de socket, afin que le client ferme une connexion morte et en ouvre une autre.',
+      'Configure un timeout de socket, para que el cliente cierre una conexión muerta y abra otra.',
+    ],
+    'resilience.weak.no-recovery.subscription': [
+      '{from} receives no messages from {to} within {time} after the fault',
+      '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
+      '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.weak.no-recovery.connected': [
+      '{from} reaches {to} again, but does not resume its calls within {time}',
+      '{from} joint de nouveau {to}, mais ne reprend pas ses appels en {time}',
+      '{from} vuelve a alcanzar a {to}, pero no reanuda sus llamadas en {time}',
+    ],
+    'resilience.kind.no-recovery.resubscribe': [
+      'reconnects, but receives nothing',
+      'se reconnecte, mais ne reçoit rien',
+      'se reconecta, pero no recibe nada',
+    ],
+    'resilience.weak.no-recovery.resubscribe': [
+      '{from} reconnects to {to}, but receives no messages within {time}',
+      '{from} se reconnecte à {to}, mais ne reçoit aucun message en {time}',
+      '{from} se reconecta a {to}, pero no recibe mensajes en {time}',
+    ],
+    'resilience.remedy.no-recovery.resubscribe': [
+      'Subscribe again after every reconnect. A subscription ends with its connection.',
+      'Réabonnez-vous après chaque reconnexion. Un abonnement prend fin avec sa connexion.',
+      'Vuelva a suscribirse tras cada reconexión. Una suscripción termina con su conexión.',
+    ],
+    'resilience.kind.no-recovery.gives-up': [
+      'stops reconnecting after {time}',
+      'cesse de se reconnecter après {time}',
+      'deja de reconectarse tras {time}',
+    ],
+    'resilience.weak.no-recovery.gives-up': [
+      '{from} stops reconnecting to {to} {time} into the outage, and stays disconnected',
+      '{from} cesse de se reconnecter à {to} après {time} de panne, et reste déconnecté',
+      '{from} deja de reconectarse a {to} tras {time} de caída, y sigue desconectado',
+    ],
+    'resilience.remedy.no-recovery.gives-up': [
+      'Reconnect with a capped backoff and no limit on the attempts. Or exit, and let a restart policy start the service again.',
+      'Reconnectez-vous avec un backoff plafonné et sans limite de tentatives. Ou quittez, et laissez une politique de redémarrage relancer le service.',
+      'Reconecte con un backoff acotado y sin límite de intentos. O salga, y deje que una política de reinicio vuelva a arrancar el servicio.',
+    ],
+    'resilience.weak.no-recovery.publisher': [
+      'No message from {from} reaches {to} within {time} after the fault',
+      'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
+      'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
+    ],
+    'resilience.remedy.no-recovery': [
+      'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
+      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
+      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',
+    ],
+  },
+};

@@ -1,0 +1,120 @@
+/** Messages about learned requests, in English, French and Spanish. Stored reports refer to `renewed`. */
+import type { Text } from '../../../shared/texts.ts';
+
+export const learningTexts = {
+  'resilience.learn.start': ['Learn requests', 'Apprendre les requêtes', 'Aprender peticiones'],
+  'resilience.learn.done': ['Done', 'Terminé', 'Listo'],
+  'resilience.learn.forget': ['Forget', 'Oublier', 'Olvidar'],
+  'resilience.learn.list': ['Learned requests', 'Requêtes apprises', 'Peticiones aprendidas'],
+  'resilience.learn.use': ['Use the application at', 'Utilisez l’application sur', 'Use la aplicación en'],
+  'resilience.learn.trying': ['Trying the requests', 'Essai des requêtes', 'Probando las peticiones'],
+  'resilience.learn.waiting': [
+    'Waiting for the application',
+    'En attente de l’application',
+    'Esperando a la aplicación',
+  ],
+  'resilience.learn.log-in': ['Log in again', 'Se reconnecter', 'Volver a iniciar sesión'],
+  'resilience.learn.skip': ['Skip', 'Ignorer', 'Omitir'],
+  'resilience.learn.needs-login': [
+    'The requests need a new login. Log in, and repeat any chosen write',
+    'Les requêtes ont besoin d’une nouvelle session. Connectez-vous, et refaites les écritures choisies',
+    'Las peticiones necesitan una sesión nueva. Inicie sesión y repita las escrituras elegidas',
+  ],
+  'resilience.learn.write': [
+    'a write: every copy changes data',
+    'une écriture : chaque copie modifie les données',
+    'una escritura: cada copia cambia los datos',
+  ],
+  'resilience.learn.reaches': ['reaches {names}', 'atteint {names}', 'llega a {names}'],
+  'resilience.learn.shallow': ['reaches no other service', 'n’atteint aucun autre service', 'no llega a otro servicio'],
+  'resilience.learn.found': [
+    'marked in {fields}, and found in {places}',
+    'marquée dans {fields}, et retrouvée dans {places}',
+    'marcada en {fields} y encontrada en {places}',
+  ],
+  'resilience.learn.not-found': [
+    'marked in {fields}, but not found in a store',
+    'marquée dans {fields}, mais introuvable dans les bases',
+    'marcada en {fields}, pero no encontrada en ningún almacén',
+  ],
+  'resilience.learn.not-read': [
+    'marked in {fields}, but {store} could not be read: {cause}',
+    'marquée dans {fields}, mais {store} n’a pas pu être lu : {cause}',
+    'marcada en {fields}, pero no se pudo leer {store}: {cause}',
+  ],
+  'resilience.learn.unmarked': [
+    'no text field takes a mark, so it can be counted only in total',
+    'aucun champ de texte n’accepte de marque : elle ne peut être comptée qu’au total',
+    'ningún campo de texto admite una marca, así que solo se puede contar en total',
+  ],
+  'resilience.learn.rejected.no-response': [
+    'a copy got no response',
+    'une copie est restée sans réponse',
+    'una copia no obtuvo respuesta',
+  ],
+  'resilience.learn.rejected.logged-out': [
+    'a copy got {status}, because a logout ended its session; stay logged in',
+    'une copie a reçu {status}, car une déconnexion a fermé sa session ; restez connecté',
+    'una copia recibió {status} porque se cerró su sesión; no cierre la sesión',
+  ],
+  'resilience.learn.rejected.session': [
+    'a copy got {status}: its credentials have expired, or work only once',
+    'une copie a reçu {status} : ses identifiants ont expiré, ou ne servent qu’une fois',
+    'una copia recibió {status}: sus credenciales han caducado o solo sirven una vez',
+  ],
+  'resilience.learn.rejected.token': [
+    'a copy got {status}, probably because its token works only once; use the API, or turn such tokens off for tests',
+    'une copie a reçu {status}, sans doute car son jeton ne sert qu’une fois ; passez par l’API, ou désactivez ces jetons pour les tests',
+    'una copia recibió {status}, quizá porque su token solo sirve una vez; use la API o desactive esos tokens en las pruebas',
+  ],
+  'resilience.learn.rejected.gone': [
+    'a copy got {status}: what it addresses no longer exists',
+    'une copie a reçu {status} : sa cible n’existe plus',
+    'una copia recibió {status}: su destino ya no existe',
+  ],
+  'resilience.learn.rejected.duplicate': [
+    'a copy got {status}: a field must be unique, or names an old version',
+    'une copie a reçu {status} : un champ doit être unique, ou désigne une ancienne version',
+    'una copia recibió {status}: un campo debe ser único o indica una versión antigua',
+  ],
+  'resilience.learn.rejected.status': [
+    'a copy got {status}, and the original {original}',
+    'une copie a reçu {status}, et l’original {original}',
+    'una copia recibió {status}, y el original {original}',
+  ],
+  'resilience.learn.unreached': [
+    'No chosen request reaches {names}',
+    'Aucune requête choisie n’atteint {names}',
+    'Ninguna petición elegida llega a {names}',
+  ],
+  'resilience.learn.left-out': [
+    'Left out: static files {static}, streams {stream}, logins and logouts {login}, failures and redirects {unsuccessful}, too large or too many {excess}',
+    'Écartés : fichiers statiques {static}, flux {stream}, connexions et déconnexions {login}, échecs et redirections {unsuccessful}, trop grandes ou trop nombreuses {excess}',
+    'Descartados: archivos estáticos {static}, flujos {stream}, inicios y cierres de sesión {login}, fallos y redirecciones {unsuccessful}, demasiado grandes o numerosas {excess}',
+  ],
+  'resilience.learn.tls': [
+    '{port} speaks TLS, which Orrery cannot read. Publish the plain HTTP port behind it, or name requests with a HAR file or “Copy as cURL”',
+    '{port} utilise TLS, qu’Orrery ne peut pas lire. Publiez le port HTTP en clair, ou indiquez les requêtes par un fichier HAR ou « Copier comme cURL »',
+    '{port} usa TLS, que Orrery no puede leer. Publique el puerto HTTP sin cifrar o indique las peticiones con un archivo HAR o «Copiar como cURL»',
+  ],
+  'resilience.learn.http2': [
+    '{port} received HTTP/2, and only HTTP/1 requests can be learned',
+    '{port} a reçu du HTTP/2, et seules les requêtes HTTP/1 peuvent être apprises',
+    '{port} recibió HTTP/2, y solo se pueden aprender peticiones HTTP/1',
+  ],
+  'resilience.learn.host': [
+    'Orrery learns only on the published ports of containers. For an application on the host, name its requests, such as “GET localhost:3000/orders”, with curl’s options for a login',
+    'Orrery n’apprend que sur les ports publiés des conteneurs. Pour une application sur l’hôte, indiquez ses requêtes, comme « GET localhost:3000/orders », avec les options de curl pour la session',
+    'Orrery solo aprende en los puertos publicados de los contenedores. Para una aplicación en el host, indique sus peticiones, como «GET localhost:3000/orders», con las opciones de curl para la sesión',
+  ],
+  'resilience.learn.renewed': [
+    'The login of the requests was renewed',
+    'La session des requêtes a été renouvelée',
+    'Se renovó la sesión de las peticiones',
+  ],
+  'resilience.learn.expired': [
+    'the requests were logged out',
+    'les requêtes ont perdu leur session',
+    'las peticiones perdieron la sesión',
+  ],
+} as const satisfies Record<string, Text>;

@@ -1,0 +1,71 @@
+/** Messages that no run produces any more. Reports that earlier releases stored still refer to them. */
+import type { Text } from '../../../shared/texts.ts';
+
+export const legacyTexts: Record<string, Text> = {
+  'resilience.note.failing': [
+    'Not tested, since most requests fail without a fault: {edges}',
+    'Non testé, car la plupart des requêtes échouent sans panne : {edges}',
+    'Sin probar, porque la mayoría de las peticiones fallan sin un fallo inyectado: {edges}',
+  ],
+  'resilience.note.rare': [
+    'Traffic is too rare for a reliable verdict on {edges}; send at least one request every 3 s',
+    'Le trafic est trop rare pour un verdict fiable sur {edges} ; envoyez au moins une requête toutes les 3 s',
+    'El tráfico es demasiado escaso para un veredicto fiable en {edges}; envíe al menos una petición cada 3 s',
+  ],
+  'resilience.said.calls-unseen': [
+    'requests are affected, but no waiting call was seen',
+    'des requêtes sont touchées, mais aucun appel en attente n’a été vu',
+    'hay peticiones afectadas, pero no se vio ninguna llamada en espera',
+  ],
+  'resilience.said.long-polls': [
+    'only long polls, which also wait without a fault',
+    'uniquement du long polling, qui attend aussi sans panne',
+    'solo long polling, que también espera sin un fallo',
+  ],
+  'resilience.said.out-of-time': [
+    'not run: traffic is too rare for the time limit; select this connection alone',
+    'non exécuté : trafic trop rare pour la durée limite ; sélectionnez cette connexion seule',
+    'no ejecutado: tráfico demasiado escaso para el límite de tiempo; seleccione solo esta conexión',
+  ],
+  'resilience.said.side-write': [
+    'drops a secondary write: {names}',
+    'abandonne une écriture secondaire : {names}',
+    'descarta una escritura secundaria: {names}',
+  ],
+  'resilience.said.some-wait': [
+    'some requests time out, others are still open after {time}',
+    'certaines requêtes expirent, d’autres restent ouvertes après {time}',
+    'algunas peticiones expiran, otras siguen abiertas tras {time}',
+  ],
+  'resilience.said.too-slow': [
+    'requests are too slow without the fault for the delay to show',
+    'les requêtes sont trop lentes sans panne pour que le délai soit visible',
+    'las peticiones son demasiado lentas sin el fallo para que se note el retardo',
+  ],
+  'resilience.said.writes-elsewhere': [
+    'writes to {to} instead',
+    'écrit plutôt dans {to}',
+    'escribe en {to} en su lugar',
+  ],
+  'resilience.said.writes-hidden': [
+    'writes cannot be seen in this protocol',
+    'les écritures ne sont pas visibles dans ce protocole',
+    'las escrituras no se ven en este protocolo',
+  ],
+  'resilience.said.writes-later': ['makes up its writes', 'rattrape ses écritures', 'recupera sus escrituras'],
+  'resilience.said.written-once': [
+    '0 of {count} writes repeated',
+    '0 écriture répétée sur {count}',
+    '0 de {count} escrituras repetidas',
+  ],
+  'resilience.untested.broker': [
+    'broker messages cannot be judged',
+    'les messages d’un broker ne peuvent pas être jugés',
+    'los mensajes de un broker no se pueden juzgar',
+  ],
+  'resilience.untested.one-way': [
+    'stream or one-way messages, no responses to judge',
+    'flux ou messages à sens unique, aucune réponse à juger',
+    'flujo o mensajes en un sentido, sin respuestas que juzgar',
+  ],
+};

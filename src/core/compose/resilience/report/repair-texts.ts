@@ -1,0 +1,40 @@
+/** Notes on the restarts with which a run repairs a project. They are part of `resilienceTexts`. Pure. */
+import type { Text } from '../../../shared/texts.ts';
+
+export const repairTexts = {
+  'resilience.note.repaired.down': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, because it had exited',
+    'Orrery a redémarré {service} {count} fois, car il s’était arrêté',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque había terminado',
+  ],
+  'resilience.note.repaired.weak-spot': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, because it did not recover from a fault',
+    'Orrery a redémarré {service} {count} fois, car il ne se remettait pas d’une panne',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque no se recuperaba de un fallo',
+  ],
+  'resilience.note.repaired.requests': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, because its requests kept failing or hanging',
+    'Orrery a redémarré {service} {count} fois, car ses requêtes échouaient ou restaient sans réponse',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque sus peticiones seguían fallando o sin respuesta',
+  ],
+  'resilience.note.repaired.calls': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, because its own calls or messages had failed or stopped',
+    'Orrery a redémarré {service} {count} fois, car ses propres appels ou messages échouaient ou avaient cessé',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque sus propias llamadas o mensajes fallaban o habían cesado',
+  ],
+  'resilience.note.repaired.address': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, to return it to its IP address',
+    'Orrery a redémarré {service} {count} fois, pour lui rendre son adresse IP',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, para devolverle su dirección IP',
+  ],
+  'resilience.note.repaired.unknown': [
+    'Orrery restarted {service} {count, plural, one {once} other {# times}}, because traffic was not as before the faults',
+    'Orrery a redémarré {service} {count} fois, car le trafic n’était plus comme avant les pannes',
+    'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque el tráfico no era como antes de los fallos',
+  ],
+  'resilience.note.not-repaired': [
+    'Traffic on {edges} was not as before the faults. No request failed, so Orrery restarted nothing for that',
+    'Le trafic sur {edges} n’était plus comme avant les pannes. Aucune requête n’échouait, Orrery n’a donc rien redémarré pour cela',
+    'El tráfico en {edges} no era como antes de los fallos. Ninguna petición fallaba, así que Orrery no reinició nada por ello',
+  ],
+} satisfies Record<string, Text>;

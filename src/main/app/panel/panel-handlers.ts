@@ -1,0 +1,269 @@
+/** Implements the contract's methods with the panel's services. */
+import { OrreryError } from '#protocol/errors.ts';
+import type {
+  CallContext,
+  Client,
+  Handlers,
+  HandlersOf,
+  HostInfo,
+  Preflight,
+  UpdateState,
+} from '#contract/contract.ts';
+import { shownSettings } from '#core/shared/load/redact-plan.ts';
+import type { ExportRequest } from '#contract/inputs.ts';
+import type { ExportedFile } from '#core/cluster/export/exported-cluster.ts';
+import type { MachineCheck } from '#core/shared/doctor/findings.ts';
+import type { Clusters } from '../../cluster/supervisor/clusters.ts';
+import type { DemoTraffic } from '../../cluster/supervisor/demo-traffic.ts';
+import { holdDown, spawnNodes, type NodeRequestContext } from '../../cluster/supervisor/node-requests.ts';
+import type { TourRecords } from '../../cluster/supervisor/tour-records.ts';
+import { describePrograms } from '../../compose/project/container-programs.ts';
+import { exampleFolder, exampleNames } from '../../compose/project/examples.ts';
+import type { Projects } from '../../compose/project/projects.ts';
+import type { RequestReport } from '#core/compose/requests/request-buffer.ts';
+import { readCourseLog } from '../../cluster/supervisor/course-log.ts';
+import { EventQueue } from '../../shared/engine/event-queue.ts';
+import type { ContainerEngine } from '../../shared/engine/engine.ts';
+import { localClient } from '../../shared/command-line/panel-client.ts';
+import { checkSetting } from '../../cluster/supervisor/node-settings.ts';
+import type { PanelClock } from '../../shared/panel-clock.ts';
+import type { LatencyService } from '../../shared/system/latency-service.ts';
+import { faultHandlers } from '../../shared/faults/fault-service.ts';
+import type { FaultService } from '../../shared/faults/fault-service.ts';
+import { hostHandlers } from '../../cluster/hosts/host-handlers.ts';
+import { clientPart } from '../../cluster/nodes/client-trace.ts';
+import { loadHandlers } from '../../shared/load/load-handlers.ts';
+import { WindowRequests } from './window-requests.ts';
+import type { LoadRunner } from '../../shared/load/load-runner.ts';
+import type { SampleHub } from '../../shared/system/samples.ts';
+import type { RecordRequest } from '../../cluster/nodes/user-request.ts';
+import type { OpenSystem } from '../../shared/system/open-system.ts';
+import { recordHandlers } from '../../cluster/nodes/record-handlers.ts';
+import { taskHandlers } from '../../cluster/nodes/task-handlers.ts';
+import { terminalHandlers } from '../../shared/system/terminals.ts';
+import { followUsage } from '../../shared/system/usage.ts';
+import { requestHandlers } from '../../compose/requests/request-handlers.ts';
+import { FailoverService } from '../../compose/failover/failover-service.ts';
+import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
+import { LearningService } from '../../compose/resilience/learning-service.ts';
+import { ResilienceService } from '../../compose/resilience/resilience-service.ts';
+import { storeHandlers } from '../../compose/store-client/store-handlers.ts';
+import type { ScenarioService } from '../../shared/scenario/scenario-service.ts';
+import type { Journal } from '../../shared/store/journal.ts';
+import type { Store } from '../../shared/store/store.ts';
+import type { PanelWeather } from '../../cluster/weather/panel-weather.ts';
+import { weatherHandlers } from '../../cluster/weather/panel-weather.ts';
+
+/** The span of heartbeat history that the window draws. */
+const PAST_BEATS_MS = 60_000;
+
+export type PanelServices = {
+  clusters: Clusters;
+  projects: Projects;
+  system(): OpenSystem;
+  journal: Journal;
+  store: Store;
+  samples: SampleHub;
+  clock: PanelClock;
+  host: HostInfo;
+  /** Capabilities that only the Electron host provides. */
+  desktop: {
+    /** Lets the main process ask the windows to show something, such as an opened link. */
+    windowRequests?: WindowRequests;
+    /** Lets the user choose a Compose project; null when none is chosen. */
+    chooseProject?: () => Promise<string | null>;
+    /** Whether the download of a blob URL was saved. Absent in a browser, which saves without a dialog. */
+    isSaved?: (address: string) => Promise<boolean>;
+    /** Absent if the application cannot update itself. */
+    updates?: { check(): Promise<UpdateState>; install(): Promise<null> };
+  };
+  doctor(): AsyncIterable<MachineCheck>;
+  preflight(): Promise<Preflight>;
+  exportFiles(request: ExportRequest): Promise<ExportedFile[]>;
+  weather: PanelWeather;
+  loads: LoadRunner;
+  demo: DemoTraffic;
+  tourRecords: TourRecords;
+  latency: LatencyService;
+  faults: FaultService;
+  leases: LeaseHolder;
+  docker(): Promise<ContainerEngine>;
+  scenarios: ScenarioService;
+};
+
+export function panelHandlers(services: PanelServices): Handlers {
+  const { clusters, journal, store, samples, host, weather, scenarios } = services;
+  const recordRequest = requestRecorder(services);
+  const { windowRequests = new WindowRequests(), chooseProject, isSaved, updates } = services.desktop;
+  const handlers: Handlers = {
+    'host.info': () => Promise.resolve(host),
+    'host.doctor': () => services.doctor(),
+    'host.preflight': () => services.preflight(),
+    'host.choose-folder': async () => chooseProject?.() ?? null,
+    'host.is-saved': async ({ address }) => isSaved?.(address) ?? true,
+    'host.asks': (_, signal) => windowRequests.follow(signal),
+    'updates.check': async () => updates?.check() ?? { possible: false, available: null },
+    'updates.install': async () => updates?.install() ?? null,
+    async 'cluster.start'(options, context) {
+      if (services.projects.session !== null) throw new OrreryError('project-open');
+      return clusters.start(options, actorOf(context));
+    },
+    'cluster.stop': async ({ keepAs }) => ({ left: await clusters.stop(keepAs) }),
+    'course.log': () => readCourseLog(journal),
+    'cluster.export': (request) => services.exportFiles(request),
+    'cluster.allow-origin': async ({ origin, isAllowed }) => clusters.session.allowOrigin(origin, isAllowed),
+    async 'cluster.course-ports'({ coursePorts }) {
+      await clusters.session.setCoursePorts(coursePorts);
+      return null;
+    },
+    'cluster.kept': async () => clusters.kept.list(),
+    'cluster.kept-sizes': () => clusters.kept.sizes(),
+    'cluster.delete-kept': ({ name }) => clusters.kept.delete(name),
+    'cluster.picture': () => Promise.resolve(journal.snapshot()),
+    'cluster.progress': (_, signal) => clusters.progress.follow(signal),
+    ...projectHandlers(services),
+    ...requestHandlers(services),
+    ...nodeHandlers(services),
+    ...terminalHandlers((node) => services.system().container(node)),
+    ...taskHandlers((which) => clusters.session.control(which), recordRequest),
+    ...recordHandlers(() => clusters.session.control('headnode'), recordRequest),
+    ...weatherHandlers(weather.mirror, () => clusters.session.endpoints, recordRequest),
+    'journal.follow': ({ afterSeq }, signal) => journal.follow(afterSeq, signal),
+    'journal.page': ({ beforeSeq, limit }) => journal.page(beforeSeq, limit),
+    'journal.between': (span) => journal.between(span),
+    'latency.history': (query) => services.latency.history(query),
+    'traces.list': (query) => services.latency.traces(query),
+    'traces.read': ({ trace }) => services.latency.trace(trace),
+    'heartbeats.past': () => Promise.resolve(samples.heartbeats.since(services.clock.nowMs() - PAST_BEATS_MS)),
+    'samples.follow': (subscription, signal) => samples.follow(signal, subscription),
+    'demo.follow': (_, signal) => services.demo.follow(signal),
+    'demo.set': ({ isOn }) => services.demo.set(isOn),
+    'demo.records': ({ count }, signal) =>
+      services.tourRecords.hold(clusters.session.control('master').base, count, signal),
+    ...loadHandlers(services.loads, store),
+    ...faultHandlers(services.faults),
+    ...storeHandlers(services.projects),
+    ...scenarios.handlers,
+    ...testHandlers(services, () => localClient(handlers, 'user')),
+    ...hostHandlers(services.docker),
+    'settings.read': async () => shownSettings(await store.request('settings', 'read')),
+    async 'settings.write'({ name, value }) {
+      checkSetting(name, value);
+      weather.checkSetting(name, value);
+      await store.request('settings', 'write', { name, value });
+      await weather.applySetting(name, value);
+      return null;
+    },
+  };
+  return handlers;
+}
+
+/** The tests of the open project, which end before it closes. */
+function testHandlers(
+  services: PanelServices,
+  connect: () => Client,
+): HandlersOf<'resilience' | 'learning' | 'failover'> {
+  const { projects, host } = services;
+  const resilience = new ResilienceService(connect, host.dataFolder);
+  const tapOf = (node: string) => projects.session?.taps.tapOf(node) ?? null;
+  const learning = new LearningService(connect, tapOf, () => resilience.isRunning);
+  resilience.learned = () => learning.workload();
+  const failover = new FailoverService(services, connect);
+  projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget()));
+  return { ...resilience.handlers, ...learning.handlers, ...failover.handlers };
+}
+
+function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {
+  const neverAborted = new AbortController().signal;
+  async function* captures(signal: AbortSignal): AsyncGenerator<RequestReport> {
+    const queue = new EventQueue<RequestReport>();
+    const { stop } = projects.required().session.taps.watchRequests((report) => queue.push(report));
+    try {
+      yield* queue.read(signal);
+    } finally {
+      stop();
+    }
+  }
+  return {
+    'projects.list': () => projects.list(),
+    'projects.examples': async () => exampleNames(),
+    'projects.example-folder': async ({ name }) => exampleFolder(name, host.dataFolder),
+    // If the user opens the project, ignore the call's abort signal, because it also fires when the window reloads. The
+    // user cancels with the Cancel button instead.
+    'projects.open': (request, context) =>
+      projects.open(request, context === undefined || context.actor === 'user' ? neverAborted : context.signal),
+    'projects.close': ({ then }) => projects.close(then),
+    'projects.connections': () => Promise.resolve(projects.session?.taps.connections ?? []),
+    'projects.check-health': () => projects.required().session.checkHealth(),
+    'projects.programs': ({ node }) => {
+      const { session } = projects.required();
+      return describePrograms(session.docker, node, session.container(node).id);
+    },
+    async *'projects.requests'(_, signal) {
+      for await (const { requests } of captures(signal)) yield requests;
+    },
+    'projects.captures': (_, signal) => captures(signal),
+    async 'projects.up'() {
+      await projects.required().up();
+      return null;
+    },
+    async 'projects.scale'({ service, count }) {
+      await projects.required().scale(service, count);
+      return null;
+    },
+  };
+}
+
+function nodeHandlers({
+  clusters,
+  journal,
+  system,
+}: PanelServices): HandlersOf<'nodes'> & Pick<Handlers, 'cluster.pause'> {
+  // Call this only inside async handlers. `clusters.session` can throw `no-cluster`, and callers expect a rejected
+  // promise.
+  const requestContext = (context: CallContext | undefined): NodeRequestContext => ({
+    session: clusters.session,
+    journal,
+    actor: actorOf(context),
+  });
+  return {
+    'cluster.pause': ({ paused }, context) => system().pause(paused, actorOf(context)),
+    'nodes.spawn': async (desired, context) => ({ nodes: spawnNodes(requestContext(context), desired) }),
+    'nodes.kill': ({ nodes }, context) => system().kill(nodes, actorOf(context)),
+    'nodes.remove': ({ nodes }, context) => system().remove(nodes, actorOf(context)),
+    'nodes.respawn': ({ nodes }, context) => system().respawn(nodes, actorOf(context)),
+    'nodes.hold-down': async ({ node, held }, context) => holdDown(requestContext(context), node, held),
+    async *'nodes.logs'({ node, tailLines, follow }, signal) {
+      yield* system().logs(node, { tailLines, follow, signal });
+    },
+    'nodes.usage': (_, signal) => followUsage(() => system().running(), signal),
+  };
+}
+
+/** When a user request completes, records it in the journal and adds the client span to its trace. */
+const requestRecorder =
+  ({ journal, clock, latency }: Pick<PanelServices, 'journal' | 'clock' | 'latency'>): RecordRequest =>
+  async (sent) => {
+    const request = await sent;
+    latency.note(clientPart(request, clock.nowMs()));
+    const { id, kind, subject, outcome, answer, worker, replicas, tookMs, curl, code } = request;
+    const entry = {
+      id,
+      kind,
+      subject,
+      outcome,
+      answer: clipped(answer),
+      worker,
+      replicas,
+      tookMs,
+      curl: clipped(curl),
+    };
+    journal.record({ type: 'request-sent', request: code === undefined ? entry : { ...entry, code } });
+    return request;
+  };
+
+const actorOf = (context: CallContext | undefined) => context?.actor ?? 'user';
+
+/** Maximum length of a response or curl command in the journal, which should not store whole records. */
+const TEXT_LENGTH_MAX = 4_000;
+const clipped = (text: string) => (text.length <= TEXT_LENGTH_MAX ? text : `${text.slice(0, TEXT_LENGTH_MAX)}…`);

@@ -1,0 +1,144 @@
+/** The panel's weather requests: lookups at the master, stored values at the headnode. */
+import { OrreryError } from '#protocol/errors.ts';
+import type { RecordListResponse } from '#protocol/records.ts';
+import type { WeatherResponse, WeatherErrorResponse, WeatherStatus } from '#protocol/weather.ts';
+import { WEATHER_PREFIX } from '#protocol/weather-limits.ts';
+import { readWeatherRecord } from '#contract/weather-schema.ts';
+import type { WeatherLookupResult, WeatherLookupInput, WeatherSeen } from '#contract/weather-schema.ts';
+import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import { Semaphore } from '../../shared/engine/concurrency.ts';
+import { callNode, jsonOf, getJson, type Endpoints } from '../../shared/system/node-http.ts';
+import { sendUserRequest, type RecordRequest } from '../nodes/user-request.ts';
+import { recordMetadata, recordPath } from '../nodes/record-handlers.ts';
+import { compareText } from './mirror-plan.ts';
+
+/**
+ * Timeout of a weather lookup. The master responds within 15 s even if the weather source is slow, so this must be
+ * longer.
+ */
+const LOOKUP_TIMEOUT_MS = 20_000;
+const READ_TIMEOUT_MS = 10_000;
+const PAGE_SIZE = 1_000;
+const SEEN_MAX = 100;
+/** Default time range of a chart. */
+const RECENT_MS = 14 * 86_400_000;
+
+/** Looks up the weather. Never rejects: an error from the cluster is part of the result. */
+export async function lookUpWeather(
+  { master }: Endpoints,
+  { city, country, latitude, longitude, source }: WeatherLookupInput,
+  recordRequest: RecordRequest,
+): Promise<WeatherLookupResult> {
+  const query = new URLSearchParams({ source });
+  if (city !== undefined) query.set('city', city);
+  if (country !== undefined) query.set('country', country);
+  if (latitude !== undefined) query.set('lat', String(latitude));
+  if (longitude !== undefined) query.set('lon', String(longitude));
+  let answer: WeatherResponse | null = null;
+  let refusal: WeatherErrorResponse | null = null;
+  const sent = sendUserRequest(
+    {
+      kind: 'weather',
+      subject: city ?? `${latitude}, ${longitude}`,
+      method: 'GET',
+      base: master,
+      path: `/weather?${query.toString()}`,
+      timeoutMs: LOOKUP_TIMEOUT_MS,
+    },
+    (response) => {
+      answer = jsonOf(response) as WeatherResponse;
+      const { worker, replicas, from } = answer.way;
+      return {
+        answer: `${answer.temperature_c} °C (${answer.source})`,
+        ...(from !== 'cache' && { worker, replicas }),
+      };
+    },
+    (response) => {
+      refusal = { last: null, ...(jsonOf(response) as Omit<WeatherErrorResponse, 'last'>) };
+    },
+  );
+  return { request: await recordRequest(sent), answer, refusal };
+}
+
+/** Reads the master's weather source and backoff state; null if the master does not respond. */
+export function readWeatherStatus({ master }: Endpoints): Promise<WeatherStatus | null> {
+  return getJson<WeatherStatus>(master, '/weather/status').catch(() => null);
+}
+
+export type ListedWeather = { key: string; version: number; updatedAtMs: number };
+/** Maximum number of concurrent record reads. */
+const READ_CONCURRENCY = 8;
+
+/** A city's recent values, or all of its values if none is recent; oldest first. */
+export async function storedWeather(endpoints: Endpoints, slug: string, nowMs: number): Promise<WeatherPoint[]> {
+  const prefix = `${WEATHER_PREFIX}${slug}/`;
+  const recent = await pointsFrom(endpoints, prefix, prefix + new Date(nowMs - RECENT_MS).toISOString());
+  return recent.length > 0 ? recent : pointsFrom(endpoints, prefix, null);
+}
+
+async function pointsFrom(endpoints: Endpoints, prefix: string, from: string | null): Promise<WeatherPoint[]> {
+  const listed = await list(endpoints, { prefix, from, values: true });
+  return listed.flatMap(({ key, version, value }) => {
+    const record = readWeatherRecord(value);
+    if (record === null) return [];
+    const { observed_at, temperature_c, source } = record;
+    return [{ key, version, atMs: Date.parse(observed_at), temperature_c, source }];
+  });
+}
+
+/** Lists all weather records, without their values. */
+export async function listWeather(endpoints: Endpoints): Promise<ListedWeather[]> {
+  const listed = await list(endpoints, {});
+  return listed.map(({ key, version, updatedAt }) => ({ key, version, updatedAtMs: Date.parse(updatedAt) }));
+}
+
+/** The cities that have been looked up, each with its newest value; the most recent first. */
+export async function seenCities(endpoints: Endpoints): Promise<WeatherSeen[]> {
+  const newest = new Map<string, string>();
+  for (const { key } of await list(endpoints, {})) newest.set(key.slice(0, key.lastIndexOf('/')), key);
+  // Each key ends with its timestamp, so sort by that suffix.
+  const byTime = [...newest.values()].sort((a, b) => compareText(timeIn(a), timeIn(b)));
+  const values = await readValues(endpoints, byTime.slice(-SEEN_MAX));
+  return values
+    .flatMap((storedValue) => readWeatherRecord(storedValue?.value) ?? [])
+    .toSorted((a, b) => b.observed_at.localeCompare(a.observed_at));
+}
+
+const timeIn = (key: string): string => key.slice(key.lastIndexOf('/') + 1);
+
+/** Lists the weather records in key order, starting after the key `from`. */
+async function list(
+  { headnode }: Endpoints,
+  { prefix = WEATHER_PREFIX, from = null as string | null, values = false },
+): Promise<RecordListResponse['records']> {
+  const all: RecordListResponse['records'] = [];
+  let after = from;
+  for (;;) {
+    const query = new URLSearchParams({ prefix, limit: String(PAGE_SIZE), values: String(values) });
+    if (after !== null) query.set('after', after);
+    const { records, next } = await getJson<RecordListResponse>(headnode, `/records?${query.toString()}`);
+    all.push(...records);
+    if (next === null) return all;
+    after = next;
+  }
+}
+
+type ReadValue = { version: number; value: unknown };
+
+/** Reads each key's value and version, in order; null for a missing record. */
+export function readValues({ headnode }: Endpoints, keys: readonly string[]): Promise<(ReadValue | null)[]> {
+  const semaphore = new Semaphore(READ_CONCURRENCY);
+  return Promise.all(keys.map((key) => semaphore.run(() => readValue(headnode, key))));
+}
+
+async function readValue(headnode: string, key: string): Promise<ReadValue | null> {
+  try {
+    const call = { method: 'GET', base: headnode, path: recordPath(key), timeoutMs: READ_TIMEOUT_MS };
+    const response = await callNode(call);
+    return { version: recordMetadata(response).version, value: jsonOf(response) };
+  } catch (error) {
+    // Skip a record that was deleted after it was listed, or whose value is not JSON.
+    if (error instanceof OrreryError && error.code !== 'not-found') throw error;
+    return null;
+  }
+}

@@ -1,0 +1,188 @@
+/** `--learn` and `--learn-from`: learns the requests of a `resilience` run, and renews their login during it. */
+import { createInterface } from 'node:readline';
+import type { Client } from '#contract/contract.ts';
+import type { LearningState } from '#contract/learning-schema.ts';
+import type { ResilienceStart } from '#contract/resilience-schema.ts';
+import { matchesWrite, WRITE_PATTERN } from '#core/compose/workload/learned-requests.ts';
+import { throwUsageError } from '#core/shared/input/parse-values.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
+import { describeChanges } from './open.ts';
+import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import { runCommand, type CommandEnd } from './resilience-command-run.ts';
+
+export type LearnOptions = { learn?: true; learnFrom?: string; write: string[]; update?: true; json?: true };
+type Context = {
+  ports: Pick<CommandPorts, 'stdout' | 'stderr' | 'confirm'>;
+  client: Client;
+  signal: AbortSignal;
+  options: LearnOptions;
+  storeLogin: ResilienceStart['storeLogin'];
+};
+
+export const learns = ({ learn, learnFrom }: LearnOptions): boolean => learn === true || learnFrom !== undefined;
+
+/** Throws `bad-usage`. */
+export function checkLearnOptions({ isInputCutOff }: CommandPorts, options: LearnOptions): void {
+  if (options.learn && options.learnFrom !== undefined) throwUsageError('use either --learn or --learn-from');
+  if (options.learn && isInputCutOff)
+    throwUsageError('--learn cannot read Enter here; use --learn-from, or the window');
+  if (options.learnFrom?.trim() === '') throwUsageError('--learn-from needs a command');
+  if (options.write.length > 0 && !learns(options)) throwUsageError('--write needs --learn or --learn-from');
+  if (!options.write.every((pattern) => WRITE_PATTERN.test(pattern.trim())))
+    throwUsageError('--write is written like "POST /projects/*/issues"');
+}
+
+/** Learns requests, and runs `test` with them. `preferred` are the requests of the baseline. */
+export async function withLearned(
+  context: Context,
+  preferred: readonly string[],
+  test: () => Promise<ExitCode>,
+): Promise<ExitCode> {
+  const { ports, client, signal, options } = context;
+  const ending = new AbortController();
+  try {
+    // An update may end sessions, so it comes first.
+    const { project } = await client.call('cluster.picture', undefined);
+    const opened =
+      options.update && project && (await client.call('projects.open', { name: project.name }, { signal }));
+    if (opened?.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
+    if (!(await learnRequests(context, preferred))) return EXIT.inconclusive;
+    renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
+    return await test();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+    ports.stderr('Inconclusive: stopped before the first check.\n');
+    return EXIT.inconclusive;
+  } finally {
+    ending.abort();
+    // The consent to a write was for this run only.
+    await client.call('learning.forget', undefined).catch(() => undefined);
+  }
+}
+
+/** Learns and chooses requests. Returns false, and has said why, if the run would not test what the user asked for. */
+async function learnRequests(context: Context, preferred: readonly string[]): Promise<boolean> {
+  const { ports, client, signal, options } = context;
+  const refuse = (code: string, lines: readonly string[], output = ''): false => {
+    const ending = output === '' ? [] : ['The end of its output:', output.replaceAll(/^/gm, '  ')];
+    ports.stderr(`${[`Inconclusive: ${lines.join('\n')}`, ...ending].join('\n')}\n`);
+    if (options.json) ports.stdout(`${JSON.stringify({ outcome: 'inconclusive', code, notes: lines })}\n`);
+    return false;
+  };
+  const { failure, output, result } = await whileUsed(context, true, () => {
+    ports.stderr('trying the learned reads\n');
+    return client.call('learning.propose', { preferred: [...preferred] }, { signal });
+  });
+  if (result === null) return refuse('learn-failed', [`the command ${failure}.`], output);
+  if (result.requests.length === 0)
+    return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
+  const state = await chooseWrites(context, result);
+  ports.stderr(`${listLines(state).join('\n')}\n`);
+  const lacking = options.write.filter(
+    (pattern) =>
+      !state.requests.some(({ label, isChosen, isWrite }) => isChosen && isWrite && matchesWrite(pattern, label)),
+  );
+  if (lacking.length > 0)
+    return refuse('write-not-learned', [`no learned write that can be repeated matches ${lacking.join(', ')}.`]);
+  if (!state.requests.some(({ isChosen }) => isChosen))
+    return refuse('nothing-learned', ['no learned request can be repeated and makes one service call another.']);
+  return true;
+}
+
+/** Captures while the command runs, or until Enter. Unless the command failed, `finish` then uses the capture. */
+async function whileUsed<Result>(
+  { ports, client, signal, options: { learnFrom } }: Context,
+  isFirst: boolean,
+  finish: () => Promise<Result>,
+): Promise<CommandEnd & { result: Result | null }> {
+  const closing = new AbortController();
+  const ended = AbortSignal.any([signal, closing.signal]);
+  try {
+    if (isFirst) ports.stderr('waiting until the application responds\n');
+    const started = await client.stream('learning.capture', undefined, ended)[Symbol.asyncIterator]().next();
+    signal.throwIfAborted();
+    const addresses = started.done ? '' : started.value.addresses.join(' ');
+    let end: CommandEnd = { failure: null, output: '' };
+    if (addresses !== '') {
+      const action = learnFrom === undefined ? 'use the application, then press Enter' : 'running the command';
+      ports.stderr(`learning requests at ${addresses}: ${action}\n`);
+      if (isFirst) printAsLearned(ports, client, ended).catch(() => undefined);
+      if (learnFrom === undefined) await untilEnter(signal);
+      else end = await runCommand(learnFrom, signal);
+    }
+    signal.throwIfAborted();
+    return { ...end, result: end.failure === null ? await finish() : null };
+  } finally {
+    closing.abort();
+  }
+}
+
+async function printAsLearned(ports: Context['ports'], client: Client, signal: AbortSignal): Promise<void> {
+  let printed = 0;
+  for await (const { requests } of client.stream('learning.follow', undefined, signal)) {
+    for (const { label } of requests.slice(printed)) ports.stderr(`  ${label}\n`);
+    printed = requests.length;
+  }
+}
+
+/** Also ends when stdin does. */
+function untilEnter(signal: AbortSignal): Promise<void> {
+  const input = createInterface({ input: process.stdin, terminal: false, signal });
+  return new Promise((resolve) => input.once('line', () => input.close()).once('close', resolve));
+}
+
+/** A write needs a `--write` that names it. Only `--learn` without any asks instead. */
+async function chooseWrites(
+  { ports, client, signal, options, storeLogin }: Context,
+  learned: LearningState,
+): Promise<LearningState> {
+  const ask = options.learn && options.write.length === 0 ? ports.confirm : null;
+  let state = learned;
+  for (const { label } of learned.requests.filter(({ isWrite }) => isWrite)) {
+    const isNamed = options.write.some((pattern) => matchesWrite(pattern, label));
+    if (!isNamed && !(await ask?.(`Repeat ${label} hundreds of times? Every copy changes data.`))) continue;
+    ports.stderr(`trying ${label}\n`);
+    state = await client.call('learning.choose', { label, isChosen: true, storeLogin }, { signal });
+  }
+  return state;
+}
+
+const noteLines = ({ notes }: LearningState): string[] => notes.map((note) => `${englishText(note)}.`);
+
+/** The chosen requests, the rejected ones, and the options that would allow the other writes. */
+function listLines(state: LearningState): string[] {
+  const { requests } = state;
+  const group = (title: string, some: typeof requests): string[] =>
+    some.length === 0 ? [] : [title, ...some.map(({ label, said }) => `  ${label}: ${joinMessages(said)}`)];
+  const [chosen, rejected] = [requests.filter((one) => one.isChosen), requests.filter((one) => one.isRejected)];
+  const offered = requests.filter(({ isWrite, isChosen, isRejected }) => isWrite && !isChosen && !isRejected);
+  return [
+    ...group(`Repeating ${chosen.length} of ${requests.length} learned requests:`, chosen),
+    ...group('Cannot be repeated:', rejected),
+    ...(offered.length === 0 ? [] : ['Writes are repeated only if you name them; every copy changes data:']),
+    ...offered.map(({ label }) => `  --write "${label.replaceAll('$', '*')}"`),
+    ...noteLines(state),
+  ];
+}
+
+/** Supplies a new login whenever the run needs one, until `signal` aborts. */
+async function renewLogins(context: Context): Promise<void> {
+  const { ports, client, signal, options } = context;
+  const renew = (hasLoggedIn: boolean) => client.call('learning.renew', { hasLoggedIn });
+  const logIn = async (): Promise<null> => {
+    if (options.learn && ports.confirm === null) return renew(false);
+    ports.stderr(`${options.learn ? englishText(message('resilience.learn.needs-login')) : 'renewing the login'}\n`);
+    const { failure, output } = await whileUsed(context, false, () => renew(true));
+    if (failure === null) return null;
+    ports.stderr(`warning: the command ${failure}\n${output.replaceAll(/^/gm, '  ')}\n`);
+    return renew(false);
+  };
+  let handled = 0;
+  for await (const { needsLogin, renewals } of client.stream('learning.follow', undefined, signal)) {
+    if (!needsLogin || renewals === handled) continue;
+    handled = renewals;
+    await logIn().catch(() => renew(false));
+  }
+}

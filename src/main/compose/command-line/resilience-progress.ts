@@ -1,0 +1,51 @@
+/**
+ * Prints the progress of the `resilience` command. Each update contains all results so far, so lines that were already
+ * printed are skipped. The current step is printed whenever it changes.
+ */
+import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
+import { edgeText, isOnEdge } from '#core/compose/resilience/edge.ts';
+import { requestLines } from '#core/compose/resilience/facts/preflight.ts';
+import { formatRoundedMs } from '#core/compose/resilience/message.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
+import { describeCell } from '#core/compose/resilience/report/cell.ts';
+import { isDiscoveryNote } from '#core/compose/resilience/report/discovery-notes.ts';
+import { SIGNS } from '#core/compose/resilience/report/report-text.ts';
+import { checksOf } from '#core/compose/resilience/report/report.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+
+const STEPS = {
+  waiting: 'waiting until all services are ready',
+  watching: 'observing the traffic of the project',
+  restarting: 'restarting services that did not recover',
+  restoring: 'checking that the project works again',
+} as const;
+
+export function progressPrinter(write: (text: string) => void): (progress: ResilienceProgress) => void {
+  const printed = new Set<string>();
+  const printOnce = (line: string, key = line): void => {
+    if (!printed.has(key)) write(`${line}\n`);
+    printed.add(key);
+  };
+  let lastStepText = '';
+  return (progress) => {
+    const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
+    requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
+    for (const warning of warnings.filter((one) => !isDiscoveryNote(one) && one.text !== 'resilience.learn.renewed'))
+      printOnce(`${isAuditScope(warning) ? '  ' : 'warning: '}${englishText(warning)}`);
+    for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
+      // The verdict of a check in progress still lacks the audit's count.
+      if (progress.running?.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
+      const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
+      // The key includes the port, because two connections between the same services may have the same text.
+      printOnce(line, `${edge.port} ${line}`);
+    }
+    if (step === 'trying' && trial === null) return;
+    const stepText = step === 'trying' ? `${trial?.fault}: ${trial?.edge}` : STEPS[step];
+    if (stepText === lastStepText) return;
+    if (step === 'trying') {
+      const trialNumber = Math.min(finishedTrials + 1, totalTrials);
+      write(`${trialNumber} of ${totalTrials}  ${stepText}  (about ${formatRoundedMs(leftMs)} left)\n`);
+    } else write(`${stepText}\n`);
+    lastStepText = stepText;
+  };
+}

@@ -1,0 +1,125 @@
+/** Prints the report of the `resilience` command, and compares it with a baseline. */
+import { statSync, writeFileSync } from 'node:fs';
+import type { ResilienceRun } from '#contract/resilience-schema.ts';
+import {
+  BASELINE_BYTES_MAX,
+  baselineText,
+  checkBaselineSize,
+  describeComparison,
+  readBaseline,
+  type Baseline,
+  type BaselineDifference,
+} from '#core/compose/resilience/report/baseline.ts';
+import { coverageOf } from '#core/compose/resilience/report/coverage.ts';
+import { compareLikeForLike } from '#core/compose/resilience/report/legacy-baseline.ts';
+import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
+import { reportHtml } from '#core/compose/resilience/report/report-html.ts';
+import { reportJson } from '#core/compose/resilience/report/report-json.ts';
+import { reportJunit } from '#core/compose/resilience/report/report-junit.ts';
+import { reportMarkdown } from '#core/compose/resilience/report/report-markdown.ts';
+import { fixLine, unconfirmedLine, reportText } from '#core/compose/resilience/report/report-text.ts';
+import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
+import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import { offerLines } from './resilience-offer.ts';
+import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
+
+export type OutputOptions = { baseline?: string; report?: string; junit?: string; verbose?: true; json?: true };
+/** Returns the exit code. `run` is missing for a replay. */
+export type PrintReport = (report: ResilienceReport, run?: Pick<ResilienceRun, 'outputs' | 'offer'>) => ExitCode;
+
+const WIDTH = 110;
+
+/** Checks the output files at once, so that an unusable one is refused before the run. Throws `bad-usage`. */
+export function reportPrinter(
+  ports: CommandPorts,
+  options: OutputOptions,
+  baseline: Baseline | null,
+  command: string,
+): PrintReport {
+  const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
+  for (const output of [page, junit]) checkOutput(output);
+  return (report, { outputs, offer } = { outputs: {} }) => {
+    const result = baseline && compareLikeForLike(baseline, report);
+    const { comparison = null, outcome = outcomeOf(report, null) } = result ?? {};
+    const needsRequests = describeDifferences(result?.needsRequests);
+    const unsent = (baseline?.requests ?? []).filter((one) => !report.requests?.some(({ request }) => request === one));
+    const [worse = [], notCompared = [], added = []] = [
+      comparison?.worse,
+      comparison?.notCompared,
+      comparison?.added,
+    ].map(describeDifferences);
+    const fixed = comparison?.fixed.map(fixLine) ?? [];
+    const summary = comparison && joinMessages(describeComparison(comparison, file));
+    const text = json
+      ? ''
+      : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, command, outputs });
+    const remarks = [
+      ...(unsent.length === 0
+        ? []
+        : [`${file} was written with requests that this run did not send: ${unsent.join(', ')}.`]),
+      ...(summary === null ? [] : [`${summary}.`]),
+      ...(needsRequests.length === 0 ? [] : [legacyAdvice(file, needsRequests.length)]),
+    ];
+    const compared = [
+      ...fixed.filter((line) => !text.includes(line)),
+      ...worse.map((line) => `worse than ${file}: ${line}`),
+      ...notCompared.map((line) => `not compared: ${line}`),
+      ...needsRequests.map((line) => `not comparable: ${line}`),
+      ...added,
+      ...remarks,
+    ];
+    const described = { summary, worse, notCompared, needsRequests, unsent, added, fixed };
+    const unconfirmed = comparison?.unconfirmed.map(unconfirmedLine);
+    const lines = json
+      ? [
+          JSON.stringify({
+            ...reportJson(report),
+            outcome,
+            worse,
+            baseline: comparison && { ...comparison, ...described, unconfirmed },
+            links: offer?.links ?? [],
+          }),
+        ]
+      : [text, ...offerLines(offer, report), ...(offer?.links.length && compared.length > 0 ? [''] : []), ...compared];
+    ports.stdout(`${lines.join('\n')}\n`);
+    if (file !== '' && baseline === null) saveBaseline(ports, file, report, outcome === 'done');
+    const gate = { report, outcome, comparison, remarks };
+    if (junit !== undefined) withFile(junit, () => writeFileSync(junit, reportJunit(gate)));
+    if (page !== undefined) {
+      const isMarkdown = /\.(?:md|markdown)$/i.test(page);
+      const content = isMarkdown ? reportMarkdown(gate, command) : reportHtml(report, command, [...fixed, ...compared]);
+      withFile(page, () => writeFileSync(page, content));
+    }
+    return EXIT[outcome];
+  };
+}
+
+/** Returns null if the file does not exist yet but can be created. Throws `bad-usage`. */
+export function loadBaseline(file: string): Baseline | null {
+  const stats = withFile(file, () => statSync(file, { throwIfNoEntry: false }));
+  if (stats === undefined || stats.isDirectory()) {
+    // Throws if the path is a folder or cannot be written.
+    checkOutput(file);
+    return null;
+  }
+  const bytes = withFile(file, () => readAtMost(file, BASELINE_BYTES_MAX + 1));
+  checkBaselineSize(bytes.length, file);
+  return readBaseline(bytes, file);
+}
+
+const legacyAdvice = (file: string, count: number): string =>
+  `Not comparable, and ignored for the exit code: ${count}. ${file} may have been written from links, which Orrery no longer follows. ` +
+  'Name those pages with --request, and write the file again.';
+
+function describeDifferences(differences: readonly BaselineDifference[] = []): string[] {
+  return differences.map(({ edge, fault, said }) => `${edge}, ${fault}: ${englishText(said)}`);
+}
+
+function saveBaseline(ports: CommandPorts, file: string, report: ResilienceReport, isConclusive: boolean): void {
+  if (!isConclusive) return ports.stderr(`did not write ${file}: the run was incomplete or inconclusive\n`);
+  withFile(file, () => writeFileSync(file, baselineText(report)));
+  const { judged, checks } = coverageOf(report);
+  ports.stderr(`wrote ${file} with ${judged} of ${checks} checks: commit it, and later runs are compared with it\n`);
+}

@@ -1,0 +1,283 @@
+/**
+ * The `resilience` command: injects faults on every connection of a Compose project. It runs in the Orrery that has the
+ * project open, or else in one of its own.
+ */
+import { copyFileSync } from 'node:fs';
+import { type Command, InvalidArgumentError } from 'commander';
+import { ReportedError } from '#protocol/errors.ts';
+import type { Client, OpenProjectInput } from '#contract/contract.ts';
+import type { ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
+import { parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
+import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
+import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
+import { replay } from '#core/compose/resilience/report/build-report.ts';
+import { hasUnfollowedLinks } from '#core/compose/resilience/report/discovery-notes.ts';
+import { healthPathsOf, isLegacy } from '#core/compose/resilience/report/legacy-baseline.ts';
+import { readRecording } from '../resilience/recording-file.ts';
+import { hasOpen } from './choose-project.ts';
+import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
+import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
+import { withPanelOr } from '../../shared/command-line/panel-client.ts';
+import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
+import { checkLearnOptions, learns, withLearned, type LearnOptions } from './resilience-learn.ts';
+import { printNothingToTest } from './resilience-offer.ts';
+import { progressPrinter } from './resilience-progress.ts';
+import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
+import { isPrintable, readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
+
+type ResilienceArguments = OutputOptions &
+  LearnOptions & {
+    faults: FaultName[];
+    only: string[];
+    request: string[];
+    header: string[];
+    read: string[];
+    ignoreDestination: string[];
+    user?: string;
+    password?: string;
+    update?: true;
+    save?: string;
+    replay?: string;
+  };
+
+const HELP = `
+Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}.
+Without --request, only / and health paths are requested; the links of / are listed, and never followed.
+Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
+from a file. Their headers, bodies and query values are never stored or printed.
+--learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
+Writes are audited in the project's stores. Put {value} into a text field of a write, so that each can be found again.
+Each trial starts once the project has recovered from the previous one. A project that was running is restored.
+Exit codes: 0 done; 1 worse than the baseline, the run failed, or the project could not be restored; 2 bad usage;
+3 inconclusive: nothing could be evaluated, a baseline entry could not be compared, or the run was stopped.`;
+
+export function addResilienceCommand(program: Command, act: RunAction): void {
+  program
+    .command('resilience')
+    .description('try every fault on every connection of a Compose project, and report its weak spots')
+    .argument('[project]', 'project folder, Compose file, or the name of a running project')
+    .option('--faults <names>', 'faults to inject, separated by commas', parseFaults, [...FAULT_NAMES])
+    .option(
+      '--only <connection>',
+      'only this connection ("api -> store") or service (api); repeatable',
+      collectValues,
+      [],
+    )
+    .option(
+      '--request <request>',
+      'repeat a request: "GET web:8000/orders", a curl command, or a HAR file; repeatable',
+      collectValues,
+      [],
+    )
+    .option('--learn', 'learn the requests while you use the application, until Enter')
+    .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
+    .option('--write <pattern>', 'also repeat a learned write: "POST /orders/*/items"; repeatable', collectValues, [])
+    .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
+    .option(
+      '--read <request>',
+      'count writes through the application: "GET web:8000/orders?q={value}"; repeatable',
+      collectValues,
+      [],
+    )
+    .option(
+      '--ignore-destination <name>',
+      'do not audit this table, collection or key pattern; repeatable',
+      collectValues,
+      [],
+    )
+    .option(
+      '--user <name>',
+      "the user with which the audit reads a store, if the project's environment does not show one",
+    )
+    .option('--password <password>', "that user's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
+    .option('--update', 'first rebuild or restart the changed services of a running project')
+    .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
+    .option('--save <file>', 'keep the recording of the run in this file')
+    .option('--replay <file>', 'judge a recording again, without a project or Docker')
+    .option('--report <file>', 'also write the findings as one HTML page, or as Markdown if the name ends in .md')
+    .option('--junit <file>', 'also write the checks as JUnit XML, for CI')
+    .option('--verbose', 'also list every check')
+    .option('--json', 'print the report as JSON')
+    .addHelpText('after', HELP)
+    .action((project: string | undefined, options: ResilienceArguments) =>
+      act((ports) => runOrReplay(ports, project, options)),
+    );
+}
+
+async function runOrReplay(
+  ports: CommandPorts,
+  project: string | undefined,
+  options: ResilienceArguments,
+): Promise<ExitCode> {
+  const { replay: file } = options;
+  if ((file === undefined) === (project === undefined))
+    throwUsageError('name either a project, or a recording with --replay');
+  checkLearnOptions(ports, options);
+  const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
+  // A baseline without `services` is of a release that saw only the project's own traffic.
+  const findsRequests = baseline === null || baseline.services !== undefined;
+  const search = {
+    findsRequests,
+    ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
+  };
+  const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
+  if (file === undefined)
+    return resilience(
+      ports,
+      parseProjectArgument(project ?? ''),
+      { ...options, search, preferred: baseline?.requests ?? [] },
+      print,
+    );
+  if (
+    options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
+    options.faults.length < FAULT_NAMES.length ||
+    learns(options) ||
+    options.save ||
+    options.update
+  )
+    throwUsageError('--replay judges the whole recording, so it takes no option that changes a run');
+  return print(
+    replay(
+      readRecording(
+        withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1)),
+        file,
+      ),
+    ),
+  );
+}
+
+function parseFaults(text: string): FaultName[] {
+  return parseNames(text.toLowerCase()).map((name) => {
+    const match = FAULT_NAMES.find((fault) => fault === name);
+    if (match === undefined) throw new InvalidArgumentError(`Allowed choices are ${FAULT_NAMES.join(', ')}.`);
+    return match;
+  });
+}
+
+/** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
+function commandFor(
+  project: string,
+  { request, read, header, ignoreDestination, user, password, learn, learnFrom, write }: ResilienceArguments,
+): string {
+  const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
+  const shown = (value: string): string => (isPrintable(value) ? quoted(value) : '…');
+  const requests = [
+    ...request.map((value) => `--request ${shown(value)}`),
+    ...(learn ? ['--learn'] : []),
+    // Any command may hold a secret.
+    ...(learnFrom === undefined ? [] : ['--learn-from …']),
+    ...write.map((pattern) => `--write ${/^[\w.:*/ -]+$/.test(pattern) ? quoted(pattern) : '…'}`),
+    ...read.map((value) => `--read ${shown(value)}`),
+    ...(user === undefined ? [] : [`--user ${/^[\w.-]+$/.test(user) ? user : '…'}`]),
+    ...(password === undefined ? [] : ['--password …']),
+    ...ignoreDestination.map((name) => `--ignore-destination ${/^[\w.:* -]+$/.test(name) ? quoted(name) : '…'}`),
+  ];
+  return ['orrery resilience', quoted(project), ...requests, ...header.map(() => '--header …'), '--update'].join(' ');
+}
+
+const NO_REQUEST_REACHES = 'None of the requests made one service call another, so there is nothing to test.';
+
+async function resilience(
+  ports: CommandPorts,
+  project: OpenProjectInput,
+  options: ResilienceArguments & {
+    search: Pick<ResilienceStart, 'findsRequests' | 'legacyPaths'>;
+    preferred: string[];
+  },
+  print: PrintReport,
+): Promise<ExitCode> {
+  const { faults, only, search, save, update = false } = options;
+  checkOutput(save);
+  const { requests, notes } = readRequestOptions(options.request, options.header);
+  const reads = readAuditOptions(options.read, options.header, requests, options.write.length > 0);
+  for (const note of notes) ports.stderr(`${note}\n`);
+  const storeLogin = {
+    user: options.user || process.env['ORRERY_STORE_USER'],
+    password: options.password || process.env['ORRERY_STORE_PASSWORD'],
+  };
+  let hasReport = false;
+  const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
+    const isTemporary = isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running';
+    const { run, failure } = await follow(ports, client, signal, {
+      ...(learns(options) && { usesLearned: true }),
+      faults,
+      only,
+      requests,
+      reads,
+      storeLogin,
+      ignoredDestinations: options.ignoreDestination,
+      ...search,
+      isTemporary,
+      update: update && !isTemporary && !learns(options),
+    });
+    if (save !== undefined && run?.recording) withFile(save, () => copyFileSync(run.recording ?? '', save));
+    // A legacy baseline's traffic may all have come from links. The comparison then says what is missing.
+    const isFromLinks = search.legacyPaths && run?.report && hasUnfollowedLinks(run.report);
+    if (failure === null || (failure.code === 'no-traffic' && isFromLinks)) {
+      hasReport = Boolean(run?.report);
+      return run?.report ? print(run.report, run) : EXIT.done;
+    }
+    const error = new ReportedError(failure.code, failure.error, failure.details);
+    // Another run is already testing this project, so leave it running even if this command started it.
+    if (failure.code === 'run-in-progress' && isOwn) await client.call('projects.close', { then: 'leave' });
+    if (failure.code !== 'no-traffic') throw error;
+    // The default message advises passing a request.
+    ports.stderr(
+      `${requests.length === 0 && !learns(options) ? describeFailure(error) : `${failure.code}: ${NO_REQUEST_REACHES}`}\n`,
+    );
+    printNothingToTest(ports, run, options);
+    return EXIT.inconclusive;
+  };
+  const testLearned: typeof test = (client, signal, isOwn) => {
+    const run = () => test(client, signal, isOwn);
+    return learns(options)
+      ? withLearned({ ports, client, signal, options, storeLogin }, options.preferred, run)
+      : run();
+  };
+  const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
+    if (!(await hasOpen(ports, client, project))) return null;
+    const stop = new AbortController();
+    ports.onSignal(() => stop.abort());
+    return testLearned(client, stop.signal, false);
+  };
+  // `asked` names the services that the requests go to. The project is not started if it lacks one of them.
+  const code =
+    (await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
+    (await withProject(ports, { ...project, asked: servicesNamedIn(requests) }, ({ client, signal }) =>
+      testLearned(client, signal, true),
+    ));
+  // If a signal stopped the run before it had a report, do not exit with success.
+  if (hasReport || code !== EXIT.done) return code;
+  ports.stderr('Inconclusive: stopped before the first check.\n');
+  return EXIT.inconclusive;
+}
+
+/** Starts the run, prints its progress, and resolves with its last state. */
+async function follow(
+  ports: CommandPorts,
+  client: Client,
+  signal: AbortSignal,
+  start: ResilienceStart,
+): Promise<ResilienceState> {
+  await client.call('resilience.start', start);
+  const stop = (): void => void client.call('resilience.stop', undefined).catch(() => undefined);
+  if (signal.aborted) stop();
+  signal.addEventListener('abort', stop, { once: true });
+  const printProgress = progressPrinter(ports.stderr);
+  let hasShownChanges = false;
+  for await (const state of client.stream('resilience.follow', undefined, new AbortController().signal)) {
+    if (state?.run?.changes && !hasShownChanges) ports.stderr(`${describeChanges(state.run.changes)}\n`);
+    hasShownChanges ||= state?.run?.changes !== undefined;
+    if (state?.progress) printProgress(state.progress);
+    if (state?.progress !== null) continue;
+    // A stream may skip states, and the warnings about the user's requests explain a failure.
+    const { notes: warnings = [], requests = [] } = state.run?.report ?? {};
+    if (state.failure !== null)
+      printProgress({ step: 'trying', trial: null, done: 0, of: 0, leftMs: 0, warnings, requests });
+    signal.removeEventListener('abort', stop);
+    return state;
+  }
+  throw new ReportedError('disconnected', 'the run ended without a report');
+}

@@ -1,0 +1,373 @@
+/**
+ * Lists Compose projects, and opens and closes one at a time.
+ *
+ * Opening a stopped project runs `docker compose up`. The project's session starts as soon as one container runs, so
+ * that the user can watch the rest start. The project's earlier state (`before`: running, stopped or absent) is
+ * remembered, so that closing can restore it.
+ */
+import path from 'node:path';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import { missingServiceError } from '#core/compose/project/images.ts';
+import type { ClosedProject, DiscoveredProject, OpenedProject, OpenProjectInput } from '#contract/contract.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import type { ProjectInfo } from '#core/shared/services/project.ts';
+import type { ContainerEngine } from '../../shared/engine/engine.ts';
+import { pause } from '../../shared/engine/concurrency.ts';
+import type { DetachedCluster } from '../../shared/system/open-system.ts';
+import { ComposeRunner, type ProjectEngine, type RunTarget } from './compose-runner.ts';
+import { NOTHING_STARTED, locationFromLabels, type ProjectLocation } from './compose-tool.ts';
+import {
+  isSameFolder,
+  needsName,
+  resolveProject,
+  locationOf,
+  stateBefore,
+  type ResolvedProject,
+} from './find-project.ts';
+import { withContainerLogs } from './failure-logs.ts';
+import { findOrphanedProject } from './orphaned-project.ts';
+import { OpenProject, type OpenProjectOptions } from './open-project.ts';
+import type { ProjectSession } from './project-session.ts';
+
+/** Poll interval for a starting project's first running container. */
+const POLL_MS = 300;
+/** Maximum wait for the first running container. After that, the dependent services are started anyway. */
+const FIRST_CONTAINER_TIMEOUT_MS = 3_000;
+
+export type ProjectsOptions = OpenProjectOptions & {
+  /** Returns the Docker or Podman engine. Rejects with `engine-unavailable` if neither is available. */
+  docker(): Promise<ContainerEngine>;
+  /**
+   * Detaches from the running built-in cluster, if any, and leaves it running. The cluster is stopped once the project
+   * is up. If the project is closed before that, Orrery resumes the cluster.
+   */
+  detachCluster(): Promise<DetachedCluster | null>;
+};
+
+/** How to close a project: leave it running, take it down, or restore the state that it had before it was opened. */
+type End = 'leave' | 'down' | 'as-before';
+/**
+ * An `open` call in progress. If the call is cancelled, the project is closed in the way that `then` specifies, and the
+ * result is stored in `closed`.
+ */
+type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
+type BringUpOptions = {
+  resolved: ResolvedProject;
+  /** Whether the caller chose the name, so that Compose must not derive it from this process's variables. */
+  isNamed: boolean;
+  /**
+   * Services or containers that the user's requests will go to. The start fails early if the project lacks one of them.
+   */
+  called: readonly string[];
+  opening: Opening;
+  signal: AbortSignal;
+};
+
+export class Projects {
+  readonly #options: ProjectsOptions;
+  readonly #compose: ComposeRunner;
+  #open: OpenProject | null = null;
+  /**
+   * The project that a killed Orrery process left open. The next `open` call resets this field to null. If that call is
+   * for a different project, it also closes the orphaned project.
+   */
+  #orphan: OpenProject | null = null;
+  #opening: Opening | null = null;
+  /** The close in progress, during which no other project can be opened. */
+  #closing: Promise<unknown> | null = null;
+  #prepareClosing = (): Promise<unknown> => Promise.resolve();
+
+  constructor(options: ProjectsOptions) {
+    this.#options = options;
+    this.#compose = new ComposeRunner((text) => {
+      const step = this.#opening === null ? 'compose' : 'opening';
+      options.onProgress({ step, done: 0, total: null, text });
+    });
+  }
+
+  /**
+   * Recovers from a killed panel: reopens its open project, or rolls back one that it was still opening. Never rejects.
+   * @param previous that panel's last snapshot and the time of its last event
+   */
+  async takeOver(previous: { snapshot: ClusterSnapshot; atMs: number }): Promise<void> {
+    const { journal } = this.#options;
+    const { project, phase } = previous.snapshot;
+    if (project === null || phase === 'stopped') return;
+    try {
+      const target = await this.#engine();
+      const found = await findOrphanedProject(target, previous);
+      if (found !== null) {
+        await this.#startSession(target, { ...project, before: found.before }, locationFromLabels(found.project));
+        if (phase === 'running' && found.project.running > 0) {
+          this.#orphan = this.#open;
+          return await this.required().markReady();
+        }
+        await this.#close('as-before');
+      }
+    } catch {
+      // The engine is unavailable, so the project's state is unknown. Skip the project; it reappears in the project
+      // list once the engine is back.
+    }
+    if (journal.snapshot().project !== null)
+      journal.record({ type: 'cluster-stopped', left: { nodes: 0, networks: 0, volumes: 0 } });
+  }
+
+  /** The open project; null when there is none. */
+  get session(): ProjectSession | null {
+    return this.#open?.session ?? null;
+  }
+
+  /** Registers a hook that is awaited before a project closes, to stop any work that still acts on the project. */
+  beforeClosing(prepare: () => Promise<unknown>): void {
+    this.#prepareClosing = prepare;
+  }
+
+  /** The projects that have containers on this engine. */
+  async list(): Promise<DiscoveredProject[]> {
+    return (await this.#engine()).docker.projects();
+  }
+
+  /**
+   * Opens a project. If it is already running, only the services of `profiles` are started. Otherwise it is brought up,
+   * and shown as soon as one container runs. If the start fails after that, the project stays open. If the project is
+   * already open, it is updated from its files. Throws `project-not-found`, `project-unclear`, `profiles-needed`,
+   * `compose-absent`, `compose-slow`, `compose-outdated`, `compose-failed`, `compose-cancelled`, `port-taken`,
+   * `project-open`, `project-name-taken`, `project-ambiguous`.
+   */
+  async open(request: OpenProjectInput, signal: AbortSignal): Promise<OpenedProject> {
+    // Validate the request first, so that a request for an unknown project does not close the orphaned project.
+    const isResolvedFirst = this.#orphan !== null || (this.#open !== null && 'path' in request);
+    const resolved = isResolvedFirst ? resolveProject(await this.list(), request) : null;
+    const matchesRequest = (open: OpenProject): boolean =>
+      resolved === null
+        ? 'name' in request && request.name === open.session.project.name
+        : isSameProject(open, resolved);
+    const isBusy = this.#opening !== null || this.#closing !== null;
+    const openOrphan = this.#orphan === this.#open ? this.#orphan : null;
+    if (openOrphan !== null && !isBusy && !matchesRequest(openOrphan)) await this.#close('as-before');
+    this.#orphan = null;
+    if (!isBusy && this.#open !== null && matchesRequest(this.#open)) {
+      // The requested project is already open, so update it from its files.
+      const { session } = this.#open;
+      const startedMs = this.#options.clock.monotonicMs();
+      const changes = await this.#open.update(request.profiles ?? [], signal);
+      return {
+        project: session.project,
+        tookMs: this.#options.clock.monotonicMs() - startedMs,
+        updated: true,
+        changes,
+      };
+    }
+    if (this.#open !== null || isBusy) throw new OrreryError('project-open');
+    const { promise: done, resolve } = Promise.withResolvers<void>();
+    const opening: Opening = { cancelling: new AbortController(), done, then: 'as-before', closed: null };
+    this.#opening = opening;
+    this.#options.onProgress({ step: 'opening', done: 0, total: null });
+    try {
+      return await this.#openProject(request, opening, AbortSignal.any([signal, opening.cancelling.signal]));
+    } catch (cause) {
+      if (this.#open === null)
+        opening.closed ??= { project: 'path' in request ? path.basename(request.path) : request.name, end: 'down' };
+      throw cause;
+    } finally {
+      this.#opening = null;
+      this.#options.onProgress(null);
+      resolve();
+    }
+  }
+
+  async #openProject(request: OpenProjectInput, opening: Opening, signal: AbortSignal): Promise<OpenedProject> {
+    const target = await this.#engine();
+    // Start building the tap image in the background, because its first build is slow. A failure is reported later,
+    // when the taps start.
+    target.engine.prepare(() => undefined).catch(() => undefined);
+    const resolved = resolveProject(await target.docker.projects(), request);
+    const { found, place } = resolved;
+    const { profiles = [] } = request;
+    const called = request.asked ?? [];
+    const isRunning = found !== undefined && found.running > 0;
+    const isNamed = found !== undefined || 'project' in request;
+    if (!isRunning)
+      await this.#bringUp(
+        target,
+        { ...locationOf(resolved), profiles },
+        { resolved, isNamed, called, opening, signal },
+      );
+    const startedMs = this.#options.clock.monotonicMs();
+    if (isRunning) {
+      const location = locationFromLabels(found) ?? place;
+      await this.#startSession(
+        target,
+        { name: found.name, folder: found.folder, before: 'running' },
+        location && { ...location, profiles },
+      );
+    }
+    const open = this.required();
+    await open.markReady();
+    if (isRunning && profiles.length > 0) await open.up();
+    return { project: open.session.project, tookMs: this.#options.clock.monotonicMs() - startedMs };
+  }
+
+  /**
+   * Closes the project: leaves it running, takes it down, or restores its earlier state. Cancels an open in progress.
+   * Throws `no-project`.
+   */
+  async close(then: End): Promise<ClosedProject> {
+    const opening = this.#opening;
+    if (opening !== null) {
+      opening.then = then;
+      opening.cancelling.abort();
+      await opening.done;
+      if (opening.closed !== null) return opening.closed;
+    }
+    return this.#close(then);
+  }
+
+  /** Closes the project, if any, and waits for a close in progress. */
+  async end(then: End): Promise<void> {
+    if (this.#opening !== null || this.#open !== null) await this.close(then);
+    await this.#closing;
+  }
+
+  /** Closes the open project, and tracks that in `#closing` so that no other project opens meanwhile. */
+  async #close(then: End): Promise<ClosedProject> {
+    const closing = this.#closeNow(then);
+    this.#closing = closing.finally(() => (this.#closing = null)).catch(() => undefined);
+    return closing;
+  }
+
+  async #closeNow(then: End): Promise<ClosedProject> {
+    await this.#prepareClosing();
+    const open = this.required();
+    const { name, before } = open.session.project;
+    // Leave the project running if another Orrery process is running a resilience test on it. Stopping the project
+    // would invalidate that test.
+    const end = open.session.faultLock.isBlocked() ? 'leave' : endOf(then, before);
+    // Reject further requests from here on.
+    this.#open = null;
+    const stays = await open.close(end);
+    return { project: name, end, ...(stays && { stays }) };
+  }
+
+  /** The open project. Throws `no-project`. */
+  required(): OpenProject {
+    if (this.#open === null) throw new OrreryError('no-project');
+    return this.#open;
+  }
+
+  async #startSession(target: ProjectEngine, info: ProjectInfo, place: ProjectLocation | null): Promise<void> {
+    const project: ProjectInfo = needsName(await target.docker.projects(), info) ? { ...info, needsName: true } : info;
+    const { title } = await target.engine.info();
+    const detachedCluster = await this.#options.detachCluster();
+    this.#open = new OpenProject(target, { project, place, detachedCluster }, this.#compose, this.#options);
+    await this.#open.show(title);
+  }
+
+  /**
+   * Runs `up`, and starts the session (`#open`) as soon as one container runs. If `up` fails before that, the project
+   * is rolled back. If it fails later, the project stays open unless the start was cancelled.
+   */
+  async #bringUp(
+    target: ProjectEngine,
+    place: ProjectLocation,
+    { resolved, isNamed, called, opening, signal }: BringUpOptions,
+  ): Promise<void> {
+    const { docker } = target;
+    const runTarget = { ...target, place, name: isNamed ? resolved.name : undefined };
+    const config = await this.#compose.config(runTarget, signal);
+    const missingService = config && missingServiceError(config, called);
+    if (missingService !== null) throw new OrreryError('bad-usage', { reason: missingService });
+    // Compose 1 does not report the name.
+    const name = config?.name ?? resolved.name;
+    const before = stateBefore(await docker.projects(), { found: resolved.found, place, name });
+    const findProject = async () => (await docker.projects()).find((project) => project.name === name);
+    const startSessionFor = (discovered: DiscoveredProject) => {
+      // Trust the location in the containers' labels only if it matches this folder. Compose may have reused containers
+      // from another project with the same name, and those still carry the other project's folder.
+      const labelledLocation = isSameFolder(discovered.folder, place.folder) ? locationFromLabels(discovered) : null;
+      return this.#startSession(
+        target,
+        { name: discovered.name, folder: discovered.folder, before },
+        { ...place, ...labelledLocation },
+      );
+    };
+    const upFinished = new AbortController();
+    const sessionStart = firstRunning(findProject, upFinished.signal).then(
+      (discovered) => discovered && startSessionFor(discovered),
+    );
+    try {
+      // Start capturing the dependencies' traffic before their dependents start, because a short job may make all its
+      // calls within a second.
+      const tapDependencies = async () => {
+        // Wait for the first running container. The timeout is needed because a container that exits immediately is
+        // never seen running.
+        await Promise.race([sessionStart, pause(FIRST_CONTAINER_TIMEOUT_MS, signal)]);
+        await this.#open?.session.measureDependencies(signal);
+      };
+      await this.#compose.up(runTarget, config, signal, tapDependencies).finally(() => upFinished.abort());
+      await sessionStart;
+      if (this.#open !== null) return;
+      // `up` succeeded before any container was seen running, so start the session now.
+      const discovered = await findProject();
+      if (discovered === undefined) throw new OrreryError('compose-failed', { reason: NOTHING_STARTED, output: '' });
+      await startSessionFor(discovered);
+    } catch (cause) {
+      await Promise.allSettled([sessionStart]);
+      if (this.#open !== null) {
+        // The session has started. After a failure it stays open for inspection; after a cancellation it is closed.
+        if (!signal.aborted) throw await this.#open.recordFailedStart(cause);
+        opening.closed = await this.#close(opening.then);
+        throw cause;
+      }
+      // No session has started, so roll back whatever `up` has created.
+      const partlyStarted = await findProject().catch(() => undefined);
+      const end = endOf(opening.then, before);
+      const error = await this.#rollBack(cause, runTarget, { partlyStarted, end });
+      opening.closed = { project: partlyStarted?.name ?? path.basename(place.folder), end };
+      throw error;
+    }
+  }
+
+  /** Rolls back a failed start. Returns the error to throw, extended with container logs or the missing profiles. */
+  async #rollBack(
+    cause: unknown,
+    target: RunTarget,
+    { partlyStarted, end }: { partlyStarted: DiscoveredProject | undefined; end: ClosedProject['end'] },
+  ): Promise<unknown> {
+    const error =
+      partlyStarted === undefined ? cause : await withContainerLogs(cause, target.docker, partlyStarted.name);
+    if (end !== 'leave') await this.#compose.run(target, [end]).catch(() => undefined);
+    const isNothingStarted = String(toOrreryError(cause).details['reason']).startsWith(NOTHING_STARTED);
+    const profileNames = isNothingStarted ? await this.#compose.profiles(target.place) : [];
+    return profileNames.length === 0
+      ? error
+      : new OrreryError('profiles-needed', { profiles: profileNames.join(', ') });
+  }
+
+  async #engine(): Promise<ProjectEngine> {
+    const engine = await this.#options.docker();
+    if (engine.projects === undefined)
+      throw new OrreryError('engine-unavailable', { reason: `${engine.kind} cannot run Compose projects` });
+    return { engine, docker: engine.projects };
+  }
+}
+
+/** A project without containers is compared by its location too, because another folder can have the same name. */
+const isSameProject = (open: OpenProject, { name, found, place }: ResolvedProject): boolean =>
+  name === open.session.project.name && (found !== undefined || (place !== null && open.isAt(place)));
+
+/** Polls until one of the project's containers is running. Returns the project, or null if `signal` aborts first. */
+async function firstRunning(
+  findProject: () => Promise<DiscoveredProject | undefined>,
+  signal: AbortSignal,
+): Promise<DiscoveredProject | null> {
+  while (!signal.aborted) {
+    const discovered = await findProject().catch(() => undefined);
+    if (discovered !== undefined && discovered.running > 0) return discovered;
+    await pause(POLL_MS, signal);
+  }
+  return null;
+}
+
+const endOf = (then: End, before: ProjectInfo['before']): ClosedProject['end'] =>
+  then === 'as-before' ? ({ running: 'leave', stopped: 'stop', absent: 'down' } as const)[before] : then;

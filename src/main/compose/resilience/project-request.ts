@@ -1,0 +1,80 @@
+/** One of the user's requests, with the place in the project to which it goes. */
+import { subject } from '#containers/compose/tap/decoders/names.ts';
+import type { ResponseEnd } from '#contract/inputs.ts';
+import { splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
+import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/shared/input/request-targets.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { sendRequest, type SendOptions } from '../../shared/system/http-client.ts';
+
+export class ProjectRequest {
+  readonly spec: RequestSpec;
+  readonly target: RequestTarget;
+  /** The service that receives it, or `HOST`. */
+  readonly service: string;
+
+  constructor(spec: RequestSpec, target: RequestTarget, nodes: readonly NodeSnapshot[]) {
+    [this.spec, this.target] = [spec, target];
+    const node = nodes.find((one) =>
+      target.service === null ? one.service?.hostNetwork : one.node === target.service,
+    );
+    this.service = node === undefined ? HOST : serviceOf(node);
+  }
+
+  /** Names the request without secrets: the path is masked like any observed path, and query values are left out. */
+  get label(): string {
+    const { path, query } = splitAddress(this.spec.address);
+    const parameter = /^\?([a-z_]{1,12})=[^=]/i.exec(query)?.[1];
+    const shownQuery = query.length <= 1 ? '' : parameter === undefined ? '?…' : `?${parameter}=…`;
+    const { service, port } = this.target;
+    return `${this.spec.method} ${service ?? 'localhost'}:${port}${maskedPath(path)}${shownQuery}`;
+  }
+
+  isReachable(nodes: readonly NodeSnapshot[]): boolean {
+    return hostPortOf(this.target, nodes) !== null;
+  }
+
+  /** Sends `copy`, which is the request with its mark. Rejects if the service is down, or if the signal aborts. */
+  async send(
+    copy: RequestSpec,
+    nodes: readonly NodeSnapshot[],
+    options: Partial<SendOptions> & Pick<SendOptions, 'signal'>,
+  ): Promise<ResponseEnd> {
+    const hostPort = hostPortOf(this.target, nodes);
+    if (hostPort === null) throw new Error(`${this.target.service} is down`);
+    const { url, hostHeader } = destinationOf(copy, this.target, hostPort, nodes);
+    const defaultHeaders = {
+      ...options.defaultHeaders,
+      ...(hostHeader !== null && { host: hostHeader }),
+      accept: '*/*',
+      'user-agent': 'node',
+    };
+    return sendRequest(url, copy, { ...options, defaultHeaders });
+  }
+}
+
+export const maskedPath = (path: string): string => subject(path.replace(/;.*/, ''), '/') || '/';
+
+/**
+ * Returns the URL to connect to. `hostHeader` keeps the host name from the user's URL, because proxies use that name
+ * for routing and sites use it for redirects.
+ */
+function destinationOf(
+  { address }: RequestSpec,
+  target: RequestTarget,
+  hostPort: number,
+  nodes: readonly NodeSnapshot[],
+) {
+  const { scheme, userinfo, host, port, path, query } = splitAddress(address);
+  // For a program on this machine, use `localhost`, which tries both IPv4 and IPv6. For a container, use 127.0.0.1,
+  // unless its port is published on another address.
+  const connectTo =
+    publishedHostOf(target, nodes) ??
+    (host.startsWith('127.') && isLocalAddress(host) ? host : target.service === null ? 'localhost' : '127.0.0.1');
+  const keepsName = isLocalAddress(host) && host !== '' && host !== '::1';
+  return {
+    url: `${scheme ?? 'http'}://${userinfo}${connectTo}:${hostPort}${path}${query}`,
+    hostHeader: keepsName ? [host, port ?? []].flat().join(':') : null,
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * The audit's verdicts on recorded runs of real containers. `e2e/compose/weak-projects/README.md` describes the
+ * projects, apart from `receipts` and `counter`.
+ */
+import { expect, test } from 'vitest';
+import { edgeText } from '#core/compose/resilience/edge.ts';
+import { replay } from '#core/compose/resilience/report/build-report.ts';
+import type { Cell } from '#core/compose/resilience/report/cell.ts';
+import { checksOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { eventsOf, recordingsIn, reportOf } from './recordings.testing.ts';
+
+const RECEIPTS = ['db: orders', 'db: receipts', 'db: stock.units'];
+const laundry = (version: number): string[] => ['db: orders', `db: pgboss_${version}.job`, 'db: washed'];
+
+/** For each recording, its destinations and the result of each check. A number counts the wrong writes. */
+const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = {
+  // web → api → PostgreSQL and a BullMQ queue → worker, with one planted defect or none.
+  'receipts-acks-first': [RECEIPTS, 'worker stop: lost-work 11', 'worker kill: lost-work 7'],
+  'receipts-dual-write': [['db: orders', 'db: receipts'], 'api → redis refused: partial-write 26'],
+  'receipts-enqueue-swallowed': [RECEIPTS, 'api → redis refused: lost-work 28'],
+  'receipts-job-not-retried': [RECEIPTS, 'worker → db refused: lost-work 27 in redis: bull:receipts:*'],
+  'receipts-job-twice': [RECEIPTS, 'worker → db cut: repeated-write 2'],
+  'receipts-key-ignored': [RECEIPTS, 'web → api cut: repeated-write 1'],
+  'receipts-redirects-anyway': [RECEIPTS, 'web → api refused: false-success 26'],
+  'receipts-none': [
+    RECEIPTS,
+    'web → api refused: cleared',
+    'web → api cut: cleared',
+    'worker → db refused: cleared',
+    'worker → db cut: cleared',
+  ],
+  // Python services whose requests have no mark. `outbox` is correct, but what `pay` does with a call cannot be read.
+  'counter-commit-ignored': [['db: lines', 'db: orders'], 'api → db cut: false-success 1'],
+  'counter-mongo-inc-retry': [['mongo: events.n'], 'api → mongo cut: repeated-write 1'],
+  'counter-redis-default-retry': [['cache: votes.value'], 'api → cache cut: repeated-write 1'],
+  // The same defect, but each retry of the served write was cut too.
+  'counter-retry-was-cut': [['cache: votes.value'], 'api → cache cut: inconclusive'],
+  'counter-outbox': [
+    ['db: orders', 'db: outbox'],
+    'api → db refused: cleared',
+    'api → db cut: cleared',
+    'api → pay refused: not audited',
+    'api → pay cut: not audited',
+  ],
+  // From here on, the numbers equal a count in the store after the run.
+  'celery-default': [['shelf: loaves'], 'worker kill: lost-work 2'],
+  'celery-acks-late': [['shelf: loaves'], 'worker kill: repeated-write 3'],
+  'celery-idempotent': [['shelf: loaves'], 'worker kill: cleared'],
+  'pg-boss-9': [laundry(9), 'worker stop: lost-work 50 in db: pgboss_9.job'],
+  'pg-boss-10': [laundry(10), 'worker stop: cleared'],
+  'enqueue-after-commit': [laundry(10), 'api kill: partial-write 3'],
+  'enqueue-in-transaction': [laundry(10), 'api kill: cleared'],
+  'sends-twice': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: repeated-write 31'],
+  'sends-once': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: cleared'],
+  'host-tls-swallowed': [['db: orders'], '(host) → db refused: false-success 28'],
+  'host-tls-none': [['db: orders'], '(host) → db refused: cleared'],
+};
+
+const AUDITED_KINDS = ['false-success', 'lost-work', 'repeated-write', 'partial-write'] as const;
+
+function resultOf({ state, weaknesses, held = [] }: Cell): string {
+  const findings = weaknesses.map(({ kind, said: { values } }) =>
+    [kind, values?.count, ...(values?.queues ? ['in', values.queues] : [])].join(' '),
+  );
+  if (findings.length > 0) return findings.join(', ');
+  if (state === 'unclear') return 'inconclusive';
+  return AUDITED_KINDS.every((kind) => held.includes(kind)) ? 'cleared' : 'not audited';
+}
+
+const resultsOf = (report: ResilienceReport): string[] =>
+  checksOf(report).map(({ edge, cell }) => `${edgeText(edge)} ${cell.fault}: ${resultOf(cell)}`);
+
+test('every recording has an expectation', () => {
+  expect(recordingsIn('audit')).toEqual(Object.keys(EXPECTED).toSorted());
+});
+
+test.each(Object.keys(EXPECTED))('%s', (name) => {
+  const report = reportOf(`audit/${name}`);
+  const destinations = report.audit?.requests.flatMap((request) => request.destinations.map((one) => one.name));
+  expect([destinations?.toSorted(), ...resultsOf(report)]).toEqual(EXPECTED[name]);
+});
+
+test('a control is not cleared without the counts after its fault', () => {
+  const events = eventsOf('audit/celery-idempotent');
+  const fault = events.findIndex(({ type }) => type === 'trial');
+  const uncounted = events.filter(({ type }, index) => index < fault || type !== 'counted');
+  expect(resultsOf(replay(uncounted))).toEqual(['worker kill: inconclusive']);
+});

@@ -1,0 +1,23 @@
+/** The missing timeout that the README promises. Recorded with `orrery resilience examples/tickets --faults hung --save`. */
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { adviceFor } from '#core/compose/resilience/advice/settings.ts';
+import { edgeText } from '#core/compose/resilience/edge.ts';
+import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { reportOf } from './recordings.testing.ts';
+
+test('only api lacks a timeout, and the advice is shorter than the two seconds of its caller', () => {
+  const report = reportOf('examples/tickets-hung');
+  expect(Object.fromEntries(report.rows.map((row) => [edgeText(row), row.cells[0]?.state]))).toEqual({
+    'visitors → web': 'fine',
+    'web → api': 'broken',
+    'api → seats': 'weak',
+  });
+  expect(weaknessesOf(report).map((weakness) => [weakness.kind, adviceFor(report, weakness)])).toMatchObject([
+    ['no-timeout', [{ setting: 'signal: AbortSignal.timeout(1000)' }]],
+  ]);
+});
+
+test('the example still makes the recorded call', () => {
+  expect(readFileSync('examples/tickets/api.mjs', 'utf8')).toMatch(/fetch\(`http:\/\/seats:\S+`, \{ method \}\)/);
+});

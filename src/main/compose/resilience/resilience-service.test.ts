@@ -1,0 +1,128 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import type { Client } from '#contract/contract.ts';
+import type { ResilienceState } from '#contract/resilience-schema.ts';
+import { EMPTY_SNAPSHOT } from '#core/shared/state/cluster-snapshot.ts';
+import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { ResilienceService } from './resilience-service.ts';
+import type { ResilienceOptions } from './run-resilience.ts';
+
+const SHOP = { ...EMPTY_SNAPSHOT, project: { name: 'shop', folder: null, before: 'running' as const } };
+const REPORT: ResilienceReport = {
+  version: 1,
+  project: 'shop',
+  startedAtMs: 0,
+  tookMs: 0,
+  faults: [],
+  rows: [],
+  services: [],
+  notes: [],
+};
+const folder = mkdtempSync(path.join(os.tmpdir(), 'orrery-resilience-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const START = { faults: ['hung' as const], only: ['web → store'], requests: ['GET web:8000/'] };
+
+/** A service whose run ends when the test resolves it, or rejects when its signal aborts. */
+function keeperOf(snapshot: object = SHOP, settings: Record<string, unknown> = {}) {
+  const { promise, resolve, reject } = Promise.withResolvers<ResilienceReport>();
+  const runs: ResilienceOptions[] = [];
+  const call = async (method: string, change: { name: string; value: unknown }) => {
+    if (method === 'settings.write') settings[change.name] = change.value;
+    return method === 'settings.read' ? settings : snapshot;
+  };
+  const client = { call, close: () => undefined } as unknown as Client;
+  const keeper = new ResilienceService(
+    () => client,
+    folder,
+    (options) => {
+      runs.push(options);
+      options.signal.addEventListener('abort', () => reject(options.signal.reason));
+      return promise;
+    },
+  );
+  const { handlers } = keeper;
+  const until = async (isMeant: (state: ResilienceState) => boolean): Promise<ResilienceState> => {
+    for await (const state of handlers['resilience.follow'](undefined, new AbortController().signal))
+      if (state !== null && isMeant(state)) return state;
+    throw new Error('it never came');
+  };
+  return { keeper, handlers, runs, until, resolve, reject };
+}
+
+test('allows one run at a time, which publishes its progress and then its report', async () => {
+  const { handlers, runs, until, resolve } = keeperOf();
+  await handlers['resilience.start'](START);
+  expect(runs).toMatchObject([{ faults: ['hung'], requests: ['GET web:8000/'] }]);
+  await expect(handlers['resilience.start'](START)).rejects.toMatchObject({ code: 'run-in-progress' });
+  const trial = { fault: 'hung' as const, edge: 'web → store' };
+  runs[0]?.onProgress({ step: 'trying', trial, done: 1, of: 4, leftMs: 9_000 });
+  expect(await until(({ progress }) => progress?.of === 4)).toMatchObject({ project: 'shop', progress: { trial } });
+  resolve(REPORT);
+  expect(await until(({ progress }) => progress === null)).toMatchObject({ report: REPORT, failure: null });
+});
+
+test('the last report survives a restart', async () => {
+  const settings = {};
+  const first = keeperOf(SHOP, settings);
+  await first.handlers['resilience.start'](START);
+  first.resolve(REPORT);
+  await first.keeper.close();
+  expect(await keeperOf(SHOP, settings).until(() => true)).toEqual({
+    project: 'shop',
+    progress: null,
+    report: REPORT,
+    failure: null,
+  });
+});
+
+test('offered links outlast the next run, and are not stored', async () => {
+  const settings = {};
+  const { keeper, handlers, runs, until, resolve } = keeperOf(SHOP, settings);
+  const offer = { sent: [], links: [{ request: 'GET web:8000/diary', text: 'Diary' }] };
+  await handlers['resilience.start'](START);
+  runs[0]?.onOffer?.(offer);
+  resolve(REPORT);
+  await keeper.close();
+  expect(await until(() => true)).toMatchObject({ offer, run: { offer } });
+  expect(JSON.stringify(settings)).toContain('shop');
+  expect(JSON.stringify(settings)).not.toMatch(/diary/i);
+  await handlers['resilience.start'](START);
+  await keeper.close();
+  const state = await until(() => true);
+  expect([state.offer, state.run?.offer]).toEqual([offer, undefined]);
+});
+
+test('only the requests that a release which followed links has stored are in doubt', async () => {
+  const report = { ...REPORT, requests: [{ request: 'GET web:8000/resetdb' }] };
+  const restore = (stored: object) => keeperOf(SHOP, { 'resilience.report': stored }).until(() => true);
+  expect((await restore(report)).mayHaveFollowedLinks).toBe(true);
+  expect((await restore({ ...report, followsLinks: false })).mayHaveFollowedLinks).toBeUndefined();
+});
+
+test('closing ends the run and waits for it; that is not a failure', async () => {
+  const { keeper, handlers, until } = keeperOf();
+  await handlers['resilience.start'](START);
+  await keeper.close();
+  expect(await until(() => true)).toMatchObject({ progress: null, report: null, failure: null });
+});
+
+test('a failed run publishes its error', async () => {
+  const { handlers, until, reject } = keeperOf();
+  await handlers['resilience.start'](START);
+  reject(new Error('the disk is full'));
+  expect((await until(({ failure }) => failure !== null)).failure?.error).toContain('the disk is full');
+});
+
+test('does not start without a project, or while faults are active', async () => {
+  const faulty = { ...SHOP, faults: [{}] };
+  for (const [picture, code] of [
+    [EMPTY_SNAPSHOT, 'no-project'],
+    [faulty, 'project-unwell'],
+  ] as const) {
+    const { handlers, runs } = keeperOf(picture);
+    await expect(handlers['resilience.start'](START)).rejects.toMatchObject({ code });
+    expect(runs).toEqual([]);
+  }
+});

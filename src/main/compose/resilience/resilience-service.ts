@@ -1,0 +1,167 @@
+/** Runs resilience tests of the open project, one at a time, and publishes their state to all windows. */
+import path from 'node:path';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import type { Client, HandlersOf } from '#contract/contract.ts';
+import type { ResilienceRun, ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { mergeReports, withFixes } from '#core/compose/resilience/report/comparison.ts';
+import { coverageOf } from '#core/compose/resilience/report/coverage.ts';
+import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { Latest } from '../../shared/latest.ts';
+import { lastOutput } from './exit-outputs.ts';
+import type { LearnedWorkload } from './learning-service.ts';
+import { RecordingFile } from './recording-file.ts';
+import { runResilience } from './run-resilience.ts';
+
+/** The setting that stores the last report. */
+const REPORT_SETTING = 'resilience.report';
+/** `followsLinks` is missing in the reports of earlier releases. Those that have `services` did follow links. */
+type StoredReport = ResilienceReport & { followsLinks?: boolean };
+
+export class ResilienceService {
+  /** Supplies the learned requests that are chosen. */
+  learned: () => LearnedWorkload | null = () => null;
+  readonly #connect: () => Client;
+  readonly #folder: string;
+  readonly #runReport: typeof runResilience;
+  readonly #state = new Latest<ResilienceState | null>(null);
+  #restored: Promise<void> | null = null;
+  #running: { stop: AbortController; done: Promise<void> } | null = null;
+
+  /** `connect` returns a client for Orrery's API in this same process. */
+  constructor(connect: () => Client, dataFolder: string, runReport = runResilience) {
+    this.#folder = path.join(dataFolder, 'resilience');
+    this.#connect = connect;
+    this.#runReport = runReport;
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+
+  get handlers(): HandlersOf<'resilience'> {
+    return {
+      'resilience.start': (start) => this.#start(start),
+      'resilience.stop': async () => {
+        await this.close();
+        return null;
+      },
+      'resilience.follow': (_, signal) => this.#follow(signal),
+    };
+  }
+
+  async *#follow(signal: AbortSignal): AsyncGenerator<ResilienceState | null> {
+    await (this.#restored ??= this.#restore());
+    yield* this.#state.follow(signal);
+  }
+
+  /** Loads the last stored report. */
+  async #restore(): Promise<void> {
+    const client = this.#connect();
+    const settings = await client
+      .call('settings.read', undefined)
+      .catch((): Record<string, unknown> => ({}))
+      .finally(() => client.close());
+    const stored = settings[REPORT_SETTING] as StoredReport | undefined;
+    if (stored?.version !== REPORT_VERSION || this.#state.value !== null) return;
+    const { followsLinks = stored.services !== undefined, ...report } = stored;
+    this.#state.set({
+      project: report.project,
+      progress: null,
+      report: upgradeReport(report),
+      failure: null,
+      ...(followsLinks && report.requests?.length && { mayHaveFollowedLinks: true }),
+    });
+  }
+
+  /** Ends the run; resolves when the project is restored. */
+  async close(): Promise<void> {
+    this.#running?.stop.abort();
+    await this.#running?.done;
+  }
+
+  async #start(start: ResilienceStart): Promise<null> {
+    await (this.#restored ??= this.#restore());
+    const client = this.#connect();
+    const { project, faults } = await client.call('cluster.picture', undefined).finally(() => client.close());
+    if (project === null) throw new OrreryError('no-project');
+    if (this.#running !== null) throw new OrreryError('run-in-progress', { what: 'A resilience test' });
+    // Refuse to start while faults are active. They would distort the measurements, and the run's cleanup would heal
+    // them.
+    if (faults.length > 0) throw new OrreryError('project-unwell', { reason: 'faults are active' });
+    const { name } = project;
+    const learned = start.usesLearned ? this.learned() : null;
+    const previous = this.#state.value;
+    this.#state.set({
+      ...(previous?.project === name && previous),
+      project: name,
+      progress: { step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 },
+      report: previous?.project === name ? previous.report : null,
+      run: { report: null, recording: null, outputs: {} },
+      failure: null,
+    });
+    const stop = new AbortController();
+    const done = this.#run(name, { ...start, learned }, stop.signal).finally(() => {
+      this.#running = null;
+    });
+    this.#running = { stop, done };
+    return null;
+  }
+
+  /** Runs the test, and publishes and stores its report. Never rejects: errors are published as `failure`. */
+  async #run(
+    name: string,
+    { update, ...start }: ResilienceStart & { learned: LearnedWorkload | null },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const client = this.#connect();
+    const previous = this.#state.value?.report ?? null;
+    const run: ResilienceRun = { report: null, recording: null, outputs: {} };
+    let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
+    const readings: Promise<unknown>[] = [];
+    const onEvents = (events: readonly RecordedEvent[]): void => {
+      file?.append(events);
+      for (const event of events)
+        if (event.type === 'exited' && !event.isRequested)
+          readings.push(
+            lastOutput(client, event.service, event.atMs).then(
+              (line) => line !== null && (run.outputs[event.service] ??= line),
+            ),
+          );
+    };
+    try {
+      const changes = update ? (await client.call('projects.open', { name }, { signal })).changes : undefined;
+      if (changes !== undefined) this.#update({ run: Object.assign(run, { changes }) });
+      file = new RecordingFile(this.#folder, Date.now());
+      const result = await this.#runReport({
+        ...start,
+        client,
+        signal,
+        onEvents,
+        onOffer: (offer) => this.#update({ offer, run: Object.assign(run, { offer }) }),
+        onProgress: (progress) => {
+          run.report = progress.report ?? null;
+          this.#update({ progress });
+        },
+      });
+      run.report = withFixes(previous, result);
+      // A run that was stopped before its first verdict does not change the last report.
+      if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
+        const report = mergeReports(previous, run.report);
+        ending = { report, mayHaveFollowedLinks: undefined };
+        const value: StoredReport = { ...report, followsLinks: false };
+        await client.call('settings.write', { name: REPORT_SETTING, value });
+      }
+    } catch (error) {
+      ending = { ...ending, failure: signal.aborted ? null : toOrreryError(error, 'the panel').toBody() };
+    }
+    await Promise.all(readings);
+    client.close();
+    this.#update({ ...ending, progress: null, run: { ...run, recording: (await file?.close()) ?? null } });
+  }
+
+  #update(change: Partial<ResilienceState>): void {
+    const state = this.#state.value;
+    if (state !== null) this.#state.set({ ...state, ...change });
+  }
+}

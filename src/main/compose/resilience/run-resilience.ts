@@ -1,0 +1,208 @@
+/** The shell of a resilience run: feeds the runner with what the project reports, and executes its effects. */
+import { availableParallelism, loadavg } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import { OrreryError } from '#protocol/errors.ts';
+import type { Client } from '#contract/contract.ts';
+import type { RequestOffer, ResilienceStart } from '#contract/resilience-schema.ts';
+import { isMarked } from '#core/compose/workload/marked-request.ts';
+import type { RequestSpec } from '#core/shared/input/request-spec.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
+import { Runner, type Input, type RunnerOptions } from '#core/compose/resilience/planning/runner.ts';
+import type { FaultName, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
+import { buildReport } from '#core/compose/resilience/report/build-report.ts';
+import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { lockForRun } from '../../shared/store/project-lock.ts';
+import { AuditCounter } from './audit-counter.ts';
+import { awaitReady } from './await-ready.ts';
+import { Effects } from './effects.ts';
+import { findRequests } from './find-requests.ts';
+import { identifyCallers, weakConnections } from './identify-callers.ts';
+import { LearnedLogin } from './learned-login.ts';
+import type { LearnedWorkload } from './learning-service.ts';
+import { readRequestsOf, startTraffic, type Project } from './synthetic-traffic.ts';
+
+/** The runner looks at the traffic this often, and whenever an effect has ended. */
+const STEP_MS = 250;
+/** Above this load average per core, waits for the CPU are comparable to a short backoff. Windows reports no load. */
+const MAX_LOAD_PER_CORE = 4;
+const MAX_STALL_MS = 5_000;
+const LOAD_SAMPLE_MS = 2_000;
+
+export type ResilienceOptions = RunnerOptions & {
+  client: Client;
+  signal: AbortSignal;
+  faults: readonly FaultName[];
+  /** Requests to repeat throughout the run, such as `GET web:8000/orders`. */
+  requests: readonly (string | RequestSpec)[];
+  /** Further requests, whose login can be renewed. */
+  learned?: LearnedWorkload | null;
+  /** Requests through which the audit counts writes, such as `GET web:8000/orders?q={value}`. */
+  reads?: readonly (string | RequestSpec)[] | undefined;
+  /** Destinations that the audit leaves out, such as `db: events`. */
+  ignoredDestinations?: readonly string[] | undefined;
+  storeLogin?: ResilienceStart['storeLogin'];
+  /** Whether to look for requests if none is named. The default is true. */
+  findsRequests?: boolean | undefined;
+  /** As in `ResilienceStart`. */
+  legacyPaths?: readonly string[] | undefined;
+  /** Receives the links that the search for requests saw. */
+  onOffer?(offer: RequestOffer): void;
+  /** The connections to test, such as `api -> store`. An empty list selects all. */
+  only: readonly string[];
+  onProgress(progress: ResilienceProgress): void;
+  /** Receives the recording as it grows. */
+  onEvents?(events: readonly RecordedEvent[]): void;
+};
+
+/**
+ * Runs a resilience test and returns its report. If `signal` aborts after the observation, restores the project and
+ * returns a partial report. If it aborts earlier, rejects. Throws `no-project`, `project-unwell`, `no-traffic`,
+ * `bad-usage`, `run-in-progress`.
+ */
+export async function runResilience(options: ResilienceOptions): Promise<ResilienceReport> {
+  const { client, signal, only, faults } = options;
+  const snapshot = await client.call('cluster.picture', undefined);
+  if (snapshot.project === null) throw new OrreryError('no-project');
+  const releaseLock = lockForRun(snapshot);
+  const closing = new AbortController();
+  const began: Input = {
+    type: 'began',
+    atMs: Date.now(),
+    project: snapshot.project.name,
+    faults: [...new Set(faults)],
+    only: [...only],
+  };
+  try {
+    options.onProgress({ step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 });
+    await awaitReady(client, signal);
+    const named = [...options.requests, ...(options.learned?.requests ?? [])];
+    const finds = named.length === 0 && options.findsRequests !== false;
+    const found = finds ? await findRequests(client, signal, options.legacyPaths) : null;
+    if (found !== null) options.onOffer?.(found.offer);
+    const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
+    return await drive(
+      { ...options, requests: found?.requests ?? named, renewsLogin: Boolean(options.learned) },
+      [began, ...notes],
+      closing.signal,
+    );
+  } catch (error) {
+    await client.call('faults.heal', { fault: 'all' }).catch(() => undefined);
+    // When the user stops the run, calls in flight fail. Report the stop instead of their errors.
+    signal.throwIfAborted();
+    throw error;
+  } finally {
+    closing.abort();
+    releaseLock();
+  }
+}
+
+/** Starts the user's requests, and returns what executes the runner's effects on them and on the project. */
+async function startWorkload(
+  { client, requests, reads = [], storeLogin, ignoredDestinations = [], learned, signal }: ResilienceOptions,
+  project: Project,
+  recorder: Recorder,
+  record: (...events: Input[]) => void,
+): Promise<Effects> {
+  const counter = new AuditCounter(
+    client,
+    readRequestsOf(reads, (await project.snapshot()).nodes),
+    project.closed,
+    storeLogin,
+  );
+  const traffic = await startTraffic(project, requests, {
+    onUncaptured: (request) => record(...recorder.ownRequest(request, Date.now())),
+    onWrite(request) {
+      const { mark, end } = counter.beginWrite(traffic.requests.indexOf(request));
+      return { mark, end: (status, location) => record(end(status, location)) };
+    },
+  });
+  recorder.targets = traffic.requests.map(({ target }) => target);
+  const writers = traffic.requests.flatMap(({ isWrite, spec }, own) =>
+    isWrite ? { own, isMarked: isMarked(spec) } : [],
+  );
+  if (writers.length > 0)
+    record({
+      type: 'audit',
+      atMs: Date.now(),
+      prefix: counter.prefix,
+      requests: writers,
+      ignored: [...ignoredDestinations],
+    });
+  const onExpiring = (): void => record({ type: 'login-expiring' });
+  const login = learned
+    ? new LearnedLogin(learned, traffic, AbortSignal.any([signal, project.closed]), onExpiring)
+    : null;
+  return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, record });
+}
+
+async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
+  const { client, signal, onProgress, onEvents } = options;
+  const [runner, recorder] = [new Runner(options), new Recorder()];
+  const record = (...events: Input[]): void => void inbox.push(...events);
+  const first = await client.call('cluster.picture', undefined);
+  record(...recorder.snapshot(first, Date.now()));
+  const project = { snapshot: () => client.call('cluster.picture', undefined), closed };
+  const effects = await startWorkload(options, project, recorder, record);
+  let streamError: unknown = null;
+  const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
+    for await (const item of stream) record(...toEvents(item));
+  };
+  Promise.all([
+    follow(client.stream('projects.captures', undefined, closed), (report) => recorder.capture(report, Date.now())),
+    follow(client.stream('journal.follow', { afterSeq: first.seq }, closed), (events) =>
+      events.flatMap(({ body }) => recorder.journal(body)),
+    ),
+  ]).catch((error: unknown) => (streamError = error));
+
+  let effectEnded = Promise.withResolvers<void>();
+  const step = (): void => {
+    effectEnded = Promise.withResolvers();
+    const { effects: due, events } = runner.step(inbox.splice(0), Date.now());
+    onEvents?.(events);
+    for (const effect of due)
+      void effects.execute(effect).then((failure) => {
+        record({ type: 'effect-ended', id: effect.id, failure });
+        effectEnded.resolve();
+      });
+  };
+  let [shown, loadSampledMs, steppedMs] = ['', 0, Infinity];
+  for (; !runner.isDone; await Promise.race([delay(STEP_MS), effectEnded.promise])) {
+    if (streamError !== null) throw streamError;
+    const [snapshot, connections] = await Promise.all([
+      project.snapshot(),
+      client.call('projects.connections', undefined),
+    ]);
+    const nowMs = Date.now();
+    record(...recorder.snapshot(snapshot, nowMs), ...recorder.connections(connections, snapshot, nowMs));
+    // While this process stalls or the machine sleeps, no request is sent, and the project seems to have stopped calling.
+    if (nowMs - steppedMs > MAX_STALL_MS)
+      for (const service of runner.assessment.timeline.services.keys()) record({ type: 'gap', atMs: nowMs, service });
+    steppedMs = nowMs;
+    const [load = 0, cores] = [loadavg()[0], availableParallelism()];
+    if (load > MAX_LOAD_PER_CORE * cores && nowMs - loadSampledMs >= LOAD_SAMPLE_MS)
+      record({ type: 'pressure', atMs: (loadSampledMs = nowMs), load: Math.round(load), cores });
+    const by = signal.aborted ? 'stop' : effects.hasInterference(snapshot) ? 'other-fault' : null;
+    if (by !== null && runner.assessment.plan === null)
+      throw new OrreryError('project-unwell', { reason: 'faults are active' });
+    if (by !== null) record({ type: 'interrupt', by });
+    try {
+      step();
+    } catch (error) {
+      // When planning fails, the results of the user's requests explain why.
+      onProgress(runner.progress());
+      throw error;
+    }
+    if (runner.version !== shown) onProgress(runner.progress());
+    shown = runner.version;
+  }
+  // Clients send their library's name when they reconnect, so they are identified last.
+  record({
+    type: 'callers',
+    atMs: Date.now(),
+    callers: await identifyCallers(client, weakConnections(buildReport(runner.assessment, Date.now()))),
+  });
+  inbox.splice(0, inbox.length - 1);
+  step();
+  return buildReport(runner.assessment, Date.now());
+}

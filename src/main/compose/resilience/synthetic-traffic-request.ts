@@ -1,0 +1,221 @@
+/** Sends one of the user's requests repeatedly, and keeps the recent responses. */
+import { randomBytes } from 'node:crypto';
+import { formatTraceparent } from '#algorithms/trace-context.ts';
+import { messageOf } from '#protocol/errors.ts';
+import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
+import { hasCredentials, splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
+import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
+import type { ObservedRequest } from '#core/compose/project/requests.ts';
+import { OUTSIDE } from '#core/shared/services/traffic.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import { isLoginLocation } from '#core/compose/resilience/facts/preflight.ts';
+import type { OwnRequest } from '#core/compose/resilience/recording/events.ts';
+import type { OwnTarget } from '#core/compose/resilience/recording/recorder.ts';
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { median } from '#core/shared/statistics.ts';
+import { maskedPath, type ProjectRequest } from './project-request.ts';
+
+/** Maximum number of repetitions of one request in flight. The limit keeps a hang from turning into an overload. */
+const MAX_IN_FLIGHT = 20;
+/**
+ * Request timeout. It is longer than any timeout that a run measures, so that it does not cut those measurements short.
+ */
+const TIMEOUT_MS = 60_000;
+/** An event stream never ends, so it is closed this long after its status line. */
+const STREAM_MS = 1_000;
+const DRAIN_MS = 10_000;
+const RESPONSES_KEPT = 200;
+/**
+ * The delay between requests is their normal latency times this factor, so that even a service with a single worker can
+ * keep up.
+ */
+const PAUSE_FACTOR = 1.25;
+/** The normal latency is the median of this many recent responses. */
+const LATENCY_SAMPLES = 5;
+
+const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
+
+/** Receives what the taps cannot report. */
+export type Observer = {
+  /** Each repetition that no tap can read, when it begins and when it ends. */
+  onUncaptured(request: ObservedRequest): void;
+  /** Gives a write its mark, and returns the function that reports its end. */
+  onWrite(request: RepeatedRequest): { mark: string; end(status: number | null, location: string | null): void };
+};
+
+export class RepeatedRequest {
+  readonly #request: ProjectRequest;
+  readonly #observer: Partial<Observer>;
+  /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
+  readonly target: OwnTarget;
+  readonly isWrite: boolean;
+  /** While above 0, it is sent in quick succession, this many copies at a time. */
+  haste = 0;
+  /** While set, it is not repeated. */
+  isPaused = false;
+  readonly #inFlight = new Map<AbortController, Promise<void>>();
+  #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
+  #renewed: RequestSpec | null = null;
+  #error: string | null = null;
+  #fixedPauseMs: number | null = null;
+
+  constructor(request: ProjectRequest, observer: Partial<Observer>) {
+    [this.#request, this.#observer, this.isWrite] = [request, observer, isWrite(request.spec)];
+    const { service, spec, target } = request;
+    const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
+    this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
+  }
+
+  get spec(): RequestSpec {
+    return this.#renewed ?? this.#request.spec;
+  }
+
+  /** Sends this from now on. It must be the same request, with other credentials. */
+  renew(spec: RequestSpec): void {
+    this.#renewed = spec;
+  }
+
+  get label(): string {
+    return this.#request.label;
+  }
+
+  get inFlight(): number {
+    return this.#inFlight.size;
+  }
+
+  /**
+   * How long to wait before sending another request. The delay is proportional to the recent latency until `freezeRate`
+   * freezes it.
+   */
+  get pauseMs(): number {
+    const latencyMs = median(this.#responses.slice(-LATENCY_SAMPLES).map((one) => one.latencyMs)) ?? 0;
+    return this.#fixedPauseMs ?? PAUSE_FACTOR * latencyMs;
+  }
+
+  /** Freezes the current request rate, so that faults do not change the load. */
+  freezeRate(): void {
+    this.#fixedPauseMs = this.pauseMs;
+  }
+
+  evidenceSince(startMs: number): OwnRequest {
+    const recent = this.#responses.filter(({ atMs }) => atMs >= startMs);
+    const { address, headers } = this.spec;
+    const hasHost = Object.keys(headers).some((name) => name.toLowerCase() === 'host');
+    return {
+      request: this.label,
+      hasCredentials: hasCredentials(this.spec),
+      isRedacted: hasCredentials(this.spec) || hasHost || splitAddress(address).query !== '',
+      // Fall back to the last response, because a very slow request may have had no response since `startMs`.
+      responses: (recent.length > 0 ? recent : this.#responses.slice(-1)).map(
+        ({ status, location, isLoginRedirect }) => ({ status, location, isLoginRedirect }),
+      ),
+      error: this.#error,
+    };
+  }
+
+  /** Sends the request once, unless too many are already in flight. Never rejects. */
+  async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
+    if (!this.#request.isReachable(nodes)) return void (this.#error = `${this.#request.target.service} is down`);
+    if (this.inFlight >= MAX_IN_FLIGHT) return;
+    const disconnect = new AbortController();
+    const exchange = this.#exchange(nodes, signal, disconnect).finally(() => this.#inFlight.delete(disconnect));
+    this.#inFlight.set(disconnect, exchange);
+    return exchange;
+  }
+
+  /** Resolves when no repetition is in flight. Those that still hang after `DRAIN_MS` are closed. */
+  async drain(): Promise<void> {
+    const pending = [...this.#inFlight];
+    const timer = setTimeout(() => pending.forEach(([disconnect]) => disconnect.abort()), DRAIN_MS);
+    await Promise.all(pending.map(([, exchange]) => exchange));
+    clearTimeout(timer);
+  }
+
+  async #exchange(nodes: readonly NodeSnapshot[], signal: AbortSignal, disconnect: AbortController): Promise<void> {
+    const sentMs = performance.now();
+    let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
+    const traceId = this.target.tracePrefix + randomHex(12);
+    const end = this.#begin(traceId);
+    const write = this.isWrite ? this.#observer.onWrite?.(this) : undefined;
+    let [isRefused, isStream] = [false, false];
+    let [location, finalStatus]: [string | null, number | null] = [null, null];
+    try {
+      const copy = write === undefined ? this.spec : withMark(this.spec, write.mark);
+      const { outcome, status } = await this.#request.send(copy, nodes, {
+        // The trace id header comes first, because only the start of a long request is captured.
+        defaultHeaders: {
+          [TRACEPARENT_HEADER]: formatTraceparent({ traceId, parentId: randomHex(8), sampled: false }),
+        },
+        signal: AbortSignal.any([signal, disconnect.signal]),
+        onError: (error: NodeJS.ErrnoException) => {
+          this.#error = describeError(error);
+          isRefused = error.code === 'ECONNREFUSED';
+        },
+        onStatus: (status, headers = {}) => {
+          if (status !== null) location = this.#record(status, headers.location, performance.now() - sentMs);
+          if (!headers['content-type']?.startsWith('text/event-stream')) return;
+          isStream = true;
+          clearTimeout(timer);
+          timer = setTimeout(() => disconnect.abort(), STREAM_MS);
+        },
+      });
+      finalStatus = outcome === 'complete' ? status : null;
+      if (finalStatus !== null) end(finalStatus >= 500 ? 'error' : 'answered', finalStatus);
+      else end(isRefused ? 'refused' : 'reset');
+    } catch (error) {
+      end(isStream ? 'answered' : 'gave-up');
+      this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
+    } finally {
+      clearTimeout(timer);
+      if (!isRefused) write?.end(finalStatus, location);
+    }
+  }
+
+  /** Reports a repetition as a tap would, and returns the function that reports its end. */
+  #begin(trace: string): (outcome: ObservedRequest['outcome'], status?: number) => void {
+    if (this.target.isCaptured) return () => undefined;
+    const askedUs = Date.now() * 1_000;
+    const request: ObservedRequest = {
+      from: OUTSIDE,
+      to: this.target.service,
+      port: this.target.port,
+      seenBy: 'callee',
+      protocol: 'http',
+      command: `${this.spec.method} ${maskedPath(splitAddress(this.spec.address).path)}`,
+      outcome: 'waiting',
+      callerPort: Number.parseInt(trace.slice(-4), 16),
+      askedUs,
+      sentUs: askedUs,
+      answeredUs: null,
+      endedUs: null,
+      trace,
+      isW3cTrace: true,
+    };
+    this.#observer.onUncaptured?.(request);
+    // The end is rounded up, so that the request encloses the calls that it caused.
+    return (outcome, status) =>
+      this.#observer.onUncaptured?.({
+        ...request,
+        outcome,
+        endedUs: (Date.now() + 1) * 1_000,
+        ...(status && { status }),
+      });
+  }
+
+  /** Returns the masked path that a redirect leads to. */
+  #record(status: number, locationHeader: string | undefined, latencyMs: number): string | null {
+    const target = status >= 300 && status < 400 ? locationHeader : undefined;
+    const location = target === undefined ? null : maskedPath(URL.parse(target, 'http://host')?.pathname ?? '');
+    const response = { atMs: Date.now(), latencyMs, status, location, isLoginRedirect: isLoginLocation(target ?? '') };
+    this.#responses = [...this.#responses.slice(1 - RESPONSES_KEPT), response];
+    return location;
+  }
+}
+
+function describeError(error: unknown): string {
+  const text = messageOf(error);
+  if (/wrong version number|packet length too long/.test(text)) return 'the port does not use TLS; write http://';
+  return /socket hang up|ECONNRESET/.test(text)
+    ? 'the connection was closed; if the port uses TLS, write https://'
+    : text || 'the connection failed';
+}

@@ -1,0 +1,74 @@
+/** Contract handlers for load tests. */
+import { OrreryError } from '#protocol/errors.ts';
+import type { HandlersOf } from '#contract/contract.ts';
+import type { LoadPlan } from '#core/shared/load/load-plan.ts';
+import type { ClusterPresence } from '../system/open-system.ts';
+import type { Journal } from '../store/journal.ts';
+import type { Store } from '../store/store.ts';
+import { readRun, saveRun } from './stored-runs.ts';
+import { LoadRunner } from './load-runner.ts';
+
+/** Creates the panel's load runner, connected to the running cluster or project, the journal and the store. */
+export function panelLoadRunner(services: {
+  clusters: ClusterPresence;
+  journal: Journal;
+  store: Store;
+  clock: { nowMs(): number };
+}): LoadRunner {
+  const { clusters, journal, store, clock } = services;
+  return new LoadRunner({
+    nowMs: () => clock.nowMs(),
+    journal,
+    system() {
+      const { cluster, endpoints: clusterEndpoints, project, phase } = journal.snapshot();
+      if (cluster === null || phase === 'stopped') return null;
+      const isBuiltInCluster = project === null;
+      if (isBuiltInCluster && clusters.file === null) return null;
+      const endpoints = isBuiltInCluster ? clusterEndpoints : null;
+      const ownPorts = endpoints === null ? [] : Object.values(endpoints).flatMap(portsIn);
+      return {
+        id: cluster,
+        endpoints,
+        readyWorkers: () =>
+          isBuiltInCluster
+            ? journal.snapshot().nodes.filter((node) => node.role === 'worker' && node.state === 'ready').length
+            : null,
+        hasPort: (port) =>
+          ownPorts.includes(port) ||
+          journal.snapshot().nodes.some(({ service }) => service?.ports.some(({ host }) => host === port)),
+      };
+    },
+    store: { save: (run) => saveRun(store, run), read: (run) => readRun(store, run) },
+  });
+}
+
+/** The ports of an address or a record of addresses. Not parsed as URLs: line and socket endpoints have no scheme. */
+const portsIn = (address: string | Record<string, string>): number[] =>
+  (typeof address === 'string' ? [address] : Object.values(address)).map((entry) => Number(entry.split(':').at(-1)));
+
+export function loadHandlers(runner: LoadRunner, store: Store): HandlersOf<'load'> {
+  /** Throws `not-found` if `result` is null, which is what the store returns for an unknown run. */
+  const requireRun = <T>(result: T | null, run: string): T => {
+    if (result === null) throw new OrreryError('not-found', { what: `Run ${run}` });
+    return result;
+  };
+  return {
+    'load.start': async ({ plan, name, allowRemote }, context) => {
+      const run = runner.start({ plan: plan satisfies LoadPlan, name, allowRemote, by: context?.actor ?? 'user' });
+      return { run };
+    },
+    'load.pause': async ({ paused }) => {
+      runner.pause(paused);
+      return null;
+    },
+    'load.stop': async () => {
+      runner.stop();
+      return null;
+    },
+    'load.follow': (_, signal) => runner.follow(signal),
+    'load.list': () => store.request('loads', 'list'),
+    'load.read': ({ run }) => readRun(store, run),
+    'load.annotate': async (input) => requireRun(await store.request('loads', 'annotate', input), input.run),
+    'load.remove': async ({ run }) => requireRun(await store.request('loads', 'remove', run), run),
+  };
+}

@@ -1,0 +1,69 @@
+/**
+ * Inverts the phi accrual failure detector's formula to compute how long a node can stay silent before it is suspected
+ * (φ reaches `thresholdRoute`), and before it is probed to confirm its death (φ reaches `thresholdDead`).
+ */
+import { phi, silenceUntil } from '#containers/cluster/algorithms/phi-accrual.ts';
+import type { DetectorParameters, Suspicion } from '#protocol/stream.ts';
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { monitorOf } from '#core/shared/state/node-names.ts';
+import { detectorOf, suspicionOf } from '../../shared/stores/samples-store.ts';
+
+type Deadline = {
+  threshold: number;
+  /** The acceptable heartbeat pause, which is added to the mean heartbeat interval. */
+  pauseMs: number;
+  /** Current suspicion level. */
+  phi: number;
+  /** Time without a heartbeat after which φ reaches the threshold. */
+  afterMs: number;
+  /** Time left until φ reaches the threshold; 0 once it has. */
+  leftMs: number;
+};
+
+export type Countdown = { silentMs: number; meanMs: number; sigmaMs: number; suspect: Deadline; dead: Deadline };
+
+type Thresholds = Pick<DetectorParameters, 'thresholdRoute' | 'thresholdDead' | 'pauseMs'>;
+
+/** Computes a node's suspect and dead deadlines. `sinceLastSeenMs` is the time since `suspicion` was received. */
+export function countdownOf(suspicion: Suspicion, sinceLastSeenMs: number, parameters: Thresholds): Countdown {
+  const { meanMs, sigmaMs } = suspicion;
+  const silentMs = suspicion.lastBeatAgoMs + Math.max(0, sinceLastSeenMs);
+  const deadline = (threshold: number, pauseMs: number): Deadline => {
+    const afterMs = silenceUntil(threshold, meanMs + pauseMs, sigmaMs);
+    return {
+      threshold,
+      pauseMs,
+      phi: phi(silentMs, meanMs + pauseMs, sigmaMs),
+      afterMs,
+      leftMs: Math.max(0, afterMs - silentMs),
+    };
+  };
+  return {
+    silentMs,
+    meanMs,
+    sigmaMs,
+    suspect: deadline(parameters.thresholdRoute, 0),
+    dead: deadline(parameters.thresholdDead, parameters.pauseMs),
+  };
+}
+
+/**
+ * Returns the failure detector parameters of the node's monitor (master or headnode), or undefined until that monitor
+ * has reported them.
+ */
+export function parametersOf({ role }: NodeSnapshot): DetectorParameters | undefined {
+  const monitor = monitorOf(role);
+  return monitor === null ? undefined : detectorOf(monitor);
+}
+
+/**
+ * Returns a node's deadlines at `nowMs`, or undefined if no suspicion level is reported for it. The countdown of a dead
+ * node does not advance.
+ */
+export function countdownAt(node: NodeSnapshot, nowMs: number) {
+  const suspicion = suspicionOf(node.node);
+  const parameters = parametersOf(node);
+  if (suspicion === undefined || parameters === undefined) return undefined;
+  const sinceLastSeenMs = node.state === 'dead' ? 0 : nowMs - suspicion.lastSeenMs;
+  return { ...countdownOf(suspicion, sinceLastSeenMs, parameters), everyMs: parameters.heartbeatIntervalMs };
+}

@@ -1,0 +1,213 @@
+/** Tasks page: the calculator, fruit orders, and the task list with each task's history. */
+import { Button, Group } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { useEffect, useState } from 'react';
+import { toOrreryError } from '#protocol/errors.ts';
+import type { RedriveResponse, TaskView } from '#protocol/tasks.ts';
+import { callPanel } from '../../shared/actions.ts';
+import { getClient } from '../../shared/bridge.ts';
+import { describeFailure } from '../../shared/messages/describe-error.ts';
+import { t } from '../../shared/messages/i18n.ts';
+import { CalculatorBox } from '../../shared/parts/QuickActions.tsx';
+import { fireAndForget } from '../../shared/event-handlers.ts';
+import { useCalculation } from '../../shared/stores/requests-store.ts';
+import { repeat } from '../../shared/stores/idle-store.ts';
+import { Table } from '../../shared/ui/Table.tsx';
+import { Toggle } from '../../shared/ui/fields.tsx';
+import { Dialog, Page, Section } from '../../shared/ui/layout.tsx';
+import { OrderForm, Orders } from './Orders.tsx';
+import { TaskAttempts, TaskFilters, TaskTable } from './TaskTable.tsx';
+import { NO_FILTER, payloadText, queryOf, taskCriteria, type Filter } from './task-view.ts';
+import styles from './tasks.module.css';
+
+export function TasksPage() {
+  const [filter, setFilter] = useState(NO_FILTER);
+  const [chosen, setChosen] = useState<string | null>(null);
+  const [order, setOrder] = useState<string | null>(null);
+  const [redriving, setRedriving] = useState<PendingRedrive | null>(null);
+  return (
+    <Page title={t('page.tasks')} text={t('tasks.text')}>
+      <div className={styles['work']}>
+        <div className={`split ${styles['senders'] ?? ''}`}>
+          <div className="stack">
+            <Section title={t('calculator.title')}>
+              <div className="pad">
+                <CalculatorBox />
+              </div>
+            </Section>
+            <Section title={t('order.title')}>
+              <div className="pad">
+                <OrderForm onOrdered={setOrder} />
+              </div>
+            </Section>
+          </div>
+          <Section title={t('orders.title')}>
+            <Orders
+              chosen={order}
+              onChoose={setOrder}
+              onItem={setChosen}
+              onTable={(batch) => setFilter({ ...NO_FILTER, batch })}
+            />
+          </Section>
+        </div>
+        <div className="detailed">
+          <TaskList
+            filter={filter}
+            onFilter={setFilter}
+            chosen={chosen}
+            onChoose={setChosen}
+            onRedrive={() => fireAndForget(previewRedrive(filter).then((results) => setRedriving(results ?? null)))}
+          />
+          {chosen !== null && <TaskAttempts key={chosen} id={chosen} onClose={() => setChosen(null)} />}
+        </div>
+      </div>
+      {redriving && <RedriveDialog redriving={redriving} onClose={() => setRedriving(null)} />}
+    </Page>
+  );
+}
+
+type ListProps = {
+  filter: typeof NO_FILTER;
+  onFilter: (filter: typeof NO_FILTER) => void;
+  chosen: string | null;
+  onChoose: (id: string) => void;
+  onRedrive: () => void;
+};
+
+function TaskList({ filter, onFilter, chosen, onChoose, onRedrive }: ListProps) {
+  const { filter: loadedFilter, tasks, hasOlder, failed, live, setLive, older } = useTasks(filter);
+  const emptyText = filter === NO_FILTER ? t('tasks.none') : t('tasks.no-match');
+  return (
+    <Section
+      title={t('tasks.recent')}
+      aside={
+        <span className="row wide-gap">
+          {hasOlder && <Button onClick={() => fireAndForget(older())}>{t('tasks.older')}</Button>}
+          <Toggle label={t('tasks.live')} checked={live} onChange={setLive} />
+          <span className="num dim">{t('field.counted', { what: t('page.tasks'), count: tasks.length })}</span>
+        </span>
+      }
+    >
+      <TaskFilters filter={filter} onChange={onFilter} onRedrive={onRedrive} />
+      {failed !== null && (
+        <p className="pad dim" role="status">
+          {failed}
+        </p>
+      )}
+      {loadedFilter !== null && tasks.length === 0 && <p className="pad dim">{emptyText}</p>}
+      <TaskTable tasks={tasks} chosen={chosen} onChoose={onChoose} />
+    </Section>
+  );
+}
+
+const FIRST_PAGE_SIZE = 200;
+const OLDER_PAGE_SIZE = 1_000;
+const REFRESH_MS = 1_000;
+const DEBOUNCE_MS = 200;
+
+/** `filter` is the filter that produced `tasks`; null until the first response. */
+type TaskResults = { filter: Filter | null; tasks: TaskView[]; hasOlder: boolean; failed: string | null };
+type Tasks = TaskResults & { live: boolean; setLive: (live: boolean) => void; older: () => Promise<void> };
+
+/** Polls the newest tasks that match the filter, and loads older pages on request. */
+function useTasks(typedFilter: Filter): Tasks {
+  const [filter] = useDebouncedValue(typedFilter, DEBOUNCE_MS);
+  const [results, setResults] = useState<TaskResults>({ filter: null, tasks: [], hasOlder: false, failed: null });
+  /** The filter for which live updates are paused. Changing the filter resumes them. */
+  const [pausedFilter, setPausedFilter] = useState<Filter | null>(null);
+  const live = pausedFilter !== filter;
+  // The effect below depends on `calculation`, so the list refreshes as soon as the calculator sends a task.
+  const calculation = useCalculation();
+  useEffect(() => {
+    if (!live) return;
+    let isActive = true;
+    const refresh = async (): Promise<void> => {
+      try {
+        const tasks = await getClient().call('tasks.search', queryOf(filter, null, FIRST_PAGE_SIZE));
+        if (isActive) setResults({ filter, tasks, hasOlder: tasks.length === FIRST_PAGE_SIZE, failed: null });
+      } catch (error) {
+        // Keep the last result visible, and show the error with it.
+        const { what } = describeFailure(toOrreryError(error, 'master'));
+        if (isActive) setResults((previous) => ({ ...previous, failed: what }));
+      }
+    };
+    fireAndForget(refresh());
+    const stop = repeat(() => fireAndForget(refresh()), REFRESH_MS);
+    return () => {
+      isActive = false;
+      stop();
+    };
+  }, [filter, live, calculation]);
+  /** Loads the next page of older tasks. Pauses live updates, since new tasks would leave a gap between pages. */
+  const older = async (): Promise<void> => {
+    const last = results.tasks.at(-1);
+    if (!last) return;
+    setPausedFilter(filter);
+    const page = await callPanel('tasks.search', queryOf(filter, last.id, OLDER_PAGE_SIZE));
+    if (!page) return;
+    setResults((previous) =>
+      previous.filter === filter && previous.tasks.at(-1)?.id === last.id
+        ? { ...previous, tasks: [...previous.tasks, ...page], hasOlder: page.length === OLDER_PAGE_SIZE }
+        : previous,
+    );
+  };
+  return { ...results, live, setLive: (isLive) => setPausedFilter(isLive ? null : filter), older };
+}
+
+type PendingRedrive = { which: ReturnType<typeof taskCriteria>; preview: RedriveResponse };
+
+/**
+ * Previews a redrive: fetches the failed tasks that match `filter` and would be requeued. On an error, shows a
+ * notification and resolves to undefined.
+ */
+async function previewRedrive(filter: Filter): Promise<PendingRedrive | undefined> {
+  const criteria = taskCriteria(filter);
+  const preview = await callPanel('tasks.redrive', { filter: criteria, preview: true });
+  return preview && { which: criteria, preview };
+}
+
+/** Dialog that lists a sample of the failed tasks and asks for confirmation before requeueing (redriving) them. */
+function RedriveDialog({ redriving, onClose }: { redriving: PendingRedrive; onClose: () => void }) {
+  const { which: criteria, preview } = redriving;
+  const [busy, setBusy] = useState(false);
+  const redrive = async (): Promise<void> => {
+    setBusy(true);
+    const done = await callPanel('tasks.redrive', { filter: criteria });
+    setBusy(false);
+    if (done) onClose();
+  };
+  return (
+    <Dialog opened onClose={onClose} size="lg" title={t('redrive.title')}>
+      <p>
+        {preview.count === 0
+          ? t('redrive.none')
+          : t('redrive.count', { count: preview.count, remaining: preview.remaining })}
+      </p>
+      {preview.count > 0 && <Sample preview={preview} />}
+      <Group justify="flex-end" mt="md">
+        <Button onClick={onClose}>{t('action.cancel')}</Button>
+        <Button variant="filled" disabled={preview.count === 0} loading={busy} onClick={() => fireAndForget(redrive())}>
+          {t('redrive.confirm', { count: preview.count })}
+        </Button>
+      </Group>
+    </Dialog>
+  );
+}
+
+function Sample({ preview }: { preview: RedriveResponse }) {
+  return (
+    <Table
+      label={t('redrive.sample')}
+      scroll="short"
+      isPlain
+      rows={preview.sample}
+      keyOf={({ id }) => id}
+      columns={[
+        { title: t('field.id'), mono: true, cell: ({ id }) => id.slice(0, 20) },
+        { title: t('field.kind'), cell: ({ kind }) => kind },
+        { title: t('field.payload'), mono: true, cell: ({ payload }) => payloadText(payload).slice(0, 40) },
+        { title: t('field.cause'), wide: true, cell: ({ error }) => error ?? '–' },
+      ]}
+    />
+  );
+}

@@ -1,0 +1,126 @@
+/** Tour steps. A step completes when its effect is observed, not when it is requested. Pure. */
+import type { MonitorEvent } from '#protocol/stream.ts';
+import { underReplicationOf } from '#core/shared/state/recovery.ts';
+import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
+
+export const TOUR_STEPS = ['spawn', 'load', 'kill', 'partition', 'heal', 'repair'] as const;
+export type TourStep = (typeof TOUR_STEPS)[number];
+
+/**
+ * What has happened since the current step began: the journal `events` and the number of successful requests
+ * (`responses`). `missing` is the current number of under-replicated shards.
+ */
+export type TourObservation = { events: readonly JournalEvent[]; responses: number; missing: number };
+
+/** Responses needed to complete the load step: about four seconds at 20 requests/s, enough to see the traffic. */
+const RESPONSES_MIN = 80;
+
+type EventPayload = JournalBody | MonitorEvent;
+const payloadOf = ({ body }: JournalEvent): EventPayload => (body.type === 'monitor-event' ? body.event : body);
+
+/** For each step, finds the journal event that completes it, or returns undefined if there is none yet. */
+const EFFECTS: Record<TourStep, (observed: TourObservation) => JournalEvent | undefined> = {
+  spawn: ({ events }) => events.find(({ body }) => body.type === 'node-ready'),
+  load: ({ events, responses }) =>
+    responses < RESPONSES_MIN ? undefined : events.find(({ body }) => body.type === 'load-started'),
+  kill: ({ events }) => {
+    const killed = killedIn(events);
+    return events.find((event) => {
+      const payload = payloadOf(event);
+      return payload.type === 'member-dead' && killed.includes(payload.node);
+    });
+  },
+  partition: ({ events }) => {
+    const isCut = events.some(({ body }) => body.type === 'fault-asked' && body.spec.kind === 'partition');
+    return isCut ? events.find((event) => payloadOf(event).type === 'member-dead') : undefined;
+  },
+  // After healing, a check verifies that no fault remains. `faults-proved` reports its result.
+  heal: ({ events }) => events.find(({ body }) => body.type === 'faults-proved' && body.clean === true),
+  repair: ({ events, missing }) => {
+    const killed = killedIn(events);
+    return events.findLast((event) => {
+      const payload = payloadOf(event);
+      // Ignore the rebalancing that follows a healed partition; only repairs after the kill count.
+      if (missing > 0 || payload.type !== 'repair-finished' || payload.reason?.code !== 'dead') return false;
+      return killed.includes(payload.reason.node);
+    });
+  },
+};
+
+const killedIn = (events: readonly JournalEvent[]): string[] =>
+  events.flatMap(({ body }) => (body.type === 'node-exited' && body.cause === 'killed' ? body.node : []));
+
+export const effectOf = (step: TourStep, observed: TourObservation): JournalEvent | null =>
+  EFFECTS[step](observed) ?? null;
+
+/** The event with which each step changes the cluster. Whatever else the user does meanwhile is theirs to keep. */
+const CHANGES: Record<TourStep, (body: JournalBody) => boolean> = {
+  spawn: (body) => body.type === 'node-wanted' && body.role === 'worker' && body.by === 'user',
+  load: (body) => body.type === 'load-started',
+  kill: (body) => body.type === 'node-kill-asked',
+  partition: (body) => body.type === 'fault-asked' && body.spec.kind === 'partition',
+  heal: () => false,
+  repair: (body) => body.type === 'node-kill-asked',
+};
+
+/** @param events those since the step began */
+export const changeOf = (step: TourStep, events: readonly JournalEvent[]): JournalBody | undefined =>
+  events.map(({ body }) => body).find(CHANGES[step]);
+
+export type Restoration = { stopsLoad: boolean; heal: string[]; remove: string[]; respawn: string[] };
+
+/**
+ * What undoes the steps' `changes`, as far as they are still in effect. Datanodes that were added for the repair stay,
+ * because they now hold replicas.
+ */
+export function restorationOf(
+  changes: readonly JournalBody[],
+  { nodes, faults }: Pick<ClusterSnapshot, 'nodes' | 'faults'>,
+  events: readonly JournalEvent[],
+): Restoration {
+  const changedBy = (type: 'node-wanted' | 'node-kill-asked', node: string): boolean =>
+    changes.some((body) => body.type === type && body.node === node);
+  const lastLoad = events.findLast(({ body }) => body.type === 'load-started' || body.type === 'load-finished')?.body;
+  const remove = nodes.filter(({ node }) => changedBy('node-wanted', node)).map(({ node }) => node);
+  const killed = nodes.filter(({ node, state }) => state === 'dead' && changedBy('node-kill-asked', node));
+  return {
+    stopsLoad: changes.some(
+      (body) => body.type === 'load-started' && lastLoad?.type === body.type && lastLoad.run === body.run,
+    ),
+    heal: faults
+      .map(({ fault }) => fault)
+      .filter((id) => changes.some((body) => body.type === 'fault-asked' && body.fault === id)),
+    remove,
+    respawn: killed.map(({ node }) => node).filter((node) => !remove.includes(node)),
+  };
+}
+
+/**
+ * Returns how many datanodes must be added so that shards can be fully replicated without `victim`. A datanode holds at
+ * most one replica of each shard.
+ */
+export function datanodesToAdd({ nodes, store }: ClusterSnapshot, victim: string | undefined): number {
+  const staying = nodes.filter(({ node, role, state }) => role === 'datanode' && state !== 'dead' && node !== victim);
+  return Math.max(0, (store.settings?.replicas ?? 0) - staying.length);
+}
+
+/** Whether every shard is fully replicated, and enough other datanodes are ready to replace `victim`. */
+export function isReadyForRepair(snapshot: ClusterSnapshot, victim: string | undefined): boolean {
+  const ready = { ...snapshot, nodes: snapshot.nodes.filter(({ state }) => state === 'ready') };
+  return datanodesToAdd(ready, victim) === 0 && underReplicationOf(snapshot)?.underReplicated === 0;
+}
+
+/**
+ * Returns the step at which to resume a tour that the user left at `saved`. If that step heals a partition that no
+ * longer exists, as after a restart, the tour goes back to the partition step.
+ */
+export function resumeAt(saved: string, { faults }: Pick<ClusterSnapshot, 'faults'>): TourStep {
+  if (saved === 'heal' && faults.length === 0) return 'partition';
+  return TOUR_STEPS.find((step) => step === saved) ?? TOUR_STEPS[0];
+}
+
+/** Returns the step that follows `step`, or null after the last one. */
+export function stepAfter(step: TourStep): TourStep | null {
+  return TOUR_STEPS[TOUR_STEPS.indexOf(step) + 1] ?? null;
+}

@@ -1,0 +1,129 @@
+/** Chart of the stored temperatures of the cities that the user selected for comparison. */
+import { formatClock, formatDay } from '../../shared/ui/format-clock.ts';
+import { useElementSize } from '@mantine/hooks';
+import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts';
+import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import { fixed } from '#core/shared/format.ts';
+import { describeFailure } from '../../shared/messages/describe-error.ts';
+import { t } from '../../shared/messages/i18n.ts';
+import { useWeather } from './weather-store.ts';
+import { legendStyle } from '../../shared/ui/canvas.ts';
+import { Section } from '../../shared/ui/layout.tsx';
+import { chartRows, columnOf, shownCount } from './chart-rows.ts';
+
+/** Line styles, one per compared city in order. `border` is the CSS border that draws the same style in the legend. */
+const LINE_STYLES = [
+  { colour: 'accent', dash: '0', border: '2px solid' },
+  { colour: 'retry', dash: '6 3', border: '2px dashed' },
+  { colour: 'ok', dash: '2 3', border: '2px dotted' },
+  { colour: 'unknown', dash: '9 3 2 3', border: '4px double' },
+] as const;
+const lineStyleOf = (at: number) => LINE_STYLES[at % LINE_STYLES.length] ?? LINE_STYLES[0];
+
+const DAY_MS = 86_400_000;
+/** Tick labels include seconds if the chart's time range is no longer than this. */
+const SECONDS_SHOWN_BELOW_MS = 600_000;
+const AXIS = { stroke: 'var(--dim)', tick: { fill: 'var(--dim)', fontSize: 12 }, tickLine: false } as const;
+const TOOLTIP = {
+  separator: ' ',
+  contentStyle: { background: 'var(--raised)', border: '1px solid var(--line-strong)', borderRadius: 6, fontSize: 12 },
+  labelStyle: { color: 'var(--dim)' },
+  cursor: { stroke: 'var(--line-strong)' },
+  itemStyle: { color: 'var(--text)', padding: 0 },
+  isAnimationActive: false,
+} as const;
+
+export function HistoryChart() {
+  const compared = useWeather((state) => state.compared);
+  const histories = useWeather((state) => state.histories);
+  const failed = useWeather((state) => state.historyFailed);
+  const seen = useWeather((state) => state.seen);
+  const names = compared.map((slug) => seen?.find((city) => city.slug === slug)?.city ?? slug);
+  const charted = compared.flatMap((slug) => histories[slug] ?? []);
+  const stored = charted.reduce((sum, history) => sum + history.stored, 0);
+  const source = charted[0]?.servedFrom ?? 'records';
+  const hasDemoData = charted.some((history) => history.points.some(({ source }) => source === 'demo'));
+  const points: Record<string, WeatherPoint[]> = Object.fromEntries(
+    compared.map((slug) => [slug, histories[slug]?.points ?? []]),
+  );
+  return (
+    <Section title={t('weather.history')} aside={<Legend names={names} />}>
+      {failed !== null && (
+        <p className="pad dim small" role="alert">
+          {t('weather.history-failed')} {describeFailure(failed).what}
+        </p>
+      )}
+      {stored === 0 && failed === null && <p className="pad dim small">{t('weather.history-none')}</p>}
+      {stored > 0 && (
+        <>
+          <Lines points={points} names={names} />
+          <p className="pad dim small" data-testid="history-from">
+            {t('weather.history-from', { shown: shownCount(points), stored, source })}{' '}
+            {hasDemoData && t('weather.history-demo')}
+          </p>
+        </>
+      )}
+    </Section>
+  );
+}
+
+function Legend({ names }: { names: readonly string[] }) {
+  return (
+    <span className="legend">
+      {names.map((name, at) => (
+        <span key={name} className="drawn" style={legendStyle(lineStyleOf(at).colour, lineStyleOf(at).border)}>
+          {name}
+        </span>
+      ))}
+    </span>
+  );
+}
+
+type LinesProps = { points: Record<string, WeatherPoint[]>; names: readonly string[] };
+
+function Lines({ points, names }: LinesProps) {
+  const { ref, width } = useElementSize();
+  const unit = useWeather((state) => state.unit);
+  const rows = chartRows(points, unit);
+  const spanMs = (rows.at(-1)?.['atMs'] ?? 0) - (rows[0]?.['atMs'] ?? 0);
+  const tick = (atMs: number): string =>
+    `${spanMs > DAY_MS ? `${formatDay(atMs)} ` : ''}${formatClock(atMs).slice(0, spanMs > SECONDS_SHOWN_BELOW_MS ? 5 : 8)}`;
+  return (
+    <div ref={ref} className="pad" role="img" aria-label={t('weather.history-label', { cities: names.join(', ') })}>
+      {width > 0 && (
+        <LineChart width={width} height={220} data={rows} margin={{ top: 8, right: 36, bottom: 0, left: 4 }}>
+          <CartesianGrid stroke="var(--line)" vertical={false} />
+          <XAxis
+            {...AXIS}
+            dataKey="atMs"
+            type="number"
+            scale="time"
+            domain={['dataMin', 'dataMax']}
+            tickFormatter={tick}
+            minTickGap={56}
+          />
+          <YAxis {...AXIS} width={52} unit={`°${unit}`} domain={['auto', 'auto']} tickCount={5} />
+          <Tooltip
+            {...TOOLTIP}
+            labelFormatter={(atMs) => `${formatDay(Number(atMs))} ${formatClock(Number(atMs))}`}
+            formatter={(value) => `${fixed(Number(value), 1)} °${unit}`}
+          />
+          {Object.keys(points).map((slug, at) => (
+            <Line
+              key={slug}
+              dataKey={columnOf(slug)}
+              name={names[at] ?? slug}
+              type="linear"
+              stroke={`var(--${lineStyleOf(at).colour})`}
+              strokeDasharray={lineStyleOf(at).dash}
+              strokeWidth={1.75}
+              dot={(points[slug]?.length ?? 0) < 30 ? { r: 2.5, strokeDasharray: '0' } : false}
+              isAnimationActive={false}
+              connectNulls
+            />
+          ))}
+        </LineChart>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,100 @@
+/** The choice of checks for the next run. It survives a reload of the window. */
+import { Button, Checkbox } from '@mantine/core';
+import { useSessionStorage } from '@mantine/hooks';
+import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { t } from '../../shared/messages/i18n.ts';
+import { Section } from '../../shared/ui/layout.tsx';
+import type { Checks } from './retest.ts';
+import styles from './resilience.module.css';
+
+/** Faults and connections are selected by default, and third parties are not. */
+export type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
+  /** The faults that are offered. */
+  faults: readonly FaultName[];
+  checks: Checks;
+  isDefault: boolean;
+  /** How many connections are selected, including third parties. */
+  count: number;
+  isSelected(this: void, name: string): boolean;
+  toggle(this: void, names: readonly string[]): void;
+};
+
+const NONE: string[] = [];
+
+/** `kill` is judged by the audit alone, so it is offered only if a request writes. */
+export function useChoice(
+  project: string,
+  connections: readonly string[],
+  thirdParties: readonly string[],
+  hasWrites: boolean,
+): Choice {
+  // The names whose selection differs from the default.
+  const [changed, setChanged] = useSessionStorage({
+    key: `orrery.checks.${project}`,
+    defaultValue: NONE,
+    getInitialValueInEffect: false,
+  });
+  const isSelected = (name: string): boolean => changed.includes(name) === thirdParties.includes(name);
+  const edges = [...connections, ...thirdParties];
+  const faults = FAULT_NAMES.filter((fault) => fault !== 'kill' || hasWrites);
+  const [areFaultsDefault, selected] = [faults.every(isSelected), edges.filter(isSelected)];
+  const areEdgesDefault = !edges.some((edge) => changed.includes(edge));
+  return {
+    connections,
+    thirdParties,
+    faults,
+    // An empty list also tests the connections that have not been seen yet.
+    checks: {
+      faults: areFaultsDefault ? [...FAULT_NAMES] : faults.filter(isSelected),
+      only: areEdgesDefault ? [] : selected,
+    },
+    isDefault: areEdgesDefault && areFaultsDefault,
+    count: selected.length,
+    isSelected,
+    toggle: (names) => setChanged([...new Set(changed).symmetricDifference(new Set(names))]),
+  };
+}
+
+export function ChoiceOfChecks({ choice }: { choice: Choice }) {
+  const { connections, thirdParties } = choice;
+  const asEdge = (name: string) => ({ name, label: name });
+  const faults = choice.faults.map((name) => ({
+    name,
+    label: t(`resilience.fault.${name}`),
+    hint: t(`resilience.hint.${name}`),
+  }));
+  return (
+    <Section title={t('resilience.choice')}>
+      <div className={styles['choice']}>
+        <Group title={t('resilience.faults')} items={faults} choice={choice} />
+        <Group title={t('resilience.tab-connections')} items={connections.map(asEdge)} choice={choice} />
+        <Group title={t('resilience.third-parties')} items={thirdParties.map(asEdge)} choice={choice} />
+      </div>
+    </Section>
+  );
+}
+
+type GroupProps = { title: string; items: { name: string; label: string; hint?: string }[]; choice: Choice };
+
+function Group({ title, items, choice: { isSelected, toggle } }: GroupProps) {
+  if (items.length === 0) return null;
+  const names = items.map(({ name }) => name);
+  const unselected = names.filter((name) => !isSelected(name));
+  return (
+    <>
+      <span className="dim">{title}</span>
+      <div className="row wide-gap" role="group" aria-label={title}>
+        {items.map(({ name, label, hint }) => (
+          <span key={name} title={hint}>
+            <Checkbox label={label} checked={isSelected(name)} onChange={() => toggle([name])} />
+          </span>
+        ))}
+        {items.length > 2 && (
+          <Button variant="subtle" onClick={() => toggle(unselected.length > 0 ? unselected : names)}>
+            {t('resilience.toggle-all')}
+          </Button>
+        )}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,33 @@
+/** Marks a service in the graph that has weak spots, and leads to them. */
+import { useEffect, type MouseEvent } from 'react';
+import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { t } from '../../shared/messages/i18n.ts';
+import { openPage } from '../../shared/stores/navigation-store.ts';
+import { followResilience, setTab, useProjectState } from './resilience-store.ts';
+import { translate } from './resilience-view.ts';
+import styles from './resilience.module.css';
+
+function showFindings(event: MouseEvent): void {
+  // The graph would also select the node and open its inspector.
+  event.stopPropagation();
+  setTab('connections');
+  openPage('resilience');
+}
+
+export function WeakSpotBadge({ service }: { service: string }) {
+  useEffect(followResilience, []);
+  const report = useProjectState()?.report;
+  const own = report ? weaknessesOf(report).filter(({ edge }) => edge.from === service) : [];
+  if (own.length === 0) return null;
+  return (
+    <button
+      type="button"
+      className={styles['badge']}
+      title={own.map(({ said }) => translate(said)).join('\n')}
+      onClick={showFindings}
+    >
+      <span className="visually-hidden">{service}: </span>
+      {t('resilience.weak-spots', { count: own.length })}
+    </button>
+  );
+}

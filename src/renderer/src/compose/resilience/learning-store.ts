@@ -1,0 +1,42 @@
+/** The learned requests of the open project. The window gets their labels, and none of their secrets. */
+import { useStore } from 'zustand';
+import { createStore } from 'zustand/vanilla';
+import type { LearningState } from '#contract/learning-schema.ts';
+import { callPanel, withErrorNotice } from '../../shared/actions.ts';
+import { getClient } from '../../shared/bridge.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
+import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
+
+const store = createStore<{ state: LearningState | null }>(() => ({ state: null }));
+export const useLearning = (): LearningState | null => useStore(store, ({ state }) => state);
+
+let following = false;
+
+export function followLearning(): void {
+  if (following) return;
+  following = true;
+  const onState = (state: LearningState): void => store.setState({ state });
+  addFeed((client, signal) => keepReading(client, 'learning.follow', () => undefined, onState, signal));
+}
+
+/** The capture goes on while other pages are shown. It ends with `endLearning`, or when the window closes. */
+export function startLearning(): void {
+  const capture = async (): Promise<void> => {
+    for await (const { addresses } of getClient().stream('learning.capture', undefined, new AbortController().signal))
+      if (addresses.length === 0) await endLearning();
+  };
+  fireAndForget(withErrorNotice(capture));
+}
+
+export const endLearning = (): Promise<unknown> =>
+  store.getState().state?.needsLogin
+    ? callPanel('learning.renew', { hasLoggedIn: true })
+    : callPanel('learning.propose', { preferred: [] });
+
+export const skipLogin = (): Promise<unknown> => callPanel('learning.renew', { hasLoggedIn: false });
+export const forgetLearned = (): Promise<unknown> => callPanel('learning.forget', undefined);
+export const chooseLearned = (label: string, isChosen: boolean): Promise<unknown> =>
+  callPanel('learning.choose', { label, isChosen });
+
+export const hasChosenLearned = (): boolean =>
+  store.getState().state?.requests.some(({ isChosen }) => isChosen) ?? false;

@@ -1,0 +1,107 @@
+/** Pure functions that derive the content of the Resilience page from a report and the running project. */
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import type { ObservedRequest } from '#core/compose/project/requests.ts';
+import { OUTSIDE } from '#core/shared/services/traffic.ts';
+import type { Cell } from '#core/compose/resilience/report/cell.ts';
+import type { FaultName } from '#core/compose/resilience/recording/events.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
+import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
+import { OBSERVED_MS } from '#core/compose/resilience/planning/progress.ts';
+import { connectionKey, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { fixed, formatMs } from '#core/shared/format.ts';
+import { resilienceTexts } from '#core/compose/resilience/report/texts.ts';
+import { t, type MessageKey } from '../../shared/messages/i18n.ts';
+
+/** A port from here up is a client's: the capture missed the start of an inbound connection. */
+const FIRST_EPHEMERAL_PORT = 32_768;
+const STATIC_FILE = /\.(?:css|m?js|map|ico|png|jpe?g|gif|svg|webp|woff2?|ttf)$/i;
+
+/**
+ * Returns the connections between services that a resilience run would test, such as `web → store`. All replicas of a
+ * service count as one service.
+ */
+export function connectionsOf(
+  edges: readonly Pick<ServiceEdge, 'from' | 'to'>[],
+  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
+): string[] {
+  const services = new Map(nodes.map(({ node, service }) => [node, service?.service || node]));
+  const pairs = edges.flatMap((edge) => {
+    const [from, to] = [services.get(edge.from) ?? edge.from, services.get(edge.to) ?? edge.to];
+    return from === OUTSIDE || to === OUTSIDE || from === to ? [] : edgeText({ from, to });
+  });
+  return [...new Set(pairs)].toSorted();
+}
+
+/** The connections that leave the project, such as `api → (outside):443`. A run tests only those that are named. */
+export function thirdPartiesOf(
+  connections: readonly ServiceEdge[],
+  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
+): string[] {
+  const serviceOf = (name: string): string => nodes.find(({ node }) => node === name)?.service?.service || name;
+  const leaving = connections.filter(({ to, port }) => to === OUTSIDE && port < FIRST_EPHEMERAL_PORT);
+  return [...new Set(leaving.map((edge) => connectionKey({ ...edge, from: serviceOf(edge.from) })))].toSorted();
+}
+
+/** The GET requests from outside that succeeded and can be repeated as they are, such as `GET web:8000/orders`. */
+export function repeatableIn(
+  requests: readonly ObservedRequest[],
+  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
+): string[] {
+  return requests.flatMap(({ from, to, port, protocol, command, status = Infinity }) => {
+    // A path with a masked segment does not match.
+    const [, path] = /^GET (\/[\w\-./~]*)$/.exec(command ?? '') ?? [];
+    const service = nodes.find(({ node }) => node === to)?.service?.service;
+    const isPage = path !== undefined && protocol === 'http' && status < 300 && !STATIC_FILE.test(path);
+    return from === OUTSIDE && isPage && service ? `GET ${service}:${port}${path}` : [];
+  });
+}
+
+/** The requests of a report as text for the input; null if one has parts that a report does not store. */
+export function requestsOf(report: Pick<ResilienceReport, 'requests'> | null): string | null {
+  const checks = report?.requests ?? [];
+  const isWhole = checks.every(({ request, isRedacted }) => !isRedacted && request.startsWith('GET '));
+  return isWhole ? checks.map(({ request }) => request).join('\n') : null;
+}
+
+/** Estimated duration of a resilience run, in minutes. */
+export const reportMinutes = (connections: number, faults: readonly FaultName[]): number =>
+  Math.max(
+    1,
+    Math.round((OBSERVED_MS + connections * faults.reduce((sum, fault) => sum + FAULTS[fault].typicalMs, 0)) / 60_000),
+  );
+
+/** A report brings its own texts; any other key is one of the window. */
+export const translate = ({ text, values }: ResilienceMessage): string =>
+  t(resilienceTexts[text] ?? (text as MessageKey), values);
+
+/** Whether a report note warns about one of the requests that the user entered. */
+export const isAboutRequests = ({ text }: ResilienceMessage): boolean =>
+  /^resilience\.(?:preflight\.|note\.unreached$|audit\.(?:unmarked|not-found|no-destination|uneven|not-read)$)/.test(
+    text,
+  );
+
+/**
+ * Returns the caller's timeout, retry and recovery behaviour as label-value pairs. Omits values that this fault cannot
+ * measure; for example, only a hung dependency reveals the timeout.
+ */
+export function callerBehaviourOf({ fault, patience, recoveredMs, weaknesses }: Cell): [name: string, value: string][] {
+  if (patience === null || fault === 'slow') return [];
+  // `givesUpAfterMs` is the timeout (null if none was seen), and `pauseMs` is the backoff.
+  const { givesUpAfterMs, longestWaitMs, attempts, pauseMs } = patience;
+  // Show "no recovery" only if the check found that weakness. A missing recovery time alone may just mean that the
+  // caller has sent no requests since the fault.
+  const noRecovery = weaknesses.some(({ kind }) => kind === 'no-recovery') ? t('resilience.no-recovery') : null;
+  const timeoutText = (): string =>
+    givesUpAfterMs === null ? t('resilience.no-timeout', { time: formatMs(longestWaitMs) }) : formatMs(givesUpAfterMs);
+  // `attempts` is a mean, so below 1.5 it rounds to a single attempt. The backoff is then hidden, because `pauseMs` is
+  // just the time until the next request.
+  const doesNotRetry = attempts !== null && attempts < 1.5;
+  const properties: [MessageKey, string | null][] = [
+    ['resilience.timeout', fault === 'hung' ? timeoutText() : null],
+    ['resilience.attempts', attempts === null ? null : fixed(attempts, 1)],
+    ['resilience.pause', pauseMs === null || doesNotRetry ? null : formatMs(pauseMs)],
+    ['resilience.recovery', recoveredMs === null ? noRecovery : formatMs(recoveredMs)],
+  ];
+  return properties.flatMap(([name, value]) => (value === null ? [] : [[t(name), value]]));
+}

@@ -1,0 +1,58 @@
+/** What a retest runs, and what it showed. Pure. */
+import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
+import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import type { Cell } from '#core/compose/resilience/report/cell.ts';
+import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/compose/resilience/report/comparison.ts';
+import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
+import { t } from '../../shared/messages/i18n.ts';
+import { translate } from './resilience-view.ts';
+
+export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
+
+/** Selects every check that showed the weak spot, because it is fixed only when none of them does, and what led to them. */
+export function retestOf(report: ResilienceReport, weakSpot: WeakSpot): Checks {
+  const { edges, faults } = checksToRepeat(report, [weakSpot]);
+  return { faults, only: [...new Set(edges.map((edge) => (isService(edge) ? edge.from : connectionKey(edge))))] };
+}
+
+export const describeChanges = (changes: ProjectChanges | undefined): string =>
+  (changes === undefined ? [] : reportLines(changes))
+    .map(({ kind, ...values }) => t(`projects.updated.${kind}`, values))
+    .join(' ');
+
+/** Why a weak spot is still in `report` after `run` has retested it. */
+export function describeRetest(report: ResilienceReport, run: ResilienceRun | undefined, weakSpot: WeakSpot): string {
+  if (!run?.report) return t('resilience.retest.missed');
+  if (checksShowing(run.report, weakSpot).length > 0) return t('resilience.retest.fails');
+  const remaining = new Set(checksShowing(report, weakSpot).map(({ edge, cell }) => connectionKey(edge) + cell.fault));
+  const doubt = checksOf(run.report)
+    .flatMap(({ edge, cell }) => (remaining.has(connectionKey(edge) + cell.fault) ? (cell.unconfirmed ?? []) : []))
+    .find(({ kind }) => kind === weakSpot.kind);
+  return doubt === undefined
+    ? t('resilience.retest.missed')
+    : t('resilience.retest.unclear', { reason: translate(doubt.reason) });
+}
+
+export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: string };
+
+/** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
+export function fixedIn(report: ResilienceReport): FixedSpot[] {
+  const listed = new Set(weaknessesOf(report).map(weakSpotKey));
+  const fixed = checksOf(report).flatMap(({ edge, cell }) =>
+    (cell.fixed ?? []).flatMap(({ kind }) => {
+      const key = weakSpotKey({ edge, kind });
+      if (listed.has(key)) return [];
+      listed.add(key);
+      const fix = fixOf(edge, cell, kind);
+      const values = { was: translate(fix.was), now: translate(fix.now) };
+      // A timeout reads as a sentence about the caller.
+      const sentence =
+        fix.now.text === 'resilience.said.gives-up'
+          ? t('resilience.fixed', { from: edge.from, ...values })
+          : t('resilience.fixed-plain', values);
+      return { key, edge, cell, sentence };
+    }),
+  );
+  return fixed.toSorted((a, b) => (b.cell.atMs ?? 0) - (a.cell.atMs ?? 0));
+}

@@ -1,0 +1,55 @@
+import { describe, expect, test } from 'vitest';
+import { loadPlan } from '#core/shared/load/plan-schema.ts';
+import {
+  BEGINNER_PRESETS,
+  draftOf,
+  FIRST_DRAFT,
+  OTHER_PRESETS,
+  presetDraft,
+  readDraft,
+  SHAPES,
+  TARGETS,
+} from './draft.ts';
+
+describe('a draft', () => {
+  test('keeps a binary body', () => {
+    const { plan } = readDraft({ ...FIRST_DRAFT, target: 'http', body: 'CJYB/w==', isBase64: true }, 'seed');
+    expect(plan?.target).toMatchObject({ body: 'CJYB/w==', bodyEncoding: 'base64' });
+    expect(plan && readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
+  });
+
+  test.each([...BEGINNER_PRESETS, ...OTHER_PRESETS])('of the preset %s parses to a valid plan', (preset) => {
+    const { plan, problems } = readDraft(presetDraft(preset), 'seed');
+    expect(problems).toEqual({});
+    expect(loadPlan.parse(plan)).toEqual(plan);
+  });
+
+  test.each(TARGETS.flatMap((target) => SHAPES.map((shape) => [target, shape] as const)))(
+    'for %s and %s round-trips through its plan',
+    (target, shape) => {
+      const { plan } = readDraft({ ...FIRST_DRAFT, target, shape, work: '20ms,exponential' }, 'seed');
+      expect(plan).not.toBeNull();
+      if (plan !== null) expect(readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
+    },
+  );
+
+  test('of a closed loop round-trips through its plan', () => {
+    const { plan } = readDraft(presetDraft('row'), 'seed');
+    expect(plan).toMatchObject({ loop: { kind: 'closed', users: 1 }, requestsMax: 1_000, warmupMs: 0 });
+    if (plan !== null) expect(readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
+  });
+
+  test('reports an error for each invalid field', () => {
+    const wrong = { ...FIRST_DRAFT, duration: 'long', thresholds: 'p95', work: '5', shape: 'sine' as const };
+    const { plan, problems } = readDraft({ ...wrong, shapeArguments: { ...wrong.shapeArguments, sine: 'x' } }, 'seed');
+    expect(plan).toBeNull();
+    expect(Object.keys(problems).sort()).toEqual(['duration', 'shape', 'thresholds', 'work']);
+  });
+
+  test('needs a positive rate, unless it ramps up from zero', () => {
+    const idle = { ...FIRST_DRAFT, rate: '0' };
+    expect(readDraft(idle, 'seed')).toMatchObject({ plan: null, problems: { rate: { reason: 'no requests' } } });
+    const rising = { ...FIRST_DRAFT.shapeArguments, ramp: '50' };
+    expect(readDraft({ ...idle, shape: 'ramp', shapeArguments: rising }, 'seed').plan).not.toBeNull();
+  });
+});

@@ -1,0 +1,270 @@
+/** State of the Scenarios page: the available scenarios, and the current or last run. */
+import { useStore } from 'zustand';
+import { createStore } from 'zustand/vanilla';
+import { toOrreryError } from '#protocol/errors.ts';
+import type { KeptScenario, ScenarioStart, ScenarioState } from '#contract/scenarios-schema.ts';
+import { needsConsent, scenarioTargetsOf, type Reach } from '#core/shared/scenario/reach.ts';
+import { hasRun, lessonTextIn } from '#core/shared/scenario/lesson-result.ts';
+import { readScenario, scenarioTooLarge } from '#core/shared/scenario/read-scenario.ts';
+import type { ScenarioResult } from '#core/shared/scenario/scenario-result.ts';
+import type { Scenario } from '#core/shared/scenario/scenario-schema.ts';
+import { callPanel } from '../../actions.ts';
+import { fireAndForget } from '../../event-handlers.ts';
+import { addFeed, keepReading } from '../../stores/feeds.ts';
+import { clusterStore } from '../../stores/cluster-store.ts';
+
+/**
+ * A scenario in the list. `origin` is `ready` if it is built in, `own` if it was written in the editor, and `file` if
+ * it was opened from disk. `path` is the file's location on the machine that runs Orrery, or null if unknown; relative
+ * paths in the scenario resolve against it.
+ */
+export type ShownScenario = {
+  id: string;
+  text: string;
+  origin: 'ready' | 'own' | 'file';
+  path: string | null;
+} & ({ scenario: Scenario; problem: null } | { scenario: null; problem: string });
+
+type Consent = Pick<ScenarioStart, 'closes' | 'allowRemote'>;
+
+type Scenarios = {
+  listed: readonly ShownScenario[];
+  chosen: string | null;
+  /** The choice that the user predicted for each lesson's question (1-based), by scenario ID. */
+  predictions: Readonly<Record<string, number>>;
+  /** Class votes per choice, by scenario ID. */
+  votes: Readonly<Record<string, readonly number[]>>;
+  /** The folder of each scenario file, by scenario ID. The user types it, because browsers do not reveal file paths. */
+  folders: Readonly<Record<string, string>>;
+  /** Scenarios whose answer has been revealed. */
+  answered: ReadonlySet<string>;
+  isEditing: boolean;
+  isPresenting: boolean;
+  /** The scenario that will start once the user consents. */
+  awaitingConsent: { shown: ShownScenario; reach: Reach } | null;
+  /** The current or last run. Its `file` is the scenario's ID. */
+  state: ScenarioState | null;
+};
+
+export const scenariosStore = createStore<Scenarios>(() => ({
+  listed: [],
+  chosen: null,
+  predictions: {},
+  votes: {},
+  folders: {},
+  answered: new Set(),
+  isEditing: false,
+  isPresenting: false,
+  awaitingConsent: null,
+  state: null,
+}));
+export const useScenarios = <T>(select: (state: Scenarios) => T): T => useStore(scenariosStore, select);
+
+export const nameIn = ({ lesson, name }: Scenario, language: 'en' | 'fr' | 'es'): string =>
+  (lesson && lessonTextIn(lesson, language).name) ?? name;
+
+export function shownScenario({ id, text, origin, path }: Omit<ShownScenario, 'scenario' | 'problem'>): ShownScenario {
+  const base = { id, text, origin, path };
+  try {
+    return { ...base, scenario: readScenario(text, id), problem: null };
+  } catch (error) {
+    return { ...base, scenario: null, problem: toOrreryError(error).message };
+  }
+}
+
+/**
+ * Returns an empty placeholder for a scenario that is too large to load. The origin `file` makes it read-only, so that
+ * it cannot be saved over the real text.
+ */
+export function tooLargeScenario(id: string): ShownScenario {
+  return { id, text: '', origin: 'file', path: null, scenario: null, problem: scenarioTooLarge(id).message };
+}
+
+/** Whether `project` is a relative path, rather than an absolute path or the name of a running project. */
+export const isRelativePath = (project: string): boolean =>
+  /^\.|[\\/]/.test(project) && !/^([\\/]|[a-z]:)/i.test(project);
+
+/** The folder that the scenario's relative paths start from; null when it is not known. */
+function folderOf({ id, path }: ShownScenario): string | null {
+  if (path !== null) return path.replace(/[\\/][^\\/]*$/, '') || '/';
+  return scenariosStore.getState().folders[id]?.trim() || null;
+}
+
+const pathIn = (folder: string | null, id: string): string | null => (folder === null ? null : `${folder}/${id}`);
+
+/** Resolves once the scenario list has loaded; null until `followScenarios` is first called. */
+let listLoaded: Promise<void> | null = null;
+
+/** Subscribes to scenario updates when the page is first opened. The subscription lasts until the window closes. */
+export function followScenarios(): void {
+  if (listLoaded !== null) return;
+  // If the first update shows a run in progress, as in a window opened mid-run, select that scenario.
+  const onState = (state: ScenarioState | null) =>
+    scenariosStore.setState(({ chosen, state: before }) => ({
+      state,
+      chosen: before === null && state !== null && state.phase !== 'over' ? state.file : chosen,
+    }));
+  addFeed((client, signal) => keepReading(client, 'scenarios.follow', () => undefined, onState, signal));
+  listLoaded = loadList();
+  fireAndForget(listLoaded);
+}
+
+async function loadList(): Promise<void> {
+  const stored = await callPanel('scenarios.list', undefined);
+  if (!stored) return;
+  const fromPanel = stored.map(({ id, text, isOwn, isTooLarge, folder }: KeptScenario) =>
+    isTooLarge
+      ? tooLargeScenario(id)
+      : shownScenario({ id, text, origin: isOwn ? 'own' : 'ready', path: pathIn(folder ?? null, id) }),
+  );
+  scenariosStore.setState(({ chosen, listed }) => ({
+    listed: [...listed.filter(({ origin }) => origin === 'file'), ...fromPanel],
+    chosen: chosen ?? fromPanel.find(({ origin }) => origin === 'ready')?.id ?? null,
+  }));
+}
+
+export const choose = (chosen: string): void => scenariosStore.setState({ chosen, isEditing: false });
+
+/** Adds a scenario, replacing any with the same ID, and selects it. */
+export function show(shown: ShownScenario, isEditing = false): void {
+  scenariosStore.setState(({ listed }) => ({
+    listed: [shown, ...listed.filter(({ id }) => id !== shown.id)],
+    chosen: shown.id,
+    isEditing,
+  }));
+}
+
+export function predict(id: string, choice: number): void {
+  scenariosStore.setState(({ predictions }) => ({ predictions: { ...predictions, [id]: choice } }));
+}
+
+/** Adds or removes one vote for a choice. */
+export function vote(id: string, choice: number, by: 1 | -1): void {
+  scenariosStore.setState(({ votes }) => {
+    const before = votes[id] ?? [];
+    const counts = Array.from({ length: Math.max(before.length, choice) }, (_, index) => before[index] ?? 0);
+    counts[choice - 1] = Math.max(0, (counts[choice - 1] ?? 0) + by);
+    return { votes: { ...votes, [id]: counts } };
+  });
+}
+
+export const setFolder = (id: string, folder: string): void =>
+  scenariosStore.setState(({ folders }) => ({ folders: { ...folders, [id]: folder } }));
+
+/**
+ * Returns the outcome of a scenario's last run. `how` is `none` if no run has finished, and `not-run` if the scenario
+ * could not be executed. Otherwise it is `shown` for a pass and `not-shown` for any other verdict. `isAnswered` is true
+ * if the lesson's answer may be displayed.
+ */
+export function useRunOf(id: string): {
+  how: 'none' | 'not-run' | 'not-shown' | 'shown';
+  result: ScenarioResult | null;
+  isAnswered: boolean;
+} {
+  const state = useScenarios((scenarios) => (scenarios.state?.file === id ? scenarios.state : null));
+  const isRevealed = useScenarios(({ answered }) => answered.has(id));
+  if (state === null || state.phase !== 'over') return { how: 'none', result: null, isAnswered: false };
+  const { result } = state;
+  if (result === null || !hasRun(result)) return { how: 'not-run', result: null, isAnswered: false };
+  const how = result.verdict === 'pass' ? 'shown' : 'not-shown';
+  return { how, result, isAnswered: how === 'shown' || isRevealed };
+}
+
+export const showAnswer = (id: string): void =>
+  scenariosStore.setState(({ answered }) => ({ answered: new Set([...answered, id]) }));
+
+/**
+ * Starts a scenario. Asks for consent first if it would close the running system, open a Compose project or send
+ * requests to an address.
+ */
+export async function startScenario(shown: ShownScenario): Promise<void> {
+  const { scenario } = shown;
+  if (scenario === null) return;
+  const { phase } = clusterStore.getState().snapshot;
+  const reach = scenarioTargetsOf(scenario);
+  const folder = folderOf(shown);
+  // Resolve a relative project path, so that the consent dialog shows the full path.
+  if (folder !== null && reach.project !== null && isRelativePath(reach.project))
+    reach.project = reach.project === '.' ? folder : `${folder}/${reach.project}`;
+  const isRunning = phase !== 'none' && phase !== 'stopped';
+  if (isRunning || needsConsent(reach)) scenariosStore.setState({ awaitingConsent: { shown, reach } });
+  else await start(shown, { closes: null, allowRemote: [] });
+}
+
+export const cancelStart = (): void => scenariosStore.setState({ awaitingConsent: null });
+
+export async function confirmStart(consent: Consent): Promise<void> {
+  const { awaitingConsent } = scenariosStore.getState();
+  cancelStart();
+  if (awaitingConsent !== null) await start(awaitingConsent.shown, consent);
+}
+
+async function start(shown: ShownScenario, consent: Consent): Promise<void> {
+  const { id, text } = shown;
+  const scenarioPath = shown.path ?? pathIn(folderOf(shown), id);
+  const started = await callPanel('scenarios.start', { file: id, path: scenarioPath, text, ...consent });
+  if (started === undefined) return;
+  scenariosStore.setState(({ answered }) => ({
+    chosen: id,
+    isEditing: false,
+    answered: new Set([...answered].filter((other) => other !== id)),
+  }));
+}
+
+/** Generates a scenario from the actions taken on the running system, and opens it in the editor. */
+export async function recordScenario(): Promise<void> {
+  const text = await callPanel('scenarios.record', undefined);
+  if (text !== undefined) await saveNewScenario('recorded', text);
+}
+
+/**
+ * Saves `text` as a new scenario and opens it in the editor. Its relative paths resolve against the open project's
+ * folder.
+ */
+export async function saveNewScenario(stem: string, text: string): Promise<void> {
+  followScenarios();
+  // Wait until the scenario list has loaded. It is needed to pick an unused name, and if it arrived after the save, it
+  // would overwrite the new entry.
+  await listLoaded;
+  await saveAs(stem, text, clusterStore.getState().snapshot.project?.folder ?? null);
+}
+
+export const duplicate = (shown: ShownScenario): Promise<void> =>
+  saveAs(shown.id.replace(/(-\d+)?\.ya?ml$/, ''), shown.text, folderOf(shown));
+
+/**
+ * Saves `text` under an unused name and opens it in the editor. `folder` is stored too, so that a relative project path
+ * still resolves after a reload.
+ */
+async function saveAs(stem: string, text: string, folder: string | null): Promise<void> {
+  const id = await freeId(stem);
+  if (id === undefined) return;
+  show(shownScenario({ id, text, origin: 'own', path: pathIn(folder, id) }), true);
+  await callPanel('scenarios.keep', { id, text, ...(folder !== null && { folder }) });
+}
+
+/** Applies an edit, and saves it if the scenario is the user's own. */
+export async function change(shown: ShownScenario, text: string): Promise<void> {
+  const next = shownScenario({ ...shown, text });
+  scenariosStore.setState(({ listed }) => ({ listed: listed.map((other) => (other.id === next.id ? next : other)) }));
+  if (next.origin === 'own') await callPanel('scenarios.keep', { id: next.id, text });
+}
+
+export async function remove({ id, origin }: ShownScenario): Promise<void> {
+  if (origin === 'own' && (await callPanel('scenarios.remove', { id })) === undefined) return;
+  scenariosStore.setState(({ listed }) => {
+    const remaining = listed.filter((other) => other.id !== id);
+    return { listed: remaining, chosen: remaining[0]?.id ?? null, isEditing: false };
+  });
+}
+
+/** Finds an unused ID. Refetches the list, so as not to overwrite a scenario that another window just saved. */
+async function freeId(stem: string): Promise<string | undefined> {
+  const stored = await callPanel('scenarios.list', undefined);
+  if (stored === undefined) return undefined;
+  const taken = new Set([...stored, ...scenariosStore.getState().listed].map(({ id }) => id));
+  for (let number = 1; ; number += 1) {
+    const id = `${stem}${number === 1 ? '' : `-${number}`}.yaml`;
+    if (!taken.has(id)) return id;
+  }
+}

@@ -1,0 +1,82 @@
+/** The window's message catalogue, merged from one file per subject, and its current language. */
+import { findingTexts } from '#core/shared/doctor/findings.ts';
+import { LANGUAGES, translator, type Language, type Text, type Translate } from '#core/shared/texts.ts';
+import { cluster } from './cluster.ts';
+import { courses } from './courses.ts';
+import { demoTraffic } from './demo-traffic.ts';
+import { elastic } from './elastic.ts';
+import { events } from './events.ts';
+import { failover } from './failover.ts';
+import { faults } from './faults.ts';
+import { fields } from './fields.ts';
+import { frame } from './frame.ts';
+import { heartbeats } from './heartbeats.ts';
+import { latency } from './latency.ts';
+import { loadOutcome } from './load-outcome.ts';
+import { load } from './load.ts';
+import { projects } from './projects.ts';
+import { records } from './records.ts';
+import { repairs } from './repairs.ts';
+import { resilience } from './resilience.ts';
+import { scenarios } from './scenarios.ts';
+import { sequence } from './sequence.ts';
+import { settings } from './settings.ts';
+import { tasks } from './tasks.ts';
+import { topology } from './topology.ts';
+import { tour } from './tour.ts';
+import { weather } from './weather.ts';
+
+/** The native name of each language, for the language selector. */
+export const LANGUAGE_NAMES: Record<Language, string> = { en: 'English', fr: 'Français', es: 'Español' };
+
+/** Texts by key, in the order of LANGUAGES. */
+export type Messages = Record<string, Text>;
+
+export const messages = {
+  ...cluster,
+  ...courses,
+  ...demoTraffic,
+  ...elastic,
+  ...events,
+  ...failover,
+  ...faults,
+  ...fields,
+  ...findingTexts,
+  ...frame,
+  ...heartbeats,
+  ...latency,
+  ...load,
+  ...loadOutcome,
+  ...projects,
+  ...records,
+  ...repairs,
+  ...resilience,
+  ...scenarios,
+  ...sequence,
+  ...settings,
+  ...tasks,
+  ...topology,
+  ...tour,
+  ...weather,
+};
+
+export type MessageKey = keyof typeof messages;
+
+/** The first supported language among the browser's preferences. */
+export function preferredLanguage(preferred: readonly string[]): Language {
+  for (const tag of preferred) {
+    const found = LANGUAGES.find((language) => tag.toLowerCase().startsWith(language));
+    if (found) return found;
+  }
+  return 'en';
+}
+
+let translate = translator(messages, 'en');
+
+/** Sets the current language. Text that is already rendered changes only when App remounts the tree. */
+export function setLanguage(language: Language): void {
+  translate = translator(messages, language);
+}
+
+/** Translates a message into the current language. */
+export const t: Translate<MessageKey | Text> = (message, values) => translate(message, values);
