@@ -19,17 +19,15 @@ const files = globSync('**/*.*', {
   exclude: (name) => ignored.some((folder) => `/${name.replaceAll('\\', '/')}`.endsWith(`/${folder}`)),
 }).map((name) => name.replaceAll('\\', '/'));
 
-/** Every source folder must be listed in the README.md of `src` or `containers`. */
+/** Every subject of a group must be listed in the README.md of `src` or `containers`. */
 const foldersAreNamed: Rule = (sources) => {
   const folders = new Set(
-    sources
-      .map(({ name }) => path.posix.dirname(name))
-      .filter((folder) => /^(containers|src)(\/[^/]+){1,2}$/.test(folder) && !folder.startsWith('src/renderer/')),
+    sources.flatMap(({ name }) => /^(?:containers|src\/(?:core|main))(?:\/[^/]+){2}(?=\/)/.exec(name)?.[0] ?? []),
   );
   return [...folders].flatMap((folder) => {
-    const [top = '', ...inner] = folder.split('/');
-    const map = `${top}/README.md`;
-    return read(map).includes(`\`${inner.join('/')}`) ? [] : [`${map} does not name ${folder}`];
+    const segments = folder.split('/');
+    const map = `${segments[0]}/README.md`;
+    return read(map).includes(`\`${segments.slice(-2).join('/')}\``) ? [] : [`${map} does not name ${folder}`];
   });
 };
 
