@@ -3,6 +3,7 @@
  * if there are any.
  */
 import { globSync, readFileSync } from 'node:fs';
+import { groupComplaints } from './group-rule.ts';
 import path from 'node:path';
 import { timingComplaints } from './timing-rule.ts';
 
@@ -72,6 +73,8 @@ const nothingUnfinished: Rule = (sources) =>
         .flatMap((line, index) => (UNFINISHED.test(line) ? [`${name}:${index + 1}: ${line.trim().slice(0, 80)}`] : [])),
     );
 
+const halvesStayApart: Rule = (sources) => sources.flatMap(groupComplaints);
+
 const testsIgnoreMachineSpeed: Rule = (sources) => sources.flatMap(timingComplaints);
 
 /** Test support is named `*.testing.ts`; neither it nor the simulator may reach production code. */
@@ -133,6 +136,7 @@ const complaints = [
   nothingUnfinished,
   testsIgnoreMachineSpeed,
   testSupportStaysInTests,
+  halvesStayApart,
   masterImportsDownwards,
   commentsNameWhatExists,
 ].flatMap((rule) => rule(sources));
