@@ -1,4 +1,5 @@
 /** Claim: a service that is told to stop finishes every request that it has accepted. */
+import { USUAL_HEALTH_PATHS } from '../../workload/found-requests.ts';
 import { elapsedMs, hasResponse, isInFlightAt, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Normal } from '../facts/normal.ts';
@@ -38,7 +39,8 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
   // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
   const lateMs = wasKilled ? exitMs - graceMs / 2 : Infinity;
-  const dropped = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
+  const failed = met.filter((one) => one.startMs <= lateMs && isDropped(one, normal, signalMs, before, unfinished));
+  const dropped = failed.filter((one) => !reportsNotReady(one));
   const [first] = dropped;
   if (first !== undefined) {
     // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
@@ -48,11 +50,19 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
     const example = [first, callDuring(first, unfinished) ?? []].flat();
     return violated(description, 'connection', example, { topic: 'drops-requests' });
   }
+  if (failed.length > 0 && met.every((one) => isHealthRequest(one) || !hasResponse(one)))
+    return unobservable(message('resilience.unseen.health-at-stop'));
   const finished = met.filter(({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS);
   return finished.length === 0
     ? inconclusive(message('resilience.said.none-in-flight'))
     : holds(finished, (count) => message('resilience.said.finishes', { count }));
 }
+
+const isHealthRequest = (request: Call): boolean =>
+  USUAL_HEALTH_PATHS.some((path) => nameOf(request) === `GET ${path}`);
+/** A service that drains may fail its health path on purpose, to be taken out of rotation. */
+const reportsNotReady = (request: Call): boolean =>
+  isHealthRequest(request) && hasResponse(request) && request.status === 503;
 
 /** The calls for requests that the service left unfinished: it closed them, or they outlived every request. */
 function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs, exitMs }: Stop): Call[] {
@@ -115,6 +125,11 @@ export const dropsRequests: Claim = {
       'not seen: whether requests and jobs are finished at a stop, because no frequent request calls another service',
       'non observé : si les requêtes et les tâches sont terminées à l’arrêt, car aucune requête fréquente n’appelle un autre service',
       'no observado: si las peticiones y las tareas se terminan al parar, porque ninguna petición frecuente llama a otro servicio',
+    ],
+    'resilience.unseen.health-at-stop': [
+      'not seen: whether requests are finished at a stop; only a health path met it, and its 503 may be deliberate',
+      'non observé : si les requêtes sont terminées à l’arrêt ; seul un chemin de santé l’a subi, et son 503 peut être voulu',
+      'no observado: si las peticiones se terminan al parar; solo había una ruta de salud en curso, y su 503 puede ser deliberado',
     ],
     'resilience.said.finishes': [
       'finishes {count, plural, one {# request} other {# requests}}',

@@ -36,6 +36,8 @@ const reset = (startMs: number, endMs = 2_500, fields: Partial<Call> = {}) =>
   request(startMs, endMs - startMs, { ...RESET, ...fields });
 /** One request in ten fails without any fault. */
 const FLAKY = { normal: usually((atMs, index) => visit(atMs, 10, {}, index === 0 ? FAILED : {})) };
+const HEALTH = { command: 'GET /health' };
+const PROBED = { normal: usually((atMs) => visit(atMs, 10, {}, HEALTH)) };
 const KEPT = { callerPort: 7 };
 const AT_CALLEE = { seenBy: 'callee' } as const;
 
@@ -67,6 +69,16 @@ test.each<Row>([
     'fails requests that it had accepted',
     stopped([request(1_990, 20, FAILED), request(2_000, 20, FAILED), FINISHED]),
     'violated: weak.drops-requests(2); connection at [1990]; topic drops-requests',
+  ],
+  [
+    'reports that it is not ready',
+    stopped(request(1_990, 500, { ...HEALTH, status: 503 }), 3_000, PROBED),
+    'unobservable: unseen.health-at-stop',
+  ],
+  [
+    'fails its health path with another error',
+    stopped(request(1_990, 500, { ...HEALTH, status: 500 }), 3_000, PROBED),
+    'violated: weak.drops-requests(1); connection at [1990]; topic drops-requests',
   ],
   [
     'rejects a new request at once',
