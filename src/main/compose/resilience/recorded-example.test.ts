@@ -14,6 +14,7 @@ test('only api lacks a timeout, and the advice is shorter than the two seconds o
     'api → seats': 'weak',
   });
   expect(weaknessesOf(report).map((weakness) => [weakness.kind, adviceFor(report, weakness)])).toMatchObject([
+    // Real time: none is used; this is the text of the advice.
     ['no-timeout', [{ setting: 'signal: AbortSignal.timeout(1000)' }]],
   ]);
 });

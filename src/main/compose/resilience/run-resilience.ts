@@ -144,7 +144,8 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   record(...recorder.snapshot(first, Date.now()));
   const project = { snapshot: () => client.call('cluster.picture', undefined), closed };
   const effects = await startWorkload(options, project, recorder, record);
-  let streamError: unknown = null;
+  let backgroundError: unknown = null;
+  const fail = (error: unknown): void => void (backgroundError ??= error);
   const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
     for await (const item of stream) record(...toEvents(item));
   };
@@ -153,7 +154,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
     follow(client.stream('journal.follow', { afterSeq: first.seq }, closed), (events) =>
       events.flatMap(({ body }) => recorder.journal(body)),
     ),
-  ]).catch((error: unknown) => (streamError = error));
+  ]).catch(fail);
 
   let effectEnded = Promise.withResolvers<void>();
   const step = (): void => {
@@ -161,14 +162,17 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
     const { effects: due, events } = runner.step(inbox.splice(0), Date.now());
     onEvents?.(events);
     for (const effect of due)
-      void effects.execute(effect).then((failure) => {
-        record({ type: 'effect-ended', id: effect.id, failure });
-        effectEnded.resolve();
-      });
+      effects
+        .execute(effect)
+        .then((failure) => {
+          record({ type: 'effect-ended', id: effect.id, failure });
+          effectEnded.resolve();
+        })
+        .catch(fail);
   };
   let [shown, loadSampledMs, steppedMs] = ['', 0, Infinity];
   for (; !runner.isDone; await Promise.race([delay(STEP_MS), effectEnded.promise])) {
-    if (streamError !== null) throw streamError;
+    if (backgroundError !== null) throw backgroundError;
     const [snapshot, connections] = await Promise.all([
       project.snapshot(),
       client.call('projects.connections', undefined),

@@ -8,7 +8,6 @@ import {
   every,
   exited,
   FAILED,
-  FRONT,
   messages,
   poll,
   POLLS,
@@ -27,14 +26,9 @@ import {
   type Traffic,
 } from '../facts/traffic.testing.ts';
 import { noRecovery } from './no-recovery.ts';
+import { recovering } from './no-recovery.testing.ts';
 import { summaryOf, type Row } from './result.testing.ts';
 
-/** The fault lasts from 0 to 5 s, and the check ends `afterMs` later. `later` makes the traffic of each second until then. */
-function recovering(afterMs: number, later: (atMs: number, index: number) => Traffic, more: Check = {}): Check {
-  const { traffic = [], normal } = more;
-  const during = normal === undefined ? refusedVisit(1_000) : [];
-  return { afterMs, ...more, traffic: [during, traffic, every(1_000, 5_000, 5_000 + afterMs, later)] };
-}
 const nothing = (): Traffic => [];
 const works = (atMs: number): Traffic => visit(atMs);
 const reset = (atMs: number): Traffic => visit(atMs, 1, RESET, FAILED);
@@ -358,50 +352,5 @@ test.each<Row>([
     NO_MESSAGES,
   ],
 ])('a subscriber that %s', (_, check, summary) => {
-  expect(summaryOf(noRecovery, check)).toBe(summary);
-});
-
-/** Calls succeed, but the last `count` requests fail, and all that are older than 10 s. */
-const lasting =
-  (count: number, ofRequest: Partial<Call> = FAILED, ofQuery: Partial<Call> = {}) =>
-  (atMs: number, index: number) => {
-    const fails = index >= 35 - count || index < 25;
-    return [visit(atMs, 10, {}, fails ? ofRequest : {}), index === 34 ? query(atMs + 500, 1, ofQuery) : []];
-  };
-const gateway = callsOf({ ...FRONT, to: 'web', protocol: 'http', command: 'GET /page', status: 200 }, 40);
-const proxied = (atMs: number, fields: Partial<Call> = {}) => [
-  gateway(atMs, 40, fields),
-  request(atMs + 5, 20, { from: 'web', seenBy: 'caller' }),
-  query(atMs + 10),
-];
-
-test.each<Row>([
-  [
-    'three requests fail',
-    recovering(35_000, lasting(3)),
-    'violated: weak.no-recovery.partly(30); operations at [38000, 39000]; topic no-recovery',
-  ],
-  ['two fail', recovering(35_000, lasting(2)), 'inconclusive: said.unsettled; contrary'],
-  [
-    'the callee fails too',
-    recovering(35_000, lasting(3, FAILED, { status: 500 })),
-    'inconclusive: said.unsettled; contrary',
-  ],
-  [
-    'only a service further upstream fails',
-    recovering(35_000, (atMs) => proxied(atMs, FAILED), { normal: usually((atMs) => proxied(atMs)) }),
-    'inconclusive: said.unsettled; contrary',
-  ],
-  [
-    'every other call of a job fails',
-    recovering(35_000, (atMs, index) => poll(atMs, 1, index % 2 === 0 ? RESET : {}), WORKER),
-    'violated: weak.no-recovery.partly(50); operations at [37000, 39000]; topic no-recovery',
-  ],
-  [
-    'the restart has ended the session',
-    recovering(35_000, lasting(10, { status: 401 }), RESTARTED),
-    'inconclusive: note.logged-out(GET / (200 → 401)); contrary',
-  ],
-])('the calls work again, but %s', (_, check, summary) => {
   expect(summaryOf(noRecovery, check)).toBe(summary);
 });

@@ -131,7 +131,7 @@ function hasLastingSocket(timeline: Timeline, edge: ServiceEdge, observed: TimeR
   const sockets = Map.groupBy(timeline.seen(edge, observed, 'caller'), ({ callerPort }) => callerPort);
   return (
     observed.endMs - (timeline.openedMs(edge) ?? Infinity) >= KEPT_OPEN_MS ||
-    sockets.values().some((calls) => (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) >= KEPT_OPEN_MS)
+    [...sockets.values()].some((calls) => (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) >= KEPT_OPEN_MS)
   );
 }
 
