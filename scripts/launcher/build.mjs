@@ -25,8 +25,11 @@ import { addPackages, NODE_PACKAGE } from './install.mjs';
 const stampFile = path.join(root, 'out', '.built-from');
 const lockFolder = path.join(root, 'out', '.building');
 const inputs = ['containers', 'src', 'docs', 'electron.vite.config.ts', 'tsconfig.base.json'];
-const NOT_BUILT =
-  /\.(test|testing|cases)\.tsx?$|^(containers\/(sim|tap\/recorded)|src\/main\/resilience\/recordings)\//;
+const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+/** What the package leaves out is no input of the build. Otherwise an installed package would never match its hash. */
+const unpackedFolders = manifest.files.flatMap((entry) => (/^![^*]+$/.test(entry) ? `${entry.slice(1)}/` : []));
+const isInput = (file) =>
+  !/\.(test|testing|cases)\.tsx?$/.test(file) && !unpackedFolders.some((folder) => file.startsWith(folder));
 /** Development dependencies that a package installed from git can skip when it builds itself. */
 const TEST_TOOLS =
   /^(@electron\/asar|@playwright\/test|@types\/.*|actionlint|axe-core|electron-builder|fast-check|knip|kubernetes-models|oxfmt|oxlint.*|typescript|vitest)$/;
@@ -45,7 +48,7 @@ function* filesOf(name, isFolder = statSync(path.join(root, name)).isDirectory()
 function sourceHash({ asPackage }) {
   const hash = createHash('sha256');
   for (const file of [...inputs, ...(asPackage ? [] : ['package-lock.json'])].flatMap((name) => [...filesOf(name)])) {
-    if (NOT_BUILT.test(file)) continue;
+    if (!isInput(file)) continue;
     const { size, mtimeMs } = statSync(path.join(root, file));
     hash.update(`${file} ${size} ${asPackage ? '' : mtimeMs}\n`);
   }
@@ -85,7 +88,6 @@ async function inBuildFolder(work) {
 }
 
 async function addBuildPackages(folder) {
-  const manifest = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   writeFileSync(
     path.join(folder, 'package.json'),
     JSON.stringify({ ...manifest, dependencies: {}, devDependencies: {} }),
