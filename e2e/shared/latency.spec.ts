@@ -25,8 +25,11 @@ test('a request links to its trace, and a chart point to the events at that time
   });
   await test.step('open the trace of one of the slowest requests', async () => {
     const kept = page.getByRole('table', { name: 'Slowest sampled requests' });
-    // The cluster is shared, so the slowest request may be another test's invalid one, which has only a client span.
-    const succeeded = kept.getByRole('row').filter({ has: page.getByRole('cell', { name: 'ok', exact: true }) });
+    // The cluster is shared, and another test's import or invalid request has only a client span.
+    await latency.table.getByRole('button', { name: /^master/ }).click();
+    const succeeded = kept
+      .getByRole('row', { name: /sync tasks/ })
+      .filter({ has: page.getByRole('cell', { name: 'ok', exact: true }) });
     await succeeded.first().getByRole('button').click();
     await expect(page.getByRole('complementary').getByRole('list')).toContainText('request');
   });

@@ -188,10 +188,11 @@ test('two taps inject faults concurrently, and each sees the kernel rules of the
   const [first, second] = [await attached(), await attached()];
   await first.apply(fault({ peers: [carol.address], effects: [{ kind: 'refusal', share: 1 }] }));
   await second.apply(fault({}));
-  expect(await second.countRules()).toEqual({ own: 1, others: 3 });
+  // A refusal has a rule that queues and one that resets, in each direction.
+  expect(await second.countRules()).toEqual({ own: 1, others: 4 });
   expect(quickestMs(await alice.next(3))).toBeGreaterThanOrEqual(200);
   await second.heal('f');
-  expect(await first.countRules()).toEqual({ own: 3, others: 0 });
+  expect(await first.countRules()).toEqual({ own: 4, others: 0 });
   await second.close();
   expect(await carol.next(1)).toMatchObject([{ failure: expect.stringContaining('ECONNREFUSED') }]);
 });
