@@ -3,6 +3,7 @@ import { hasFailed } from '../../project/requests.ts';
 import { hasResponse } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Recovery } from '../facts/recovery.ts';
+import { isStarting } from '../facts/symptoms.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { message, timed } from '../message.ts';
 import type { Call, EventOf } from '../recording/events.ts';
@@ -12,7 +13,7 @@ import { STALE_ADDRESS_MS } from './no-recovery.ts';
 
 /** The dependencies return this long after the service first tried them. */
 const OUTAGE_MS = 3_000;
-/** Maximum wait for that first attempt. */
+/** Maximum wait for that first attempt, unless the service does not even listen yet. */
 const FIRST_ATTEMPT_MS = 30_000;
 
 function worksAfterEarlyStart(facts: CheckFacts): Result {
@@ -25,7 +26,7 @@ function worksAfterEarlyStart(facts: CheckFacts): Result {
   const triedMs = refused.reduce((firstMs, { startMs }) => Math.min(firstMs, startMs), exit?.atMs ?? Infinity);
   if (after === null || recovery === null) {
     const endMs = triedMs === Infinity ? start.atMs + FIRST_ATTEMPT_MS : triedMs + OUTAGE_MS;
-    return during.endMs < endMs
+    return during.endMs < endMs || (triedMs === Infinity && isStarting(timeline, edge.from, during.endMs))
       ? inconclusive(message('resilience.said.silent'), { awaits: 'fault' })
       : awaitsRecovery();
   }
@@ -59,7 +60,8 @@ function stayedDown({ timeline, edge, trial, usages }: CheckFacts, { start, refu
 }
 
 /** A service works when its calls succeed, and a request too: it may run its migrations long before it listens. */
-function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, { missing, recoveredMs }: Recovery): Result {
+function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, recovery: Recovery): Result {
+  const { missing, recoveredMs, witnesses } = recovery;
   const { timeline, edge, usage, normal } = facts;
   const requests = timeline.inbound(edge.from, after);
   const served = requests.find((request) => hasResponse(request) && !normal.fails(request));
@@ -74,6 +76,9 @@ function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, { mis
   }
   const waitedMs = after.endMs - after.startMs;
   if (waitedMs < STALE_ADDRESS_MS + 2 * nextRequestWithinMs(usage.traffic)) return awaitsRecovery();
+  // A slow start is no defect, if the service has reached its dependencies or has to wait for the CPU.
+  if ((witnesses.length > 0 || facts.isStarved) && isStarting(timeline, edge.from, after.endMs))
+    return awaitsRecovery();
   // A service whose calls succeed may still be starting. One that serves all of its requests has had no reason to call.
   const servesAll = requests.length > 0 && !requests.some(normal.fails) && !missing.includes('pushed');
   if (missing.length === 0 || servesAll)

@@ -13,16 +13,20 @@ const RECENT_MS = 8_000;
 /** A request that began longer ago is not looked at. */
 const OLDEST_MS = 45_000;
 /** On a busy machine, an application can take this long to listen. */
-const STARTING_MS = 150_000;
+export const STARTING_MS = 150_000;
 
-/** Whether a service does not listen yet after a restart that Orrery requested. Another would only set it back. */
+/**
+ * Whether a running service does not listen yet, or has only just begun to. The connects that failed meanwhile are no
+ * symptom, and a restart would only set it back.
+ */
 export function isStarting(timeline: Timeline, service: string, nowMs: number): boolean {
   const startMs = timeline.startedMs(service);
-  const lastExit = timeline.exits.findLast((exit) => exit.service === service);
-  if (nowMs - startMs > STARTING_MS || !lastExit?.isRequested) return false;
+  const hasExited = timeline.exits.some((exit) => exit.service === service && exit.atMs > startMs);
+  if (nowMs - startMs > STARTING_MS || hasExited) return false;
   const requests = timeline.inbound(service, { startMs, endMs: nowMs });
-  return (
-    requests.some((one) => isFailedConnect(one) && one.startMs >= nowMs - RECENT_MS) && !requests.some(hasResponse)
+  const listensMs = Math.min(...requests.filter(hasResponse).map((request) => request.startMs));
+  return requests.some(
+    (one) => isFailedConnect(one) && one.startMs < listensMs && (one.endMs ?? nowMs) >= nowMs - RECENT_MS,
   );
 }
 

@@ -3,7 +3,7 @@ import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
 import { edgeText, HOST } from '../edge.ts';
 import { recoveryOf } from '../facts/recovery.ts';
-import { isStarting, symptomOf } from '../facts/symptoms.ts';
+import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, type Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
@@ -116,7 +116,7 @@ export function* restore(
   const isAnyStarting = (): boolean => [...scope.services].some((one) => isStarting(run.timeline, one, run.nowMs));
   for (const [index, remedy] of remedies.entries()) {
     if (index > 0 && abnormal.length > 0 && isAnyStarting()) {
-      yield* run.until(() => !isAnyStarting());
+      yield* run.until(() => !isAnyStarting(), STARTING_MS);
       abnormal = yield* settle(run, scope, run.nowMs);
     }
     if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;

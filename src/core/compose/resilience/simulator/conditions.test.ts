@@ -39,6 +39,36 @@ test('a service that is slow after its start is left alone, and works only once 
   expect(1_000 * Number.parseFloat(String(worksAfter))).toBeGreaterThan(MIGRATIONS_MS);
 });
 
+test.each([20_000, 44_000, 48_000, 52_000, 70_000])(
+  'a service that listens %i ms after its migrations begin is neither accused nor restarted',
+  (migratesMs) => {
+    const { report, events } = simulate(shop({ api: { migratesMs } })(CALM), { faults: ['stop', 'start'] });
+    expect([kindsIn(report), needlessRepairs(events), coverageOf(report).inconclusive]).toEqual([[], [], 0]);
+  },
+);
+
+test.each([
+  ['waits', []],
+  ['exits', []],
+  ['idles', ['fails-at-start']],
+] as const)(
+  'a service that loads for 40 s on a starved machine, and then %s, has the weak spots %j',
+  (atStart, kinds) => {
+    const { report, events } = simulate(
+      shop({ api: { loadsMs: 40_000, migratesMs: 12_000, atStart, restart: 'always' } })(CALM),
+      {
+        faults: ['start'],
+        intercept: (inputs, { clock }) => [...inputs, { type: 'pressure', atMs: clock.nowMs, load: 40, cores: 2 }],
+      },
+    );
+    expect([kindsIn(report), needlessRepairs(events).length, coverageOf(report).inconclusive]).toEqual([
+      kinds,
+      kinds.length,
+      0,
+    ]);
+  },
+);
+
 describe.each<[string, FaultName, Partial<Step>]>([
   ['swallows', 'refused', { onError: 'ignore' }],
   ['repeats', 'cut', { attempts: 2, retriesResets: true }],

@@ -89,6 +89,8 @@ export type ServiceModel = {
   healthCheck?: 'liveness' | 'dependencies';
   onStop?: 'drains' | 'dies' | 'ignores' | 'closes-pool';
   atStart?: 'waits' | 'idles' | 'exits';
+  /** Time from its start until its first call. */
+  loadsMs?: number;
   /** Time from reaching its dependency until it listens, as for migrations. */
   migratesMs?: number;
   /** Dependencies with `condition: service_healthy`. */

@@ -99,9 +99,9 @@ export class Process {
 
   *#boot(): Task {
     const { clock, machine } = this.#world;
-    const { atStart = 'waits', migratesMs = 0 } = this.model;
+    const { atStart = 'waits', loadsMs = 400, migratesMs = 0 } = this.model;
     const [first] = this.#steps;
-    yield* clock.sleep(machine.workMs(400));
+    yield* clock.sleep(machine.workMs(loadsMs));
     while (first && !isServed(yield* this.client.attempt({ to: first.to, command: 'PING', timeoutMs: 1_000 }))) {
       if (atStart === 'exits') this.#world.exit(this.service, 1, false);
       yield* clock.sleep(atStart === 'idles' ? Infinity : 500);
