@@ -6,6 +6,8 @@ import { nextJob, type Job } from './schedule.ts';
 
 /** The injection, the healing and the recovery around a fault of a fixed length. */
 const AROUND_FAULT_MS = 4_500;
+/** The last part of a job that restarts a service, in which another may restart already. */
+const RECOVERY_MS = 2_500;
 /** The wait for the last writes of an audited check, and their count. */
 const COUNT_MS = 1_500;
 
@@ -53,18 +55,16 @@ export function remainingMs(
   const [left, endsMs] = [new Set(waiting), new Map(running)];
   let nowMs = 0;
   while (left.size > 0 || endsMs.size > 0) {
-    const active = [...endsMs.keys()];
-    const job = nextJob(
-      [...left],
-      active,
-      active.some(({ restarts }) => restarts !== null),
-    );
+    const restartsEndMs = [...endsMs]
+      .flatMap(([{ restarts }, endMs]) => (restarts === null ? [] : endMs - RECOVERY_MS))
+      .filter((endMs) => endMs > nowMs);
+    const job = nextJob([...left], [...endsMs.keys()], restartsEndMs.length > 0);
     if (job !== undefined) {
       left.delete(job);
       endsMs.set(job, nowMs + durationOf(job));
       continue;
     }
-    nowMs = Math.min(...endsMs.values());
+    nowMs = Math.min(...endsMs.values(), ...restartsEndMs);
     for (const [one, endMs] of endsMs) if (endMs <= nowMs) endsMs.delete(one);
   }
   return Math.round(nowMs);

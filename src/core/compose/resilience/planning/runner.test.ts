@@ -207,7 +207,7 @@ describe('20 services behind a gateway', { tags: ['slow'] }, () => {
     const { report, estimateMs } = simulate(gateway());
     expect([report.rows.length, found(report), coverageOf(report).inconclusive]).toEqual([30, [], 0]);
     expect(report.tookMs).toBeLessThan(600_000);
-    expect(Math.abs(estimateMs / report.tookMs - 1)).toBeLessThan(0.3);
+    expect(Math.abs(estimateMs / report.tookMs - 1)).toBeLessThan(0.25);
   });
 
   test('have the same weak spots whether faults are injected together or in turn', () => {

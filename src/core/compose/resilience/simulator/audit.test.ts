@@ -319,3 +319,12 @@ test('a write is not cleared if the cut always meets its retry too', () => {
     textOf(report),
   ).toEqual([false]);
 });
+
+test('a scheduler that calls once a minute adds at most two minutes to a run', { tags: ['slow'] }, () => {
+  const plainRun = receipts({ enqueue: {} });
+  const tick: Step = { to: 'redis', command: 'LPUSH', write: 'once', timeoutMs: 5_000 };
+  const services = { ...plainRun.services, beat: { jobs: [{ everyMs: 60_000, steps: [tick] }] } };
+  const [without, withBeat] = [simulate(plainRun).report, simulate({ ...plainRun, services }).report];
+  expect(coverageOf(withBeat)).toMatchObject({ judged: coverageOf(without).judged + 5, inconclusive: 0 });
+  expect(withBeat.tookMs - without.tookMs).toBeLessThan(120_000);
+});
