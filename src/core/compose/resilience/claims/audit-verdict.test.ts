@@ -314,9 +314,9 @@ test('a proof lists the writes, with the calls around the wrong ones', () => {
 });
 
 test('a proof of many writes has every wrong one, a sample of the others, and a limited number of diagrams', () => {
-  const orders = every(1, 0, 500, (index) => (index % 2 === 1 && index < 100 ? ok() : ok('orders')));
+  const orders = every(1, 0, 500, (index) => (index % 2 === 1 && index < 420 ? ok() : ok('orders')));
   const writes = completed(one(...orders)).cell.weaknesses[0]?.proof?.writes ?? [];
-  expect([writes.length, writes.filter(({ steps }) => steps).length]).toEqual([250 + 50, 40]);
+  expect([writes.length, writes.filter(({ steps }) => steps).length]).toEqual([250 + 210, 200]);
 });
 
 test('a total has no single write to show', () => {
