@@ -76,9 +76,9 @@ function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, recov
   }
   const waitedMs = after.endMs - after.startMs;
   if (waitedMs < STALE_ADDRESS_MS + 2 * nextRequestWithinMs(usage.traffic)) return awaitsRecovery();
-  // A slow start is no defect, if the service has reached its dependencies or has to wait for the CPU.
-  if ((witnesses.length > 0 || facts.isStarved) && isStarting(timeline, edge.from, after.endMs))
-    return awaitsRecovery();
+  // A slow start is no defect, if the service has reached its dependencies, or has lacked the CPU to try them.
+  const isLoading = facts.isStarved && startup.refused.every(({ startMs }) => startMs < timeline.startedMs(edge.from));
+  if ((witnesses.length > 0 || isLoading) && isStarting(timeline, edge.from, after.endMs)) return awaitsRecovery();
   // A service whose calls succeed may still be starting. One that serves all of its requests has had no reason to call.
   const servesAll = requests.length > 0 && !requests.some(normal.fails) && !missing.includes('pushed');
   if (missing.length === 0 || servesAll)
