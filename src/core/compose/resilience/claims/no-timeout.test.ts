@@ -119,7 +119,7 @@ test.each<Row>([
   ],
   [
     'waits in a call like one that was reset',
-    hung([visit(0, 2_000, RESET, FAILED), hanging(6_000)], 20_000),
+    hung([visit(0, 2_000, RESET, FAILED), hanging(6_000)], 12_000),
     'holds: 2 witnesses; said.lets-go',
   ],
   [
@@ -337,6 +337,16 @@ test.each<Row>([
     'waits for a new connection, after the open one timed out',
     waiting(33_000, request(1, 5_000, FAILED)),
     'violated: weak.no-timeout.request(GET /, 33 s); caller at [0]; said.waits(33 s); topic timeout',
+  ],
+  [
+    'began after the first ones failed, and has waited up to 5 s longer than they did',
+    { traffic: [request(0, 10_000, FAILED), request(15_000, Infinity)], faultMs: 30_000 },
+    'holds: 1 witnesses',
+  ],
+  [
+    'has waited longer still',
+    { traffic: [request(0, 10_000, FAILED), request(14_999, Infinity)], faultMs: 30_000 },
+    'inconclusive: said.still-waits(15 s); awaits fault',
   ],
   [
     'queues behind one whose client left',

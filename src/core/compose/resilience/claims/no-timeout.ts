@@ -141,18 +141,22 @@ const lateRequests = ({ requests, normal }: CheckFacts, atMs: number): Call[] =>
 
 /**
  * Whether the requests that still wait only queue behind others that time out. The first timeouts do not show that: they
- * may be those of the open connections, while a new connection has none.
+ * may be those of the open connections, while a new connection has none, or a driver may fail its queue only once.
  */
 function keepTimingOut(late: readonly Call[], { during: { endMs } }: CheckFacts): boolean {
   const answered = late.filter((request) => hasResponse(request) && !isInFlightAt(request, endMs));
   const [first] = answered.toSorted((a, b) => (a.endMs ?? 0) - (b.endMs ?? 0));
   if (first === undefined) return false;
   const secondRoundMs = (first.endMs ?? 0) + SECOND_ROUND * elapsedMs(first);
+  const limitMs = maxOf(answered.map((request) => elapsedMs(request))) + OUTLAST_MS;
+  const isSuspect = (request: Call): boolean =>
+    isInFlightAt(request, endMs) &&
+    (request.startMs <= first.startMs + SAMPLES.hung.ms || elapsedMs(request, endMs) > limitMs);
   // The second round of a long timeout comes too late to tell a queue from a hang.
   return (
     2 * elapsedMs(first) >= OVERDUE_MS ||
     answered.some((request) => (request.endMs ?? 0) >= secondRoundMs) ||
-    !late.some((request) => isInFlightAt(request, endMs) && request.startMs <= first.startMs + SAMPLES.hung.ms)
+    !late.some(isSuspect)
   );
 }
 
