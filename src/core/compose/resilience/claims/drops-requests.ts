@@ -14,6 +14,8 @@ import { stopOf, type Stop } from './ignores-stop.ts';
 const SIGNAL_MS = 150;
 /** A server that drains rejects new requests faster than this. */
 const REJECTION_MS = 150;
+/** A saturated service may still be working on requests that began this long before the check. */
+const BACKLOG_MS = 60_000;
 
 function drainsAtStop(facts: CheckFacts): Result {
   const { normal, edge, usages, nowMs } = facts;
@@ -35,6 +37,9 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
   const failedBefore = inconclusive(message('resilience.said.failed-before'));
   if (normal.excessFailures(before).length > 0) return failedBefore;
+  const finished = [...backlogOf(facts), ...met].filter(
+    ({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS,
+  );
   const unfinished = unfinishedCalls(facts, served, stop);
   // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
   // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
@@ -43,6 +48,10 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const dropped = failed.filter((one) => !reportsNotReady(one));
   const [first] = dropped;
   if (first !== undefined) {
+    // A service that drains, but has more requests than workers, may not have read those that waited for one.
+    const hasDrained = unfinished.length === 0 && finished.length > 0;
+    if (hasDrained && dropped.every((one) => !hasResponse(one) && one.status === undefined))
+      return unobservable(message('resilience.unseen.queued-at-stop', { count: dropped.length }));
     // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
     const accepted = met.filter((one) => dropped.includes(one) || !normal.fails(one));
     if (dropped.every(hasResponse) && normal.excessFailures(accepted).length === 0) return failedBefore;
@@ -52,7 +61,6 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   }
   if (failed.length > 0 && met.every((one) => isHealthRequest(one) || !hasResponse(one)))
     return unobservable(message('resilience.unseen.health-at-stop'));
-  const finished = met.filter(({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS);
   return finished.length === 0
     ? inconclusive(message('resilience.said.none-in-flight'))
     : holds(finished, (count) => message('resilience.said.finishes', { count }));
@@ -64,11 +72,19 @@ const isHealthRequest = (request: Call): boolean =>
 const reportsNotReady = (request: Call): boolean =>
   isHealthRequest(request) && hasResponse(request) && request.status === 503;
 
+/** The requests that began long before the check, and were served in the end. Others may be stuck since an earlier fault. */
+const backlogOf = ({ timeline, edge, during, inbound }: CheckFacts): Call[] =>
+  timeline
+    .inbound(edge.from, { startMs: during.startMs - BACKLOG_MS, endMs: during.startMs })
+    .filter((one) => one.outcome === 'answered' && isInFlightAt(one, during.startMs) && !inbound.includes(one));
+
 /** The calls for requests that the service left unfinished: it closed them, or they outlived every request. */
 function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs, exitMs }: Stop): Call[] {
   const { timeline, normal, during } = facts;
   // A request whose end no tap reported is recorded as reset at the exit, so it may have finished.
-  const requests = facts.inbound.filter(({ outcome, endMs }) => outcome !== 'reset' || endMs === exitMs);
+  const requests = [...backlogOf(facts), ...facts.inbound].filter(
+    ({ outcome, endMs }) => outcome !== 'reset' || endMs === exitMs,
+  );
   const outlivesItsRequest = (call: Call): boolean =>
     normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
     !requests.some(({ startMs, endMs }) => startMs <= call.startMs && (endMs ?? Infinity) >= (call.endMs ?? Infinity));
@@ -130,6 +146,11 @@ export const dropsRequests: Claim = {
       'not seen: whether requests are finished at a stop; only a health path met it, and its 503 may be deliberate',
       'non observé : si les requêtes sont terminées à l’arrêt ; seul un chemin de santé l’a subi, et son 503 peut être voulu',
       'no observado: si las peticiones se terminan al parar; solo había una ruta de salud en curso, y su 503 puede ser deliberado',
+    ],
+    'resilience.unseen.queued-at-stop': [
+      'not seen: whether {count, plural, one {# request that was reset at the stop was} other {# requests that were reset at the stop were}} accepted or only queued; the service finished the others, and all of its calls',
+      'non observé : si {count, plural, one {# requête coupée à l’arrêt était acceptée} other {# requêtes coupées à l’arrêt étaient acceptées}} ou seulement en attente ; le service a terminé les autres, et tous ses appels',
+      'no observado: si {count, plural, one {# petición cortada al parar estaba aceptada} other {# peticiones cortadas al parar estaban aceptadas}} o solo en cola; el servicio terminó las demás, y todas sus llamadas',
     ],
     'resilience.said.finishes': [
       'finishes {count, plural, one {# request} other {# requests}}',

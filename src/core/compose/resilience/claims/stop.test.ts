@@ -103,6 +103,26 @@ test.each<Row>([
     'violated: weak.drops-requests(1); connection at [1849]; topic drops-requests',
   ],
   [
+    'finishes its work, and resets one that may have waited for a worker on such a connection',
+    stopped([FINISHED, request(100, 20, KEPT), reset(1_849, 2_500, KEPT)]),
+    'unobservable: unseen.queued-at-stop(1)',
+  ],
+  [
+    'makes its last calls for a request that has queued since before the check',
+    stopped([request(-6_000, 8_400), query(2_100, 100), reset(1_000)]),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
+  [
+    'finishes one request, and breaks off the call of another',
+    stopped([FINISHED, request(100, 20, KEPT), reset(1_849, 2_500, KEPT), query(1_860, 640, GAVE_UP)]),
+    'violated: weak.drops-requests(1); connection at [1849, 1860]; topic drops-requests',
+  ],
+  [
+    'finishes one request, and breaks off the response of another',
+    stopped([FINISHED, reset(1_000, 2_500, { status: 200 })]),
+    'violated: weak.drops-requests(1); connection at [1000]; topic drops-requests',
+  ],
+  [
     'resets one that crossed the closing of that connection',
     stopped([request(100, 20, KEPT), reset(1_850, 2_500, KEPT)]),
     NONE_MET,
