@@ -1,6 +1,7 @@
 /** Verdicts on recorded runs of bugs and their fixes. Most are cases of bench/public-bugs. */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
+import { reportText } from '#core/compose/resilience/report/report-text.ts';
 import { checksOf, weaknessesOf } from '#core/compose/resilience/report/report.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
@@ -31,4 +32,10 @@ test.each(recordingsIn('pairs'))('%s', (name) => {
 
 test('a missing timeout does not hide the request that a reset strands', () => {
   expect(weaknessesOf(reportOf('pairs/fetch-half-body-old'))).toMatchObject([{ fault: 'cut' }]);
+});
+
+test('stuck jobs get advice about the worker’s stop, not about an outbox', () => {
+  expect(reportText(reportOf('pairs/pg-boss-stop-old'), { width: 300 })).toMatch(
+    /Fix: +On the stop signal, take no more jobs/,
+  );
 });

@@ -123,14 +123,22 @@ function basisOf(tallies: readonly Tally[]): ResilienceMessage[] {
 }
 
 function weaknessOf({ claim: { kind }, tally, discrepancy }: Finding, { audit, check }: AuditContext): Weakness {
-  const { description: said, label, writes } = discrepancy;
+  const { description: said, label, remedy, writes } = discrepancy;
   const proof = proofOf(tally, discrepancy, audit, check);
   // The diagram is of the write around which the most was seen.
   const steps = proof.writes.map((write) => write.steps ?? []).reduce((a, b) => (b.length > a.length ? b : a), []);
   const watchedMs = check.since(maxOf(tally.writes.map(({ atMs }) => atMs)));
   const topic = kind === 'repeated-write' ? kind : check.isWorker && kind === 'lost-work' ? kind : undefined;
   const evidence = writes.length > 0 && { evidence: { steps, faultMs: check.since(check.during.endMs), watchedMs } };
-  return { kind, said, ...(label && { label }), ...(topic && { topic }), ...evidence, proof };
+  return {
+    kind,
+    said,
+    ...(label && { label }),
+    ...(topic && { topic }),
+    ...(remedy && { remedy }),
+    ...evidence,
+    proof,
+  };
 }
 
 function proofOf(tally: Tally, { writes: wrong }: Discrepancy, { ledger }: Audit, check: AuditedCheck): Proof {

@@ -96,6 +96,7 @@ export type Result = Holds | Violated | NotApplicable | Inconclusive | Unobserva
 export type Discrepancy = {
   description: ResilienceMessage;
   label?: ResilienceMessage;
+  remedy?: ResilienceMessage;
   /** The marked writes that show it. */
   writes: readonly TalliedWrite[];
   /** The destinations that lack writes, which may yet arrive, and those that are wrong for good. */

@@ -55,6 +55,7 @@ function stuckJobs({ stuck: [first] }: Tally): Discrepancy | null {
   return {
     description,
     label: message('resilience.kind.lost-work.stuck'),
+    remedy: message('resilience.remedy.lost-work.stuck'),
     writes: [],
     lacking: [destination],
     wrong: [],
@@ -122,6 +123,11 @@ export const lostWork: Claim = {
       'The restart removed {count} × {request} from {places}, which had stored them before',
       'Le redémarrage a supprimé {count} × {request} de {places}, qui les avait stockés auparavant',
       'El reinicio eliminó {count} × {request} de {places}, que ya los había guardado',
+    ],
+    'resilience.remedy.lost-work.stuck': [
+      'On the stop signal, take no more jobs, and exit only when those in progress are marked as done; a library’s stop call may return sooner. For crashes, let unfinished jobs expire soon, and retry them.',
+      'Au signal d’arrêt, ne prenez plus de tâches, et ne quittez qu’une fois celles en cours marquées comme terminées ; l’appel d’arrêt d’une bibliothèque peut revenir plus tôt. Contre les plantages, faites vite expirer les tâches inachevées, et réessayez-les.',
+      'Con la señal de parada, no tome más tareas, y salga solo cuando las que están en curso consten como terminadas; la llamada de parada de una biblioteca puede volver antes. Ante caídas, haga expirar pronto las tareas sin terminar, y reinténtelas.',
     ],
     'resilience.remedy.lost-work': [
       'Store the job in the same transaction as the write (an outbox), or fail the request. Acknowledge a job only when it is done, retry it after an error, and keep it in a store that survives a restart.',
