@@ -1,4 +1,6 @@
 /** Estimates how long the rest of a run takes. Pure. */
+import { OVERDUE_MS } from '../claims/exposure.ts';
+import { isDatabase } from '../facts/calls.ts';
 import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import type { FaultName } from '../recording/events.ts';
 import { FAULTS, minimumMs } from './faults.ts';
@@ -35,14 +37,19 @@ function floorMs({ fault, subjects, usages }: Job): number {
   return Math.max(INTERVALS[fault] * waitMs, ...fixedMs.map((ms) => ms + AROUND_FAULT_MS));
 }
 
-/** Finished jobs of the same fault replace its typical time, unless they had to wait for something else. */
+/** Most database drivers have no timeout by default, so their hang usually lasts to its end. */
+const typicalMsOf = ({ fault, usages }: Job): number =>
+  fault === 'hung' && usages.some(({ protocol }) => isDatabase(protocol)) ? OVERDUE_MS : FAULTS[fault].typicalMs;
+
+/** A restart takes as long as its service needs to start, whichever fault causes it. */
+const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
+
+/** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
 export function expectedMs(job: Job, finished: readonly { job: Job; tookMs: number }[]): number {
-  const alike = finished.filter((one) => one.job.fault === job.fault && floorMs(one.job) === 0);
+  const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
   const countMs = job.writes === 'audited' ? COUNT_MS : 0;
   const typicalMs =
-    alike.length === 0
-      ? FAULTS[job.fault].typicalMs + countMs
-      : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
+    alike.length === 0 ? typicalMsOf(job) + countMs : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
   return Math.max(typicalMs, floorMs(job) + countMs);
 }
 
