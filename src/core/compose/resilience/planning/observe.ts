@@ -9,9 +9,10 @@ import { trafficOf } from '../facts/usage.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { MAX_FAILURE_RATIO } from './plan.ts';
-import { OBSERVED_MS } from './progress.ts';
 import type { Procedure, Run } from './run.ts';
 
+/** Minimum length of the initial observation, which discovers the connections. */
+const OBSERVED_MS = 10_000;
 /** Maximum wait for startup failures to die down. */
 const SETTLE_MS = 60_000;
 /** Maximum wait for the first request to a silent service, or for a poller's second one: two intervals of 15 s. */

@@ -28,6 +28,3 @@ export type ResilienceProgress = {
   /** The checks in progress. */
   running?: (ServiceEdge & { fault: FaultName })[];
 };
-
-/** Minimum length of the initial observation, which discovers the connections. */
-export const OBSERVED_MS = 10_000;

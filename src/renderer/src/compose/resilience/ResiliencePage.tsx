@@ -29,7 +29,7 @@ import { Findings } from './Findings.tsx';
 import { LearnedRequests } from './LearnedRequests.tsx';
 import { Matrix } from './Matrix.tsx';
 import { Requests } from './Requests.tsx';
-import { connectionsOf, isAboutRequests, reportMinutes, thirdPartiesOf, translate } from './resilience-view.ts';
+import { connectionsOf, isAboutRequests, thirdPartiesOf, translate } from './resilience-view.ts';
 import {
   compareWith,
   followResilience,
@@ -146,7 +146,7 @@ function Controls({ project }: { project: string }) {
   );
 }
 
-function Toolbar({ choice: { checks, faults, count, isDefault, connections }, report }: ToolbarProps) {
+function Toolbar({ choice: { checks, count, isDefault, connections }, report }: ToolbarProps) {
   // Before any connection has been seen, a run can still start, and finds them.
   const isEmpty = checks.faults.length === 0 || (count === 0 && connections.length > 0);
   return (
@@ -154,17 +154,7 @@ function Toolbar({ choice: { checks, faults, count, isDefault, connections }, re
       <Button variant="filled" disabled={isEmpty} onClick={onSingleClick(() => startResilience(checks))}>
         {t(isDefault ? 'resilience.start' : 'resilience.start-chosen')}
       </Button>
-      {count > 0 && !isEmpty && (
-        <span className="dim">
-          {t('resilience.takes', {
-            minutes: reportMinutes(
-              count,
-              checks.faults.filter((fault) => faults.includes(fault)),
-            ),
-            count,
-          })}
-        </span>
-      )}
+      {count > 0 && !isEmpty && <span className="dim">{t('resilience.connection-count', { count })}</span>}
       {report !== null && <BaselineMenu report={report} />}
     </div>
   );

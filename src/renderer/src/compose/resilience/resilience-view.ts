@@ -3,10 +3,7 @@ import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Cell } from '#core/compose/resilience/report/cell.ts';
-import type { FaultName } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
-import { OBSERVED_MS } from '#core/compose/resilience/planning/progress.ts';
 import { connectionKey, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
 import { fixed, formatMs } from '#core/shared/format.ts';
@@ -63,13 +60,6 @@ export function requestsOf(report: Pick<ResilienceReport, 'requests'> | null): s
   const isWhole = checks.every(({ request, isRedacted }) => !isRedacted && request.startsWith('GET '));
   return isWhole ? checks.map(({ request }) => request).join('\n') : null;
 }
-
-/** Estimated duration of a resilience run, in minutes. */
-export const reportMinutes = (connections: number, faults: readonly FaultName[]): number =>
-  Math.max(
-    1,
-    Math.round((OBSERVED_MS + connections * faults.reduce((sum, fault) => sum + FAULTS[fault].typicalMs, 0)) / 60_000),
-  );
 
 /** A report brings its own texts; any other key is one of the window. */
 export const translate = ({ text, values }: ResilienceMessage): string =>

@@ -86,10 +86,10 @@ export const resilience = {
     'Saisissez à nouveau les requêtes du dernier test : leurs cookies, paramètres et corps n’ont pas été enregistrés.',
     'Vuelva a introducir las peticiones de la última prueba: sus cookies, parámetros y cuerpos no se guardaron.',
   ],
-  'resilience.takes': [
-    'About {minutes} min for {count, plural, one {# connection} other {# connections}}',
-    'Environ {minutes} min pour {count, plural, one {# connexion} other {# connexions}}',
-    'Unos {minutes} min para {count, plural, one {# conexión} other {# conexiones}}',
+  'resilience.connection-count': [
+    '{count, plural, one {# connection} other {# connections}}',
+    '{count, plural, one {# connexion} other {# connexions}}',
+    '{count, plural, one {# conexión} other {# conexiones}}',
   ],
   'resilience.reads': ['Count writes with', 'Compter les écritures avec', 'Contar las escrituras con'],
   'resilience.reads-hint': [
