@@ -157,6 +157,7 @@ test.each<Row>([
 });
 
 const worker = (traffic: Traffic, more: Check = {}): Check => ({ normal: POLLS, traffic, faultMs: 3_000, ...more });
+const BUSY = { normal: usually((atMs) => poll(atMs, 1), 200), faultMs: 30_000 };
 const QUEUES = { normal: usually((atMs) => every(1, atMs, atMs + 10, (startMs) => poll(startMs, 0.5))) };
 
 test.each<Row>([
@@ -205,6 +206,20 @@ test.each<Row>([
     worker(every(251, 0, 2_500, (atMs) => poll(atMs, 250, GAVE_UP))),
     'holds: 10 witnesses',
   ],
+  [
+    'is one of a growing backlog, each of which backs off for a second',
+    worker(
+      every(200, 0, 30_000, (atMs) => every(1_013, atMs, 30_000, (startMs) => attempts(startMs, 1))),
+      BUSY,
+    ),
+    expect.stringMatching(/^holds/),
+  ],
+  ['retries at once throughout a long outage', worker(attempts(0, 3_000), BUSY), expect.stringMatching(/^violated/)],
+  [
+    'begins to retry at once late in a long outage',
+    worker([attempts(0, 10, 999), attempts(10_000, 1_000, 1)], BUSY),
+    expect.stringMatching(/^violated/),
+  ],
   ['polls ten queues, with five attempts each', worker(attempts(0, 50, 1), QUEUES), 'holds: 50 witnesses'],
   [
     'makes more attempts for them',
@@ -236,5 +251,5 @@ test.each<Row>([
     'holds: 30 witnesses',
   ],
 ])('a job that %s', (_, check, summary) => {
-  expect(summaryOf(retryStorm, check)).toBe(summary);
+  expect(summaryOf(retryStorm, check)).toEqual(summary);
 });

@@ -18,6 +18,9 @@ const MIN_BACKOFF_MS = 100;
 /** In a tight loop every gap is below the first limit, and one is below the second. A busy machine stretches some. */
 const [LOOP_GAP_MS, LOOP_SHORTEST_GAP_MS] = [250, 50];
 
+/** After this long, the jobs that have piled up can make many attempts together, although each of them backs off. */
+const BACKLOG_AFTER_MS = 5_000;
+
 const LINKED_ATTEMPTS = 400;
 
 /** More than `MAX_ATTEMPTS` attempts of one request or job. `backoffMs` is an upper bound on their mean gap, if there is one. */
@@ -146,10 +149,18 @@ function jobSeries(facts: CheckFacts, failed: readonly Call[]): Series[] {
   }
   // A job that normally sends its calls in bursts is not retrying when such a burst fails.
   const isFaster = (own.length * 1_000) / facts.faultMs > 1.5 * normalPerS;
+  const backlogSinceMs = (own[0]?.startMs ?? 0) + BACKLOG_AFTER_MS;
+  const areTooMany = (calls: readonly Call[]): boolean => {
+    const [firstMs = 0, lastMs = 0] = [calls[0]?.startMs, calls.at(-1)?.startMs];
+    const backlog = (normalPerS * Math.max(0, lastMs - backlogSinceMs)) / 1_000;
+    const ofBacklog = backlog * Math.max(1, (lastMs - firstMs) / LOOP_GAP_MS);
+    return calls.length > Math.max(MAX_ATTEMPTS + 1, allowedForJobs(facts, calls) + ofBacklog);
+  };
   return (isFaster ? loops : []).flatMap((calls) => {
+    const early = calls.filter(({ startMs }) => startMs <= backlogSinceMs);
     const gapsMs = backoffsMs(calls, during.endMs);
     const isTight = gapsMs.some((ms) => ms < LOOP_SHORTEST_GAP_MS);
-    return gapsMs.length > MAX_ATTEMPTS && calls.length > allowedForJobs(facts, calls)
+    return gapsMs.length > MAX_ATTEMPTS && (areTooMany(early) || areTooMany(calls))
       ? { calls, backoffMs: isTight ? (median(gapsMs) ?? 0) : MIN_BACKOFF_MS }
       : [];
   });

@@ -328,3 +328,9 @@ test('a scheduler that calls once a minute adds at most two minutes to a run', {
   expect(coverageOf(withBeat)).toMatchObject({ judged: coverageOf(without).judged + 5, inconclusive: 0 });
   expect(withBeat.tookMs - without.tookMs).toBeLessThan(120_000);
 });
+
+test('a worker whose jobs pile up in a long outage, and each back off, makes no retry storm', () => {
+  const model = receipts({ enqueue: {}, consumer: { retryMs: 1_000 } });
+  const { report } = run(model, 'refused', ['worker -> db']);
+  expect([kindsIn(report), coverageOf(report).judged]).toEqual([[], 1]);
+});
