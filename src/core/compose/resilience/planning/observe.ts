@@ -84,10 +84,12 @@ function discoveryMs(timeline: Timeline, range: TimeRange, only: readonly string
   const silent = [...timeline.services.values()].filter(
     ({ service, isUp }) => isUp && !known.some(({ from, to }) => from === service || to === service),
   );
-  // The client of a silent service with an open connection may be a job that runs once a minute. A MongoDB driver keeps
-  // one open in any case.
+  // An open connection of a silent service may carry a job that runs once a minute. A MongoDB driver keeps one open in
+  // any case.
   const mayBePolled = ({ service }: { service: string }): boolean =>
-    connections.some(({ to, isOpen, protocol }) => to === service && isOpen && protocol !== 'mongodb');
+    connections.some(
+      ({ from, to, isOpen, protocol }) => [from, to].includes(service) && isOpen && protocol !== 'mongodb',
+    );
   if (silent.some(mayBePolled)) return MAX_INTERVAL_MS;
   const hasUnknownPeriod = active.some(
     ({ edge, traffic }) => edge.from !== OUTSIDE && edge.to !== OUTSIDE && traffic.intervalMs === null,
