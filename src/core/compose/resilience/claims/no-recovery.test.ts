@@ -5,7 +5,6 @@ import {
   callsOf,
   connection,
   DB,
-  every,
   exited,
   FAILED,
   messages,
