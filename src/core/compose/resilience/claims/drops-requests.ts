@@ -14,6 +14,8 @@ import { stopOf, type Stop } from './ignores-stop.ts';
 const SIGNAL_MS = 150;
 /** A server that drains rejects new requests faster than this. */
 const REJECTION_MS = 150;
+/** The two taps of a connection see the start of a call within this time. */
+const SAME_CALL_MS = 2;
 /** A saturated service may still be working on requests that began this long before the check. */
 const BACKLOG_MS = 60_000;
 
@@ -88,11 +90,18 @@ function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs
   const outlivesItsRequest = (call: Call): boolean =>
     normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
     !requests.some(({ startMs, endMs }) => startMs <= call.startMs && (endMs ?? Infinity) >= (call.endMs ?? Infinity));
-  return (['caller', 'callee'] as const)
-    .flatMap((end) => served.flatMap((usage) => timeline.seen(usage, { ...during, endMs: exitMs }, end)))
+  const seenBy = (end: Call['seenBy']): Call[] =>
+    served.flatMap((usage) => timeline.seen(usage, { ...during, endMs: exitMs }, end));
+  // The callee's tap stands in for a last report that the exit lost. It can also miss a response that the caller got.
+  const answered = seenBy('caller').filter(hasResponse);
+  const onlyAtCallee = seenBy('callee').filter((call) => !answered.some((other) => isSameCall(call, other)));
+  return [...seenBy('caller'), ...onlyAtCallee]
     .filter((call) => normal.usage(call)?.roles.get(nameOf(call)) !== 'background' && isInFlightAt(call, signalMs))
     .filter((call) => call.outcome === 'gave-up' || outlivesItsRequest(call));
 }
+
+const isSameCall = (a: Call, b: Call): boolean =>
+  a.to === b.to && a.callerPort === b.callerPort && Math.abs(a.startMs - b.startMs) < SAME_CALL_MS;
 
 const callDuring = (request: Call, calls: readonly Call[]): Call | undefined =>
   calls.find(({ startMs }) => request.startMs <= startMs && isInFlightAt(request, startMs));

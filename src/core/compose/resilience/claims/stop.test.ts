@@ -113,6 +113,16 @@ test.each<Row>([
     'holds: 1 witnesses; said.finishes(1)',
   ],
   [
+    'got a response that only the tap of the callee missed',
+    stopped([
+      FINISHED,
+      reset(1_849),
+      query(1_860, 20, KEPT),
+      query(1_860, 1_000, { ...GAVE_UP, ...KEPT, ...AT_CALLEE }),
+    ]),
+    'holds: 1 witnesses; said.finishes(1)',
+  ],
+  [
     'finishes one request, and breaks off the call of another',
     stopped([FINISHED, request(100, 20, KEPT), reset(1_849, 2_500, KEPT), query(1_860, 640, GAVE_UP)]),
     'violated: weak.drops-requests(1); connection at [1849, 1860]; topic drops-requests',
