@@ -122,7 +122,7 @@ function corruptsFirstKey(kind: ServiceGuarantee['kind']): SimulatedService {
   };
 }
 
-describe.each(GUARANTEES)('a long run on a $kind', (guarantee) => {
+describe.each(GUARANTEES)('a long run on a $kind', { tags: ['slow'] }, (guarantee) => {
   const { kind } = guarantee;
 
   test.each([100, 0])('finds a violation in a retired key, with %i keys kept in detail', (detailedKeys) => {

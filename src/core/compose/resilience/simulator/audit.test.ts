@@ -1,4 +1,7 @@
-/** The audit against simulated projects, whose stored rows are the truth. */
+/**
+ * The audit against simulated projects, whose stored rows are the truth.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import type { FaultName, RecordedEvent } from '../recording/events.ts';
 import { baselineText, compareWithBaseline, readBaseline } from '../report/baseline.ts';
@@ -320,7 +323,7 @@ test('a write is not cleared if the cut always meets its retry too', () => {
   ).toEqual([false]);
 });
 
-test('a scheduler that calls once a minute adds at most two minutes to a run', { tags: ['slow'] }, () => {
+test('a scheduler that calls once a minute adds at most two minutes to a run', () => {
   const plainRun = receipts({ enqueue: {} });
   const tick: Step = { to: 'redis', command: 'LPUSH', write: 'once', timeoutMs: 5_000 };
   const services = { ...plainRun.services, beat: { jobs: [{ everyMs: 60_000, steps: [tick] }] } };
