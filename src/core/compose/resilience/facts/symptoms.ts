@@ -24,7 +24,7 @@ export function isStarting(timeline: Timeline, service: string, nowMs: number): 
   const hasExited = timeline.exits.some((exit) => exit.service === service && exit.atMs > startMs);
   if (nowMs - startMs > STARTING_MS || hasExited) return false;
   const requests = timeline.inbound(service, { startMs, endMs: nowMs });
-  const listensMs = Math.min(...requests.filter(hasResponse).map((request) => request.startMs));
+  const listensMs = requests.filter(hasResponse).reduce((firstMs, one) => Math.min(firstMs, one.startMs), Infinity);
   return requests.some(
     (one) => isFailedConnect(one) && one.startMs < listensMs && (one.endMs ?? nowMs) >= nowMs - RECENT_MS,
   );
