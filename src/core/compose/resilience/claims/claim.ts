@@ -64,6 +64,8 @@ export type Violated = {
   restsOn: 'connection' | 'caller' | 'operations';
   /** The measures of the fault on which it depends. A fault that is clearly milder in one of them cannot show a fix. */
   dependsOn?: (keyof Exposure)[];
+  /** Set if it can happen by chance, so that a repeat must confirm it. This is what the check says if the repeat passes. */
+  ifUnconfirmed?: ResilienceMessage;
   /** The requests and calls that show it. */
   counterexample: readonly Call[];
 };

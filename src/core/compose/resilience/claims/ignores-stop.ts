@@ -1,5 +1,5 @@
 /** Claim: a service exits by itself once it is told to stop and has finished its work. */
-import { isBlockingRead, isHousekeeping, isInFlightAt, nameOf } from '../facts/calls.ts';
+import { hasResponse, isBlockingRead, isHousekeeping, isInFlightAt, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
@@ -22,11 +22,23 @@ function exitsByItself(facts: CheckFacts): Result {
   const isOwn = busy.some(({ startMs }) => startMs >= facts.trial.atMs);
   if (busy.length > 0)
     return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
-  const description = timed('resilience.weak.ignores-stop', service.graceMs, {
-    from: service.service,
-    signal: service.stopSignal,
+  const values = { from: service.service, signal: service.stopSignal };
+  if (!hasStoppedListening(facts, stop))
+    return violated(timed('resilience.weak.ignores-stop', service.graceMs, values), 'connection', [], {
+      topic: 'ignores-stop',
+    });
+  // A missing signal handler shows every time. An exit can be held up now and then, above all on a busy machine.
+  return violated(timed('resilience.weak.ignores-stop.lingers', service.graceMs, values), 'connection', [], {
+    label: message('resilience.kind.ignores-stop.lingers'),
+    remedy: message('resilience.remedy.ignores-stop.lingers'),
+    ifUnconfirmed: timed('resilience.said.killed-once', service.graceMs),
   });
-  return violated(description, 'connection', [], { topic: 'ignores-stop' });
+}
+
+/** Whether the service refused every new request in the second half of its grace period, which shows that it got the signal. */
+function hasStoppedListening({ timeline, edge }: CheckFacts, { exitMs, graceMs }: Stop): boolean {
+  const requests = timeline.inbound(edge.from, { startMs: exitMs - graceMs / 2, endMs: exitMs - TIMING_MS });
+  return requests.some(({ outcome }) => outcome === 'refused') && !requests.some(hasResponse);
 }
 
 /** When Orrery asked for the stop, and the exit that followed. `wasKilled` is set if the grace period ran out. */
@@ -77,6 +89,22 @@ export const ignoresStop: Claim = {
       'Handle the signal, or name the right one in `stop_signal`. Process 1 ignores a signal that it does not handle: set `init: true`, and start the program with `exec` if a shell is process 1.',
       'Traitez le signal, ou indiquez le bon dans `stop_signal`. Le processus 1 ignore un signal qu’il ne traite pas : définissez `init: true`, et lancez le programme avec `exec` si un shell est le processus 1.',
       'Maneje la señal, o indique la correcta en `stop_signal`. El proceso 1 ignora una señal que no maneja: defina `init: true`, e inicie el programa con `exec` si el proceso 1 es un shell.',
+    ],
+    'resilience.kind.ignores-stop.lingers': ['does not exit', 'ne quitte pas', 'no termina'],
+    'resilience.weak.ignores-stop.lingers': [
+      '{from} stops listening after {signal}, but does not exit, and is killed after {time}',
+      '{from} cesse d’écouter après {signal}, mais ne quitte pas, puis est tué après {time}',
+      '{from} deja de escuchar tras {signal}, pero no termina, y se le mata tras {time}',
+    ],
+    'resilience.remedy.ignores-stop.lingers': [
+      'After the last request, close idle connections, pools and timers, or exit explicitly. If the cleanup needs longer, raise `stop_grace_period`.',
+      'Après la dernière requête, fermez les connexions inactives, les pools et les minuteurs, ou quittez explicitement. Si le nettoyage demande plus de temps, augmentez `stop_grace_period`.',
+      'Tras la última petición, cierre las conexiones inactivas, los pools y los temporizadores, o salga explícitamente. Si la limpieza necesita más tiempo, aumente `stop_grace_period`.',
+    ],
+    'resilience.said.killed-once': [
+      'in the first of two attempts it stopped listening, but was killed after {time}',
+      'à la première de deux tentatives, il a cessé d’écouter, mais a été tué après {time}',
+      'en el primero de dos intentos dejó de escuchar, pero se le mató tras {time}',
     ],
     'resilience.said.killed-busy': [
       'killed after {time} with a request or call still in flight',

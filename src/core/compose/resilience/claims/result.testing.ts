@@ -21,9 +21,16 @@ function partsOf(result: Result): (string | undefined)[] {
     case 'holds':
       return [`${result.witnesses.length} witnesses`, ...result.basis.map(keyOf)];
     case 'violated': {
-      const { description, restsOn, counterexample, label, remedy, topic } = result;
+      const { description, restsOn, counterexample, label, remedy, topic, ifUnconfirmed } = result;
       const example = `${restsOn} at [${startsOf(counterexample).join(', ')}]`;
-      return [keyOf(description), example, label && keyOf(label), remedy && keyOf(remedy), topic && `topic ${topic}`];
+      return [
+        keyOf(description),
+        example,
+        label && keyOf(label),
+        remedy && keyOf(remedy),
+        topic && `topic ${topic}`,
+        ifUnconfirmed && `or ${keyOf(ifUnconfirmed)}`,
+      ];
     }
     case 'inconclusive': {
       const { reason, awaits, isContrary, isUnused, isFinal } = result;

@@ -272,6 +272,9 @@ const configured = (fields: Partial<Service>): Check => killed(service('api', fi
 const until = (startMs: number, fields: Partial<Call> = {}) =>
   poll(startMs, 12_000 - startMs, { ...GAVE_UP, ...fields });
 const IGNORED = 'violated: weak.ignores-stop(SIGTERM, 10 s); connection at []; topic ignores-stop';
+const LINGERS =
+  'violated: weak.ignores-stop.lingers(SIGTERM, 10 s); connection at []; kind.ignores-stop.lingers; remedy.ignores-stop.lingers; or said.killed-once(10 s)';
+const refused = (startMs: number) => request(startMs, 1, { outcome: 'refused', command: null });
 const STOPS = 'holds: 1 witnesses; said.stops(10 s)';
 const BUSY = 'inconclusive: said.killed-busy(10 s)';
 
@@ -279,6 +282,9 @@ test.each<Row>([
   ['has not exited', { fault: 'stop', signalMs: 2_000 }, 'inconclusive: said.not-restarted'],
   ['exits at once', stopped([], 2_000), 'holds: 1 witnesses; said.stops(0 ms)'],
   ['is killed', killed(), IGNORED],
+  ['refuses requests until it is killed', killed([request(6_999), refused(7_000)]), LINGERS],
+  ['refuses one, and serves another', killed([refused(7_000), request(8_000)]), IGNORED],
+  ['refuses one only as it is killed', killed(refused(11_500)), IGNORED],
   ['ends after its grace period, with an unknown code', killed([], {}, null), IGNORED],
   ['exits by itself just then', killed([], {}, 0), STOPS],
   ['dies of something else before then', stopped([], 11_900, {}, 137), 'holds: 1 witnesses; said.stops(9.9 s)'],

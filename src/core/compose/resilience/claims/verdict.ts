@@ -14,8 +14,16 @@ import { CLAIMS } from './claims.ts';
 import { brokenConnections, exposure } from './exposure.ts';
 import { impactOf } from './impact.ts';
 
-/** The verdict of one attempt at a check. `doubt` is why it is inconclusive. */
-export type Attempt = { cell: Cell; doubt: Inconclusive | null; needsRestart: boolean; isFollowUp: boolean };
+/** The verdict of one attempt at a check. */
+export type Attempt = {
+  cell: Cell;
+  /** Why it is inconclusive. */
+  doubt: Inconclusive | null;
+  needsRestart: boolean;
+  isFollowUp: boolean;
+  /** The weak spots that a repeat must confirm, each with what is said if it does not. */
+  tentative?: { kind: WeaknessKind; ifUnconfirmed: ResilienceMessage }[];
+};
 
 type Outcome = { claim: Claim | null; result: Result };
 
@@ -118,7 +126,16 @@ export function verdictOf(facts: CheckFacts): Attempt {
   const needsRestart = violations.some(({ claim }) => claim.needsRestart);
   // A weak spot settles a check, unless another one was seen and could not be attributed.
   const isSettled = weaknesses.length > 0 && standing.length === violations.length;
-  return { cell, doubt: isSettled ? null : doubt, needsRestart, isFollowUp: facts.trial.isFollowUp === true };
+  const tentative = standing.flatMap(({ claim: { kind }, result: { ifUnconfirmed } }) =>
+    ifUnconfirmed ? { kind, ifUnconfirmed } : [],
+  );
+  return {
+    cell,
+    doubt: isSettled ? null : doubt,
+    needsRestart,
+    isFollowUp: facts.trial.isFollowUp === true,
+    ...(tentative.length > 0 && { tentative }),
+  };
 }
 
 const exposureOf = (facts: CheckFacts): Exposure => ({
@@ -181,26 +198,34 @@ function weaknessOf(claim: Claim, violation: Violated, facts: CheckFacts): Weakn
   };
 }
 
-/** Combines the attempts at one check. A repeat adds evidence: it can fill a gap, but not outweigh what looked wrong. */
+/**
+ * Combines the attempts at one check. A repeat adds evidence: it can fill a gap, but not outweigh what looked wrong.
+ * Only a tentative weak spot is withdrawn if its claim holds in the other attempt.
+ */
 export function combine(attempts: readonly Attempt[]): Cell | null {
   const own = attempts.filter(({ isFollowUp }) => !isFollowUp);
-  const weak = attempts.filter(({ cell }) => cell.state === 'weak');
+  const withdrawn = attempts
+    .flatMap(({ tentative = [] }) => tentative)
+    .filter(({ kind }) => own.some(({ cell }) => cell.held?.includes(kind)));
+  const stands = ({ kind }: Weakness): boolean => !withdrawn.some((one) => one.kind === kind);
+  const weak = attempts.filter(({ cell }) => cell.weaknesses.some(stands));
   const chosen =
     weak[0] ??
     // The follow-up of `start` tests something else, so the first pass cannot stand for it.
     attempts.find(
       ({ doubt, isFollowUp, cell }) => doubt?.isContrary || (doubt && isFollowUp && cell.fault === 'start'),
     ) ??
-    own.findLast(({ doubt }) => doubt === null) ??
+    own.findLast(({ doubt, cell }) => doubt === null && cell.state !== 'weak') ??
     own.at(-1);
   if (chosen === undefined) return null;
   const byKind = Map.groupBy(
-    weak.flatMap(({ cell }) => cell.weaknesses),
+    weak.flatMap(({ cell }) => cell.weaknesses.filter(stands)),
     ({ kind }) => kind,
   );
   const others = own.filter((attempt) => attempt !== chosen).map(({ cell: { state, said } }) => ({ state, said }));
   return {
     ...chosen.cell,
+    said: [...chosen.cell.said, ...withdrawn.map(({ ifUnconfirmed }) => ifUnconfirmed)],
     weaknesses: [...byKind.values()].flatMap((group) => group.slice(0, 1)),
     ...(others.length > 0 && { otherAttempts: others }),
   };

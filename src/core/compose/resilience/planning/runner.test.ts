@@ -18,6 +18,16 @@ const run = (changes: Parameters<typeof shop>[0], faults: FaultName[], options: 
 const textsOf = (report: ResilienceReport): string[] =>
   checksOf(report).map(({ cell }) => `${cell.state}: ${joinMessages(describeCell(cell))}`);
 
+test.each([
+  ['ignores', 1, /^weak: ignores the stop signal/],
+  ['lingers', 2, /^weak: does not exit/],
+  ['lingers-once', 2, /^fine: .*in the first of two attempts it stopped listening, but was killed after 10 s/],
+] as const)('a service that %s at the signal is stopped %i times', (onStop, stops, text) => {
+  const { report, events } = run({ api: { onStop } }, ['stop']);
+  expect(events.filter(({ type }) => type === 'trial')).toHaveLength(stops);
+  expect(textsOf(report)).toEqual([expect.stringMatching(text)]);
+});
+
 /** Adds inputs once, as soon as the first fault is in force. */
 function duringFault(extra: (atMs: number) => Input[]): SimulationOptions {
   let isDone = false;

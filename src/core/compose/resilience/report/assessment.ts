@@ -117,11 +117,15 @@ export class Assessment {
     return isIrregular && checked.length > 0 && checked.every(({ attempt }) => attempt.doubt?.isUnused);
   }
 
-  /** An inconclusive check is repeated, unless it would wait for rare traffic again without any other change. */
+  /**
+   * A check with a tentative weak spot is repeated. So is an inconclusive one, unless it would wait for rare traffic again
+   * without any other change.
+   */
   deservesRepeat(subject: ServiceEdge, fault: FaultName): boolean {
     const last = this.#checked
       .get(connectionKey(subject))
       ?.findLast(({ attempt }) => attempt.cell.fault === fault && !attempt.isFollowUp);
+    if (last?.attempt.tentative) return true;
     const doubt = last && this.#completed(last).doubt;
     if (!last || !doubt || doubt.isFinal) return false;
     const wasAlone = this.#trials.get(last.trial)?.company.has(subject.from) !== true;

@@ -126,6 +126,13 @@ export const CALL_DEFECTS: Case[] = [
   row('dies at the signal', 'stop', 'drops-requests', shop({ api: { onStop: 'dies' } })),
   row('closes its pool at the signal', 'stop', 'drops-requests', shop({ api: { onStop: 'closes-pool' }, reads: 3 })),
   row('ignores the signal', 'stop', 'ignores-stop', worker({}, { onStop: 'ignores' })),
+  row('drains, and then never exits', 'stop', 'ignores-stop', shop({ api: { onStop: 'lingers' } })),
+  row(
+    'dies with requests in its listen queue',
+    'stop',
+    'drops-requests',
+    shop({ api: { onStop: 'dies', workers: 2 } }),
+  ),
   row('idles after a failed start', 'start', 'fails-at-start', shop({ api: { atStart: 'idles', awaited: ['db'] } })),
   row('exits after a failed start', 'start', 'fails-at-start', shop({ api: { atStart: 'exits' } })),
 ];
@@ -177,6 +184,8 @@ export const CALL_CONTROLS: Case[] = [
     '',
     worker({ onError: 'crash' }, { restart: 'always' }),
   ),
+  row('hangs at one exit of two', 'stop', '', shop({ api: { onStop: 'lingers-once' } })),
+  row('drains, and resets its listen queue', 'stop', '', shop({ api: { workers: 2 } })),
   row('exits at start, and is restarted', 'start', '', shop({ api: { atStart: 'exits', restart: 'always' } })),
   row(
     'exits at start, but waits for a healthy database',

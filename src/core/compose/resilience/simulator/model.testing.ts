@@ -87,7 +87,10 @@ export type ServiceModel = {
   dnsCacheMs?: number;
   restart?: 'no' | 'always';
   healthCheck?: 'liveness' | 'dependencies';
-  onStop?: 'drains' | 'dies' | 'ignores' | 'closes-pool';
+  /** One that `lingers` drains, and then never exits. One that `lingers-once` does so only at its first stop. */
+  onStop?: 'drains' | 'dies' | 'ignores' | 'closes-pool' | 'lingers' | 'lingers-once';
+  /** Further requests wait in the listen queue, which is reset at a stop. */
+  workers?: number;
   atStart?: 'waits' | 'idles' | 'exits';
   /** Time from its start until its first call. */
   loadsMs?: number;

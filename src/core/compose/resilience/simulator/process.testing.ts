@@ -56,7 +56,9 @@ export class Process {
     const killMs = clock.nowMs + graceMs;
     if (onStop === 'dies') return 143;
     [this.isListening, this.client.isClosed] = [onStop === 'ignores', onStop === 'closes-pool'];
-    while ((this.#busy > 0 || onStop === 'ignores') && clock.nowMs < killMs) yield* clock.sleep(20);
+    const isFirst = this.#world.count(`stops ${this.service}`) === 1;
+    const staysUp = onStop === 'ignores' || onStop === 'lingers' || (onStop === 'lingers-once' && isFirst);
+    while ((this.#busy > 0 || staysUp) && clock.nowMs < killMs) yield* clock.sleep(20);
     return clock.nowMs < killMs ? 0 : 137;
   }
 
@@ -71,6 +73,10 @@ export class Process {
 
   /** Serves a call that arrives after `delayMs`. The reply is a reset if the process dies first. */
   *serve(message: Message, delayMs: number): Task<Reply> {
+    while (this.#busy >= (this.model.workers ?? Infinity)) {
+      yield* this.#world.clock.sleep(5);
+      if (!this.isListening) return { outcome: 'reset' };
+    }
     const done = new Future<Reply>();
     const reset = (): void => done.resolve({ outcome: 'reset' });
     this.onExit.add(reset);
