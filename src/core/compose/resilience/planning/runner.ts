@@ -3,7 +3,6 @@
  * returns the effects to execute and the events to record. The simulator drives it just as `src/main` does. Pure.
  */
 import { OrreryError } from '#protocol/errors.ts';
-import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { lostLoginsOf } from '../claims/no-recovery.ts';
 import { connectionKey, edgeFilter, edgeText, HOST, isService } from '../edge.ts';
 import type { Normal } from '../facts/normal.ts';
@@ -19,7 +18,7 @@ import type { ResilienceProgress } from './progress.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
-import { areInConflict, isQuiet, jobOf, jobsOf, nextJob, type Job } from './schedule.ts';
+import { areInConflict, isQuiet, jobOf, jobsOf, nextJob, withWrites, type Job } from './schedule.ts';
 import { startWithoutNames } from './start-order.ts';
 import { TrialRun } from './trial.ts';
 
@@ -126,7 +125,7 @@ export class Runner {
     this.#requireWork();
     this.#addresses = new Map([...run.timeline.services].map(([service, { addresses }]) => [service, addresses]));
     if (audit.writers.length > 0) yield* learn(run);
-    this.#enqueue(jobsOf(normal, plan, faults));
+    this.#enqueue(normal, jobsOf(normal, plan, faults));
     run.step = 'trying';
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
       this.#startJobs(normal);
@@ -151,14 +150,8 @@ export class Runner {
     if (note !== null) this.#halt = { end: 'complete', note, broken: [] };
   }
 
-  #enqueue(jobs: readonly Job[]): void {
-    const { audit, writePath } = this.assessment;
-    const writes = audit.destinations.length > 0 ? 'audited' : 'sent';
-    const path = [...writePath];
-    const operations = path.flatMap(({ origins }) => origins.filter(({ from }) => from !== OUTSIDE).map(operationKey));
-    const needsWrites = (job: Job): boolean =>
-      job.usages.some((usage) => writePath.has(usage)) || operations.some((key) => job.operations.has(key));
-    this.#waiting.push(...jobs.map((job): Job => (needsWrites(job) ? { ...job, writes } : job)));
+  #enqueue(normal: Normal, jobs: readonly Job[]): void {
+    this.#waiting.push(...withWrites(normal, this.assessment.audit, jobs));
   }
 
   #requireWork(): void {
@@ -221,12 +214,13 @@ export class Runner {
     const doubtful = job.isAlone
       ? []
       : job.subjects.filter((subject) => run.assessment.deservesRepeat(subject, job.fault));
-    if (doubtful.length > 0) this.#enqueue([{ ...jobOf(normal, job.fault, doubtful), isAlone: true }]);
+    if (doubtful.length > 0) this.#enqueue(normal, [{ ...jobOf(normal, job.fault, doubtful), isAlone: true }]);
     // A worker may just have been between two jobs, so one kill is not enough to clear it.
     const isWorker = job.subjects.some(({ from }) => !normal.serves(from));
     const hasPassed = job.subjects.every((subject) => run.assessment.cell(subject, job.fault)?.state === 'fine');
-    if (job.fault === 'kill' && isWorker && hasPassed && !job.isFollowUp) this.#enqueue([{ ...job, isFollowUp: true }]);
-    if (job.fault === 'start' && !job.isAlone) this.#enqueue(yield* startWithoutNames(run, normal, job));
+    if (job.fault === 'kill' && isWorker && hasPassed && !job.isFollowUp)
+      this.#enqueue(normal, [{ ...job, isFollowUp: true }]);
+    if (job.fault === 'start' && !job.isAlone) this.#enqueue(normal, yield* startWithoutNames(run, normal, job));
   }
 
   /** Runs the job's trial, and returns its id. A service that has moved is then restarted again, which is a trial too. */

@@ -2,6 +2,9 @@
  * Decides which checks may run at the same time, and in which order. Two faults are injected together only if no
  * operation meets both, so that neither can hide the other. Pure.
  */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import type { Audit } from '../audit/audit.ts';
+import { writePath } from '../audit/write-path.ts';
 import { isService, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isBroker } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
@@ -17,7 +20,7 @@ export type Job = {
   subjects: ServiceEdge[];
   /** The connections that the fault touches. */
   usages: Usage[];
-  /** The operations that use them, and the background work of their callers. */
+  /** The operations that use them, the background work of their callers, and the writes that lead to that work. */
   operations: ReadonlySet<string>;
   /** The services through which those operations pass. */
   services: ReadonlySet<string>;
@@ -102,6 +105,25 @@ export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, fa
       return groups.map((group) => jobOf(normal, fault, group));
     })
     .toSorted((a, b) => importance(a) - importance(b));
+}
+
+/**
+ * Marks the jobs that need the user's writes. A write is one operation up to its last worker, however many queues and
+ * outboxes lie between: a fault near its start would leave a worker without jobs, and so hide that worker's weak spots.
+ */
+export function withWrites(normal: Normal, audit: Audit, jobs: readonly Job[]): Job[] {
+  const writes = audit.destinations.length > 0 ? 'audited' : 'sent';
+  const paths = audit.writers.map((own) => {
+    const usages = writePath(normal, [own]);
+    const origins = [...usages].flatMap((usage) => usage.origins.filter(({ from }) => from !== OUTSIDE));
+    return { key: `write ${own}`, usages, background: new Set(origins.map(operationKey)) };
+  });
+  return jobs.map((job) => {
+    const keys = paths.flatMap(({ key, usages, background }) =>
+      job.usages.some((usage) => usages.has(usage)) || overlap(background, job.operations) ? key : [],
+    );
+    return keys.length === 0 ? job : { ...job, writes, operations: new Set([...job.operations, ...keys]) };
+  });
 }
 
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => [...a].some((item) => b.has(item));

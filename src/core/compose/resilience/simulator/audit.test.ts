@@ -337,3 +337,29 @@ test('a worker whose jobs pile up in a long outage, and each back off, makes no 
   const { report } = run(model, 'refused', ['worker -> db']);
   expect([kindsIn(report), coverageOf(report).judged]).toEqual([[], 1]);
 });
+
+test.each([[[]], [['db', 'redis', 'archive']]])(
+  'with the destinations %j ignored, a fault in front of an outbox does not leave the worker without jobs',
+  (ignored) => {
+    const model = orders([insert('outbox')], { audit: { ignored } });
+    const enqueue: Step = { to: 'redis', command: 'LPUSH', timeoutMs: 1_000, stores: { table: 'mail' } };
+    const forward: Step = { to: 'api', command: 'POST /orders', timeoutMs: 3_000 };
+    Object.assign(model.services, {
+      web: { routes: { 'POST /orders': [forward] } },
+      relay: { consumer: { to: 'db', queue: 'outbox', steps: [enqueue] } },
+      redis: { protocol: 'redis' },
+      worker: { consumer: { to: 'redis', queue: 'mail', steps: [{ ...insert('receipts'), to: 'archive' }] } },
+      archive: { protocol: 'postgres' },
+    });
+    model.requests = [{ to: 'web', command: 'POST /orders', everyMs: 200 }];
+    const together = new Set<string>();
+    simulate(model, {
+      faults: ['hung'],
+      onEffect(action, { faults }) {
+        if (action.type !== 'inject' || action.spec.kind !== 'link') return;
+        for (const { spec } of [...faults.values()].flat()) together.add(`${spec.from} with ${action.spec.from}`);
+      },
+    });
+    expect([...together]).toEqual([]);
+  },
+);
