@@ -28,6 +28,16 @@ test.each<Row>([
     'violated: weak.no-timeout.body(SELECT items, 34 s); connection at [100, 105]; said.waits(34 s); remedy.no-timeout.body; topic timeout',
   ],
   [
+    'has a timeout on its queries, and none on a login',
+    hung([timedOut(), request(100, Infinity), query(105, Infinity, { command: null })]),
+    'violated: weak.no-timeout.login(postgres, 34 s); connection at [100, 105]; said.waits(34 s); remedy.no-timeout.login; topic timeout',
+  ],
+  [
+    'also lacks it on a query',
+    hung([timedOut(), request(100, Infinity), query(105, Infinity, { command: null }), query(200, Infinity)]),
+    'violated: weak.no-timeout(postgres, 34 s); connection at [100, 105]; said.waits(34 s); topic timeout',
+  ],
+  [
     'has no timeout at all',
     hung([request(100, Infinity), half]),
     'violated: weak.no-timeout(SELECT items, 34 s); connection at [100, 105]; said.waits(34 s); topic timeout',

@@ -13,6 +13,7 @@ import {
   isBlockingRead,
   isHousekeeping,
   isInFlightAt,
+  isLogin,
   maxOf,
   nameOf,
   REPORTED_WITHIN_MS,
@@ -71,8 +72,10 @@ function everyCallEnds(facts: CheckFacts): Result {
   const awaited = pending.filter(({ state }) => state !== 'unknown');
   const overdue = awaited.find(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
   const waiting = pending.map(({ call }) => call);
-  if (overdue && timesOutOnlyAtFirst(overdue.call, timely)) return stillWaits(facts, '.body', overdue.call);
-  if (overdue) return stillWaits(facts, overdue.state === 'stuck' ? '.job' : '', overdue.call);
+  if (overdue) {
+    const stuck = awaited.flatMap(({ call }) => (elapsedMs(call, endMs) >= OVERDUE_MS ? call : []));
+    return stillWaits(facts, uncoveredPart(stuck, timely) ?? (overdue.state === 'stuck' ? '.job' : ''), overdue.call);
+  }
 
   const longestMs = maxOf(waiting.map((call) => elapsedMs(call, endMs)));
   const waits = timed('resilience.said.waits', longestMs);
@@ -160,10 +163,12 @@ function keepTimingOut(late: readonly Call[], { during: { endMs } }: CheckFacts)
   );
 }
 
-/** Whether calls like this one time out, but only until their response begins. */
-function timesOutOnlyAtFirst(call: Call, timely: readonly Call[]): boolean {
-  const alike = timely.filter((other) => nameOf(other) === nameOf(call));
-  return isHalf(call) && alike.length > 0 && !alike.some(isHalf);
+/** The part of a call that an existing timeout does not cover: the rest of a response, or the login to a database. */
+function uncoveredPart(stuck: readonly Call[], timely: readonly Call[]): '.body' | '.login' | null {
+  const [first] = stuck;
+  const alike = timely.filter((other) => first && nameOf(other) === nameOf(first));
+  if (first && isHalf(first) && alike.length > 0 && !alike.some(isHalf)) return '.body';
+  return stuck.every(isLogin) && timely.some(isQuery) ? '.login' : null;
 }
 
 /** False if each waiting call began after the sample, and is like one that has ended in about as much time. */
@@ -199,15 +204,15 @@ const areOnlyPoolChecks = ({ usage }: CheckFacts, calls: readonly Call[]): boole
 const lostTrack = ([lost]: readonly Call[]): Result =>
   lost ? inconclusive(message('resilience.said.lost', { name: nameOf(lost) })) : notApplicable('nothing was lost');
 
-function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.body' | '.request', call: Call): Result {
+function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.body' | '.login' | '.request', call: Call): Result {
   const { requests, during, edge } = facts;
   const waitMs = elapsedMs(call, during.endMs);
   const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(edge), name: nameOf(call) });
   const request = requests.findLast((one) => one.startMs <= call.startMs && isInFlightAt(one, during.endMs));
-  const examples = request && (kind === '' || kind === '.body') ? [request, call] : [call];
+  const examples = request && kind !== '.job' && kind !== '.request' ? [request, call] : [call];
   return violated(description, kind === '.request' ? 'caller' : 'connection', examples, {
     label: timed('resilience.said.waits', waitMs),
-    ...(kind === '.body' && { remedy: message('resilience.remedy.no-timeout.body') }),
+    ...((kind === '.body' || kind === '.login') && { remedy: message(`resilience.remedy.no-timeout${kind}`) }),
     topic: 'timeout',
   });
 }
@@ -277,6 +282,16 @@ export const noTimeout: Claim = {
       'Keep the timeout running until the whole response has been read.',
       'Laissez courir le timeout jusqu’à la lecture complète de la réponse.',
       'Mantenga activo el timeout hasta leer la respuesta completa.',
+    ],
+    'resilience.weak.no-timeout.login': [
+      'The queries of {from} time out, but a new connection still waits for its login to {to} after {time}',
+      'Les requêtes de {from} expirent, mais une nouvelle connexion attend encore son ouverture de session sur {to} après {time}',
+      'Las consultas de {from} expiran, pero una conexión nueva sigue esperando su inicio de sesión en {to} tras {time}',
+    ],
+    'resilience.remedy.no-timeout.login': [
+      'Set a connect timeout too.',
+      'Définissez aussi un timeout de connexion.',
+      'Configure también un timeout de conexión.',
     ],
     'resilience.kind.no-timeout.stranded': [
       'hangs after a reset',

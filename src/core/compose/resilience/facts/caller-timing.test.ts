@@ -74,3 +74,9 @@ test('a worker has no attempts per request, and a silent caller no timing', () =
   expect(callerTiming(factsOf({ normal: POLLS, traffic: poll(0) }))?.attempts).toBeNull();
   expect(callerTiming(factsOf({}))).toBeNull();
 });
+
+test('a login that never ends does not hide the timeout of the queries', () => {
+  const login = query(1, Infinity, { command: null });
+  const longestWaitMs = (traffic: Traffic) => callerTiming(factsOf({ fault: 'hung', traffic }))?.longestWaitMs;
+  expect([longestWaitMs([closed(0, 900), login]), longestWaitMs(login)]).toEqual([900, 4_999]);
+});

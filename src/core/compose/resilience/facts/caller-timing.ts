@@ -1,7 +1,7 @@
 /** Measures how a caller behaves while a connection is faulty: its timeout, its attempts and its backoff. Pure. */
 import { median } from '../../../shared/statistics.ts';
 import type { Call } from '../recording/events.ts';
-import { elapsedMs, hasFailedBy, isHousekeeping, maxOf, nameOf } from './calls.ts';
+import { elapsedMs, hasFailedBy, isHousekeeping, isLogin, maxOf, nameOf } from './calls.ts';
 import type { CheckFacts } from './check-facts.ts';
 import { typicalCount } from './usage.ts';
 
@@ -11,6 +11,7 @@ export type CallerTiming = {
   requests: number;
   /** The caller's timeout; null if no call timed out. */
   givesUpAfterMs: number | null;
+  /** Logins count only if there was no other call: one that never ends would hide what the queries do. */
   longestWaitMs: number;
   /** Mean number of attempts per call; null for a caller without inbound requests. */
   attempts: number | null;
@@ -61,6 +62,7 @@ export function callerTiming(facts: CheckFacts): CallerTiming | null {
   if (calls.length === 0) return null;
   const attempts = calls.filter((call) => call.startMs >= during.startMs && isAttempt(call));
   const forRequests = attempts.filter((call) => facts.roleOf(call) !== 'background' && !isHousekeeping(call));
+  const queries = calls.filter((call) => !isLogin(call));
   const begun = requests.filter(({ startMs }) => startMs >= during.startMs);
   const expected = [...Map.groupBy(begun, nameOf)].reduce(
     (sum, [name, { length }]) => sum + length * typicalCount(usage.parents.get(name)),
@@ -69,7 +71,7 @@ export function callerTiming(facts: CheckFacts): CallerTiming | null {
   return {
     requests: calls.length,
     givesUpAfterMs: median(timedOutCalls(facts).map((call) => elapsedMs(call))),
-    longestWaitMs: maxOf(calls.map((call) => elapsedMs(call, during.endMs))),
+    longestWaitMs: maxOf((queries.length > 0 ? queries : calls).map((call) => elapsedMs(call, during.endMs))),
     attempts: expected === 0 ? null : forRequests.length / expected,
     pauseMs: median(backoffsMs(attempts, during.endMs)),
     longestPauseMs: maxOf(backoffsMs(attempts, during.endMs)),

@@ -36,6 +36,8 @@ export const isBlockingRead = ({ protocol, command }: Call): boolean =>
 /** Protocols whose responses cannot be read, so that an error looks like a success. */
 export const isOpaque = (protocol: string): boolean => protocol === 'tls' || protocol === 'tcp';
 export const isDatabase = (protocol: string): boolean => ['postgres', 'mysql', 'mongodb'].includes(protocol);
+/** A new connection to a database, before its first command. Drivers have a separate timeout for it. */
+export const isLogin = ({ command, protocol }: Call): boolean => command === null && isDatabase(protocol);
 export const isBroker = (protocol: string): boolean => ['amqp', 'amqp-1.0', 'kafka', 'nats', 'mqtt'].includes(protocol);
 
 export const maxOf = (values: readonly number[], floor = 0): number => values.reduce((a, b) => Math.max(a, b), floor);

@@ -50,7 +50,7 @@ const isFirstKind = (kind: WeaknessKind, fault: FaultName): boolean =>
 
 /** Whether it takes the faults of revision 1 to show this weak spot. */
 function needsHarsherFault({ said, evidence }: Weakness, fault: FaultName): boolean {
-  if (/no-timeout\.(?:body|stranded)$/.test(said.text)) return true;
+  if (/no-timeout\.(?:body|login|stranded)$/.test(said.text)) return true;
   const { steps = [], faultMs = 0 } = evidence ?? {};
   const end = said.text.endsWith('no-recovery.gives-up') ? steps.at(-1) : steps.find(({ type }) => type === 'exit');
   return fault === 'refused' && end !== undefined && end.atMs > SHORT_OUTAGE_MS && end.atMs < faultMs;
