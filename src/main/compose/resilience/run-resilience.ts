@@ -28,6 +28,8 @@ const STEP_MS = 250;
 const MAX_LOAD_PER_CORE = 4;
 const MAX_STALL_MS = 5_000;
 const LOAD_SAMPLE_MS = 2_000;
+/** How long the containers' memory is sampled at the start. */
+const USAGE_MS = 4_000;
 
 export type ResilienceOptions = RunnerOptions & {
   client: Client;
@@ -155,6 +157,14 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
       events.flatMap(({ body }) => recorder.journal(body)),
     ),
   ]).catch(fail);
+  // Only the estimate uses it, so a failure does not matter.
+  follow(client.stream('nodes.usage', undefined, AbortSignal.any([closed, AbortSignal.timeout(USAGE_MS)])), (nodes) =>
+    nodes.map(({ node, memoryBytes }) => ({
+      type: 'memory',
+      service: recorder.serviceOf(node),
+      bytes: memoryBytes ?? 0,
+    })),
+  ).catch(() => undefined);
 
   let effectEnded = Promise.withResolvers<void>();
   const step = (): void => {

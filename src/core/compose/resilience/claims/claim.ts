@@ -148,7 +148,7 @@ export const violated = (
   description: ResilienceMessage,
   restsOn: Violated['restsOn'],
   counterexample: readonly Call[],
-  details: Pick<Violated, 'label' | 'topic' | 'remedy' | 'dependsOn'> = {},
+  details: Pick<Violated, 'label' | 'topic' | 'remedy' | 'dependsOn' | 'ifUnconfirmed'> = {},
 ): Violated => ({ is: 'violated', description, restsOn, counterexample, ...details });
 
 export const inconclusive = (

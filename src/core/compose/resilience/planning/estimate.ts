@@ -1,6 +1,7 @@
 /** Estimates how long the rest of a run takes. Pure. */
 import { OVERDUE_MS } from '../claims/exposure.ts';
-import { isDatabase } from '../facts/calls.ts';
+import { isDatabase, maxOf } from '../facts/calls.ts';
+import { DELAY_MS } from '../facts/check-facts.ts';
 import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import type { FaultName } from '../recording/events.ts';
 import { FAULTS, minimumMs } from './faults.ts';
@@ -12,6 +13,13 @@ const AROUND_FAULT_MS = 4_500;
 const RECOVERY_MS = 2_500;
 /** The wait for the last writes of an audited check, and their count. */
 const COUNT_MS = 1_500;
+
+/** Nothing tells how long a running service took to start. It mostly loads code, so its memory is a rough measure. */
+const LOADED_BYTES_PER_MS = 12_000;
+/** The typical times include a start of the first length. Memory beyond the second is taken for data. */
+const [SMALL_START_MS, MAX_START_MS] = [3_000, 20_000];
+/** For each call of a request: `slow` delays it and then awaits the backlog, and `cut` needs a request to meet it. */
+const PER_CALL_MS: Partial<Record<FaultName, number>> = { slow: 2 * DELAY_MS, cut: 250 };
 
 /** How many of a poller's intervals a check takes: one for a call to meet the fault, and one to see the recovery. */
 const INTERVALS: Record<FaultName, number> = {
@@ -37,19 +45,38 @@ function floorMs({ fault, subjects, usages }: Job): number {
   return Math.max(INTERVALS[fault] * waitMs, ...fixedMs.map((ms) => ms + AROUND_FAULT_MS));
 }
 
-/** Most database drivers have no timeout by default, so their hang usually lasts to its end. */
-const typicalMsOf = ({ fault, usages }: Job): number =>
-  fault === 'hung' && usages.some(({ protocol }) => isDatabase(protocol)) ? OVERDUE_MS : FAULTS[fault].typicalMs;
+/** What a start takes beyond that of a small service. A store's memory is data, which says nothing about its start. */
+function extraStartMs({ restarts, usages }: Job, memoryBytes: ReadonlyMap<string, number>): number {
+  if (restarts === null || !usages.some(({ from }) => from === restarts)) return 0;
+  const loadMs = (memoryBytes.get(restarts) ?? 0) / LOADED_BYTES_PER_MS;
+  return Math.max(0, Math.min(loadMs, MAX_START_MS) - SMALL_START_MS);
+}
+
+function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number {
+  const { fault, usages } = job;
+  const { typicalMs, maxMs } = FAULTS[fault];
+  // Most database drivers have no timeout by default, so their hang usually lasts to its end.
+  if (fault === 'hung' && usages.some(({ protocol }) => isDatabase(protocol))) return OVERDUE_MS;
+  const calls = maxOf(usages.flatMap(({ origins }) => origins.map((origin) => origin.calls)));
+  const ofCallsMs = Math.min(maxMs, calls * (PER_CALL_MS[fault] ?? 0)) + AROUND_FAULT_MS;
+  return Math.max(typicalMs, ofCallsMs) + (fault === 'restarted' ? 2 : 1) * extraStartMs(job, memoryBytes);
+}
 
 /** A restart takes as long as its service needs to start, whichever fault causes it. */
 const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
-export function expectedMs(job: Job, finished: readonly { job: Job; tookMs: number }[]): number {
+export function expectedMs(
+  job: Job,
+  finished: readonly { job: Job; tookMs: number }[],
+  memoryBytes: ReadonlyMap<string, number>,
+): number {
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
   const countMs = job.writes === 'audited' ? COUNT_MS : 0;
   const typicalMs =
-    alike.length === 0 ? typicalMsOf(job) + countMs : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
+    alike.length === 0
+      ? typicalMsOf(job, memoryBytes) + countMs
+      : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
   return Math.max(typicalMs, floorMs(job) + countMs);
 }
 

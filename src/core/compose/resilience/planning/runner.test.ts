@@ -28,6 +28,20 @@ test.each([
   expect(textsOf(report)).toEqual([expect.stringMatching(text)]);
 });
 
+test('the estimate allows for a large service that starts slowly, and for a page with many queries', () => {
+  const model = shop({ reads: 50, api: { loadsMs: 15_000 } })(PACE);
+  const memory: Input = { type: 'memory', service: 'api', bytes: 170e6 };
+  const ratioWith = (extra: Input[]): number => {
+    const { report, estimateMs } = simulate(model, {
+      faults: ['slow', 'stop', 'start'],
+      intercept: (inputs) => [...inputs, ...extra],
+    });
+    return estimateMs / report.tookMs;
+  };
+  expect(Math.abs(ratioWith([memory]) - 1)).toBeLessThan(0.25);
+  expect(ratioWith([])).toBeLessThan(0.75);
+});
+
 /** Adds inputs once, as soon as the first fault is in force. */
 function duringFault(extra: (atMs: number) => Input[]): SimulationOptions {
   let isDone = false;

@@ -27,6 +27,7 @@ export type Input =
   | RecordedEvent
   | { type: 'effect-ended'; id: number; failure: ResilienceMessage | null }
   | { type: 'login-expiring' }
+  | { type: 'memory'; service: string; bytes: number }
   | { type: 'interrupt'; by: 'stop' | 'other-fault' };
 
 export type RunnerOptions = {
@@ -48,6 +49,7 @@ export class Runner {
   readonly #main = this.#perform();
   readonly #running = new Map<Job, Running>();
   readonly #finished: { job: Job; tookMs: number; calmMs: number }[] = [];
+  readonly #memoryBytes = new Map<string, number>();
   #waiting: Job[] = [];
   #addresses = new Map<string, string>();
   #interrupt: Halt | null = null;
@@ -73,6 +75,7 @@ export class Runner {
     for (const input of inputs) {
       if (input.type === 'effect-ended') run.outcomes.set(input.id, input.failure);
       else if (input.type === 'login-expiring') this.#needsLogin = true;
+      else if (input.type === 'memory') this.#memoryBytes.set(input.service, input.bytes);
       else if (input.type === 'interrupt')
         this.#interrupt ??= {
           end: input.by === 'stop' ? 'stopped' : 'aborted',
@@ -95,7 +98,7 @@ export class Runner {
 
   progress(): ResilienceProgress {
     const { step, nowMs, assessment } = this.#run;
-    const durationOf = (job: Job): number => expectedMs(job, this.#finished);
+    const durationOf = (job: Job): number => expectedMs(job, this.#finished, this.#memoryBytes);
     const rest = new Map(
       [...this.#running].map(([job, { startMs }]) => [job, Math.max(0, durationOf(job) - (nowMs - startMs))]),
     );
