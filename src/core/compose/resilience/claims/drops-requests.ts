@@ -39,10 +39,11 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const { met = [], before = [] } = Object.groupBy(begun, (one) => (isInFlightAt(one, signalMs) ? 'met' : 'before'));
   const failedBefore = inconclusive(message('resilience.said.failed-before'));
   if (normal.excessFailures(before).length > 0) return failedBefore;
-  const finished = [...backlogOf(facts), ...met].filter(
+  const backlog = backlogOf(facts);
+  const finished = [...backlog, ...met].filter(
     ({ outcome, endMs }) => outcome === 'answered' && (endMs ?? 0) > signalMs + SIGNAL_MS,
   );
-  const unfinished = unfinishedCalls(facts, served, stop);
+  const unfinished = unfinishedCalls(facts, served, [...backlog, ...facts.inbound], stop);
   // A service that accepts requests until it is killed ignores the signal, which is a weak spot of its own.
   // The grace period begins only after the `pre_stop` hooks, so it is counted back from the kill.
   const lateMs = wasKilled ? exitMs - graceMs / 2 : Infinity;
@@ -50,9 +51,7 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
   const dropped = failed.filter((one) => !reportsNotReady(one));
   const [first] = dropped;
   if (first !== undefined) {
-    // A service that drains, but has more requests than workers, may not have read those that waited for one.
-    const hasDrained = unfinished.length === 0 && finished.length > 0;
-    if (hasDrained && dropped.every((one) => !hasResponse(one) && one.status === undefined))
+    if (finished.length > 0 && dropped.every((one) => mayHaveQueued(one, unfinished, signalMs)))
       return unobservable(message('resilience.unseen.queued-at-stop', { count: dropped.length }));
     // Error responses that are no more frequent than without a fault may have nothing to do with the stop.
     const accepted = met.filter((one) => dropped.includes(one) || !normal.fails(one));
@@ -68,6 +67,17 @@ function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Sto
     : holds(finished, (count) => message('resilience.said.finishes', { count }));
 }
 
+/**
+ * Whether the request may only have waited for a worker: it got no part of a response, and no call was cut short. One that
+ * was made and served between the signal and the reset may follow another request's response, as a write to a cache does.
+ */
+const mayHaveQueued = (request: Call, unfinished: readonly Call[], signalMs: number): boolean =>
+  !hasResponse(request) &&
+  request.status === undefined &&
+  unfinished.every(
+    (call) => hasResponse(call) && call.startMs > signalMs && isInFlightAt(request, call.endMs ?? Infinity),
+  );
+
 const isHealthRequest = (request: Call): boolean =>
   USUAL_HEALTH_PATHS.some((path) => nameOf(request) === `GET ${path}`);
 /** A service that drains may fail its health path on purpose, to be taken out of rotation. */
@@ -81,12 +91,15 @@ const backlogOf = ({ timeline, edge, during, inbound }: CheckFacts): Call[] =>
     .filter((one) => one.outcome === 'answered' && isInFlightAt(one, during.startMs) && !inbound.includes(one));
 
 /** The calls for requests that the service left unfinished: it closed them, or they outlived every request. */
-function unfinishedCalls(facts: CheckFacts, served: readonly Usage[], { signalMs, exitMs }: Stop): Call[] {
+function unfinishedCalls(
+  facts: CheckFacts,
+  served: readonly Usage[],
+  inbound: readonly Call[],
+  { signalMs, exitMs }: Stop,
+): Call[] {
   const { timeline, normal, during } = facts;
   // A request whose end no tap reported is recorded as reset at the exit, so it may have finished.
-  const requests = [...backlogOf(facts), ...facts.inbound].filter(
-    ({ outcome, endMs }) => outcome !== 'reset' || endMs === exitMs,
-  );
+  const requests = inbound.filter(({ outcome, endMs }) => outcome !== 'reset' || endMs === exitMs);
   const outlivesItsRequest = (call: Call): boolean =>
     normal.usage(call)?.roles.get(nameOf(call)) === 'request' &&
     !requests.some(({ startMs, endMs }) => startMs <= call.startMs && (endMs ?? Infinity) >= (call.endMs ?? Infinity));

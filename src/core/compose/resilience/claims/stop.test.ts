@@ -170,6 +170,16 @@ test.each<Row>([
     'violated: weak.drops-requests(1); connection at [1000, 1005]; topic drops-requests',
   ],
   [
+    'makes a call after its last response, and resets a late request at its exit',
+    stopped([FINISHED, reset(2_100, 2_990), query(2_410, 80)]),
+    'unobservable: unseen.queued-at-stop(1)',
+  ],
+  [
+    'resets such a request while the call is in flight',
+    stopped([FINISHED, reset(2_100, 2_450), query(2_410, 80)]),
+    'violated: weak.drops-requests(1); connection at [2100, 2410]; topic drops-requests',
+  ],
+  [
     'resets one beside another that owns the call',
     stopped([reset(1_000), request(1_005, 1_400), query(1_005, 1_400)]),
     'holds: 1 witnesses; said.finishes(1)',
