@@ -74,7 +74,11 @@ export const ignoresStop: Claim = {
   needsNoCapture: true,
   evaluate: exitsByItself,
   texts: {
-    'resilience.title.ignores-stop': ['Stop signal ignored', 'Signal d’arrêt ignoré', 'Señal de parada ignorada'],
+    'resilience.title.ignores-stop': [
+      'No exit after the stop signal',
+      'Pas de sortie après le signal d’arrêt',
+      'No termina tras la señal de parada',
+    ],
     'resilience.kind.ignores-stop': [
       'ignores the stop signal',
       'ignore le signal d’arrêt',
