@@ -42,6 +42,25 @@ test('the estimate allows for a large service that starts slowly, and for a page
   expect(ratioWith([])).toBeLessThan(0.75);
 });
 
+test.each([
+  ['just after its callee has started is to that callee’s new address', 0, []],
+  ['at another time is to a third party', 6_000, ['external']],
+])('a first call to an unknown address %s', (_, afterMs, reasons) => {
+  let dueMs: number | undefined;
+  const { report } = run({}, ['restarted', 'slow'], {
+    intercept(inputs, { clock }, { assessment: { timeline } }) {
+      if (timeline.starts.length === 2) dueMs ??= clock.nowMs + afterMs;
+      if (dueMs !== clock.nowMs) return inputs;
+      const known = [...timeline.connections.values()].find(({ to }) => to === 'db') ?? expect.unreachable();
+      return [
+        ...inputs,
+        { type: 'connection', atMs: dueMs, connection: { ...known, to: '(outside)', hasFailed: false } },
+      ];
+    },
+  });
+  expect(report.untested?.map(({ reason }) => reason)).toEqual(reasons);
+});
+
 /** Adds inputs once, as soon as the first fault is in force. */
 function duringFault(extra: (atMs: number) => Input[]): SimulationOptions {
   let isDone = false;

@@ -35,6 +35,9 @@ export const startedIn = <Item extends { startMs: number }>(items: readonly Item
 const isCall = ({ outcome }: Call): boolean => outcome !== 'sent';
 const byStart = (a: { startMs: number }, b: { startMs: number }): number => a.startMs - b.startMs;
 
+/** A container's new address is known within this time, also on a busy machine. */
+const ADDRESS_LAG_MS = 5_000;
+
 export class Timeline {
   readonly services = new Map<string, Service>();
   readonly connections = new Map<string, KnownConnection>();
@@ -46,6 +49,7 @@ export class Timeline {
   /** The requests whose end a tap has missed, each with the time until which it was in flight. They are in no other list. */
   readonly lost: { call: Call; lastSeenMs: number }[] = [];
   readonly #addressedMs = new Map<string, number>();
+  readonly #firstSeenMs = new Map<string, number>();
   readonly #openedMs = new Map<string, number>();
   readonly #tracks = new Map<string, Track>();
   readonly #inFlight = new Map<number, Call>();
@@ -123,6 +127,14 @@ export class Timeline {
     return this.#addressedMs.get(service) ?? -Infinity;
   }
 
+  /** Whether the connection only seems to leave the project: it appeared before Orrery had learned a callee's new address. */
+  isToNewAddress(edge: ServiceEdge): boolean {
+    const seenMs = this.#firstSeenMs.get(connectionKey(edge)) ?? Infinity;
+    const followsStart = ({ service, atMs }: EventOf<'started'>): boolean =>
+      Math.abs(seenMs - atMs) < ADDRESS_LAG_MS && this.connections.has(connectionKey({ ...edge, to: service }));
+    return edge.to === OUTSIDE && this.starts.some(followsStart);
+  }
+
   /** Since when the connection has been open without a break; null if it is closed. */
   openedMs(edge: ServiceEdge): number | null {
     return this.#openedMs.get(connectionKey(edge)) ?? null;
@@ -155,6 +167,7 @@ export class Timeline {
 
   #updateConnection({ connection, atMs }: EventOf<'connection'>): void {
     const key = connectionKey(connection);
+    if (!this.connections.has(key)) this.#firstSeenMs.set(key, atMs);
     if (connection.isOpen) this.#openedMs.set(key, this.#openedMs.get(key) ?? atMs);
     else this.#openedMs.delete(key);
     this.connections.set(key, connection);

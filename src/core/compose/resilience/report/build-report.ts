@@ -55,9 +55,10 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
   // An idle connection has a row for its restart, and is untested in every other respect.
   const tested = new Set(rows.flatMap((row) => (row.traffic && isIdle(row.traffic) ? [] : connectionKey(row))));
   const untested = [...timeline.connections.values()].flatMap((connection): Untested[] => {
-    const reason = tested.has(connectionKey(connection))
-      ? null
-      : reasonUntested(connection, normal?.usage(connection), only);
+    const usage = normal?.usage(connection);
+    if (tested.has(connectionKey(connection)) || (usage === undefined && timeline.isToNewAddress(connection)))
+      return [];
+    const reason = reasonUntested(connection, usage, only);
     return reason === null ? [] : [{ ...edgeOf(connection), protocol: connection.protocol, reason }];
   });
   const requests = workload.requests.map((request, index) =>
