@@ -4,10 +4,9 @@ import { edgeOf } from '../edge.ts';
 import { backoffsMs, isAttempt } from '../facts/caller-timing.ts';
 import { elapsedMs, hasFailedBy, isInFlightAt, latestEnd, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import { typicalCount, widthOf } from '../facts/usage.ts';
+import { mostJobCallsWithin, typicalCount, widthOf } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { indexAt } from '../recording/timeline.ts';
 import { holds, inconclusive, notApplicable, violated, type Claim } from './claim.ts';
 import { faultWitnesses } from './exposure.ts';
 
@@ -76,8 +75,7 @@ export const retryStorm: Claim = {
  */
 function allowedForJobs({ usage, normal }: CheckFacts, calls: readonly Call[]): number {
   const spanMs = (calls.at(-1)?.startMs ?? 0) - (calls[0]?.startMs ?? 0) + 1;
-  const usual = usage.calls.filter((call) => usage.roles.get(nameOf(call)) === 'background');
-  const most = maxOf(usual.map(({ startMs }, index) => indexAt(usual, startMs + spanMs) - index));
+  const most = mostJobCallsWithin(usage, spanMs);
   return MAX_ATTEMPTS * most * Math.max(1, spanMs / (normal.range.endMs - normal.range.startMs));
 }
 

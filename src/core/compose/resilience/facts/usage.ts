@@ -4,7 +4,7 @@ import { hasFailed } from '../../project/requests.ts';
 import { median } from '../../../shared/statistics.ts';
 import { connectionKey, type ServiceEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
-import type { TimeRange, Timeline } from '../recording/timeline.ts';
+import { indexAt, type TimeRange, type Timeline } from '../recording/timeline.ts';
 import type { CallTrees } from './call-trees.ts';
 import { elapsedMs, isBlockingRead, isHousekeeping, maxOf, nameOf, UNKNOWN_COMMAND } from './calls.ts';
 import type { Role } from './roles.ts';
@@ -199,3 +199,9 @@ export const takesJobs = ({ protocol, calls, roles }: Usage): boolean =>
       isBlockingRead(call) ||
       (roles.get(nameOf(call)) !== 'request' && /^(?:[LRSZ]POP|LMOVE|EVAL|FCALL)/.test(nameOf(call))),
   );
+
+/** The most background calls that began within any span of this length in normal operation. */
+export function mostJobCallsWithin({ calls, roles }: Usage, spanMs: number): number {
+  const usual = calls.filter((call) => roles.get(nameOf(call)) === 'background');
+  return maxOf(usual.map(({ startMs }, index) => indexAt(usual, startMs + spanMs) - index));
+}

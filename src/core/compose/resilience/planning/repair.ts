@@ -2,10 +2,11 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
 import { edgeText, HOST } from '../edge.ts';
+import { nameOf } from '../facts/calls.ts';
 import { recoveryOf } from '../facts/recovery.ts';
 import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
-import { operationKey, type Usage } from '../facts/usage.ts';
+import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { RepairReason } from '../recording/events.ts';
 import type { Procedure, Run } from './run.ts';
@@ -15,6 +16,10 @@ import type { Job } from './schedule.ts';
 const STEADY_TIMEOUT_MS = STALE_ADDRESS_MS + 5_000;
 /** Covers the requests of a service that is very slow. */
 const LOOKBACK_MS = 20_000;
+/** A worker has a backlog if its calls within this time exceed their normal maximum by this factor. */
+const [RATE_MS, BACKLOG_RATIO] = [2_000, 1.5];
+/** Maximum wait for a backlog, since the load may have risen for good. */
+const BACKLOG_MS = 15_000;
 
 /** The part of a project that has to work. */
 export type Scope = Pick<Job, 'usages' | 'operations' | 'services'>;
@@ -75,6 +80,16 @@ export function* settle(run: Run, scope: Scope, sinceMs: number, timeoutMs = STE
     timeoutMs,
   );
   return abnormal;
+}
+
+/** Waits while a worker works through what an earlier fault left. Those jobs would fail together, like a retry storm. */
+export function* awaitBacklog(run: Run, { usages }: Scope): Procedure {
+  const isCatchingUp = (usage: Usage): boolean => {
+    const recent = run.timeline.calls(usage, { startMs: run.nowMs - RATE_MS, endMs: run.nowMs });
+    const ofJobs = recent.filter((call) => usage.roles.get(nameOf(call)) === 'background');
+    return ofJobs.length > BACKLOG_RATIO * (mostJobCallsWithin(usage, RATE_MS) + 1);
+  };
+  yield* run.until(() => !usages.some(isCatchingUp), BACKLOG_MS);
 }
 
 /** Those of the services that are seen not to work, each with its symptom. */

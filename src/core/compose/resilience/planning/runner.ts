@@ -16,7 +16,17 @@ import { expectedMs, remainingMs } from './estimate.ts';
 import { observe } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
-import { abnormalIn, downIn, exclusively, repair, restore, settle, withReason, type Scope } from './repair.ts';
+import {
+  abnormalIn,
+  awaitBacklog,
+  downIn,
+  exclusively,
+  repair,
+  restore,
+  settle,
+  withReason,
+  type Scope,
+} from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 import { areInConflict, isQuiet, jobOf, jobsOf, nextJob, withWrites, type Job } from './schedule.ts';
 import { startWithoutNames } from './start-order.ts';
@@ -203,6 +213,7 @@ export class Runner {
     );
     if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
     let abnormal = yield* restore(run, job, yield* settle(run, job, calmMs));
+    if (job.fault === 'refused') yield* awaitBacklog(run, job);
     const injecting = job.fault === 'cut' && job.writes ? sampling(run, this.#inject(job)) : this.#inject(job);
     const trials = abnormal.length > 0 ? [] : yield* injecting;
     if (run.restarter === job) run.restarter = null;

@@ -338,6 +338,12 @@ test('a worker whose jobs pile up in a long outage, and each back off, makes no 
   expect([kindsIn(report), coverageOf(report).judged]).toEqual([[], 1]);
 });
 
+test('nor does one that is still working through the backlog of the previous fault', () => {
+  const model = receipts({ enqueue: {}, consumer: { retryMs: 2_000, batch: 8 }, audit: { ignored: ['db', 'redis'] } });
+  const { report } = run(model, 'refused', ['worker']);
+  expect([kindsIn(report), coverageOf(report).judged]).toEqual([[], 2]);
+});
+
 test.each([[[]], [['db', 'redis', 'archive']]])(
   'with the destinations %j ignored, a fault in front of an outbox does not leave the worker without jobs',
   (ignored) => {

@@ -57,6 +57,8 @@ export type QueueConsumer = {
   steps: Step[];
   acknowledges?: 'first' | 'after';
   retryMs?: number;
+  /** How many jobs it takes with one poll, which limits how fast it works through a backlog. */
+  batch?: number;
   /** A finished job keeps its row, with a state. One that its worker never finishes is handed out again after this time. */
   expiresMs?: number;
 };

@@ -13,6 +13,8 @@ import type { World } from './world.testing.ts';
 const LOCK_MS = 5_000;
 /** How long a job computes before its first call. */
 const JOB_MS = 300;
+/** The jobs of a batch begin this far apart. */
+const TAKE_MS = 5;
 
 /** `cause` is the request that wrote it. A job is not handed out before `lockedUntilMs`. */
 type Row = { cause: Cause; lockedUntilMs: number; isActive?: boolean };
@@ -116,10 +118,11 @@ export class Stores {
     const rows = this.rowsOf(consumer.to, consumer.queue);
     for (; ; yield* clock.sleep(150)) {
       if (!process.isListening || !(yield* process.client.perform(poll))) continue;
-      for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs)) {
+      for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs).slice(0, consumer.batch)) {
         row.lockedUntilMs = clock.nowMs + (consumer.expiresMs ?? LOCK_MS);
         row.isActive = true;
         process.spawn(this.#run(process, consumer, rows, row));
+        if (consumer.batch !== undefined) yield* clock.sleep(TAKE_MS);
       }
     }
   }
