@@ -138,6 +138,34 @@ async function startWorkload(
   return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, record });
 }
 
+/** Records the captures and the journal until `closed`, and the containers' memory at the start. */
+async function followProject(
+  client: Client,
+  recorder: Recorder,
+  afterSeq: number,
+  closed: AbortSignal,
+  record: (...events: Input[]) => void,
+): Promise<void> {
+  const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
+    for await (const item of stream) record(...toEvents(item));
+  };
+  const usage = client.stream('nodes.usage', undefined, AbortSignal.any([closed, AbortSignal.timeout(USAGE_MS)]));
+  await Promise.all([
+    follow(client.stream('projects.captures', undefined, closed), (report) => recorder.capture(report, Date.now())),
+    follow(client.stream('journal.follow', { afterSeq }, closed), (events) =>
+      events.flatMap(({ body }) => recorder.journal(body)),
+    ),
+    // Only the estimate uses the memory, so a failure does not matter.
+    follow(usage, (nodes) =>
+      nodes.map(({ node, memoryBytes }) => ({
+        type: 'memory',
+        service: recorder.serviceOf(node),
+        bytes: memoryBytes ?? 0,
+      })),
+    ).catch(() => undefined),
+  ]);
+}
+
 async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
   const { client, signal, onProgress, onEvents } = options;
   const [runner, recorder] = [new Runner(options), new Recorder()];
@@ -148,23 +176,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   const effects = await startWorkload(options, project, recorder, record);
   let backgroundError: unknown = null;
   const fail = (error: unknown): void => void (backgroundError ??= error);
-  const follow = async <Item>(stream: AsyncIterable<Item>, toEvents: (item: Item) => Input[]): Promise<void> => {
-    for await (const item of stream) record(...toEvents(item));
-  };
-  Promise.all([
-    follow(client.stream('projects.captures', undefined, closed), (report) => recorder.capture(report, Date.now())),
-    follow(client.stream('journal.follow', { afterSeq: first.seq }, closed), (events) =>
-      events.flatMap(({ body }) => recorder.journal(body)),
-    ),
-  ]).catch(fail);
-  // Only the estimate uses it, so a failure does not matter.
-  follow(client.stream('nodes.usage', undefined, AbortSignal.any([closed, AbortSignal.timeout(USAGE_MS)])), (nodes) =>
-    nodes.map(({ node, memoryBytes }) => ({
-      type: 'memory',
-      service: recorder.serviceOf(node),
-      bytes: memoryBytes ?? 0,
-    })),
-  ).catch(() => undefined);
+  followProject(client, recorder, first.seq, closed, record).catch(fail);
 
   let effectEnded = Promise.withResolvers<void>();
   const step = (): void => {
