@@ -106,9 +106,9 @@ export const ignoresStop: Claim = {
       'Tras la última petición, cierre las conexiones inactivas, los pools y los temporizadores, o salga explícitamente. Si la limpieza necesita más tiempo, aumente `stop_grace_period`.',
     ],
     'resilience.said.killed-once': [
-      'in the first of two attempts it stopped listening, but was killed after {time}',
-      'à la première de deux tentatives, il a cessé d’écouter, mais a été tué après {time}',
-      'en el primero de dos intentos dejó de escuchar, pero se le mató tras {time}',
+      'in one of two attempts it stopped listening, but was killed after {time}',
+      'à l’une de deux tentatives, il a cessé d’écouter, mais a été tué après {time}',
+      'en uno de dos intentos dejó de escuchar, pero se le mató tras {time}',
     ],
     'resilience.said.killed-busy': [
       'killed after {time} with a request or call still in flight',

@@ -330,3 +330,21 @@ test('each kind of weak spot is listed once, from the attempt that first showed 
     ['b', { atMs: 1 }],
   ]);
 });
+
+test.each<[string, string[], CellState, string[]]>([
+  ['stands without a repeat', ['weak ignores-stop'], 'weak', ['ignores-stop']],
+  ['stands if the repeat shows it too', ['weak ignores-stop', 'weak ignores-stop'], 'weak', ['ignores-stop']],
+  ['is withdrawn if its claim holds in the repeat', ['weak ignores-stop', 'fine'], 'fine', []],
+  ['is withdrawn alone', ['weak ignores-stop drops-requests', 'fine'], 'weak', ['drops-requests']],
+  ['leaves no pass behind if the other attempt has none', ['unclear', 'weak ignores-stop'], 'unclear', []],
+])('a tentative weak spot %s', (_, specs, state, kinds) => {
+  const tentative = [{ kind: 'ignores-stop', ifUnconfirmed: message('resilience.said.few') }] as const;
+  const cell = combine(
+    attempts('stop', ...specs).map((one): Attempt =>
+      one.cell.state === 'weak'
+        ? { ...one, tentative: [...tentative] }
+        : { ...one, cell: { ...one.cell, held: ['ignores-stop'] } },
+    ),
+  );
+  expect([cell?.state, cell?.weaknesses.map(({ kind }) => kind)]).toEqual([state, kinds]);
+});

@@ -209,14 +209,15 @@ export function combine(attempts: readonly Attempt[]): Cell | null {
     .filter(({ kind }) => own.some(({ cell }) => cell.held?.includes(kind)));
   const stands = ({ kind }: Weakness): boolean => !withdrawn.some((one) => one.kind === kind);
   const weak = attempts.filter(({ cell }) => cell.weaknesses.some(stands));
+  const sound = own.filter(({ cell }) => cell.state !== 'weak');
   const chosen =
     weak[0] ??
     // The follow-up of `start` tests something else, so the first pass cannot stand for it.
     attempts.find(
       ({ doubt, isFollowUp, cell }) => doubt?.isContrary || (doubt && isFollowUp && cell.fault === 'start'),
     ) ??
-    own.findLast(({ doubt, cell }) => doubt === null && cell.state !== 'weak') ??
-    own.at(-1);
+    sound.findLast(({ doubt }) => doubt === null) ??
+    sound.at(-1);
   if (chosen === undefined) return null;
   const byKind = Map.groupBy(
     weak.flatMap(({ cell }) => cell.weaknesses.filter(stands)),

@@ -21,7 +21,7 @@ const textsOf = (report: ResilienceReport): string[] =>
 test.each([
   ['ignores', 1, /^weak: ignores the stop signal/],
   ['lingers', 2, /^weak: does not exit/],
-  ['lingers-once', 2, /^fine: .*in the first of two attempts it stopped listening, but was killed after 10 s/],
+  ['lingers-once', 2, /^fine: .*in one of two attempts it stopped listening, but was killed after 10 s/],
 ] as const)('a service that %s at the signal is stopped %i times', (onStop, stops, text) => {
   const { report, events } = run({ api: { onStop } }, ['stop']);
   expect(events.filter(({ type }) => type === 'trial')).toHaveLength(stops);
