@@ -70,11 +70,15 @@ function everyCallEnds(facts: CheckFacts): Result {
   const open = openCalls(facts, calls);
   const pending = open.filter(({ state }) => state !== 'abandoned');
   const awaited = pending.filter(({ state }) => state !== 'unknown');
-  const overdue = awaited.find(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
+  const overdue = awaited.filter(({ call }) => elapsedMs(call, endMs) >= OVERDUE_MS);
   const waiting = pending.map(({ call }) => call);
-  if (overdue) {
-    const stuck = awaited.flatMap(({ call }) => (elapsedMs(call, endMs) >= OVERDUE_MS ? call : []));
-    return stillWaits(facts, uncoveredPart(stuck, timely) ?? (overdue.state === 'stuck' ? '.job' : ''), overdue.call);
+  const [first] = overdue;
+  if (first) {
+    const part = uncoveredPart(
+      overdue.map(({ call }) => call),
+      timely,
+    );
+    return stillWaits(facts, part ?? (first.state === 'stuck' ? '.job' : ''), first.call);
   }
 
   const longestMs = maxOf(waiting.map((call) => elapsedMs(call, endMs)));
