@@ -13,7 +13,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { freePort } from '#containers/shared/free-port.testing.ts';
 import { probeServer, readerOf, readServer } from '#containers/compose/store-client/readers/read-server.ts';
 import type { ServerScope } from '#protocol/store-reading.ts';
-import { markOf } from '#core/compose/resilience/audit/reading.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { describe, logMachine, median, type Figures, type Options } from './measure.ts';
 import { HOST, STORES, type Store, type Writer } from './readers/stores.ts';
 

@@ -3,9 +3,9 @@ import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/compose/workload/found-requests.ts';
 import { requestInputs } from '#core/compose/workload/request-schema.ts';
-import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 
 export const resilienceStart = z.strictObject({

@@ -1,7 +1,7 @@
 /** The RPC methods that access a Compose project's data stores. */
 import { z } from 'zod';
 import type { CommandResult } from '#protocol/store-client.ts';
-import type { Reading } from '#core/compose/resilience/audit/reading.ts';
+import type { Reading } from '#core/compose/resilience/recording/reading.ts';
 import { call, nothing, stream } from './methods.ts';
 
 const command = z.discriminatedUnion('system', [

@@ -1,7 +1,7 @@
 /** Draws the timeline of an audit's proof. The window and the HTML report show the same elements. */
 import { fixed } from '../../shared/format.ts';
 import type { Proof } from '../resilience/audit/proof.ts';
-import { placeKey } from '../resilience/audit/reading.ts';
+import { placeKey } from '../resilience/recording/reading.ts';
 import { FONT_SIZE, formatOffset, LINE_HEIGHT } from '../../shared/sequence/layout.ts';
 import type { ColourName, Palette } from '../../shared/sequence/palette.ts';
 import { ROW_HEIGHT, SIGNS, STRIP_MARGIN } from './proof-layout.ts';

@@ -2,7 +2,7 @@
  * Positions the timeline of an audit's proof: a column for each write, a row for the responses, and one for each
  * destination. Columns show order, not duration, so that no write hides another. A long timeline wraps into strips.
  */
-import { placeKey } from '../resilience/audit/reading.ts';
+import { placeKey } from '../resilience/recording/reading.ts';
 import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
 import { FONT_SIZE } from '../../shared/sequence/layout.ts';
 import { proofTexts } from './proof-texts.ts';

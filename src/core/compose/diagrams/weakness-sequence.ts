@@ -1,11 +1,11 @@
 /** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
 import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
-import { placeKey } from '../resilience/audit/reading.ts';
+import { placeKey } from '../resilience/recording/reading.ts';
 import { edgeText, isService, type ServiceEdge } from '../resilience/edge.ts';
 import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
-import type { EvidenceStep } from '../resilience/report/cell.ts';
-import type { ReportedWeakness } from '../resilience/report/report.ts';
+import type { EvidenceStep } from '../resilience/facts/evidence-step.ts';
+import type { ReportedWeakness } from '../resilience/result/report.ts';
 import type { Text } from '../../shared/texts.ts';
 import { firstWrongWrite, signsOf } from './proof-layout.ts';
 import { proofTexts } from './proof-texts.ts';

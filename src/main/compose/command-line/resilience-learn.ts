@@ -6,7 +6,7 @@ import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import { matchesWrite, WRITE_PATTERN } from '#core/compose/workload/learned-requests.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { describeChanges } from './open.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';

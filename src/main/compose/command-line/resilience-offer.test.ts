@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { discoveryNotes } from '#core/compose/resilience/report/discovery-notes.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { discoveryNotes } from '#core/compose/resilience/result/discovery-notes.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { offerLines, printNothingToTest } from './resilience-offer.ts';
 import { isPrintable, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 

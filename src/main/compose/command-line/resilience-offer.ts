@@ -1,7 +1,7 @@
 /** Prints what a `resilience` run without `--request` has tried, and the links that the user can name. */
 import type { RequestOffer, ResilienceRun } from '#contract/resilience-schema.ts';
-import { isDiscoveryNote, unreachedIn } from '#core/compose/resilience/report/discovery-notes.ts';
-import { englishText } from '#core/compose/resilience/report/texts.ts';
+import { isDiscoveryNote, unreachedIn } from '#core/compose/resilience/result/discovery-notes.ts';
+import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 
 const ALIGNED_MAX = 60;

@@ -6,12 +6,12 @@ import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
 import { edgeText, isOnEdge } from '#core/compose/resilience/edge.ts';
 import { requestLines } from '#core/compose/resilience/facts/preflight.ts';
 import { formatRoundedMs } from '#core/compose/resilience/message.ts';
-import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
-import { describeCell } from '#core/compose/resilience/report/cell.ts';
-import { isDiscoveryNote } from '#core/compose/resilience/report/discovery-notes.ts';
-import { SIGNS } from '#core/compose/resilience/report/report-text.ts';
-import { checksOf } from '#core/compose/resilience/report/report.ts';
-import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
+import { describeCell } from '#core/compose/resilience/claims/cell.ts';
+import { isDiscoveryNote } from '#core/compose/resilience/result/discovery-notes.ts';
+import { SIGNS } from '#core/compose/resilience/formats/report-text.ts';
+import { checksOf } from '#core/compose/resilience/result/report.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 
 const STEPS = {
   waiting: 'waiting until all services are ready',

@@ -9,17 +9,17 @@ import {
   readBaseline,
   type Baseline,
   type BaselineDifference,
-} from '#core/compose/resilience/report/baseline.ts';
-import { coverageOf } from '#core/compose/resilience/report/coverage.ts';
-import { compareLikeForLike } from '#core/compose/resilience/report/legacy-baseline.ts';
-import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
-import { reportHtml } from '#core/compose/resilience/report/report-html.ts';
-import { reportJson } from '#core/compose/resilience/report/report-json.ts';
-import { reportJunit } from '#core/compose/resilience/report/report-junit.ts';
-import { reportMarkdown } from '#core/compose/resilience/report/report-markdown.ts';
-import { fixLine, unconfirmedLine, reportText } from '#core/compose/resilience/report/report-text.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
-import { englishText, joinMessages } from '#core/compose/resilience/report/texts.ts';
+} from '#core/compose/resilience/baseline/baseline.ts';
+import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
+import { compareLikeForLike } from '#core/compose/resilience/baseline/legacy-baseline.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
+import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
+import { reportJunit } from '#core/compose/resilience/formats/report-junit.ts';
+import { reportMarkdown } from '#core/compose/resilience/formats/report-markdown.ts';
+import { fixLine, unconfirmedLine, reportText } from '#core/compose/resilience/formats/report-text.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import { offerLines } from './resilience-offer.ts';

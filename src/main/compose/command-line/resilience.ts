@@ -11,9 +11,9 @@ import { parseNames, throwUsageError } from '#core/shared/input/parse-values.ts'
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { hasUnfollowedLinks } from '#core/compose/resilience/report/discovery-notes.ts';
-import { healthPathsOf, isLegacy } from '#core/compose/resilience/report/legacy-baseline.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { hasUnfollowedLinks } from '#core/compose/resilience/result/discovery-notes.ts';
+import { healthPathsOf, isLegacy } from '#core/compose/resilience/baseline/legacy-baseline.ts';
 import { readRecording } from '../resilience/recording-file.ts';
 import { hasOpen } from './choose-project.ts';
 import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/exit.ts';

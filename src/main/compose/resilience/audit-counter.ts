@@ -8,7 +8,7 @@ import {
   type Place,
   type Reading,
   type ReadingScope,
-} from '#core/compose/resilience/audit/reading.ts';
+} from '#core/compose/resilience/recording/reading.ts';
 import { CountRecorder } from '#core/compose/resilience/recording/count-recorder.ts';
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { ApplicationRead, type SentWrite } from './audit-reads.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
-import { markOf } from '#core/compose/resilience/audit/reading.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { ApplicationRead } from './audit-reads.ts';
 import type { ProjectRequest } from './project-request.ts';
 

@@ -1,6 +1,6 @@
 /** Counts marked writes through the application, with the requests of `--read`. */
 import { isMarked, withMark } from '#core/compose/workload/marked-request.ts';
-import { markOf, SERIAL_DIGITS, type Place, type Reading } from '#core/compose/resilience/audit/reading.ts';
+import { markOf, SERIAL_DIGITS, type Place, type Reading } from '#core/compose/resilience/recording/reading.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { ProjectRequest } from './project-request.ts';
 

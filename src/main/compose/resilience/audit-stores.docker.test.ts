@@ -13,7 +13,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
-import type { Place } from '#core/compose/resilience/audit/reading.ts';
+import type { Place } from '#core/compose/resilience/recording/reading.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
 import { STORE_CLIENT_LABEL } from '../../shared/engine/docker/docker-engine-store-clients.ts';
 import { shareCache } from '../../shared/engine/shared-cache.testing.ts';

@@ -1,7 +1,7 @@
 /** The audit's access to the stores of the open project. */
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
-import type { Reading, ReadingScope } from '#core/compose/resilience/audit/reading.ts';
+import type { Reading, ReadingScope } from '#core/compose/resilience/recording/reading.ts';
 
 export type AuditStores = {
   /** A store's problem goes into `unread`. Rejects only if the stores were closed, or no project is open. */

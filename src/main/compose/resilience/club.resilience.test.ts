@@ -4,7 +4,7 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
-import { baselineText } from '#core/compose/resilience/report/baseline.ts';
+import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { withLearned } from '../command-line/resilience-learn.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, type WeakProject } from './weak-project.testing.ts';

@@ -3,7 +3,7 @@ import { toOrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { FaultSpec } from '#core/shared/faults/fault.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import type { Action } from '#core/compose/resilience/planning/run.ts';
+import type { Action } from '#core/compose/resilience/runner/run.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import { isDown, type ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import http from 'node:http';
 import { targetOnPort, type WebPort } from '#core/compose/workload/found-requests.ts';
 import { urlHostOf } from '#core/shared/input/request-targets.ts';
-import type { AttemptOutcome } from '#core/compose/resilience/report/discovery-notes.ts';
+import type { AttemptOutcome } from '#core/compose/resilience/result/discovery-notes.ts';
 
 const MAX_REDIRECTS = 3;
 const MAX_PAGE_BYTES = 512 * 1_024;

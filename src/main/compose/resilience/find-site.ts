@@ -9,7 +9,7 @@ import {
 } from '#core/compose/workload/found-requests.ts';
 import { linksIn, quotablePath, type PageLink } from '#core/compose/workload/page-links.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
-import type { Attempt, AttemptOutcome } from '#core/compose/resilience/report/discovery-notes.ts';
+import type { Attempt, AttemptOutcome } from '#core/compose/resilience/result/discovery-notes.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { findHealthPages, worksByAddress, type Page } from './find-pages.ts';
 

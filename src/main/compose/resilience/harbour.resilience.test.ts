@@ -1,6 +1,6 @@
 /** Shared namespaces, a changed status, a stream that never reconnects, and runs that end early. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { openWeakProject, RUN_LIMIT_MS, statesOf, weakSpots, type WeakProject } from './weak-project.testing.ts';
 

@@ -1,7 +1,7 @@
 /** Identifies the client programs that have weak spots, so that the report can name the settings to change. */
 import type { Client } from '#contract/contract.ts';
 import { identifyCaller, type IdentifiedCaller } from '#core/compose/resilience/advice/settings.ts';
-import type { ConnectionRow, ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { ConnectionRow, ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { isDown } from '#core/shared/state/cluster-snapshot.ts';
 
 type Connection = Pick<ConnectionRow, 'from' | 'to' | 'port' | 'protocol'>;

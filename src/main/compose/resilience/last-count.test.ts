@@ -1,7 +1,7 @@
 /** Only the last count of a run reads the old rows of a large table, so it must be able to overturn a pass. */
 import { expect, test } from 'vitest';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { eventsOf } from './recordings.testing.ts';
 
 test('a second copy that only the last count finds is a repeated write', () => {

@@ -16,7 +16,7 @@ import {
 } from '#core/compose/workload/learned-requests.ts';
 import { withMark } from '#core/compose/workload/marked-request.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
-import { markOf, placeKey } from '#core/compose/resilience/audit/reading.ts';
+import { markOf, placeKey } from '#core/compose/resilience/recording/reading.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { openAuditStores } from './audit-stores.ts';

@@ -1,7 +1,7 @@
 /** Negative control for "the project works again after a run". */
 import { expect, onTestFinished, test } from 'vitest';
-import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
-import { reportJson } from '#core/compose/resilience/report/report-json.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
 import { openWeakProject, RUN_LIMIT_MS } from './weak-project.testing.ts';
 
 test(

@@ -12,12 +12,12 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { baselineText } from '#core/compose/resilience/report/baseline.ts';
-import { cellScenario } from '#core/compose/resilience/report/cell-scenario.ts';
-import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
+import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
+import { cellScenario } from '#core/compose/resilience/formats/cell-scenario.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { invalidatesRun } from '#core/compose/resilience/facts/preflight.ts';
-import { reportJson } from '#core/compose/resilience/report/report-json.ts';
-import { reportText } from '#core/compose/resilience/report/report-text.ts';
+import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { resolveUrl } from '../../shared/scenario/open-system.ts';
 import { openRealApp, REAL_APP_TEST, settingsByWeakSpot, statesByCheck, type RealApp } from './real-apps.testing.ts';
 

@@ -9,7 +9,7 @@ import { onTestFinished } from 'vitest';
 import { TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { Client, InputOf } from '#contract/contract.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { weaknessesOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { adviceFor } from '#core/compose/resilience/advice/settings.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
 import { shareCache } from '../../shared/engine/shared-cache.testing.ts';

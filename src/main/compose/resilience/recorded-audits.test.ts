@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import type { Cell } from '#core/compose/resilience/report/cell.ts';
-import { checksOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import type { Cell } from '#core/compose/resilience/claims/cell.ts';
+import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { eventsOf, recordingsIn, reportOf } from './recordings.testing.ts';
 
 const RECEIPTS = ['db: orders', 'db: receipts', 'db: stock.units'];

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { adviceFor } from '#core/compose/resilience/advice/settings.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { reportOf } from './recordings.testing.ts';
 
 test('only api lacks a timeout, and the advice is shorter than the two seconds of its caller', () => {

@@ -5,16 +5,16 @@ import {
   compareWithBaseline,
   describeComparison,
   readBaseline,
-} from '#core/compose/resilience/report/baseline.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { fixesOf, mergeReports, withFixes } from '#core/compose/resilience/report/comparison.ts';
-import { coverageOf } from '#core/compose/resilience/report/coverage.ts';
-import { outcomeOf } from '#core/compose/resilience/report/outcome.ts';
-import { reportHtml } from '#core/compose/resilience/report/report-html.ts';
-import { reportJson } from '#core/compose/resilience/report/report-json.ts';
-import { checkOptions, fixLine, reportText, retestLines } from '#core/compose/resilience/report/report-text.ts';
-import { checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+} from '#core/compose/resilience/baseline/baseline.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { fixesOf, mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
+import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
+import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
+import { checkOptions, fixLine, reportText, retestLines } from '#core/compose/resilience/formats/report-text.ts';
+import { checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { callsIn, eventsOf, reportOf } from './recordings.testing.ts';
 
 const baselineOf = (report: ResilienceReport) => readBaseline(Buffer.from(baselineText(report)), 'base.json');

@@ -1,8 +1,8 @@
 /** Verdicts on recorded runs of bugs and their fixes. Most are cases of bench/public-bugs. */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { reportText } from '#core/compose/resilience/report/report-text.ts';
-import { checksOf, weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { checksOf, weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
 const EXPECTED: Record<string, string[]> = {

@@ -1,15 +1,15 @@
 /** Verdicts that once were wrong, on recordings and on edits that turn them into other software. */
 import { describe, expect, test } from 'vitest';
-import { abnormalIn } from '#core/compose/resilience/planning/repair.ts';
-import { Run } from '#core/compose/resilience/planning/run.ts';
+import { abnormalIn } from '#core/compose/resilience/runner/repair.ts';
+import { Run } from '#core/compose/resilience/runner/run.ts';
 import { jobOf } from '#core/compose/resilience/planning/schedule.ts';
 import { symptomOf } from '#core/compose/resilience/facts/symptoms.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { reportHtml } from '#core/compose/resilience/report/report-html.ts';
-import { reportJson } from '#core/compose/resilience/report/report-json.ts';
-import { reportText } from '#core/compose/resilience/report/report-text.ts';
-import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
+import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { callsIn, eventsOf, reportOf, timeOf, verdictsOf } from './recordings.testing.ts';
 
 describe('the need for a repair', () => {

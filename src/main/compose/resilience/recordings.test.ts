@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import { baselineText, compareWithBaseline, readBaseline } from '#core/compose/resilience/report/baseline.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { checksOf, weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { baselineText, compareWithBaseline, readBaseline } from '#core/compose/resilience/baseline/baseline.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { checksOf, weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { eventsOf, recordingsIn, reportOf } from './recordings.testing.ts';
 
 /** The weak spots of each recording, then its inconclusive checks. Every other check has a verdict. */

@@ -2,10 +2,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { Call, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { replay } from '#core/compose/resilience/report/build-report.ts';
-import { describeCell } from '#core/compose/resilience/report/cell.ts';
-import { checksOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { replay } from '#core/compose/resilience/result/build-report.ts';
+import { describeCell } from '#core/compose/resilience/claims/cell.ts';
+import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { readRecording } from './recording-file.ts';
 
 const FOLDER = path.join(import.meta.dirname, 'recordings');

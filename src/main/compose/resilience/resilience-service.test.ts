@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { EMPTY_SNAPSHOT } from '#core/shared/state/cluster-snapshot.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { ResilienceService } from './resilience-service.ts';
 import type { ResilienceOptions } from './run-resilience.ts';
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { TEST_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import type { FaultName } from '#core/compose/resilience/recording/events.ts';
-import { weaknessesOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
 import { shareCache } from '../../shared/engine/shared-cache.testing.ts';
 import { createPanel } from '../../app/panel/panel.ts';

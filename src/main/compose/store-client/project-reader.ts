@@ -6,7 +6,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import type { Login, StoreResult } from '#protocol/store-client.ts';
 import type { ReadableSystem, ReadFailure, ServerProbe, ServerScope } from '#protocol/store-reading.ts';
 import type { ProjectContainer } from '#core/shared/services/container.ts';
-import type { Place, Reading, ReadingScope } from '#core/compose/resilience/audit/reading.ts';
+import type { Place, Reading, ReadingScope } from '#core/compose/resilience/recording/reading.ts';
 import { ReadableServers, type ReadableProject, type ReadableServer } from './readable-servers.ts';
 import type { StoreClient } from './store-client.ts';
 

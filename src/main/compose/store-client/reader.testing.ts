@@ -2,7 +2,7 @@
 import { probeServer, readerOf, readServer } from '#containers/compose/store-client/readers/read-server.ts';
 import type { Login, StoreResult } from '#protocol/store-client.ts';
 import type { ReadableSystem, ServerReading, ServerScope } from '#protocol/store-reading.ts';
-import { markOf } from '#core/compose/resilience/audit/reading.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
 
 export const PREFIX = 'orq7x2';
 export const mark = (serial: number): string => markOf(PREFIX, serial);

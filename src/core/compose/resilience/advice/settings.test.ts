@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import type { WeaknessKind } from '../claims/claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { serviceSubject } from '../edge.ts';
 import { isDatabase } from '../facts/calls.ts';
 import type { Call } from '../recording/events.ts';
-import { upgradeReport, weaknessesOf, type ResilienceReport } from '../report/report.ts';
+import { upgradeReport, weaknessesOf, type ResilienceReport } from '../result/report.ts';
 import { FRAMEWORKS } from './settings-frameworks.ts';
 import { PROGRAMS } from './settings-programs.ts';
 import type { SettingTopic } from './settings-entry.ts';

@@ -3,7 +3,7 @@
  * driver's setting is named only if exactly one known program or library matches. Frameworks add theirs. Pure.
  */
 import { inEnglish, type Text } from '../../../shared/texts.ts';
-import type { WeaknessKind } from '../claims/claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { DATABASE_DRIVERS } from './settings-databases.ts';
 import { joinNotes, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';

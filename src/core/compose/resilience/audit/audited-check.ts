@@ -8,7 +8,7 @@ import type { Usage } from '../facts/usage.ts';
 import { mayWrite, survivorOfCut } from '../facts/writes.ts';
 import type { Call, FaultName } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import type { EvidenceStep } from '../report/cell.ts';
+import type { EvidenceStep } from '../facts/evidence-step.ts';
 import type { Audit } from './audit.ts';
 import type { Destination } from './destinations.ts';
 import type { Write } from './ledger.ts';

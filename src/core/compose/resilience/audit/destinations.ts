@@ -6,7 +6,7 @@ import { IN_PROGRESS, isQueueName, WAITING } from '#protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import { classOf } from '../facts/normal.ts';
 import type { Gauge, Holdings, Ledger, Period, Write } from './ledger.ts';
-import { numberKey, placeKey, type Place } from './reading.ts';
+import { numberKey, placeKey, type Place } from '../recording/reading.ts';
 
 export type Destination = {
   /** Such as `db: orders`, or `db: stock.units`. */

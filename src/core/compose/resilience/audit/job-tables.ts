@@ -5,7 +5,7 @@
 import { IN_PROGRESS, isQueueName, WAITING } from '#protocol/job-states.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { Gauge, Ledger, Period } from './ledger.ts';
-import { numberKey, type Place } from './reading.ts';
+import { numberKey, type Place } from '../recording/reading.ts';
 
 /** `idle` is its number of jobs in progress once those of the learning had ended. */
 export type JobTable = { place: Place; idle: Gauge };

@@ -1,7 +1,7 @@
 /** Indexes the audit's events: the writes that were sent, and where the stores held them. Pure. */
 import { HOST } from '../edge.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
-import { numberKey, placeKey, type Place, type Unread } from './reading.ts';
+import { numberKey, placeKey, type Place, type Unread } from '../recording/reading.ts';
 
 export type Write = EventOf<'write'>;
 

@@ -1,5 +1,5 @@
 /** The evidence of a weak spot that the audit found, as it is stored and printed as JSON. */
-import type { EvidenceStep } from '../report/cell.ts';
+import type { EvidenceStep } from '../facts/evidence-step.ts';
 
 /** A place in which every acknowledged write lands `copies` times. */
 export type ProofDestination = { store: string; name: string; copies: number };

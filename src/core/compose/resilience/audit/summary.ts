@@ -2,7 +2,7 @@
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
-import type { Unread } from './reading.ts';
+import type { Unread } from '../recording/reading.ts';
 
 /** Stored, and printed as JSON. */
 export type AuditSummary = {

@@ -13,30 +13,11 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, FaultName } from '../recording/events.ts';
 import type { MessageBatch } from '../recording/timeline.ts';
-import type { Exposure } from '../report/cell.ts';
+import type { Exposure } from './cell.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 
 /** The faults on a connection's packets. */
 export const NETWORK_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'cut'];
-
-/** The names of the weak spots. Scripts use them. */
-export type WeaknessKind =
-  | 'false-success'
-  | 'repeated-write'
-  | 'lost-work'
-  | 'partial-write'
-  | 'caller-ends'
-  | 'pool-leak'
-  | 'no-recovery'
-  | 'fails-at-start'
-  | 'crashes'
-  | 'misleading-status'
-  | 'no-timeout'
-  | 'drops-requests'
-  | 'retry-storm'
-  | 'health-check-lies'
-  | 'cache-needed'
-  | 'fails-when-slow'
-  | 'ignores-stop';
 
 /** Something that was observed, and that could have refuted a claim. */
 export type Witness = Call | MessageBatch | EventOf<'started' | 'exited' | 'write'>;

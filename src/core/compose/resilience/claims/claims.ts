@@ -1,6 +1,7 @@
 import { cacheNeeded } from './cache-needed.ts';
 import { callerEnds } from './caller-ends.ts';
-import type { Claim, WeaknessKind } from './claim.ts';
+import type { Claim } from './claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { crashes } from './crashes.ts';
 import { dropsRequests } from './drops-requests.ts';
 import { failsAtStart } from './fails-at-start.ts';

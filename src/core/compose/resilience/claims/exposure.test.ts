@@ -25,7 +25,7 @@ import {
   type Check,
   type Traffic,
 } from '../facts/traffic.testing.ts';
-import type { WeaknessKind } from './claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { exposure, faultWitnesses, firstUseMs, messagesFlow, patienceMs } from './exposure.ts';
 import { summaryOf, type Row } from './result.testing.ts';
 

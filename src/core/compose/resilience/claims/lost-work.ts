@@ -1,6 +1,6 @@
 /** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
 import type { AuditedCheck } from '../audit/audited-check.ts';
-import { placeKey } from '../audit/reading.ts';
+import { placeKey } from '../recording/reading.ts';
 import { ARRIVAL_MS, isNowhere, type TalliedWrite, type Tally } from '../audit/tally.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';

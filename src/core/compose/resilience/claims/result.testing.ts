@@ -1,7 +1,7 @@
 /** Writes a claim's result as one line. It has message keys and not their texts, so that rewording breaks no test. */
 import { factsOf, startsOf, type Check } from '../facts/traffic.testing.ts';
 import type { ResilienceMessage } from '../message.ts';
-import { joinMessages } from '../report/texts.ts';
+import { joinMessages } from '../texts/texts.ts';
 import type { Claim, Result } from './claim.ts';
 
 /** What the caller does, the check that shows it, and the expected summary. */

@@ -25,8 +25,9 @@ import {
 } from '../facts/traffic.testing.ts';
 import { message } from '../message.ts';
 import type { Call, FaultName } from '../recording/events.ts';
-import type { CellState } from '../report/cell.ts';
-import { holds, inconclusive, type WeaknessKind } from './claim.ts';
+import type { CellState } from './cell.ts';
+import { holds, inconclusive } from './claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { keyOf, type Row } from './result.testing.ts';
 import { awaitedBy, combine, verdictOf, type Attempt } from './verdict.ts';
 

@@ -4,7 +4,7 @@
  * In `browser → web → db` with the fault on `web → db`, web is the *caller*, its queries are *calls*, and the browser's
  * requests to web are *requests*. Each fact is derived when it is first read.
  */
-import type { WeaknessKind } from '../claims/claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { isService, type ServiceEdge } from '../edge.ts';
 import type { ResilienceMessage } from '../message.ts';

@@ -2,7 +2,7 @@
 import { SKIP_REASONS, type SkipCounts } from '../../workload/har-requests.ts';
 import { translator, type Message } from '../../../shared/texts.ts';
 import type { OwnRequest } from '../recording/events.ts';
-import { preflightTexts } from '../report/preflight-texts.ts';
+import { preflightTexts } from './preflight-texts.ts';
 import type { CallTrees } from './call-trees.ts';
 import { isWriteRequest } from './writes.ts';
 

@@ -2,12 +2,12 @@
  * Builds small recordings by hand. Unless a test says otherwise, `api` serves `GET /` with one query to `db`. The project
  * is observed from -20 s to -10 s, and the fault begins at 0.
  */
-import type { WeaknessKind } from '../claims/claim.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { serviceSubject, type ServiceEdge } from '../edge.ts';
 import type { Call, EventOf, FaultName, KnownConnection, RecordedEvent, Service } from '../recording/events.ts';
 import { Timeline, type MessageFlow, type TimeRange } from '../recording/timeline.ts';
-import { Assessment } from '../report/assessment.ts';
+import { Assessment } from '../result/assessment.ts';
 import type { CheckFacts } from './check-facts.ts';
 import { Normal } from './normal.ts';
 

@@ -8,7 +8,6 @@ import { hasCalls, isIdle, isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
 import { CONNECTION_FAULTS, type FaultName, type KnownConnection } from '../recording/events.ts';
 import type { Timeline } from '../recording/timeline.ts';
-import type { Untested } from '../report/report.ts';
 
 /** A connection whose failure ratio exceeds this without any fault cannot be tested. */
 export const MAX_FAILURE_RATIO = 0.5;
@@ -97,3 +96,29 @@ export function reasonUntested(
   if (from === to) return 'replicas';
   return (usage?.failureRatio ?? 0) > MAX_FAILURE_RATIO || (hasFailed && !hasServed) ? 'failing' : 'rare';
 }
+
+/**
+ * A connection that was seen but not tested, with the reason. `broker` and `one-way` occur only in reports that earlier
+ * releases stored.
+ */
+export type Untested = ServiceEdge & {
+  /** Missing from reports that earlier releases stored. */
+  protocol?: string;
+  /**
+   * - `excluded`: not selected. `failing`: fails without a fault. `rare`: has no regular traffic.
+   * - `replicas`: between replicas of one service. `external`: leaves the project.
+   * - `host`: comes from a program on the host, to which no request was named.
+   * - `replication`, `monitoring`: internal to a replicated store.
+   */
+  reason:
+    | 'excluded'
+    | 'failing'
+    | 'rare'
+    | 'broker'
+    | 'one-way'
+    | 'replicas'
+    | 'replication'
+    | 'monitoring'
+    | 'external'
+    | 'host';
+};

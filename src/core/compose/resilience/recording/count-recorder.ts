@@ -1,5 +1,5 @@
 /** Turns the readings of the stores into events, which hold only what has changed. Pure. */
-import { numberKey, placeKey, type Place, type Reading } from '../audit/reading.ts';
+import { numberKey, placeKey, type Place, type Reading } from './reading.ts';
 import type { EventOf } from './events.ts';
 
 type Counted = EventOf<'counted'>;

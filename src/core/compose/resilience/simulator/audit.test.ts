@@ -4,15 +4,15 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { FaultName, RecordedEvent } from '../recording/events.ts';
-import { baselineText, compareWithBaseline, readBaseline } from '../report/baseline.ts';
-import { replay } from '../report/build-report.ts';
-import { describeCell } from '../report/cell.ts';
-import { fixesOf, withFixes } from '../report/comparison.ts';
-import { coverageOf } from '../report/coverage.ts';
-import { outcomeOf } from '../report/outcome.ts';
-import { fixLine, reportText } from '../report/report-text.ts';
-import { checksOf, weaknessesOf, type ResilienceReport } from '../report/report.ts';
-import { englishText, joinMessages } from '../report/texts.ts';
+import { baselineText, compareWithBaseline, readBaseline } from '../baseline/baseline.ts';
+import { replay } from '../result/build-report.ts';
+import { describeCell } from '../claims/cell.ts';
+import { fixesOf, withFixes } from '../result/comparison.ts';
+import { coverageOf } from '../result/coverage.ts';
+import { outcomeOf } from '../baseline/outcome.ts';
+import { fixLine, reportText } from '../formats/report-text.ts';
+import { checksOf, weaknessesOf, type ResilienceReport } from '../result/report.ts';
+import { englishText, joinMessages } from '../texts/texts.ts';
 import { kindsIn } from './cases.testing.ts';
 import type { AuditModel, ProjectModel, QueueConsumer, ServiceModel, Step } from './model.testing.ts';
 import { simulate } from './simulate.testing.ts';

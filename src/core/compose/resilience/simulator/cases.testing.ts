@@ -1,6 +1,6 @@
 /** Callers with one defect each, and correct callers that resemble them. */
 import type { FaultName } from '../recording/events.ts';
-import { weaknessesOf, type ResilienceReport } from '../report/report.ts';
+import { weaknessesOf, type ResilienceReport } from '../result/report.ts';
 import type { ProjectModel, ServiceModel, Step } from './model.testing.ts';
 
 /** What varies between runs of one case. */

@@ -1,9 +1,9 @@
 /** The verdicts against simulated callers, under conditions that make the truth hard to see. */
 import { describe, expect, test } from 'vitest';
 import type { FaultName } from '../recording/events.ts';
-import { describeCell } from '../report/cell.ts';
-import { coverageOf } from '../report/coverage.ts';
-import { checksOf } from '../report/report.ts';
+import { describeCell } from '../claims/cell.ts';
+import { coverageOf } from '../result/coverage.ts';
+import { checksOf } from '../result/report.ts';
 import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
 import { CALM, kindsIn, shop } from './cases.testing.ts';
 import { flaky, MIGRATIONS_MS, overloaded } from './conditions.testing.ts';

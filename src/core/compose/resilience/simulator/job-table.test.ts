@@ -1,7 +1,7 @@
 /** Writes that are stored only as jobs, whose worker stores nothing. */
 import { expect, test } from 'vitest';
-import { checksOf } from '../report/report.ts';
-import { englishText } from '../report/texts.ts';
+import { checksOf } from '../result/report.ts';
+import { englishText } from '../texts/texts.ts';
 import type { ProjectModel } from './model.testing.ts';
 import { simulate } from './simulate.testing.ts';
 

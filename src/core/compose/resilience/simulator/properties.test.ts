@@ -2,11 +2,11 @@
 import { crc32 } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Input } from '../planning/runner.ts';
-import { replay } from '../report/build-report.ts';
-import { coverageOf } from '../report/coverage.ts';
-import { reportText } from '../report/report-text.ts';
-import { checksOf, type ResilienceReport } from '../report/report.ts';
+import type { Input } from '../runner/runner.ts';
+import { replay } from '../result/build-report.ts';
+import { coverageOf } from '../result/coverage.ts';
+import { reportText } from '../formats/report-text.ts';
+import { checksOf, type ResilienceReport } from '../result/report.ts';
 import { CONTROLS, DEFECTS } from './all-cases.testing.ts';
 import { CALM, kindsIn, type Case } from './cases.testing.ts';
 import { seededRandom } from './clock.testing.ts';

@@ -1,9 +1,9 @@
 /** Drives the real runner against a simulated project. */
-import type { Action } from '../planning/run.ts';
-import { Runner, type Input, type RunnerOptions } from '../planning/runner.ts';
+import type { Action } from '../runner/run.ts';
+import { Runner, type Input, type RunnerOptions } from '../runner/runner.ts';
 import { FAULT_NAMES, type FaultName, type RecordedEvent } from '../recording/events.ts';
-import { buildReport } from '../report/build-report.ts';
-import type { ResilienceReport } from '../report/report.ts';
+import { buildReport } from '../result/build-report.ts';
+import type { ResilienceReport } from '../result/report.ts';
 import type { Task } from './clock.testing.ts';
 import type { ProjectModel } from './model.testing.ts';
 import { World } from './world.testing.ts';

@@ -1,8 +1,8 @@
 /** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
 import { IN_PROGRESS } from '#protocol/job-states.ts';
-import type { Action } from '../planning/run.ts';
+import type { Action } from '../runner/run.ts';
 import { CountRecorder } from '../recording/count-recorder.ts';
-import { placeKey, type Place, type Reading } from '../audit/reading.ts';
+import { placeKey, type Place, type Reading } from '../recording/reading.ts';
 import type { Task } from './clock.testing.ts';
 import type { AuditModel, QueueConsumer, Step } from './model.testing.ts';
 import type { Cause, Message, Reply } from './network.testing.ts';

@@ -1,6 +1,6 @@
 /** Runs a model of a project on a virtual clock, and reports what its container runtime would. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import type { Input } from '../planning/runner.ts';
+import type { Input } from '../runner/runner.ts';
 import { Clock, Future, type Task } from './clock.testing.ts';
 import { Cutter } from './cutter.testing.ts';
 import { Machine } from './machine.testing.ts';

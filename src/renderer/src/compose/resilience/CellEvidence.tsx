@@ -1,10 +1,10 @@
 /** Details of one check: what was observed, the caller's timeout and retries, and the effect on each operation. */
 import { Button } from '@mantine/core';
-import { cellScenario } from '#core/compose/resilience/report/cell-scenario.ts';
-import { describeCell, type Cell } from '#core/compose/resilience/report/cell.ts';
+import { cellScenario } from '#core/compose/resilience/formats/cell-scenario.ts';
+import { describeCell, type Cell } from '#core/compose/resilience/claims/cell.ts';
 import { isFromRedactedRequest } from '#core/compose/resilience/facts/preflight.ts';
 import { edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { formatChange } from '#core/shared/format.ts';
 import { t } from '../../shared/messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';

@@ -2,7 +2,7 @@
 import { useElementSize } from '@mantine/hooks';
 import { useMemo, useState } from 'react';
 import type { Proof, ProofWrite } from '#core/compose/resilience/audit/proof.ts';
-import type { ReportedWeakness } from '#core/compose/resilience/report/report.ts';
+import type { ReportedWeakness } from '#core/compose/resilience/result/report.ts';
 import {
   describeColumn,
   drawAxes,

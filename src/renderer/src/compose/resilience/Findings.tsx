@@ -10,16 +10,16 @@ import {
   compareWithBaseline,
   describeComparison,
   type BaselineComparison,
-} from '#core/compose/resilience/report/baseline.ts';
-import { edgeLabel, headlineOf, unseenLines, untestedLines } from '#core/compose/resilience/report/coverage.ts';
+} from '#core/compose/resilience/baseline/baseline.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from '#core/compose/resilience/result/coverage.ts';
 import {
   weakSpotKey,
   checksOf,
   findingsOf,
   type ReportedWeakness,
   type ResilienceReport,
-} from '#core/compose/resilience/report/report.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+} from '#core/compose/resilience/result/report.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { onSingleClick } from '../../shared/event-handlers.ts';
 import { t } from '../../shared/messages/i18n.ts';
 import { Section } from '../../shared/ui/layout.tsx';

@@ -2,7 +2,7 @@
 import { Button, Checkbox, Loader } from '@mantine/core';
 import { useEffect } from 'react';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { fireAndForget, onSingleClick } from '../../shared/event-handlers.ts';
 import {
   chooseLearned,

@@ -2,12 +2,12 @@
 import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconClockPlus, IconMinus } from 'virtual:icons';
 import { useState } from 'react';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '#core/compose/resilience/recording/events.ts';
-import { describeCell, type Cell, type CellState } from '#core/compose/resilience/report/cell.ts';
-import { edgeLabel } from '#core/compose/resilience/report/coverage.ts';
-import { describeOrigins, faultsOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
-import { joinMessages } from '#core/compose/resilience/report/texts.ts';
+import { describeCell, type Cell, type CellState } from '#core/compose/resilience/claims/cell.ts';
+import { edgeLabel } from '#core/compose/resilience/result/coverage.ts';
+import { describeOrigins, faultsOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { t, type MessageKey } from '../../shared/messages/i18n.ts';
 import type { Icon } from '../../shared/ui/drawn-icon.tsx';
 import table from '../../shared/ui/table.module.css';

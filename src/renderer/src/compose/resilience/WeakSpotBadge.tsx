@@ -1,6 +1,6 @@
 /** Marks a service in the graph that has weak spots, and leads to them. */
 import { useEffect, type MouseEvent } from 'react';
-import { weaknessesOf } from '#core/compose/resilience/report/report.ts';
+import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
 import { t } from '../../shared/messages/i18n.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { followResilience, setTab, useProjectState } from './resilience-store.ts';

@@ -7,9 +7,9 @@ import { checkRequestFileSize, parseHar, type HarRequests } from '#core/compose/
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
-import { checkBaselineSize, readBaseline, type Baseline } from '#core/compose/resilience/report/baseline.ts';
-import type { ResilienceProgress } from '#core/compose/resilience/planning/progress.ts';
-import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { checkBaselineSize, readBaseline, type Baseline } from '#core/compose/resilience/baseline/baseline.ts';
+import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
+import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../../shared/messages/i18n.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Cell } from '#core/compose/resilience/report/cell.ts';
+import type { Cell } from '#core/compose/resilience/claims/cell.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import type { RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
 import { message } from '#core/compose/resilience/message.ts';

@@ -2,12 +2,12 @@
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
-import type { Cell } from '#core/compose/resilience/report/cell.ts';
+import type { Cell } from '#core/compose/resilience/claims/cell.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { connectionKey, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { fixed, formatMs } from '#core/shared/format.ts';
-import { resilienceTexts } from '#core/compose/resilience/report/texts.ts';
+import { resilienceTexts } from '#core/compose/resilience/texts/texts.ts';
 import { t, type MessageKey } from '../../shared/messages/i18n.ts';
 
 /** A port from here up is a client's: the capture missed the start of an inbound connection. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { message } from '#core/compose/resilience/message.ts';
-import { mergeReports, withFixes } from '#core/compose/resilience/report/comparison.ts';
-import { cellOf, EDGE, missingTimeout, reportOf } from '#core/compose/resilience/report/example-report.testing.ts';
-import type { ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
+import { cellOf, EDGE, missingTimeout, reportOf } from '#core/compose/resilience/result/example-report.testing.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { describeRetest, fixedIn, retestOf } from './retest.ts';
 
 const WEAK_SPOT = { edge: EDGE, kind: 'no-timeout' } as const;

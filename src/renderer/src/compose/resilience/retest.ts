@@ -1,9 +1,9 @@
 /** What a retest runs, and what it showed. Pure. */
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import type { Cell } from '#core/compose/resilience/report/cell.ts';
-import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/compose/resilience/report/comparison.ts';
-import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/report/report.ts';
+import type { Cell } from '#core/compose/resilience/claims/cell.ts';
+import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/compose/resilience/result/comparison.ts';
+import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { t } from '../../shared/messages/i18n.ts';
 import { translate } from './resilience-view.ts';

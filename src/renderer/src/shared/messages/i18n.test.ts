@@ -1,7 +1,7 @@
 import { IntlMessageFormat } from 'intl-messageformat';
 import { describe, expect, test } from 'vitest';
 import { findingTexts } from '#core/shared/doctor/findings.ts';
-import { resilienceTexts } from '#core/compose/resilience/report/texts.ts';
+import { resilienceTexts } from '#core/compose/resilience/texts/texts.ts';
 import { translator } from '#core/shared/texts.ts';
 import { messages, preferredLanguage } from './i18n.ts';
 

@@ -1,0 +1,276 @@
+/**
+ * Reads, writes and compares baselines. A *baseline* is a sorted summary of a report, saved as a file that users
+ * commit, so that later runs can detect regressions. Each check has a state: `fine`, `slower`, `broken` (requests fail,
+ * as expected), `weak` (a weak spot was found) or `unclear` (inconclusive). Pure.
+ */
+import { z } from 'zod';
+import { OrreryError } from '#protocol/errors.ts';
+import { decodeText, detectEncoding } from '../../../shared/input/file-encoding.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import { CLAIMS, isWeaknessKind, WEAKNESS_KINDS } from '../claims/claims.ts';
+import {
+  connectionKey,
+  edgeFilter,
+  edgeText,
+  isService,
+  normalizeEdge,
+  serviceSubject,
+  type ServiceEdge,
+} from '../edge.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
+import { entrySchema, findRegression, toEntry, type BaselineEntry } from './baseline-entry.ts';
+import type { Cell, Weakness } from '../claims/cell.ts';
+import { cellsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from '../result/comparison.ts';
+import { FIRST_FAULTS, isStoreLink } from '../result/coverage.ts';
+import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
+
+/** Raised when faults become harsher. 1 added the long outage and responses that stop halfway. */
+const REVISION = 1;
+/** The outage of `refused` before revision 1. */
+const SHORT_OUTAGE_MS = 6_000;
+
+const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
+/** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
+const baselineFile = z.object({
+  resilience: z.literal(REPORT_VERSION),
+  revision: z.number().optional(),
+  connections: entries,
+  services: entries.optional(),
+  /** The requests that Orrery sent, masked. Missing in the baselines of earlier releases. */
+  requests: z.array(z.string()).optional(),
+});
+export type Baseline = z.infer<typeof baselineFile>;
+
+const LATER_KINDS: readonly WeaknessKind[] = ['crashes', 'false-success', 'repeated-write', 'pool-leak'];
+
+/** The weak spots that earlier releases found, each with the faults under which they did. */
+const isFirstKind = (kind: WeaknessKind, fault: FaultName): boolean =>
+  FIRST_FAULTS.includes(fault) && (kind === 'no-timeout' ? fault === 'hung' : !LATER_KINDS.includes(kind));
+
+/** Whether it takes the faults of revision 1 to show this weak spot. */
+function needsHarsherFault({ said, evidence }: Weakness, fault: FaultName): boolean {
+  if (/no-timeout\.(?:body|login|stranded)$/.test(said.text)) return true;
+  const { steps = [], faultMs = 0 } = evidence ?? {};
+  const end = said.text.endsWith('no-recovery.gives-up') ? steps.at(-1) : steps.find(({ type }) => type === 'exit');
+  return fault === 'refused' && end !== undefined && end.atMs > SHORT_OUTAGE_MS && end.atMs < faultMs;
+}
+
+/** Whether the release that wrote the baseline could have found this weak spot. The audit came with `requests`. */
+function knows({ revision, services, requests }: Baseline, weakness: Weakness, fault: FaultName): boolean {
+  const { kind } = weakness;
+  if (revision === undefined && needsHarsherFault(weakness, fault)) return false;
+  if (services === undefined) return isFirstKind(kind, fault);
+  return requests !== undefined || !(fault === 'kill' || kind === 'lost-work' || kind === 'partial-write');
+}
+
+const isConclusive = ({ state }: Cell): boolean => state !== 'unclear';
+const keyOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : connectionKey(edge));
+
+/** Builds a baseline from a report. Inconclusive checks are left out, because they have no result to compare with. */
+function baselineOf(report: ResilienceReport): Baseline {
+  const sectionOf = (ofServices: boolean) => {
+    const checks = checksOf(report).filter(({ edge, cell }) => isService(edge) === ofServices && isConclusive(cell));
+    const groups = [...Map.groupBy(checks, ({ edge }) => keyOf(edge))].toSorted(([a], [b]) => (a < b ? -1 : 1));
+    return Object.fromEntries(
+      groups.map(([key, group]) => [
+        key,
+        Object.fromEntries(group.map(({ edge, cell }) => [cell.fault, toEntry(report, edge, cell)])),
+      ]),
+    );
+  };
+  return {
+    resilience: REPORT_VERSION,
+    revision: REVISION,
+    connections: sectionOf(false),
+    ...(report.services && { services: sectionOf(true) }),
+    requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
+  };
+}
+
+export const baselineText = (report: ResilienceReport): string => `${JSON.stringify(baselineOf(report), null, 2)}\n`;
+
+/** Maximum size of a baseline file, enough for about 1,000 connections. */
+export const BASELINE_BYTES_MAX = 1024 * 1024;
+
+/** Throws `bad-usage` if the file is too large to be a baseline. */
+export function checkBaselineSize(bytes: number, file: string): void {
+  if (bytes > BASELINE_BYTES_MAX)
+    throw new OrreryError('bad-usage', { reason: `${file} is larger than 1 MiB, the limit for a baseline` });
+}
+
+/** Throws `bad-usage` for a file that is not a baseline, or has another version. */
+export function readBaseline(bytes: Uint8Array, file: string): Baseline {
+  const invalid = (reason: string) => new OrreryError('bad-usage', { reason: `${file} is not a baseline: ${reason}` });
+  let value: unknown;
+  try {
+    value = JSON.parse(decodeText(bytes, detectEncoding(bytes).encoding));
+  } catch (error) {
+    throw invalid(error instanceof Error ? error.message : 'it is not JSON');
+  }
+  const version = (value as { resilience?: unknown } | null)?.resilience;
+  if (typeof version === 'number' && version !== REPORT_VERSION)
+    throw invalid(`it has version ${version}, and this Orrery reads version ${REPORT_VERSION}`);
+  const parsed = baselineFile.safeParse(value);
+  if (!parsed.success) throw invalid(`${parsed.error.issues[0]?.path.join('.')}: ${parsed.error.issues[0]?.message}`);
+  return parsed.data;
+}
+
+/**
+ * One check (one fault on one connection) that differs from the baseline. `edge` names the connection with its port,
+ * and `said` describes the difference.
+ */
+export type BaselineDifference = { edge: string; fault: FaultName; said: ResilienceMessage };
+
+export type BaselineComparison = {
+  /** Number of checks that have a verdict in both the baseline and the report. */
+  compared: number;
+  worse: BaselineDifference[];
+  /** Entries of the baseline for which this run has no verdict. */
+  notCompared: BaselineDifference[];
+  /**
+   * Number of baseline entries that were excluded: either the user did not select their fault or connection, or the
+   * connection is between members of a replicated store.
+   */
+  excluded: number;
+  /**
+   * Checks that are new since the baseline and found no weak spot. New checks with a weak spot are listed in `worse`, unless
+   * the baseline predates that kind of check.
+   */
+  added: BaselineDifference[];
+  /** Weak spots of the baseline that are gone. */
+  fixed: Fix[];
+  /** Those that this run neither shows nor shows to be fixed. */
+  unconfirmed: Unconfirmed[];
+  /** Whether the baseline predates some of this run's faults or weak spots, and so should be written again. */
+  isOutdated: boolean;
+};
+
+function entriesOf({
+  connections,
+  services,
+}: Baseline): (edge: ServiceEdge, fault: FaultName) => BaselineEntry | undefined {
+  const saved = Object.entries({ ...connections, ...services });
+  const byKey = new Map(saved.map(([key, faults]) => [normalizeEdge(key), faults]));
+  return (edge, fault) => byKey.get(normalizeEdge(keyOf(edge)))?.[fault];
+}
+
+/** Whether the baseline already has this weak spot. */
+function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, kind: WeaknessKind): boolean {
+  // A write that is not atomic is torn by whichever fault happens to fall between its steps.
+  if (kind === 'partial-write')
+    return Object.entries({ ...baseline.connections, ...baseline.services })
+      .filter(([key]) => subjectOf(key).from === edge.from)
+      .some(([, faults]) => Object.values(faults).some(({ weaknesses }) => weaknesses.includes(kind)));
+  // A more harmful weak spot that supersedes this one has hidden it.
+  const hiding = CLAIMS.slice(0, WEAKNESS_KINDS.indexOf(kind)).filter(({ supersedes }) => supersedes?.includes(kind));
+  const kinds = [kind, ...hiding.map((claim) => claim.kind)];
+  const entryOf = entriesOf(baseline);
+  const own = entryOf(edge, fault);
+  // A check that could not decide the claim leaves it to the other faults on the connection.
+  const deciding = own === undefined || own.unseen?.includes(kind) ? FAULT_NAMES : [fault];
+  return deciding.some((name) => kinds.some((one) => entryOf(edge, name)?.weaknesses.includes(one)));
+}
+
+function subjectOf(key: string): ServiceEdge {
+  const [, from = '', to, port] = /^(.*?)(?:→(.*?)(?::(\d+))?)?$/.exec(normalizeEdge(key)) ?? [];
+  return to === undefined ? serviceSubject(from) : { from, to, port: Number(port ?? -1) };
+}
+
+/** An entry without `requests` is too old to tell whether this run repeats it. */
+function retestBaseline(baseline: Baseline, report: ResilienceReport) {
+  const entryOf = entriesOf(baseline);
+  const retested = checksOf(report).flatMap(({ edge, cell }) => {
+    const { requests, weaknesses = [], shownBy } = entryOf(edge, cell.fault) ?? {};
+    if (requests === undefined) return [];
+    return weaknesses.filter(isWeaknessKind).map((kind) => {
+      const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
+      return { edge, cell, kind, reason };
+    });
+  });
+  return sortRetested(report, retested);
+}
+
+export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
+  const result: BaselineComparison = {
+    compared: 0,
+    worse: [],
+    notCompared: [],
+    excluded: 0,
+    added: [],
+    ...retestBaseline(baseline, report),
+    isOutdated: false,
+  };
+  const saved = Object.entries({ ...baseline.connections, ...baseline.services });
+  const entryOf = entriesOf(baseline);
+  for (const { edge, cell } of checksOf(report).filter((check) => isConclusive(check.cell))) {
+    const check = { edge: keyOf(edge), fault: cell.fault };
+    const before = entryOf(edge, cell.fault);
+    const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
+    const unknown = cell.weaknesses.filter((weakness) => !knows(baseline, weakness, cell.fault));
+    const newKinds = cell.weaknesses
+      .filter((weakness) => !unknown.includes(weakness) && !isListed(baseline, edge, cell.fault, weakness.kind))
+      .map(({ kind }) => kind);
+    const said =
+      newKinds.length > 0
+        ? message('resilience.worse.weak', { kinds: newKinds.toSorted().join(', ') })
+        : before === undefined
+          ? null
+          : findRegression(before, cell, toEntry(report, edge, cell));
+    result.isOutdated ||= unknown.length > 0 || (baseline.services === undefined && !FIRST_FAULTS.includes(cell.fault));
+    if (hasVerdict) result.compared += 1;
+    if (said !== null) result.worse.push({ ...check, said });
+    else if (unknown.length > 0)
+      result.added.push({
+        ...check,
+        said: message('resilience.baseline.new-kind', { kinds: unknown.map(({ kind }) => kind).join(', ') }),
+      });
+    else if (!hasVerdict) result.added.push({ ...check, said: message('resilience.baseline.added') });
+  }
+  const isSelected = edgeFilter(report.only ?? []);
+  // Links within a replicated store are not tested, but baselines from earlier releases contain them.
+  const storeLinks = new Set(
+    (report.untested ?? []).filter(isStoreLink).map((link) => normalizeEdge(connectionKey(link))),
+  );
+  for (const [key, faults] of saved) {
+    const subject = subjectOf(key);
+    for (const fault of FAULT_NAMES.filter((name) => faults[name] !== undefined)) {
+      const said = whyNotCompared(report, normalizeEdge(key), fault);
+      if (!report.faults.includes(fault) || !isSelected(subject) || storeLinks.has(normalizeEdge(key)))
+        result.excluded += 1;
+      else if (said !== null) result.notCompared.push({ edge: key, fault, said });
+    }
+  }
+  return result;
+}
+
+/** Explains why this run has no verdict for the check; null if it has one. */
+function whyNotCompared(report: ResilienceReport, key: string, fault: FaultName): ResilienceMessage | null {
+  const isSame = (other: ServiceEdge): boolean => normalizeEdge(keyOf(other)) === key;
+  if (checksOf(report).some(({ edge, cell }) => isSame(edge) && cell.fault === fault && isConclusive(cell)))
+    return null;
+  const reason = report.untested?.find(isSame)?.reason;
+  if (reason !== undefined) return message(`resilience.untested.${reason}`);
+  const subjects = [...report.rows, ...(report.services ?? []).map(({ service }) => serviceSubject(service))];
+  return message(subjects.some(isSame) ? 'resilience.baseline.unclear' : 'resilience.baseline.gone');
+}
+
+/** Summarizes a comparison, such as "Nothing is worse than base.json; checks compared: 4; could not be compared: 2". */
+export function describeComparison(
+  { compared, worse, notCompared, excluded, added, unconfirmed, isOutdated }: BaselineComparison,
+  file: string,
+): ResilienceMessage[] {
+  const kind = worse.length > 0 ? 'worse' : compared === 0 ? 'nothing' : 'same';
+  const counts = { 'not-compared': notCompared.length, excluded, new: added.length };
+  return [
+    message(`resilience.comparison.${kind}`, { file, compared, count: worse.length }),
+    ...(['not-compared', 'excluded', 'new'] as const).flatMap((name) =>
+      counts[name] === 0 ? [] : message(`resilience.comparison.${name}`, { count: counts[name] }),
+    ),
+    ...unconfirmed.flatMap(({ edge, fault, reason }) => [
+      message('resilience.comparison.unconfirmed', { edge: edgeText(edge), fault }),
+      reason,
+    ]),
+    ...(isOutdated ? [message('resilience.comparison.outdated')] : []),
+  ];
+}

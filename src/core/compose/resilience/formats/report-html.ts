@@ -1,0 +1,112 @@
+/**
+ * Renders a report as one self-contained HTML page: the findings with their evidence, then every check. A container's
+ * output is left out, because it may hold secrets. Pure.
+ */
+import { escapeText, htmlPage, paragraph, section, table } from '../../../shared/html-page.ts';
+import { sequenceSvg } from '../../../shared/sequence/export-svg.ts';
+import { firstWrongWrite, totalsTable } from '../../diagrams/proof-layout.ts';
+import { proofSvg } from '../../diagrams/proof-svg.ts';
+import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
+import { weaknessSequence } from '../../diagrams/weakness-sequence.ts';
+import { settingsFor } from '../advice/settings.ts';
+import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
+import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { outcomeOf } from '../baseline/outcome.ts';
+import { checkOptions, retestLines } from './report-text.ts';
+import {
+  faultsOf,
+  findingsOf,
+  type FindingGroup,
+  type ReportedWeakness,
+  type ResilienceReport,
+} from '../result/report.ts';
+import { englishText, joinMessages } from '../texts/texts.ts';
+
+const STATES: Record<CellState, { name: string; className: string }> = {
+  fine: { name: 'OK', className: 'pass' },
+  slower: { name: 'Slower', className: 'none' },
+  broken: { name: 'Fails (expected)', className: 'none' },
+  weak: { name: 'Weak spot', className: 'fail' },
+  unclear: { name: 'Inconclusive', className: 'inconclusive' },
+};
+
+const TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' });
+const STYLE = '<style>td{vertical-align:top;overflow-wrap:anywhere}table{table-layout:fixed;margin:8px 0}</style>';
+
+/** `command` repeats the run. `comparison` holds the lines that compare it with a baseline. */
+export function reportHtml(report: ResilienceReport, command: string, comparison: readonly string[] = []): string {
+  const { project, startedAtMs, rows, services = [], requests = [] } = report;
+  const findings = findingsOf(report);
+  const tone = findings.length > 0 ? 'fail' : outcomeOf(report, null) === 'done' ? 'pass' : 'inconclusive';
+  const title = `Resilience of ${project}`;
+  const remarks = [...unseenLines(report), ...untestedLines(report), ...report.notes.map(englishText)].map((line) =>
+    paragraph(`${line}.`),
+  );
+  const connections = rows.map((row) => ({ label: edgeLabel(report, row), cells: row.cells }));
+  const callers = services.map(({ service, cells }) => ({ label: service, cells }));
+  const responses = requests.map(({ request, status }) => [request, String(status ?? 'no response')]);
+  return htmlPage(title, [
+    STYLE,
+    `<h1>${escapeText(title)}</h1>`,
+    `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
+    `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
+    ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
+    ...remarks,
+    ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
+    section(
+      'Checks',
+      matrix('Connection', CONNECTION_FAULTS, connections) +
+        matrix('Service', faultsOf(services.find(({ isKilled }) => isKilled) ?? {}), callers),
+    ),
+    responses.length === 0 ? '' : section('Requests', table(['Request', 'Status without a fault'], responses, false)),
+  ]);
+}
+
+function findingHtml(report: ResilienceReport, group: FindingGroup, number: number, command: string): string {
+  const { title, remedy, weaknesses } = group;
+  const weaknessHtml = (weakness: ReportedWeakness, index: number): string => {
+    const evidence = evidenceHtml(weakness);
+    const open = index === 0 ? ' open' : '';
+    return [
+      paragraph(`Seen: ${englishText(weakness.said)}.`),
+      evidence === '' ? '' : `<details${open}><summary>Evidence</summary>${evidence}</details>`,
+    ].join('');
+  };
+  const settings = new Set(weaknesses.flatMap((one) => settingsFor(report, one).map(({ sentence }) => sentence)));
+  return section(
+    `${number}. ${englishText(title)}`,
+    [
+      ...weaknesses.map(weaknessHtml),
+      paragraph(`Fix: ${englishText(remedy)}`),
+      ...[...settings].map(paragraph),
+      `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`,
+    ].join(''),
+  );
+}
+
+function evidenceHtml(weakness: ReportedWeakness): string {
+  const { proof } = weakness;
+  const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
+  const totals = proof && totalsTable(proof, sequenceInEnglish);
+  return [
+    proof && firstWrongWrite(proof) ? proofSvg(proof, sequenceInEnglish) : '',
+    sequence === null ? '' : sequenceSvg(sequence),
+    totals?.rows.length ? table(totals.head, totals.rows) : '',
+  ].join('');
+}
+
+function matrix(subject: string, faults: readonly FaultName[], rows: { label: string; cells: Cell[] }[]): string {
+  if (rows.length === 0) return '';
+  const cellHtml = (cell: Cell | undefined): string => {
+    if (cell === undefined) return '<td class="none">not tested</td>';
+    const { name, className } = STATES[cell.state];
+    return `<td><span class="${className}">${name}</span><br>${escapeText(joinMessages(describeCell(cell)))}</td>`;
+  };
+  const body = rows.map(({ label, cells }) => {
+    const results = faults.map((fault) => cellHtml(cells.find((cell) => cell.fault === fault)));
+    return `<tr><td>${escapeText(label)}</td>${results.join('')}</tr>`;
+  });
+  const head = [subject, ...faults].map((name) => `<th>${name}</th>`).join('');
+  return `<table><thead><tr>${head}</tr></thead><tbody>${body.join('')}</tbody></table>`;
+}

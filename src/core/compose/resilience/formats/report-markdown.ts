@@ -1,0 +1,70 @@
+/** Renders a run as Markdown for a pull request or a job summary: what is new first. Pure. */
+import { settingsFor } from '../advice/settings.ts';
+import { edgeText } from '../edge.ts';
+import { message } from '../message.ts';
+import type { BaselineDifference } from '../baseline/baseline.ts';
+import { describeCell, isInconclusive } from '../claims/cell.ts';
+import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { newKindsIn, sortWeakSpots, type Gate } from '../baseline/gate.ts';
+import { checkOptions } from './report-text.ts';
+import { checksOf, type ReportedWeakness } from '../result/report.ts';
+import { englishText, joinMessages } from '../texts/texts.ts';
+
+const OUTCOMES: Record<Gate['outcome'], string> = { done: 'passed', failed: 'failed', inconclusive: 'inconclusive' };
+/** What GitHub turns into a link, a mention, a reference or an emoji even if it is escaped. */
+const AUTOLINKED = /@|:\/\/|www\.|#\d|\bGH-\d|:[\w+-]+:/i;
+
+const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu, ' ').trim();
+
+function code(text: string): string {
+  const fence = '`'.repeat(1 + Math.max(0, ...(text.match(/`+/g) ?? []).map(({ length }) => length)));
+  return fence === '`' ? `\`${oneLine(text)}\`` : `${fence} ${oneLine(text)} ${fence}`;
+}
+
+/** Names, paths and commands come from the project, so nothing in a sentence may be read as markup. */
+const plain = (text: string): string =>
+  oneLine(text)
+    .replaceAll(/\S+/g, (word) => (AUTOLINKED.test(word) ? code(word) : word.replaceAll(/[\\`*_[\]<>&|~$#]/g, '\\$&')))
+    .replace(/^(\d*)([-+=.)])/, '$1\\$2');
+
+const item = (text: string): string => `- ${plain(text)}`;
+const section = (title: string, items: readonly string[]): string[] =>
+  items.length === 0 ? [] : [`### ${title}`, items.join('\n')];
+const differenceItem = ({ edge, fault, said }: BaselineDifference): string =>
+  item(`${edge}, ${fault}: ${englishText(said)}.`);
+
+/** `command` repeats the run. */
+export function reportMarkdown(gate: Gate, command: string): string {
+  const { report, outcome, comparison, remarks } = gate;
+  const { added, known } = sortWeakSpots(gate);
+  const seen = ({ kind, said }: ReportedWeakness): string =>
+    `- **${plain(englishText(message(`resilience.title.${kind}`)))}**: ${plain(englishText(said))}.`;
+  const advised = (weakness: ReportedWeakness): string => {
+    const fixes = [englishText(weakness.remedy), ...settingsFor(report, weakness).map(({ sentence }) => sentence)];
+    const check = code(`${command} ${checkOptions(report, [weakness])}`);
+    return [seen(weakness), `  - Fix: ${plain(fixes.join(' '))}`, `  - Check: ${check}`].join('\n');
+  };
+  const fixed = (comparison?.fixed ?? []).map(({ edge, fault, now, was }) =>
+    item(`${edgeText(edge)}, ${fault}: ${englishText(now)} (was: ${englishText(was)}).`),
+  );
+  const inconclusive = checksOf(report).flatMap(({ edge, cell }) =>
+    isInconclusive(cell) ? item(`${edgeLabel(report, edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}.`) : [],
+  );
+  const notes = [...unseenLines(report), ...untestedLines(report), ...report.notes.map(englishText)];
+  const otherwiseWorse = (comparison?.worse ?? []).filter((one) => newKindsIn(one).length === 0);
+  const blocks = [
+    `## Resilience of ${plain(report.project)}: ${OUTCOMES[outcome]}`,
+    plain([`${headlineOf(report)}.`, ...remarks].join(' ')),
+    ...section(comparison === null ? 'Weak spots' : 'New weak spots', added.map(advised)),
+    ...section('Worse than the baseline', otherwiseWorse.map(differenceItem)),
+    ...section('Fixed', fixed),
+    ...section('Known weak spots', known.map(seen)),
+    ...section('Not compared', (comparison?.notCompared ?? []).map(differenceItem)),
+    ...section('Inconclusive', inconclusive),
+    ...section(
+      'Notes',
+      notes.map((note) => item(`${note}.`)),
+    ),
+  ];
+  return `${blocks.join('\n\n')}\n`;
+}

@@ -1,0 +1,161 @@
+/** Builds the report of a run, or of a recording. Pure. */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { longestBlockMs } from '../advice/timeout-value.ts';
+import { auditSummaryOf, describeAudit } from '../audit/summary.ts';
+import { connectionKey, edgeFilter, edgeOf, edgeText, HOST, serviceSubject, type ServiceEdge } from '../edge.ts';
+import { checkRequest, servicesReached } from '../facts/preflight.ts';
+import { isIdle, isRare } from '../facts/traffic-pattern.ts';
+import { callsAfterRestart } from '../facts/variation.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import { reasonUntested } from '../planning/plan.ts';
+import { FAULT_NAMES, type RecordedEvent } from '../recording/events.ts';
+import { Assessment } from './assessment.ts';
+import type { Cell } from '../claims/cell.ts';
+import { REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
+import type { Untested } from '../planning/plan.ts';
+
+/** Judges a recording. Gives the report of the run that wrote it. */
+export function replay(events: readonly RecordedEvent[]): ResilienceReport {
+  const assessment = new Assessment();
+  for (const event of events) assessment.add(event);
+  const report = buildReport(assessment, events.at(-1)?.atMs ?? 0);
+  return assessment.ended === null
+    ? { ...report, end: 'stopped', notes: [...report.notes, message('resilience.note.cut-short')] }
+    : report;
+}
+
+const cellsOf = (assessment: Assessment, subject: ServiceEdge): Cell[] =>
+  FAULT_NAMES.flatMap((fault) => assessment.cell(subject, fault) ?? []);
+
+function rowsOf(assessment: Assessment, nowMs: number): ConnectionRow[] {
+  const { plan, normal, timeline, ended } = assessment;
+  return (plan?.rows ?? [])
+    .filter(({ usage }) => !assessment.isUnused(usage))
+    .map(({ usage, faults: applying }): ConnectionRow => {
+      const { protocol, traffic, origins } = usage;
+      const blockMs = longestBlockMs(usage, normal?.range.endMs ?? nowMs);
+      const blocks = blockMs !== undefined && { longestBlockMs: blockMs };
+      const calls = ended && normal && callsAfterRestart(timeline, usage, { ...normal.range, endMs: ended.atMs });
+      const restarted = calls !== null && { callsAfterRestart: calls };
+      return {
+        ...edgeOf(usage),
+        protocol,
+        traffic,
+        ...blocks,
+        ...restarted,
+        origins,
+        faults: applying,
+        cells: cellsOf(assessment, usage),
+      };
+    });
+}
+
+export function buildReport(assessment: Assessment, nowMs: number): ResilienceReport {
+  const { project, startedAtMs, faults, only, plan, normal, workload, timeline, ended, callers } = assessment;
+  const rows = rowsOf(assessment, nowMs);
+  // An idle connection has a row for its restart, and is untested in every other respect.
+  const tested = new Set(rows.flatMap((row) => (row.traffic && isIdle(row.traffic) ? [] : connectionKey(row))));
+  const untested = [...timeline.connections.values()].flatMap((connection): Untested[] => {
+    const usage = normal?.usage(connection);
+    if (tested.has(connectionKey(connection)) || (usage === undefined && timeline.isToNewAddress(connection)))
+      return [];
+    const reason = reasonUntested(connection, usage, only);
+    return reason === null ? [] : [{ ...edgeOf(connection), protocol: connection.protocol, reason }];
+  });
+  const requests = workload.requests.map((request, index) =>
+    checkRequest(request, normal && servicesReached(normal.trees, index)),
+  );
+  const connected = new Set([...timeline.connections.values()].flatMap(({ from, to }) => [from, to]));
+  const failures = timeline.gaps.filter(
+    ({ failure, atMs }) =>
+      failure !== undefined && atMs <= (normal?.range.endMs ?? 0) && atMs >= (normal?.range.endMs ?? 0) - 3_000,
+  );
+  const audit = auditSummaryOf(assessment.audit);
+  const report: ResilienceReport = {
+    version: REPORT_VERSION,
+    project,
+    startedAtMs,
+    tookMs: (ended?.atMs ?? nowMs) - startedAtMs,
+    faults,
+    only,
+    requests: requests.map(({ check }) => check),
+    rows,
+    services: (plan?.services ?? []).map((service) => ({
+      service,
+      ...(plan?.killed?.includes(service) && { isKilled: true }),
+      cells: cellsOf(assessment, serviceSubject(service)),
+    })),
+    untested,
+    silent: [...timeline.services.values()].flatMap(({ service, isUp }) =>
+      isUp && !connected.has(service) ? service : [],
+    ),
+    unobserved: [...new Set(failures.map(({ service, failure }) => `${service} (${failure})`))],
+    callers,
+    ...(audit && { audit }),
+    ...(ended && { end: ended.end, leftWorking: ended.leftWorking }),
+    notes: [],
+  };
+  const warnings = [...workload.warnings, ...requests.flatMap(({ warning }) => warning ?? [])];
+  return {
+    ...report,
+    notes: [
+      ...warnings,
+      ...(audit ? describeAudit(audit, ended !== null) : []),
+      ...notesOn(report),
+      ...repairsIn(assessment),
+      ...assessment.notes,
+      ...overloadIn(assessment, nowMs),
+    ],
+  };
+}
+
+function notesOn({
+  rows,
+  untested = [],
+  only = [],
+  unobserved = [],
+  silent = [],
+  faults,
+}: ResilienceReport): ResilienceMessage[] {
+  const pollers = rows.filter(({ traffic }) => traffic !== undefined && isRare(traffic) && !isIdle(traffic));
+  const lists = {
+    unobserved: unobserved.join(', '),
+    pollers: [...new Set(pollers.map(edgeText))].join(', '),
+    unknown: only.filter((name) => ![...rows, ...untested].some(edgeFilter([name]))).join(', '),
+    silent: silent.join(', '),
+    host:
+      faults.includes('stop') || faults.includes('start')
+        ? (rows.find(({ from, to }) => from === HOST && to !== OUTSIDE)?.from ?? '')
+        : '',
+  };
+  return Object.entries(lists).flatMap(([kind, names]) =>
+    names === '' ? [] : message(`resilience.note.${kind}`, { edges: names, names }),
+  );
+}
+
+function repairsIn({ timeline }: Assessment): ResilienceMessage[] {
+  const groups = Map.groupBy(timeline.repairs, ({ service, reason }) => `${service} ${reason}`);
+  return [...groups.values()].flatMap((group) =>
+    group
+      .slice(0, 1)
+      .map(({ service, reason }) =>
+        message(`resilience.note.repaired.${reason ?? 'unknown'}`, { service, count: group.length }),
+      ),
+  );
+}
+
+/** Notes an overload that lasted for a third of the run. The load is sampled every few seconds. */
+function overloadIn({ timeline: { pressure }, startedAtMs, ended }: Assessment, nowMs: number): ResilienceMessage[] {
+  const overloadedMs = pressure.reduce(
+    (sum, { atMs }, index) => sum + Math.min(5_000, (pressure[index + 1]?.atMs ?? atMs) - atMs),
+    0,
+  );
+  const last = pressure.at(-1);
+  if (last === undefined || ended === null || overloadedMs < (nowMs - startedAtMs) / 3) return [];
+  return [
+    message('resilience.note.overloaded', {
+      load: Math.round(pressure.reduce((sum, { load }) => sum + load, 0) / pressure.length),
+      cores: last.cores,
+    }),
+  ];
+}

@@ -1,0 +1,160 @@
+/** What a report tested and what it did not. A check is one fault on one connection or service. Pure. */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
+import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
+import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
+import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
+import { isInconclusive, unseenIn } from '../claims/cell.ts';
+import { checksOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
+import type { Untested } from '../planning/plan.ts';
+import { englishText, joinMessages } from '../texts/texts.ts';
+
+/**
+ * How many checks the report covers. `checks` is the total: one for each known connection or caller, and each fault
+ * that applies to it. Each check either
+ * got a verdict (`judged`), was planned but got none (`inconclusive`), or was never planned (`skipped`).
+ */
+export type Coverage = {
+  checks: number;
+  judged: number;
+  inconclusive: number;
+  skipped: number;
+  skippedFaults: FaultName[];
+};
+
+/** Whether the connection is internal to a replicated store: replication or health checks. */
+export const isStoreLink = ({ reason }: Untested): boolean => reason === 'replication' || reason === 'monitoring';
+/**
+ * If a store has more internal connections than this, the report names its members instead of listing each connection.
+ * A six-node Sentinel deployment has 17.
+ */
+const MAX_LISTED_LINKS = 3;
+
+/** The faults of the releases whose reports and baselines have no `services`. */
+export const FIRST_FAULTS: readonly FaultName[] = ['slow', 'hung', 'refused', 'restarted'];
+
+export function coverageOf(report: ResilienceReport): Coverage {
+  const { rows, services, faults, untested = [] } = report;
+  const known =
+    services === undefined
+      ? FIRST_FAULTS
+      : [...CONNECTION_FAULTS, ...faultsOf(services.find(({ isKilled }) => isKilled) ?? {})];
+  const perConnection = CONNECTION_FAULTS.filter((fault) => known.includes(fault));
+  // Connections within a replicated store are not application calls, so they do not count as skipped checks.
+  const gaps = untested.filter((link) => !isStoreLink(link));
+  const whole = rows.filter((row) => !gaps.some((gap) => isOnEdge(gap, row)));
+  const excluded = gaps.flatMap(({ from, reason }) => (reason === 'excluded' && from !== HOST ? from : []));
+  const callers = services === undefined ? [] : [...services.map(({ service }) => service), ...excluded];
+  const checks =
+    whole.flatMap((row) => row.faults ?? perConnection).length +
+    gaps.length * perConnection.length +
+    [...new Set(callers)].flatMap((name) => faultsOf(services?.find(({ service }) => service === name) ?? {})).length;
+  // Planned checks that never ran count as inconclusive. Merged runs did not plan every combination of their choices.
+  const combinations = [
+    ...rows.flatMap((row) => row.faults ?? perConnection),
+    ...(services ?? []).flatMap(faultsOf),
+  ].filter((fault) => faults.includes(fault)).length;
+  const planned = report.isMerged ? checksOf(report).length : combinations;
+  const judged = checksOf(report).filter(({ cell }) => !isInconclusive(cell)).length;
+  const skippedFaults = known.filter((fault) => !faults.includes(fault));
+  return { checks, judged, inconclusive: planned - judged, skipped: checks - planned, skippedFaults };
+}
+
+type TranslateMessage = (said: ResilienceMessage) => string;
+
+/** Returns the report's headline, such as "No weak spots in 5 of 20 checks; 7 inconclusive". */
+export function headlineOf(report: ResilienceReport, translate: TranslateMessage = englishText): string {
+  const { checks, judged, inconclusive } = coverageOf(report);
+  const count = weaknessesOf(report).length;
+  const kind = judged === 0 && count === 0 ? 'nothing' : count === 0 ? 'none' : count === 1 ? 'one' : 'many';
+  const tail = inconclusive === 0 || judged === 0 ? [] : [message('resilience.summary.inconclusive', { inconclusive })];
+  return joinMessages([message(`resilience.summary.${kind}`, { count, judged, checks }), ...tail], translate);
+}
+
+/** The connections, services and faults that were left out: one text for each reason. */
+function gapsOf(report: ResilienceReport, translate: TranslateMessage): { text: string; edges: Untested[] }[] {
+  const listOf = (edges: Untested[]): string => {
+    if (edges.length <= MAX_LISTED_LINKS || !edges.every(isStoreLink))
+      return edges.map((edge) => edgeLabel(report, edge)).join(', ');
+    const names = [...new Set(edges.flatMap(({ from, to }) => [from, to]))].toSorted().join(', ');
+    return translate(message('resilience.summary.links', { count: edges.length, names }));
+  };
+  const lists = { silent: report.silent ?? [], faults: coverageOf(report).skippedFaults };
+  return [
+    ...[...Map.groupBy(report.untested ?? [], ({ reason }) => reason)].map(([reason, edges]) => ({
+      text: `${listOf(edges)} (${translate(message(`resilience.untested.${reason}`))})`,
+      edges,
+    })),
+    ...Object.entries(lists).flatMap(([kind, names]) =>
+      names.length === 0
+        ? []
+        : { text: translate(message(`resilience.summary.${kind}`, { names: names.join(', ') })), edges: [] },
+    ),
+  ];
+}
+
+const notTested = (list: string, translate: TranslateMessage): string =>
+  translate(message('resilience.summary.untested', { list }));
+
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** The connections that passed a short outage. Their clients may still give up during a long one. */
+function shortOutages(report: ResilienceReport, translate: TranslateMessage): string[] {
+  const short = checksOf(report).flatMap(({ edge, cell: { fault, held = [], exposure } }) =>
+    fault === 'refused' && held.includes('no-recovery') && exposure && exposure.outageMs < LONG_OUTAGE_MS
+      ? `${edgeLabel(report, edge)} (${formatRoundedMs(exposure.outageMs)})`
+      : [],
+  );
+  return short.length === 0 ? [] : [translate(message('resilience.summary.outages', { names: short.join(', ') }))];
+}
+
+/** The command-line option that would test these connections, as a further sentence. */
+function optionHint([first]: readonly Untested[]): string {
+  const hints: Partial<Record<Untested['reason'], string>> = {
+    rare: '. Name a request that reaches it with --request',
+    host: `. Name a request to that program, such as --request "GET localhost:3000/"`,
+    external: `. Test one with --only "${first?.from} -> outside:${first?.port}"`,
+  };
+  return (first && hints[first.reason]) ?? '';
+}
+
+/** What was left out: a line for each reason, and one for short outages. The defaults are for a terminal. */
+export function untestedLines(
+  report: ResilienceReport,
+  translate: TranslateMessage = englishText,
+  hintFor: typeof optionHint = optionHint,
+): string[] {
+  const gaps = gapsOf(report, translate).map(({ text, edges }) => text + hintFor(edges));
+  return [...gaps, ...shortOutages(report, translate)].map((text) => capitalize(notTested(text, translate)));
+}
+
+/** What the checks could not see: a line for each reason, with the checks to which it applies. */
+export function unseenLines(report: ResilienceReport, translate: TranslateMessage = englishText): string[] {
+  const all = checksOf(report).flatMap(({ edge, cell }) =>
+    unseenIn(cell).map((reason) => ({
+      reason: translate(reason),
+      subject: edgeLabel(report, edge),
+      fault: cell.fault,
+    })),
+  );
+  return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, checks]) => {
+    const subjects = [...Map.groupBy(checks, ({ subject }) => subject)].map(
+      ([subject, own]) => `${subject}: ${own.map(({ fault }) => fault).join(', ')}`,
+    );
+    return `${capitalize(reason)} (${subjects.join('; ')})`;
+  });
+}
+
+export function summaryOf(report: ResilienceReport): string {
+  const gaps = gapsOf(report, englishText).map(({ text }) => text);
+  return [headlineOf(report), ...(gaps.length === 0 ? [] : [notTested(gaps.join(', '), englishText)])].join('; ');
+}
+
+/** Names a connection, adding the port where the service names alone are ambiguous. */
+export function edgeLabel({ rows, untested = [] }: ResilienceReport, edge: ServiceEdge): string {
+  if (isService(edge)) return edge.from;
+  const samePair = [...rows, ...untested].filter(
+    (other) => edgeText(other) === edgeText(edge) && other.port !== edge.port,
+  );
+  return samePair.length > 0 || edge.to === OUTSIDE ? `${edgeText(edge)}:${edge.port}` : edgeText(edge);
+}

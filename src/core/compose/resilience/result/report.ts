@@ -1,0 +1,177 @@
+/** A resilience report, as it is displayed, stored and printed as JSON. */
+import type { TapProtocol } from '#protocol/tap.ts';
+import type { IdentifiedCaller } from '../advice/settings.ts';
+import type { AuditSummary } from '../audit/summary.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import { WEAKNESS_KINDS } from '../claims/claims.ts';
+import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
+import { isFailing, namesOf } from '../facts/operations.ts';
+import type { RequestCheck } from '../facts/preflight.ts';
+import type { TrafficPattern } from '../facts/traffic-pattern.ts';
+import type { Origin } from '../facts/usage.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import type { Cell, Weakness } from '../claims/cell.ts';
+import type { Untested } from '../planning/plan.ts';
+
+export const REPORT_VERSION = 1;
+
+/** A row of the report: one connection, the operations that use it (`origins`), and one cell per tested fault. */
+export type ConnectionRow = ServiceEdge & {
+  protocol: TapProtocol;
+  /** What the connection normally carries, and how often. Missing from reports that earlier releases stored. */
+  traffic?: TrafficPattern;
+  /** The longest blocking read or long poll in normal operation. Missing if there was none. */
+  longestBlockMs?: number;
+  /** Mean calls per request at the end of the run, if it restarted the caller. */
+  callsAfterRestart?: number;
+  origins: Origin[];
+  /** The faults that apply to the connection. Missing from reports that earlier releases stored. */
+  faults?: FaultName[];
+  cells: Cell[];
+};
+
+/** A service that calls others, with the checks of its own stop and start. `isKilled`: `kill` applies to it too. */
+type ServiceRow = { service: string; isKilled?: true; cells: Cell[] };
+
+export const faultsOf = ({ isKilled }: Pick<ServiceRow, 'isKilled'>): FaultName[] =>
+  SERVICE_FAULTS.filter((fault) => fault !== 'kill' || isKilled);
+
+/** The result of a resilience run. Fields are optional if reports stored by earlier releases lack them. */
+export type ResilienceReport = {
+  version: typeof REPORT_VERSION;
+  project: string;
+  startedAtMs: number;
+  tookMs: number;
+  faults: FaultName[];
+  rows: ConnectionRow[];
+  services?: ServiceRow[];
+  /** The connections that the user selected. An empty list selects all. */
+  only?: string[];
+  untested?: Untested[];
+  /** Whether the report also holds results of earlier runs. */
+  isMerged?: true;
+  /** The running services on which no connection was seen. */
+  silent?: string[];
+  /** The services whose traffic could not be captured, each with the reason. */
+  unobserved?: string[];
+  /**
+   * How the run ended. `stopped` means that the user stopped it. `aborted` means that the project did not recover
+   * between faults, or that another fault interfered.
+   */
+  end?: 'complete' | 'stopped' | 'aborted';
+  /**
+   * Whether the project worked normally at the end of the run. Null for a temporary project, which is shut down
+   * instead.
+   */
+  leftWorking?: boolean | null;
+  /** For each request that Orrery sent as the workload, its result before the first fault. */
+  requests?: RequestCheck[];
+  /**
+   * The callers that were identified as well-known programs. They determine which settings are suggested for a weak
+   * spot.
+   */
+  callers?: IdentifiedCaller[];
+  /** Set if the user's requests write. */
+  audit?: AuditSummary;
+  notes: ResilienceMessage[];
+};
+
+type Checked = Pick<ResilienceReport, 'rows' | 'services'>;
+
+/** Every check of a report with its subject: a connection, or a service in the form of one. */
+export const checksOf = ({ rows, services = [] }: Checked): { edge: ServiceEdge; cell: Cell }[] =>
+  [
+    ...rows.map((row) => [edgeOf(row), row.cells] as const),
+    ...services.map(({ service, cells }) => [serviceSubject(service), cells] as const),
+  ].flatMap(([edge, cells]) => cells.map((cell) => ({ edge, cell })));
+
+/**
+ * Describes what happens to each operation without this connection: it fails, it still works, or the effect is unknown.
+ */
+export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins' | 'cells'>): ResilienceMessage[] {
+  const conclusive = cells.filter(({ state }) => state !== 'unclear');
+  const outages = conclusive.filter(({ fault }) => fault === 'hung' || fault === 'refused');
+  // Use the `restarted` check only if neither `hung` nor `refused` was conclusive, because any operation may fail
+  // briefly during a restart.
+  const relevant = outages.length > 0 ? outages : conclusive.filter(({ fault }) => fault === 'restarted');
+  const groups = Map.groupBy(origins, ({ name, from, to }) => {
+    const states = relevant.flatMap(({ operations }) =>
+      operations.filter((operation) => operation.name === name && operation.from === from && operation.to === to),
+    );
+    if (states.some(isFailing)) return 'needs';
+    // Only a `hung` or `refused` check can show that an operation works without the connection. A restart may be so
+    // short that none of the operation's requests overlaps it.
+    const works = outages.length > 0 && states.some(({ state }) => state === 'same' || state === 'slower');
+    // `spares`: the operation works without the connection. `passes`: the operation uses the connection, but whether it
+    // needs the connection is unknown.
+    return works ? 'spares' : 'passes';
+  });
+  return (['needs', 'spares', 'passes'] as const).flatMap((kind) => {
+    const group = groups.get(kind);
+    return group === undefined ? [] : message(`resilience.origins.${kind}`, { names: namesOf(group) });
+  });
+}
+
+export const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
+
+export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName; remedy: ResilienceMessage };
+
+/** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
+export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: WeaknessKind }): string =>
+  `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
+
+/**
+ * Lists the weak spots, the most harmful kind first. Each is listed once, although several faults can reveal it. A
+ * misleading health check is listed once per service.
+ */
+export function weaknessesOf(report: Checked): ReportedWeakness[] {
+  const byKey = new Map<string, ReportedWeakness>();
+  for (const { edge, cell } of checksOf(report))
+    for (const weakness of cell.weaknesses) {
+      const { kind } = weakness;
+      const key = weakSpotKey({ edge, kind });
+      // A request that a mere reset strands is worse than one that waits for a hung service.
+      if (!byKey.has(key) || (kind === 'no-timeout' && cell.fault === 'cut'))
+        byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: weakness.remedy ?? remedyFor(kind) });
+    }
+  return [...byKey.values()].toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
+}
+
+/** The weak spots of one kind. They share a title and a remedy. */
+export type FindingGroup = {
+  kind: WeaknessKind;
+  title: ResilienceMessage;
+  remedy: ResilienceMessage;
+  weaknesses: ReportedWeakness[];
+};
+
+const sharedRemedy = ([first, ...others]: readonly ReportedWeakness[]): ResilienceMessage | undefined =>
+  others.every(({ remedy }) => remedy.text === first?.remedy.text) ? first?.remedy : undefined;
+
+/** Groups the weak spots by kind, the most harmful first. */
+export const findingsOf = (report: Checked): FindingGroup[] =>
+  [...Map.groupBy(weaknessesOf(report), ({ kind }) => kind)].map(([kind, weaknesses]) => ({
+    kind,
+    title: message(`resilience.title.${kind}`),
+    remedy: sharedRemedy(weaknesses) ?? remedyFor(kind),
+    weaknesses,
+  }));
+
+/** Reads a report that any release stored. Earlier ones kept the topic of a weak spot's setting in its message key. */
+export function upgradeReport(report: ResilienceReport): ResilienceReport {
+  const topicOf = ({ kind, said }: Weakness): Weakness['topic'] => {
+    if (kind === 'no-timeout' || kind === 'fails-when-slow') return 'timeout';
+    if (said.text === 'resilience.weak.no-recovery.address') return 'address';
+    return kind === 'no-recovery' || kind === 'caller-ends' || kind === 'retry-storm' ? kind : undefined;
+  };
+  const upgrade = (weakness: Weakness): Weakness => {
+    const topic = topicOf(weakness);
+    return { ...(topic && { topic }), ...weakness };
+  };
+  const rows = report.rows.map((row) => ({
+    ...row,
+    cells: row.cells.map((cell) => ({ ...cell, weaknesses: cell.weaknesses.map(upgrade) })),
+  }));
+  return { ...report, rows };
+}

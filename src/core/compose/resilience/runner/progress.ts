@@ -1,0 +1,30 @@
+/** The progress of a resilience run, as windows and the command line show it. */
+import type { ServiceEdge } from '../edge.ts';
+import type { RequestCheck } from '../facts/preflight.ts';
+import type { ResilienceMessage } from '../message.ts';
+import type { FaultName } from '../recording/events.ts';
+import type { ResilienceReport } from '../result/report.ts';
+
+/** Progress of a run. A *trial* is one injection of a fault; at least one is running while `step` is `trying`. */
+export type ResilienceProgress = {
+  /**
+   * `waiting` for the services to be ready, `watching` the normal traffic, `trying` a fault, `restarting` services that
+   * did not recover, or `restoring` the project at the end.
+   */
+  step: 'waiting' | 'watching' | 'restarting' | 'trying' | 'restoring';
+  /** The trial that started last; null before the first. */
+  trial: { fault: FaultName; edge: string } | null;
+  done: number;
+  /** Total number of trials, of which `done` have finished. 0 until the connections are known. */
+  of: number;
+  /** Estimated time remaining. */
+  leftMs: number;
+  /** Warnings from planning, about connections that will not be tested or may be inconclusive. */
+  warnings?: ResilienceMessage[];
+  /** For each request that Orrery sends as the workload, its result before the first fault. */
+  requests?: RequestCheck[];
+  /** The report so far, once the connections are known. */
+  report?: ResilienceReport;
+  /** The checks in progress. */
+  running?: (ServiceEdge & { fault: FaultName })[];
+};

@@ -1,0 +1,150 @@
+/** Brings a project back to normal operation, before and after a trial. Pure. */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
+import { edgeText, HOST } from '../edge.ts';
+import { nameOf } from '../facts/calls.ts';
+import { recoveryOf } from '../facts/recovery.ts';
+import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
+import { isRare } from '../facts/traffic-pattern.ts';
+import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
+import { message } from '../message.ts';
+import type { RepairReason } from '../recording/events.ts';
+import type { Procedure, Run } from './run.ts';
+import type { Job } from '../planning/schedule.ts';
+
+/** A service may just have moved to another address, so its callers' DNS caches must be able to expire. */
+const STEADY_TIMEOUT_MS = STALE_ADDRESS_MS + 5_000;
+/** Covers the requests of a service that is very slow. */
+const LOOKBACK_MS = 20_000;
+/** A worker has a backlog if its calls within this time exceed their normal maximum by this factor. */
+const [RATE_MS, BACKLOG_RATIO] = [2_000, 1.5];
+/** Maximum wait for a backlog, since the load may have risen for good. */
+const BACKLOG_MS = 15_000;
+
+/** The part of a project that has to work. */
+export type Scope = Pick<Job, 'usages' | 'operations' | 'services'>;
+
+/** Runs `procedure` as the only one that restarts services. A restarting container releases its address. */
+export function* exclusively<Result>(run: Run, owner: object, procedure: () => Procedure<Result>): Procedure<Result> {
+  if (run.restarter === owner) return yield* procedure();
+  yield* run.until(() => run.restarter === null);
+  run.restarter = owner;
+  try {
+    return yield* procedure();
+  } finally {
+    run.restarter = null;
+  }
+}
+
+export const withReason = (services: readonly string[], reason: RepairReason): Map<string, RepairReason> =>
+  new Map(services.map((service) => [service, reason]));
+
+/** Restarts services one at a time, dependencies first, because a dependency's restart would break its callers again. */
+export function* repair(run: Run, owner: object, reasons: ReadonlyMap<string, RepairReason>): Procedure {
+  const layerOf = (service: string): number => run.assessment.plan?.layers.get(service) ?? 0;
+  const known = [...reasons].filter(([service]) => run.timeline.services.has(service));
+  if (known.length === 0) return;
+  yield* exclusively(run, owner, function* () {
+    const { step } = run;
+    if (step === 'trying') run.step = 'restarting';
+    for (const [service, reason] of known.toSorted(([a], [b]) => layerOf(b) - layerOf(a))) {
+      run.record({ type: 'repair', service, reason });
+      yield* run.perform({ type: 'restart', service });
+    }
+    run.step = step;
+  });
+}
+
+/** The connections in the scope whose frequent traffic is not as before. */
+export function abnormalIn(run: Run, { usages, operations }: Scope, sinceMs: number): Usage[] {
+  const { normal } = run.assessment;
+  const range = { startMs: Math.max(sinceMs, run.nowMs - LOOKBACK_MS), endMs: run.nowMs };
+  return (normal?.usages ?? []).filter((usage) => {
+    // Other operations on the same connection may be under a concurrent fault.
+    const origins = usage.origins.filter((origin) => operations.has(operationKey(origin)));
+    const isWatched = (usages.includes(usage) || origins.length > 0) && usage.to !== OUTSIDE && usage.from !== usage.to;
+    if (normal === null || !isWatched || isRare(usage.traffic) || usage.failureRatio > 0.5) return false;
+    const { subscriptionMs: _, ...frequent } = usage;
+    return !recoveryOf(run.timeline, normal, { ...frequent, origins }, range).isSteady;
+  });
+}
+
+export const downIn = (run: Run, { services }: Scope): string[] =>
+  [...services].filter((service) => run.timeline.staysDown(service));
+
+/** Waits for normal traffic, and returns the connections that still lack it. */
+export function* settle(run: Run, scope: Scope, sinceMs: number, timeoutMs = STEADY_TIMEOUT_MS): Procedure<Usage[]> {
+  let abnormal: Usage[] = [];
+  yield* run.until(
+    () => (abnormal = abnormalIn(run, scope, sinceMs)).length === 0 || downIn(run, scope).length > 0,
+    timeoutMs,
+  );
+  return abnormal;
+}
+
+/** Waits while a worker works through what an earlier fault left. Those jobs would fail together, like a retry storm. */
+export function* awaitBacklog(run: Run, { usages }: Scope): Procedure {
+  const isCatchingUp = (usage: Usage): boolean => {
+    const recent = run.timeline.calls(usage, { startMs: run.nowMs - RATE_MS, endMs: run.nowMs });
+    const ofJobs = recent.filter((call) => usage.roles.get(nameOf(call)) === 'background');
+    return ofJobs.length > BACKLOG_RATIO * (mostJobCallsWithin(usage, RATE_MS) + 1);
+  };
+  yield* run.until(() => !usages.some(isCatchingUp), BACKLOG_MS);
+}
+
+/** Those of the services that are seen not to work, each with its symptom. */
+function ailing(
+  { timeline, assessment: { normal }, nowMs }: Run,
+  services: Iterable<string>,
+): Map<string, RepairReason> {
+  return new Map(
+    [...services].flatMap((service) => {
+      const symptom = normal && symptomOf(timeline, normal, service, nowMs);
+      return symptom ? [[service, symptom] as const] : [];
+    }),
+  );
+}
+
+/** An upstream connection is abnormal whenever one downstream of it is. */
+function deepestCallers(abnormal: readonly Usage[]): string[] {
+  const callers = abnormal.map(({ from }) => from).filter((from) => from !== OUTSIDE);
+  return abnormal.filter(({ to }) => !callers.includes(to)).map(({ from, to }) => (from === OUTSIDE ? to : from));
+}
+
+/**
+ * Restarts what is down and the `broken` services, which a check has shown not to recover. Until traffic is normal, it
+ * then restarts the callers of the `abnormal` connections, and then the rest of the scope, but never a service without
+ * a symptom. Returns the connections that stay broken.
+ */
+export function* restore(
+  run: Run,
+  scope: Scope,
+  abnormal: readonly Usage[],
+  broken: readonly string[] = [],
+): Procedure<readonly Usage[]> {
+  const remedies = [
+    () => withReason(broken, 'weak-spot'),
+    () => ailing(run, deepestCallers(abnormal)),
+    () => ailing(run, scope.services),
+    () => withReason([], 'down'),
+  ];
+  const isAnyStarting = (): boolean => [...scope.services].some((one) => isStarting(run.timeline, one, run.nowMs));
+  for (const [index, remedy] of remedies.entries()) {
+    if (index > 0 && abnormal.length > 0 && isAnyStarting()) {
+      yield* run.until(() => !isAnyStarting(), STARTING_MS);
+      abnormal = yield* settle(run, scope, run.nowMs);
+    }
+    if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;
+    const reasons = new Map([...remedy(), ...withReason(downIn(run, scope), 'down')]);
+    // Orrery cannot restart a program on the host.
+    if (reasons.has(HOST)) return abnormal.length > 0 ? abnormal : scope.usages;
+    if (reasons.size === 0) continue;
+    yield* repair(run, scope, reasons);
+    abnormal = yield* settle(run, scope, run.nowMs);
+  }
+  if (abnormal.length === 0 || abnormal.some(({ services }) => ailing(run, services).size > 0)) return abnormal;
+  const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
+  if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))
+    run.record({ type: 'note', note: message('resilience.note.not-repaired', { edges }) });
+  return [];
+}

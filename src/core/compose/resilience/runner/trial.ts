@@ -1,0 +1,207 @@
+/** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { outletsAmong, ownsOf } from '../audit/write-path.ts';
+import { awaitedBy } from '../claims/verdict.ts';
+import type { ServiceEdge } from '../edge.ts';
+import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
+import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
+import { typicalCount, type Usage } from '../facts/usage.ts';
+import type { ResilienceMessage } from '../message.ts';
+import type { EventOf } from '../recording/events.ts';
+import { countOnce } from './count-writes.ts';
+import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
+import { exclusively } from './repair.ts';
+import type { Action, Procedure, Run } from './run.ts';
+import type { Job } from '../planning/schedule.ts';
+
+/** A health check can take 10 s, so one that starts now has ended when a typical hang does. */
+const HEALTH_CHECK_AFTER_MS = 23_000;
+/** How much longer a request should take, so that it is in flight when its service is stopped. */
+const STRETCH_MS = 800;
+/** Maximum wait for the requests that show whether the service tolerates that. */
+const CONTROL_MS = 5_000;
+/** A worker whose results take longer than this is busy without any help. */
+const QUICK_JOB_MS = 2_000;
+/** A flood of jobs ends this long after the signal at the latest, because the worker has to catch up with it. */
+const FLOOD_MS = 3_000;
+/** Covers a `stop_grace_period` far above the default. */
+const STOP_MS = 120_000;
+
+export class TrialRun {
+  readonly #run: Run;
+  readonly #job: Job;
+  readonly #subjects: ServiceEdge[];
+  readonly id: number;
+
+  constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.isFollowUp === true) {
+    [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
+    run.record({ type: 'trial', trial: this.id, fault: job.fault, subjects, ...(isFollowUp && { isFollowUp }) });
+  }
+
+  *applyFault(newAddress = true): Procedure {
+    const { fault, restarts } = this.#job;
+    if (restarts === null) yield* this.#holdNetworkFault();
+    else if (fault === 'restarted')
+      this.#fail(yield* this.#run.perform({ type: 'restart', service: restarts, ...(newAddress && { newAddress }) }));
+    else
+      yield* exclusively(this.#run, this.#job, () =>
+        fault === 'start' ? this.#start(restarts) : this.#stop(restarts),
+      );
+    if (fault === 'restarted') this.#enter('healing');
+    this.#enter('healed');
+  }
+
+  *watchRecovery(): Procedure {
+    let open = this.#subjects;
+    yield* this.#run.until(() => {
+      const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
+      for (const subject of decided) this.#run.record({ type: 'check-ended', trial: this.id, subject });
+      open = open.filter((subject) => !decided.includes(subject));
+      return open.length === 0;
+    });
+  }
+
+  *#holdNetworkFault(): Procedure {
+    const { fault } = this.#job;
+    const { usage } = this.#facts();
+    const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
+    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
+      yield* this.#hold(maxMs, minimumMs(fault, usage));
+    yield* this.#heal();
+  }
+
+  /** Delays the service's calls, so that the stop or the kill meets requests and jobs in flight. */
+  *#stop(service: string): Procedure {
+    const run = this.#run;
+    const { usages, normal } = this.#facts();
+    const { audit, writePath } = run.assessment;
+    const writers = this.#job.writes === 'audited' ? audit.writers : [];
+    const outlets =
+      writers.length === 0
+        ? []
+        : outletsAmong(
+            usages.filter((usage) => writePath.has(usage)),
+            audit,
+          );
+    const busy = usages.filter(
+      (usage) => (usage.parents.size > 0 || outlets.includes(usage)) && !isRare(usage.traffic),
+    );
+    // A quick worker is idle most of the time, unless its jobs arrive much faster than usual.
+    const floods =
+      outlets.some(({ parents }) => parents.size === 0) &&
+      audit.destinations.every(({ lagMs }) => lagMs < QUICK_JOB_MS);
+    const own = [...busy.flatMap(({ origins }) => origins.flatMap((origin) => ownsOf(normal, origin))), ...writers];
+    const delays = busy
+      .map((usage) => ({ usage, delayMs: this.#tolerableDelayMs(usage, busy, own.length > 0) }))
+      .filter(({ delayMs }) => delayMs > 0);
+    yield* this.#inject(
+      delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
+    );
+    run.start({ type: 'hurry', requests: [...new Set(own)], ...(floods && { floods }) });
+    // The first requests are the control: if they fail, the cause is the delay and not the stop.
+    const controlEndMs = run.nowMs + STRETCH_MS;
+    const hasControlEnded = (): boolean =>
+      this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
+    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS + REPORTED_WITHIN_MS);
+    yield* run.until(hasControlEnded, CONTROL_MS);
+    if (writers.length > 0) yield* countOnce(run);
+    const signalMs = run.nowMs;
+    this.#enter('signalled');
+    const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
+    const hasExited = (): boolean =>
+      run.outcomes.has(restart) || run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
+    yield* run.until(hasExited, floods ? FLOOD_MS : Infinity);
+    run.start({ type: 'hurry', requests: [] });
+    yield* run.until(hasExited);
+    yield* this.#heal();
+    yield* run.until(() => run.outcomes.has(restart));
+  }
+
+  /**
+   * The delay must stay well below the caller's timeouts, also for a login of several round trips. Hurried requests are
+   * always in flight, so they need less. A repeat is gentler still.
+   */
+  #tolerableDelayMs(usage: Usage, all: readonly Usage[], isHurried: boolean): number {
+    const { assessment } = this.#run;
+    if (assessment.known(usage).has('fails-when-slow')) return 0;
+    const hung = isHurried ? null : (assessment.cell(usage, 'hung')?.patience ?? null);
+    const safeMs = Math.max(DELAY_MS, (hung?.givesUpAfterMs ?? hung?.longestWaitMs ?? 0) / 5);
+    const limitMs = this.#job.isAlone ? Math.min(safeMs, (isHurried ? DELAY_MS : STRETCH_MS) / 2) : safeMs;
+    const callsOf = (name: string): number =>
+      all.reduce((sum, { parents }) => sum + typicalCount(parents.get(name)), 0);
+    return Math.ceil(Math.min(limitMs, STRETCH_MS / Math.max(1, ...[...usage.parents.keys()].map(callsOf))));
+  }
+
+  *#start(service: string): Procedure {
+    const run = this.#run;
+    const { without } = this.#job;
+    if (without !== undefined) {
+      this.#enter('signalled');
+      const sinceMs = run.nowMs;
+      const restart = run.start({ type: 'restart', service, without });
+      // The restart goes on waiting for a service that has exited.
+      yield* run.until(
+        () => run.outcomes.has(restart) || without.every((one) => run.timeline.startedMs(one) > sinceMs),
+      );
+      return this.#enter('healing');
+    }
+    const dependencies = this.#job.usages.filter(
+      ({ from, to }) => from === service && to !== service && to !== OUTSIDE,
+    );
+    const { maxMs } = FAULTS.start;
+    if (yield* this.#inject(dependencies.map((usage) => linkFault(usage, maxMs, { refusalShare: 1 })))) {
+      this.#enter('signalled');
+      // The restart ends only when the service is healthy, which it may not be without its dependencies.
+      run.start({ type: 'restart', service });
+      yield* this.#hold(maxMs);
+    }
+    yield* this.#heal();
+  }
+
+  /** Keeps the fault for `minMs` and while a claim waits for it, and runs the health checks if one asks for them. */
+  *#hold(maxMs: number, minMs = 0): Procedure {
+    const run = this.#run;
+    const earliestEndMs = run.nowMs + minMs;
+    let healthCheck: number | null = null;
+    const isChecking = (): boolean => healthCheck !== null && !run.outcomes.has(healthCheck);
+    const isDecided = (): boolean => {
+      const facts = this.#facts();
+      // A caller that has exited has no connection left to give up.
+      const isTooShort = run.nowMs < earliestEndMs && facts.exits.length === 0;
+      if (isTooShort && facts.faultMs < HEALTH_CHECK_AFTER_MS) return false;
+      const awaited = awaitedBy(facts);
+      if (awaited.has('health') && (!awaited.has('fault') || facts.faultMs >= HEALTH_CHECK_AFTER_MS))
+        healthCheck ??= run.start({ type: 'check-health', trial: this.id });
+      return !isTooShort && !awaited.has('fault') && !isChecking();
+    };
+    yield* run.until(isDecided, maxMs);
+    yield* run.until(() => !isChecking());
+  }
+
+  *#inject(specs: Extract<Action, { type: 'inject' }>['spec'][]): Procedure<boolean> {
+    const failure = yield* this.#run.perform(
+      ...specs.map((spec): Action => ({ type: 'inject', trial: this.id, spec })),
+    );
+    this.#fail(failure);
+    this.#enter('injected');
+    return failure === null;
+  }
+
+  *#heal(): Procedure {
+    this.#enter('healing');
+    this.#fail(yield* this.#run.perform({ type: 'heal', trial: this.id }));
+  }
+
+  #fail(reason: ResilienceMessage | null): void {
+    if (reason !== null) this.#run.record({ type: 'trial-failed', trial: this.id, reason });
+  }
+
+  #enter(phase: EventOf<'phase'>['phase']): void {
+    this.#run.record({ type: 'phase', trial: this.id, phase });
+  }
+
+  #facts(subject = this.#subjects[0] as ServiceEdge): CheckFacts {
+    return this.#run.assessment.facts(this.id, subject, this.#run.nowMs);
+  }
+}
