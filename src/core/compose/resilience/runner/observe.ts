@@ -2,13 +2,14 @@
 import { OrreryError } from '#protocol/errors.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { edgeFilter } from '../edge.ts';
+import { edgeFilter, edgeText, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import { isRare, MAX_INTERVAL_MS } from '../facts/traffic-pattern.ts';
 import { trafficOf } from '../facts/usage.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { MAX_FAILURE_RATIO } from '../planning/plan.ts';
+import { buildReport } from '../result/build-report.ts';
 import type { Procedure, Run } from './run.ts';
 
 /** Minimum length of the initial observation, which discovers the connections. */
@@ -56,6 +57,20 @@ export function* observe(run: Run): Procedure {
     yield* run.perform({ type: 'describe-workload', sinceMs: startMs });
     return run.record({ type: 'observed', startMs });
   }
+}
+
+/** Throws if the observation leaves nothing to test. */
+export function requireWork({ assessment, nowMs }: Run): void {
+  const { plan, only, project } = assessment;
+  const { untested = [], rows } = buildReport(assessment, nowMs);
+  const names = (edges: readonly ServiceEdge[]): string => [...new Set(edges.map(edgeText))].join(', ');
+  const failing = untested.filter(({ reason }) => reason === 'failing');
+  if (plan?.rows.length === 0 && failing.length > 0)
+    throw new OrreryError('project-unwell', { reason: `requests fail without any fault: ${names(failing)}` });
+  const all = [...rows, ...untested];
+  if (all.length === 0) throw new OrreryError('no-traffic', { project });
+  if (!all.some(edgeFilter(only)))
+    throw new OrreryError('bad-usage', { reason: `the connections in use are ${names(all)}` });
 }
 
 function isSettling(timeline: Timeline, { startMs, endMs }: TimeRange): boolean {

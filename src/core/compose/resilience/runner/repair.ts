@@ -24,6 +24,14 @@ const BACKLOG_MS = 15_000;
 /** The part of a project that has to work. */
 export type Scope = Pick<Job, 'usages' | 'operations' | 'services'>;
 
+/** Each service's addresses before the first fault. */
+export type Addresses = ReadonlyMap<string, string>;
+
+export function hasMoved({ timeline }: Run, addresses: Addresses, service: string): boolean {
+  const [original = '', current = ''] = [addresses.get(service), timeline.services.get(service)?.addresses];
+  return original !== '' && current !== '' && current !== original;
+}
+
 /** Runs `procedure` as the only one that restarts services. A restarting container releases its address. */
 export function* exclusively<Result>(run: Run, owner: object, procedure: () => Procedure<Result>): Procedure<Result> {
   if (run.restarter === owner) return yield* procedure();
