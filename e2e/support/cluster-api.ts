@@ -1,5 +1,5 @@
 /** Direct client of the cluster's HTTP APIs: the reference that the window is checked against. */
-import type { RecordListResponse } from '#protocol/records.ts';
+import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import type { TaskView } from '#protocol/tasks.ts';
 import type { ClusterReport } from './panel.ts';
 

@@ -16,7 +16,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { defaultSettings } from '#containers/cluster/master/queue/settings.ts';
 import type { OlderResponses } from '#containers/cluster/older-data.testing.ts';
-import type { RecordListResponse } from '#protocol/records.ts';
+import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import type { Client } from '#contract/contract.ts';
 import { recordRun } from '#contract/record-run.ts';
 import { writeRecording } from '#contract/recording.ts';

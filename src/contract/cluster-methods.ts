@@ -12,7 +12,7 @@ import {
   verifyBody,
 } from '#protocol/control.ts';
 import { type OrderSettings, orderSettingsBody } from '#protocol/external.ts';
-import type { BulkResult, RecordListResponse } from '#protocol/records.ts';
+import type { BulkResult, RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import type { DetectorParameters } from '#protocol/stream.ts';
 import {
   type AttemptsResponse,

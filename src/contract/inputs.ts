@@ -1,7 +1,7 @@
 /** Input schemas and some response types of the methods in contract.ts. */
 import { z } from 'zod';
-import { BULK_RECORDS_MAX, LIST_LIMIT_MAX } from '#protocol/record-limits.ts';
-import { bulkRecord } from '#protocol/records.ts';
+import { BULK_RECORDS_MAX, LIST_LIMIT_MAX } from '#containers/cluster/protocol/record-limits.ts';
+import { bulkRecord } from '#containers/cluster/protocol/records.ts';
 import { BATCH_TASKS_MAX, STATUS_FILTERS, TASK_KINDS, taskFilter, TASKS_LIMIT_MAX } from '#protocol/tasks.ts';
 import { COURSE_PORTS } from '#core/cluster/course/course-ports.ts';
 import { EXPORT_FORMATS } from '#core/cluster/export/exported-cluster.ts';

@@ -2,7 +2,7 @@
  * HTTP calls that users' programs make. Each release's responses are stored in a file named after its commit, written
  * by scripts/generate/record-responses.ts. Later releases must give the same responses, but may add fields.
  */
-import { LOAD_HEADER } from '../../shared/protocol/weather-limits.ts';
+import { LOAD_HEADER } from '../../shared/protocol/balancing.ts';
 
 type Server = 'master' | 'headnode' | 'salad' | 'shared';
 /** A call: `<server> <method> <path>`, its body and its headers. A string body is sent as is, any other as JSON. */

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { ListRequest, Precondition } from '../../shared/protocol/store-messages.ts';
+import type { ListRequest, Precondition } from '../protocol/store-messages.ts';
 import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 import { dropTombstones } from './shard-state.ts';
 

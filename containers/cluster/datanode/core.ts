@@ -3,7 +3,7 @@
  * event; the handlers are in the *-core.ts files.
  */
 import { handle, type EventHandlers, type StepOutput } from '../../shared/protocol/step.ts';
-import type { PeerMessage, PrimaryMessage, SyncedEntry } from '../../shared/protocol/store-messages.ts';
+import type { PeerMessage, PrimaryMessage, SyncedEntry } from '../protocol/store-messages.ts';
 import { acknowledge, onLearned, onPrimaryMessage, onReconciled } from './follow-core.ts';
 import { onAdopted, onFollowerMessage, onPeerUp, tickPrimaries } from './lead-core.ts';
 import { onMemoryReport, tickMemory } from './memory-core.ts';

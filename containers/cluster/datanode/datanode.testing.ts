@@ -1,5 +1,5 @@
 /** Test fixture: one datanode's core, on a disk that syncs on demand. */
-import type { StoreResponse, ClientRequest, PeerMessage, Precondition } from '../../shared/protocol/store-messages.ts';
+import type { StoreResponse, ClientRequest, PeerMessage, Precondition } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { createDatanode, stepDatanode } from './core.ts';
 import { encodeLogEntry } from './recovery-core.ts';

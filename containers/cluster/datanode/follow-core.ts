@@ -3,8 +3,8 @@
  * and reconciles its log with each new primary. A learner is a new replica, and first receives a snapshot in chunks.
  * Both then receive writes as `prepare` messages. Messages of an older epoch are rejected (fencing).
  */
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { PrimaryMessage, StoredOperation, SyncedEntry } from '../../shared/protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
+import type { PrimaryMessage, StoredOperation, SyncedEntry } from '../protocol/store-messages.ts';
 import { stepDown } from './lead-core.ts';
 import { isMemoryFull, accountForWrite } from './memory-core.ts';
 import { digestOf } from './scrub-core.ts';

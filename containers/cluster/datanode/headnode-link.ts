@@ -6,7 +6,7 @@ import type { Self } from '../kit/frames/frame-server.ts';
 import { HeartbeatSender } from '../kit/heartbeat-sender.ts';
 import type { FrameConnection, Frame, FrameHead } from '../kit/ports.ts';
 import type { RoleContext } from '../kit/role-main.ts';
-import type { DatanodeInfo, DatanodeMessage, HeadnodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { DatanodeInfo, DatanodeMessage, HeadnodeMessage } from '../protocol/store-messages.ts';
 import type { DatanodeService } from './service.ts';
 
 export type HeadnodeLinkOptions = {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { fromWire, toWire, type StoreMessage } from '../gateway/store-frames.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import type { ClientRequest, HeadnodeMessage, PeerMessage } from '../../shared/protocol/store-messages.ts';
+import type { ClientRequest, HeadnodeMessage, PeerMessage } from '../protocol/store-messages.ts';
 import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 
 const led = view(2, [ME, ...OTHERS], 'datanode-2');

@@ -5,7 +5,7 @@
 import { FrameDialer } from '../kit/frames/frame-dialer.ts';
 import type { RoleContext } from '../kit/role-main.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import type { DamagedInfo } from '../../shared/protocol/store-messages.ts';
+import type { DamagedInfo } from '../protocol/store-messages.ts';
 
 /**
  * How long to wait for the headnode's confirmation, allowing for a cluster that is still starting. After a timeout, the

@@ -2,7 +2,7 @@
  * The primary's side of replication: becoming primary, reconciling the followers' logs, filling gaps in those logs, and
  * resending lost messages. The primary's state (`shard.lead`) is described in lead-state.ts.
  */
-import type { FollowerMessage } from '../../shared/protocol/store-messages.ts';
+import type { FollowerMessage } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { Follower, PrimaryState } from './lead-state.ts';
 import { sendConfirm, onConfirmed, releaseReads, tickReads } from './reads-core.ts';

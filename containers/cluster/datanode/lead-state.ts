@@ -1,7 +1,7 @@
 /** The replication state that only a shard's primary keeps: its followers, uncommitted writes and pending reads. */
 import { ChurnMap } from '../algorithms/churn-map.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { StoreResponse, ListRequest, ReplicationHop } from '../../shared/protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
+import type { StoreResponse, ListRequest, ReplicationHop } from '../protocol/store-messages.ts';
 import type { TraceSpan } from '../../shared/protocol/traces.ts';
 import type { SnapshotTransfer } from './snapshot-chunks-core.ts';
 

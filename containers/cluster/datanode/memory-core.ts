@@ -2,8 +2,8 @@
  * Memory accounting for records. When this node's memory is full, writes that grow a record are rejected, both by this
  * node and by every primary that replicates to it. Deletes are still accepted.
  */
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { StoreResponse } from '../../shared/protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
+import type { StoreResponse } from '../protocol/store-messages.ts';
 import type { PrimaryState } from './lead-state.ts';
 import { expireOld, type Shard } from './shard-state.ts';
 import type { DatanodeState, DatanodeOutbox } from './types.ts';

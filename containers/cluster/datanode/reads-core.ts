@@ -9,9 +9,9 @@
  *
  * The response `elsewhere` makes the client retry.
  */
-import type { StoreResponse, ListRequest } from '../../shared/protocol/store-messages.ts';
-import { compareKeys } from '../../shared/protocol/record-limits.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
+import type { StoreResponse, ListRequest } from '../protocol/store-messages.ts';
+import { compareKeys } from '../protocol/record-limits.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { PrimaryState, ListOperation, PendingRead, RequestToken } from './lead-state.ts';
 import { hasValidChecksum, reportDamage } from './scrub-core.ts';
 import type { Shard } from './shard-state.ts';

@@ -5,8 +5,8 @@
  * from the primary.
  */
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import { decodeWrite, pack, unpack, type WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { StoredOperation } from '../../shared/protocol/store-messages.ts';
+import { decodeWrite, pack, unpack, type WriteEntry } from '../protocol/record-codec.ts';
+import type { StoredOperation } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { chunksOf } from './snapshot-chunks-core.ts';
 import { shardOf, applyChunk } from './follow-core.ts';

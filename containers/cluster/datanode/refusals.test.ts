@@ -1,6 +1,6 @@
 /** Regressions found by the simulator: rejections that amplified messages, and an ack from too few replicas. */
 import { expect, test } from 'vitest';
-import type { PeerMessage } from '../../shared/protocol/store-messages.ts';
+import type { PeerMessage } from '../protocol/store-messages.ts';
 import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 
 const gap = (last: number): PeerMessage => ({ t: 'nack', shard: 0, epoch: 1, last, reason: 'gap' });

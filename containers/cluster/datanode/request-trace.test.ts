@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { readTraceparent } from '../../shared/algorithms/trace-context.ts';
-import type { PeerMessage } from '../../shared/protocol/store-messages.ts';
+import type { PeerMessage } from '../protocol/store-messages.ts';
 import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 
 const CONTEXT = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';

@@ -1,6 +1,6 @@
 /** Builds a datanode's spans for a traced request. Each `context` parameter is a W3C traceparent. */
 import { formatTraceparent, readTraceparent, spanIdOf } from '../../shared/algorithms/trace-context.ts';
-import type { ReplicationHop } from '../../shared/protocol/store-messages.ts';
+import type { ReplicationHop } from '../protocol/store-messages.ts';
 import type { TraceSpan } from '../../shared/protocol/traces.ts';
 
 /** The node and the start and end of a span, in ms on that node's wall clock. */

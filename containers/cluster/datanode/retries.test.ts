@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { StoredOperation } from '../../shared/protocol/store-messages.ts';
+import type { StoredOperation } from '../protocol/store-messages.ts';
 import { Retries } from './retries.ts';
 
 const ids = fc.oneof(

@@ -3,7 +3,7 @@
  * adds a row. The rows are stored as one array per column, because hundreds of thousands of objects would strain the
  * garbage collector.
  */
-import type { StoredOperation } from '../../shared/protocol/store-messages.ts';
+import type { StoredOperation } from '../protocol/store-messages.ts';
 
 /** Prefix of an opId that a gateway generated for its own retries. Such an id is never reused for another request. */
 export const RETRY_PREFIX = '~';

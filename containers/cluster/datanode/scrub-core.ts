@@ -5,8 +5,8 @@
  */
 import { crc32c } from '../algorithms/crc32c.ts';
 import { unitHash } from '../algorithms/rendezvous.ts';
-import { decodeWrite, sharesMemory, type WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { ReplicaReport, FollowerMessage } from '../../shared/protocol/store-messages.ts';
+import { decodeWrite, sharesMemory, type WriteEntry } from '../protocol/record-codec.ts';
+import type { ReplicaReport, FollowerMessage } from '../protocol/store-messages.ts';
 import type { Shard } from './shard-state.ts';
 import type { DatanodeState, DatanodeOutbox } from './types.ts';
 

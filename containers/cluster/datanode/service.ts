@@ -18,7 +18,7 @@ import type {
   DatanodeBeat,
   HeadnodeMessage,
   PeerMessage,
-} from '../../shared/protocol/store-messages.ts';
+} from '../protocol/store-messages.ts';
 import { isFromPrimary, stepDatanode } from './core.ts';
 import { probeWritable } from './disk-probe.ts';
 import { PrimaryConnections } from './primary-connections.ts';

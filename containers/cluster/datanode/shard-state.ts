@@ -12,8 +12,8 @@
  *   incomplete snapshot becomes `absent` instead.
  */
 import { ChurnMap } from '../algorithms/churn-map.ts';
-import type { StoredOperation } from '../../shared/protocol/store-messages.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
+import type { StoredOperation } from '../protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import type { PrimaryState } from './lead-state.ts';
 import { isExpired, RETRY_PREFIX, Retries } from './retries.ts';

@@ -2,8 +2,8 @@
  * Splits a shard's committed state into chunks, to send to a learner (a new replica) or to write to this node's own log
  * snapshot.
  */
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { StoredOperation } from '../../shared/protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
+import type { StoredOperation } from '../protocol/store-messages.ts';
 import type { Shard } from './shard-state.ts';
 
 export type Chunk = { entries: WriteEntry[]; operations: StoredOperation[] };

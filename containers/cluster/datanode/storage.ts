@@ -6,7 +6,7 @@ import type { DurableLog } from '../kit/log/durable-log.ts';
 import { openStoredLog } from '../kit/log/log-version.ts';
 import type { Disk } from '../kit/ports.ts';
 import { toOrreryError, type OrreryError } from '../../shared/protocol/errors.ts';
-import { unpack } from '../../shared/protocol/record-codec.ts';
+import { unpack } from '../protocol/record-codec.ts';
 import { createDatanode } from './core.ts';
 import { decodeLogEntry, encodeLogEntry, encodeSnapshot, finishReplay, replay } from './recovery-core.ts';
 import { expireOld } from './shard-state.ts';

@@ -1,13 +1,13 @@
 /** State, events, effects and log entries of the datanode's core. */
 import { StepEffects, type SelfEffect } from '../../shared/protocol/step.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
 import type {
   StoreResponse,
   ClientRequest,
   DatanodeMessage,
   PeerMessage,
   StoredOperation,
-} from '../../shared/protocol/store-messages.ts';
+} from '../protocol/store-messages.ts';
 import type { ShardView, StoreMode } from '../../shared/protocol/stream.ts';
 import type { RequestToken } from './lead-state.ts';
 import { Memory } from './memory-core.ts';

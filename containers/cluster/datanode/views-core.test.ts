@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
-import type { PeerMessage } from '../../shared/protocol/store-messages.ts';
+import type { PeerMessage } from '../protocol/store-messages.ts';
 import { createDatanode } from './core.ts';
 import { DatanodeRig, ME, OTHERS, view } from './datanode.testing.ts';
 import { decodeLogEntry, encodeSnapshot, finishReplay, replay } from './recovery-core.ts';

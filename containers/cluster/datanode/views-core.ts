@@ -2,7 +2,7 @@
  * Applies new views (a shard's replica set and primary, numbered by an epoch). A view makes this node the primary or a
  * secondary of the shard, or removes its replica.
  */
-import type { BlockReport } from '../../shared/protocol/store-messages.ts';
+import type { BlockReport } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { promote, stepDown } from './lead-core.ts';
 import { shardOf } from './follow-core.ts';

@@ -5,13 +5,8 @@
  */
 import { crc32c } from '../algorithms/crc32c.ts';
 import type { ErrorCode, ErrorDetails } from '../../shared/protocol/errors.ts';
-import { encodeWrite, type WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type {
-  StoreResponse,
-  Precondition,
-  ReplicationHop,
-  WriteRequest,
-} from '../../shared/protocol/store-messages.ts';
+import { encodeWrite, type WriteEntry } from '../protocol/record-codec.ts';
+import type { StoreResponse, Precondition, ReplicationHop, WriteRequest } from '../protocol/store-messages.ts';
 import type { TraceSpan } from '../../shared/protocol/traces.ts';
 import type { Follower, PrimaryState, PendingWrite, RequestToken } from './lead-state.ts';
 import { checkGrowth, accountForWrite } from './memory-core.ts';

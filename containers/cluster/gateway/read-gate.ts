@@ -2,8 +2,8 @@
  * Backpressure for reads: limits the reads in flight on a connection, so that their responses fit the datanode's send
  * buffer. A datanode responds to all waiting reads in one burst, and disconnects a client with too many unread bytes.
  */
-import { VALUE_BYTES_MAX } from '../../shared/protocol/record-limits.ts';
-import type { ClientRequest } from '../../shared/protocol/store-messages.ts';
+import { VALUE_BYTES_MAX } from '../protocol/record-limits.ts';
+import type { ClientRequest } from '../protocol/store-messages.ts';
 
 /**
  * Limit on the worst-case total size of outstanding responses. It is below the send buffer limit of a datanode with 512

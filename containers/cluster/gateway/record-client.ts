@@ -1,8 +1,8 @@
 /** Puts, gets, deletes and lists records through the routing client. */
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import { compareKeys } from '../../shared/protocol/record-limits.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
-import type { StoreResponse, ListRequest, Precondition, PutRequest } from '../../shared/protocol/store-messages.ts';
+import { compareKeys } from '../protocol/record-limits.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
+import type { StoreResponse, ListRequest, Precondition, PutRequest } from '../protocol/store-messages.ts';
 import type { RequestTrace, RoutingClient } from './routing-client.ts';
 
 export type PutOptions = {

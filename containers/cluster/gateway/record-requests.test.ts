@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyCharacter } from '../../shared/protocol/any-text.testing.ts';
-import { checkKey, compareKeys } from '../../shared/protocol/record-limits.ts';
+import { checkKey, compareKeys } from '../protocol/record-limits.ts';
 import {
   bulkContent,
   contentTypeOf,

@@ -10,10 +10,10 @@ import {
   CONTENT_TYPE_DEFAULT,
   IDEMPOTENCY_KEY_LENGTH_MAX,
   VALUE_BYTES_MAX,
-} from '../../shared/protocol/record-limits.ts';
-import { bulkBody, recordListQuery, type BulkRecord } from '../../shared/protocol/records.ts';
-import type { ListRequest, Precondition } from '../../shared/protocol/store-messages.ts';
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
+} from '../protocol/record-limits.ts';
+import { bulkBody, recordListQuery, type BulkRecord } from '../protocol/records.ts';
+import type { ListRequest, Precondition } from '../protocol/store-messages.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
 
 export const RECORDS_PATH = '/records/';
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from 'vitest';
 import { DatanodeRig, OTHERS } from '../datanode/datanode.testing.ts';
 import type { HttpResponse, HttpRequest } from '../kit/http/http-types.ts';
-import type { StoreResponse } from '../../shared/protocol/store-messages.ts';
+import type { StoreResponse } from '../protocol/store-messages.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
 import type { PutOptions, RecordClient } from './record-client.ts';
 import { recordRoutes, type RecordRoutesOptions } from './record-routes.ts';

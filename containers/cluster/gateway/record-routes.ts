@@ -2,7 +2,7 @@
 import { NOT_COUNTED, reserveRequest } from '../kit/http/body-budget.ts';
 import type { HttpResponse, HttpRequest, Route } from '../kit/http/http-types.ts';
 import { OrreryError, toOrreryError } from '../../shared/protocol/errors.ts';
-import { BULK_BYTES_MAX, VALUE_BYTES_MAX } from '../../shared/protocol/record-limits.ts';
+import { BULK_BYTES_MAX, VALUE_BYTES_MAX } from '../protocol/record-limits.ts';
 import {
   bulkResponse,
   bulkBody,
@@ -11,8 +11,8 @@ import {
   recordPutResponse,
   type BulkRecord,
   type BulkResult,
-} from '../../shared/protocol/records.ts';
-import type { Precondition } from '../../shared/protocol/store-messages.ts';
+} from '../protocol/records.ts';
+import type { Precondition } from '../protocol/store-messages.ts';
 import { DEMO_TENANT, TENANT_HEADER } from '../../shared/protocol/tasks.ts';
 import { TRACEPARENT_HEADER } from '../../shared/protocol/traces.ts';
 import type { StoreMode } from '../../shared/protocol/stream.ts';

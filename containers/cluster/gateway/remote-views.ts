@@ -4,7 +4,7 @@
  */
 import { FrameDialer } from '../kit/frames/frame-dialer.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import type { HeadnodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { HeadnodeMessage } from '../protocol/store-messages.ts';
 import type { LinkOptions } from './datanode-links.ts';
 import { fromWire } from './store-frames.ts';
 import type { ViewTable } from './view-table.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ManualClock } from '../kit/manual-clock.testing.ts';
 import type { FrameConnection, Frame } from '../kit/ports.ts';
-import { VALUE_BYTES_MAX } from '../../shared/protocol/record-limits.ts';
+import { VALUE_BYTES_MAX } from '../protocol/record-limits.ts';
 import type { DatanodeLinks } from './datanode-links.ts';
 import { newTrace, RecordClient } from './record-client.ts';
 import { RoutingClient } from './routing-client.ts';

@@ -8,7 +8,7 @@ import { formatTraceparent, spanIdOf } from '../../shared/algorithms/trace-conte
 import type { Clock, FrameConnection, Frame } from '../kit/ports.ts';
 import { OrreryError, toOrreryError } from '../../shared/protocol/errors.ts';
 import type { Random } from '../../shared/protocol/step.ts';
-import type { StoreResponse, ClientRequest } from '../../shared/protocol/store-messages.ts';
+import type { StoreResponse, ClientRequest } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import type { TraceSpan } from '../../shared/protocol/traces.ts';
 import type { DatanodeLinks } from './datanode-links.ts';

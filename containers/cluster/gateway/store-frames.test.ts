@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { crc32c } from '../algorithms/crc32c.ts';
 import { encodeFrame, FrameDecoder } from '../kit/frames/frames.ts';
-import { copyOf, encodeWrite } from '../../shared/protocol/record-codec.ts';
+import { copyOf, encodeWrite } from '../protocol/record-codec.ts';
 import { fromWire, toWire, type StoreMessage } from './store-frames.ts';
 
 const value = new TextEncoder().encode('a value');

@@ -5,7 +5,7 @@
 import { crc32c } from '../algorithms/crc32c.ts';
 import type { Frame, FrameHead } from '../kit/ports.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import { bytesWithoutValue, decodeWrite, pack, unpack, type WriteEntry } from '../../shared/protocol/record-codec.ts';
+import { bytesWithoutValue, decodeWrite, pack, unpack, type WriteEntry } from '../protocol/record-codec.ts';
 import { checkedMessage } from './store-shapes.ts';
 import type {
   StoreResponse,
@@ -13,7 +13,7 @@ import type {
   DatanodeMessage,
   HeadnodeMessage,
   PeerMessage,
-} from '../../shared/protocol/store-messages.ts';
+} from '../protocol/store-messages.ts';
 
 export type StoreMessage = ClientRequest | StoreResponse | PeerMessage | HeadnodeMessage | DatanodeMessage;
 export type EncodedMessage = { head: FrameHead; body?: Uint8Array };

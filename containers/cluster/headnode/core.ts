@@ -4,7 +4,7 @@
  */
 import { PHI_DEFAULTS } from '../algorithms/phi-accrual.ts';
 import { detectLocalPause } from '../membership/membership.ts';
-import { upgradedDetector } from '../../shared/protocol/legacy-detector.ts';
+import { upgradedDetector } from '../protocol/legacy-detector.ts';
 import { handle, type EventHandlers, type StepOutput } from '../../shared/protocol/step.ts';
 import { planBalance } from './balance-core.ts';
 import {

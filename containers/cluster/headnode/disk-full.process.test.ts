@@ -4,7 +4,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RecordPutResponse } from '../../shared/protocol/records.ts';
+import type { RecordPutResponse } from '../protocol/records.ts';
 import { ProcessCluster } from './store-processes.testing.ts';
 
 const SIZE_BYTES = 24 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** Test fixture: a headnode's core, isolated and in virtual time. */
 import { NO_VITALS } from '../../shared/protocol/heartbeat.testing.ts';
-import type { DatanodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { DatanodeMessage } from '../protocol/store-messages.ts';
 import type { MonitorEvent, ShardView } from '../../shared/protocol/stream.ts';
 import { createHeadnode, stepHeadnode, type HeadnodeOptions } from './core.ts';
 import type { HeadnodeEffect, HeadnodeEntry, HeadnodeEvent, HeadnodeState } from './types.ts';

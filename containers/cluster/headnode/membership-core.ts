@@ -1,7 +1,7 @@
 /**
  * Datanode membership and its effect on the shard views. Failure detection itself is in containers/cluster/membership.
  */
-import type { DatanodeInfo } from '../../shared/protocol/store-messages.ts';
+import type { DatanodeInfo } from '../protocol/store-messages.ts';
 import {
   type DetectorParameters,
   type MemberHealth,

@@ -13,7 +13,7 @@ import {
   datanodeInfo,
   type DatanodeMessage,
   type HeadnodeMessage,
-} from '../../shared/protocol/store-messages.ts';
+} from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { isForeignVolume, sumOfEpochs } from './membership-core.ts';
 import type { HeadnodeService } from './service.ts';

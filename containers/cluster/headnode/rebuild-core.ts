@@ -5,7 +5,7 @@
  * about to be added (`joiner`). So a view is trusted once all of these nodes have reported. If a report never arrives,
  * the operator must order an unsafe recovery, which is published as an event.
  */
-import type { BlockReport } from '../../shared/protocol/store-messages.ts';
+import type { BlockReport } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { isGone } from '../membership/membership.ts';
 import { eligible } from './membership-core.ts';

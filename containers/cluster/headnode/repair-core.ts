@@ -3,7 +3,7 @@
  * headnode sends a `learn` command to the shard's primary. The primary transfers the shard and reports its progress in
  * `learning` messages. Finally it sends `add`, which asks the headnode to add the new replica to the view.
  */
-import type { DatanodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { DatanodeMessage } from '../protocol/store-messages.ts';
 import type { CorruptionRemedy, ShardView, StoreReason } from '../../shared/protocol/stream.ts';
 import { isGone, setHealth } from '../membership/membership.ts';
 import { eligible, sendMissedViews } from './membership-core.ts';

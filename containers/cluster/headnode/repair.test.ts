@@ -1,8 +1,8 @@
 /** Repair, rebalancing, scrubbing, view recovery and eventual consistency, on a simulated cluster. */
 import { describe, expect, test } from 'vitest';
 import { shardOf } from '../algorithms/rendezvous.ts';
-import { encodeWrite } from '../../shared/protocol/record-codec.ts';
-import type { StoreResponse } from '../../shared/protocol/store-messages.ts';
+import { encodeWrite } from '../protocol/record-codec.ts';
+import type { StoreResponse } from '../protocol/store-messages.ts';
 import type { MonitorEvent } from '../../shared/protocol/stream.ts';
 import {
   checkRegisterHistory,

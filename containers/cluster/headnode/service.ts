@@ -10,7 +10,7 @@ import { NodeMonitor } from '../kit/monitor.ts';
 import type { RoleContext } from '../kit/role-main.ts';
 import type { DetectorChange, RecoveryResponse } from '../../shared/protocol/control.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import type { HeadnodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { HeadnodeMessage } from '../protocol/store-messages.ts';
 import type {
   DetectorParameters,
   Member,

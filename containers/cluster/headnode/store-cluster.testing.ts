@@ -3,7 +3,7 @@ import type { RegisterOperation } from '../../shared/algorithms/register-history
 import { shardOf } from '../algorithms/rendezvous.ts';
 import { DATANODE_DEFAULTS, type DatanodeState } from '../datanode/types.ts';
 import type { FrameHead } from '../kit/ports.ts';
-import type { StoreResponse, ClientRequest } from '../../shared/protocol/store-messages.ts';
+import type { StoreResponse, ClientRequest } from '../protocol/store-messages.ts';
 import type { MonitorEvent, ShardView } from '../../shared/protocol/stream.ts';
 import { bootDatanode } from '../sim/adapters/datanode.ts';
 import { Exchange } from '../sim/adapters/exchange.ts';

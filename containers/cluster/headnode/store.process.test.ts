@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { shardOf } from '../algorithms/rendezvous.ts';
-import type { RecordListResponse, RecordPutResponse } from '../../shared/protocol/records.ts';
+import type { RecordListResponse, RecordPutResponse } from '../protocol/records.ts';
 import { ProcessCluster } from './store-processes.testing.ts';
 
 const DATANODES = ['datanode-1', 'datanode-2', 'datanode-3'];

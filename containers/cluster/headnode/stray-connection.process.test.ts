@@ -3,7 +3,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { encodeFrame } from '../kit/frames/frames.ts';
 import { helloFrame } from '../kit/frames/handshake.ts';
-import type { RecordPutResponse } from '../../shared/protocol/records.ts';
+import type { RecordPutResponse } from '../protocol/records.ts';
 import { ProcessCluster, SECRET } from './store-processes.testing.ts';
 
 const cluster = new ProcessCluster({ ORRERY_SHARDS: '8' });

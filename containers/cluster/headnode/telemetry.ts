@@ -2,7 +2,7 @@
 import { readPhi } from '../algorithms/phi-accrual.ts';
 import { sumEdges } from '../gateway/edge-counts.ts';
 import type { RoleContext } from '../kit/role-main.ts';
-import type { DatanodeBeat } from '../../shared/protocol/store-messages.ts';
+import type { DatanodeBeat } from '../protocol/store-messages.ts';
 import type { EdgeCount, RecoveryProgress, Suspicion } from '../../shared/protocol/stream.ts';
 import { isGone } from '../membership/membership.ts';
 import type { HeadnodeService } from './service.ts';

@@ -4,12 +4,7 @@ import type { Membership, MonitoredNode } from '../membership/membership.ts';
 import type { DetectorChange, MonitorEngineEvent } from '../../shared/protocol/control.ts';
 import type { Heartbeat } from '../../shared/protocol/heartbeat.ts';
 import { StepEffects, type SelfEffect } from '../../shared/protocol/step.ts';
-import type {
-  BlockReport,
-  DatanodeInfo,
-  DatanodeMessage,
-  HeadnodeMessage,
-} from '../../shared/protocol/store-messages.ts';
+import type { BlockReport, DatanodeInfo, DatanodeMessage, HeadnodeMessage } from '../protocol/store-messages.ts';
 
 export type HeadnodeSettings = {
   node: string;

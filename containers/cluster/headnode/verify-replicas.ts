@@ -2,8 +2,8 @@
 import type { RoleContext } from '../kit/role-main.ts';
 import type { ReplicaVerdict, VerifyResponse, VerifyBody } from '../../shared/protocol/control.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
-import { checkKey } from '../../shared/protocol/record-limits.ts';
-import type { ReplicaReport } from '../../shared/protocol/store-messages.ts';
+import { checkKey } from '../protocol/record-limits.ts';
+import type { ReplicaReport } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import type { Peers } from './peers.ts';
 import type { HeadnodeService } from './service.ts';

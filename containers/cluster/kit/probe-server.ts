@@ -4,7 +4,7 @@
  * socket, because workers need no full HTTP server.
  */
 import { createServer, type Socket } from 'node:net';
-import type { NodeEnvironment } from '../../shared/protocol/config.ts';
+import type { NodeEnvironment } from '../protocol/config.ts';
 import type { NodeFaultCommand } from '../../shared/protocol/faults.ts';
 import type { ProbeResponse } from '../../shared/protocol/roles.ts';
 import type { NodeFaults } from './node-faults.ts';

@@ -2,7 +2,7 @@
 import { readSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { serveControlPipe } from '../../shared/platform.ts';
-import { readEnvironment, type NodeEnvironment } from '../../shared/protocol/config.ts';
+import { readEnvironment, type NodeEnvironment } from '../protocol/config.ts';
 import { printable } from '../../shared/protocol/untrusted-text.ts';
 import { OrreryError, toOrreryError } from '../../shared/protocol/errors.ts';
 import { EXIT_RESTART, ROLES_WITH_VOLUME, type Role } from '../../shared/protocol/roles.ts';

@@ -2,7 +2,7 @@ import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { describe, expect, test } from 'vitest';
 import { SAMPLE_INTERVAL_MS, type MonitorSample, type StreamLine } from '../../shared/protocol/stream.ts';
-import { STREAM_VERSION } from '../../shared/protocol/version.ts';
+import { STREAM_VERSION } from '../protocol/version.ts';
 import { ManualClock } from './manual-clock.testing.ts';
 import { HttpRequest } from './http/http-types.ts';
 import { createStreamHub } from './stream-hub.ts';

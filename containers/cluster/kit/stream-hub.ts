@@ -12,7 +12,7 @@ import {
   type MonitorSample,
   type StreamLine,
 } from '../../shared/protocol/stream.ts';
-import { STREAM_VERSION } from '../../shared/protocol/version.ts';
+import { STREAM_VERSION } from '../protocol/version.ts';
 import type { HttpResponse, Route, StreamWrite } from './http/http-types.ts';
 import type { Clock } from './ports.ts';
 

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { faultResponse, type FaultResponse, type NodeFaultCommand } from '../../shared/protocol/faults.ts';
 import type { TaskView } from '../../shared/protocol/tasks.ts';
-import { STREAM_VERSION } from '../../shared/protocol/version.ts';
+import { STREAM_VERSION } from '../protocol/version.ts';
 import { ComputeProcesses, SECRET } from './compute-processes.testing.ts';
 import { TOLERANT_DETECTOR, type NodeProcess } from '../node-process.testing.ts';
 import { LONG_TASK_MS } from '../../../scripts/test/timeouts.ts';

@@ -2,7 +2,7 @@
  * Test harness: runs the master's core in virtual time, with a log that syncs on demand. Effects are executed as the
  * driver would and recorded for inspection.
  */
-import type { WorkerInfo } from '../../shared/protocol/compute-messages.ts';
+import type { WorkerInfo } from '../protocol/compute-messages.ts';
 import type { Random } from '../../shared/protocol/step.ts';
 import type { MonitorEvent } from '../../shared/protocol/stream.ts';
 import { rebuildState, stepMaster } from './decisions/core.ts';

@@ -6,8 +6,8 @@ import { FaultShim } from '../kit/fault-shim.ts';
 import { FrameDialer } from '../kit/frames/frame-dialer.ts';
 import { HeartbeatSender } from '../kit/heartbeat-sender.ts';
 import { TOLERANT_DETECTOR } from '../node-process.testing.ts';
-import { decodeAssignments, encodeResults } from '../../shared/protocol/compute-frames.ts';
-import type { TaskOutcome } from '../../shared/protocol/compute-messages.ts';
+import { decodeAssignments, encodeResults } from '../protocol/compute-frames.ts';
+import type { TaskOutcome } from '../protocol/compute-messages.ts';
 import { ComputeProcesses, SECRET } from './compute-processes.testing.ts';
 import { LONG_TASK_MS, WAIT_TIMEOUT_MS } from '../../../scripts/test/timeouts.ts';
 

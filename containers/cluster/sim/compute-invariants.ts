@@ -3,7 +3,7 @@
  * after the master has handled an event, `effect` just before an effect runs, and `started` when the master starts.
  * `row.kept` means that a task is in the log.
  */
-import type { LeaseToken } from '../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../protocol/compute-messages.ts';
 import type { MasterEffect, MasterState } from '../master/decisions/core.ts';
 import { CLIENT } from '../master/decisions/counters.ts';
 import { depth, inFlightOf } from '../master/queue/task-queue.ts';

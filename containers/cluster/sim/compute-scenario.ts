@@ -1,6 +1,6 @@
 /** The compute scenario under faults: one master, three workers, clients and an operator. */
 import type { SeededRandom } from '../../shared/algorithms/seeded-random.ts';
-import type { TaskOutcome } from '../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome } from '../protocol/compute-messages.ts';
 import { defaultSettings } from '../master/queue/settings.ts';
 import type { MasterSettings } from '../master/queue/settings.ts';
 import type { MasterState } from '../master/decisions/core.ts';

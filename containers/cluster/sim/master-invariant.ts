@@ -1,5 +1,5 @@
 /** Helpers for defining invariants of the compute scenario, most of which observe only the master. */
-import type { TaskAssignment } from '../../shared/protocol/compute-messages.ts';
+import type { TaskAssignment } from '../protocol/compute-messages.ts';
 import type { MasterEffect } from '../master/decisions/core.ts';
 import type { MasterObservation } from './adapters/master.ts';
 import type { WorkerObservation } from './adapters/worker.ts';

@@ -1,4 +1,4 @@
-import { StoredWrite } from '../../shared/protocol/record-codec.ts';
+import { StoredWrite } from '../protocol/record-codec.ts';
 
 /**
  * Deep-copies a message for the network or the disk, as serialisation would, so that nodes never share mutable state.

@@ -6,7 +6,7 @@ import { crc32c } from '../algorithms/crc32c.ts';
 import type { SeededRandom } from '../../shared/algorithms/seeded-random.ts';
 import { shardOf } from '../algorithms/rendezvous.ts';
 import type { FrameHead } from '../kit/ports.ts';
-import type { StoreResponse, ClientRequest, HeadnodeMessage } from '../../shared/protocol/store-messages.ts';
+import type { StoreResponse, ClientRequest, HeadnodeMessage } from '../protocol/store-messages.ts';
 import type { ShardView } from '../../shared/protocol/stream.ts';
 import { keepLinked, linksOf, type SimLink } from './adapters/exchange.ts';
 import type { Host } from './host.ts';

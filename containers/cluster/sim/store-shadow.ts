@@ -2,7 +2,7 @@
  * Shadow copies of each node's log, in memory and on disk, for the invariants. They are built from the entries that the
  * cores write, independently of the cores' own state.
  */
-import type { WriteEntry } from '../../shared/protocol/record-codec.ts';
+import type { WriteEntry } from '../protocol/record-codec.ts';
 import type { decodeLogEntry } from '../datanode/recovery-core.ts';
 
 export type StoredEntry = ReturnType<typeof decodeLogEntry>;

@@ -5,7 +5,7 @@ import {
   type TaskAssignment,
   type TaskOutcome,
   type LeaseToken,
-} from '../../shared/protocol/compute-messages.ts';
+} from '../protocol/compute-messages.ts';
 import { holding, stepWorker, WorkerState, type WorkerEffect, type WorkerEvent } from './core.ts';
 
 const DONE: TaskOutcome = { ok: true, result: '20' };

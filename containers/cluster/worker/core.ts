@@ -7,7 +7,7 @@
  *              └──────────┴→ cancelled
  */
 import { ChurnMap } from '../algorithms/churn-map.ts';
-import type { TaskAssignment, TaskOutcome, TaskResult, LeaseToken } from '../../shared/protocol/compute-messages.ts';
+import type { TaskAssignment, TaskOutcome, TaskResult, LeaseToken } from '../protocol/compute-messages.ts';
 import { ERROR_LENGTH_MAX, HOLDING_MAX, RESULT_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
 import { exhaustive, type StepOutput } from '../../shared/protocol/step.ts';
 

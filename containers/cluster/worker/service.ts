@@ -3,8 +3,8 @@
  * resends results until the master acknowledges them.
  */
 import { nextIncarnation } from '../algorithms/incarnation.ts';
-import { decodeAssignments, encodeResults } from '../../shared/protocol/compute-frames.ts';
-import type { TaskAssignment, TaskResult, LeaseToken } from '../../shared/protocol/compute-messages.ts';
+import { decodeAssignments, encodeResults } from '../protocol/compute-frames.ts';
+import type { TaskAssignment, TaskResult, LeaseToken } from '../protocol/compute-messages.ts';
 import { OrreryError } from '../../shared/protocol/errors.ts';
 import { Driver } from '../kit/core-driver.ts';
 import { FrameDialer } from '../kit/frames/frame-dialer.ts';

@@ -73,3 +73,6 @@ export type DispatchExplanation = {
    */
   candidates: { node: string; inFlight: number; ewmaMs: number | null; excluded?: Exclusion }[];
 };
+
+/** Header that marks a request as part of a load test. Such requests are never sent to the public weather service. */
+export const LOAD_HEADER = 'x-orrery-load';

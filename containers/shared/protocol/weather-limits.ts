@@ -11,11 +11,6 @@ export type WeatherSource = (typeof WEATHER_SOURCES)[number];
 export const WEATHER_SOURCE_SETTINGS = ['auto', 'open-meteo', 'demo'] as const;
 export type WeatherSourceSetting = (typeof WEATHER_SOURCE_SETTINGS)[number];
 
-export const GEOCODING_URL_DEFAULT = 'https://geocoding-api.open-meteo.com';
-export const FORECAST_URL_DEFAULT = 'https://api.open-meteo.com';
-/** Matches an HTTP or HTTPS URL without a query or fragment. */
-export const BASE_URL = /^https?:\/\/[^\s?#]+$/;
-
 /** Attribution that must be shown with Open-Meteo's data (CC BY 4.0). */
 export const OPEN_METEO_ATTRIBUTION = 'Weather data by Open-Meteo.com';
 export const DEMO_ATTRIBUTION = 'Demonstration: made up by a model, not measured';
@@ -24,9 +19,6 @@ export const CITY_LENGTH_MAX = 200;
 export const CANDIDATES_MAX = 10;
 /** Prefix of the record keys under which readings are stored: `weather/<normalised city>/<observed time>`. */
 export const WEATHER_PREFIX = 'weather/';
-
-/** Header that marks a request as part of a load test. Such requests are never sent to the public weather service. */
-export const LOAD_HEADER = 'x-orrery-load';
 
 /**
  * Failure codes of a lookup, used as the prefix of the task's error (`quota-hour: …`). `no-reading` means that the source

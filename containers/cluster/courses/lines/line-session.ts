@@ -6,7 +6,7 @@ import { OrreryError } from '../../../shared/protocol/errors.ts';
 import { peerOf } from '../../kit/http/http-request.ts';
 import type { Clock } from '../../kit/ports.ts';
 import type { ExternalStep } from '../../../shared/protocol/external.ts';
-import { notHttpResponse } from '../../../shared/protocol/not-http-response.ts';
+import { notHttpResponse } from '../../protocol/not-http-response.ts';
 import { ECHO_LENGTH_MAX } from '../../../shared/protocol/tasks.ts';
 import type { MasterService } from '../../master/service/master-service.ts';
 import type { ResponseHandler } from '../../master/service/open-requests.ts';

@@ -9,7 +9,7 @@
  * 2,048 bytes and never ends within a character. Each message is stored and answered before the next is read.
  */
 import { otherProtocol } from '../../algorithms/other-protocol.ts';
-import { notHttpResponse } from '../../../shared/protocol/not-http-response.ts';
+import { notHttpResponse } from '../../protocol/not-http-response.ts';
 import { cutAt, isText, unfinishedBytes } from './utf8.ts';
 
 export const MESSAGE_BYTES_MAX = 2_048;

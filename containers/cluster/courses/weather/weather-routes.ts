@@ -16,11 +16,11 @@ import {
 } from '../../../shared/protocol/weather.ts';
 import {
   DEMO_ATTRIBUTION,
-  LOAD_HEADER,
   OPEN_METEO_ATTRIBUTION,
   type WeatherSource,
   type WeatherSourceSetting,
 } from '../../../shared/protocol/weather-limits.ts';
+import { LOAD_HEADER } from '../../../shared/protocol/balancing.ts';
 import type { WeatherRequest, WeatherEntry, WeatherLookups, WeatherOutcome } from './weather-lookups.ts';
 import type { MasterService } from '../../master/service/master-service.ts';
 import { requestKey, createWeather } from './weather-service.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { ProcessCluster } from '../../headnode/store-processes.testing.ts';
-import type { RecordListResponse } from '../../../shared/protocol/records.ts';
+import type { RecordListResponse } from '../../protocol/records.ts';
 import type { WeatherResponse, WeatherErrorResponse, WeatherStatus } from '../../../shared/protocol/weather.ts';
 import { FakeOpenMeteo } from '../../worker/open-meteo.testing.ts';
 

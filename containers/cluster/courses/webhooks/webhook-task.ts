@@ -2,7 +2,7 @@
 import { expressionOf } from '../../algorithms/operation.ts';
 import { evaluateProgram, parseExpression } from '../../algorithms/expression.ts';
 import { normaliseExpression } from '../../algorithms/expression-signs.ts';
-import type { TaskOutcome } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome } from '../../protocol/compute-messages.ts';
 import type { WebhookTask } from '../../../shared/protocol/external.ts';
 import { calculatorPayload } from '../../../shared/protocol/tasks.ts';
 import type { Webhook } from './webhook.ts';

@@ -6,7 +6,7 @@
  */
 import { describeError, type ErrorCode, type ErrorDetails } from '../../../shared/protocol/errors.ts';
 import type { ExternalStep, WebhookTask } from '../../../shared/protocol/external.ts';
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import type { ExternalWorkers } from '../../master/decisions/external-workers.ts';
 import type { MasterLogEntry } from '../../master/queue/log-entry.ts';
 import { releaseAll } from '../../master/decisions/members-core.ts';

@@ -1,7 +1,7 @@
 /** Accepts framed connections. A peer without the cluster's secret is disconnected after its hello. */
 import { createServer, type Socket } from 'node:net';
 import { OrreryError } from '../../../shared/protocol/errors.ts';
-import { FRAMES_VERSION } from '../../../shared/protocol/version.ts';
+import { FRAMES_VERSION } from '../../protocol/version.ts';
 import { SocketConnection } from './connection.ts';
 import type { FaultShim } from '../fault-shim.ts';
 import { HANDSHAKE_TIMEOUT_MS, drawHandshakeLoss, readHello, type Hello, type Self } from './handshake.ts';

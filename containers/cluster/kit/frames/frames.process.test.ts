@@ -2,7 +2,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
 import { OrreryError } from '../../../shared/protocol/errors.ts';
-import { FRAMES_VERSION } from '../../../shared/protocol/version.ts';
+import { FRAMES_VERSION } from '../../protocol/version.ts';
 import { systemClock as clock } from '../clock.ts';
 import { FaultShim } from '../fault-shim.ts';
 import { FrameDialer, type DialerOptions } from './frame-dialer.ts';

@@ -2,7 +2,7 @@
 import { OrreryError } from '../../../shared/protocol/errors.ts';
 import { ROLES, type Role } from '../../../shared/protocol/roles.ts';
 import { displayText } from '../../../shared/protocol/untrusted-text.ts';
-import { FRAMES_VERSION } from '../../../shared/protocol/version.ts';
+import { FRAMES_VERSION } from '../../protocol/version.ts';
 import type { FaultShim } from '../fault-shim.ts';
 import type { FrameHead } from '../ports.ts';
 import { secretsEqual } from '../secret.ts';

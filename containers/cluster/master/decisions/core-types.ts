@@ -6,7 +6,7 @@ import type {
   TaskResult,
   WorkerHeartbeat,
   WorkerInfo,
-} from '../../../shared/protocol/compute-messages.ts';
+} from '../../protocol/compute-messages.ts';
 import type { BalancerChange, DispatchExplanation } from '../../../shared/protocol/balancing.ts';
 import type { AutoscalerChange } from '../../../shared/protocol/autoscaler.ts';
 import type { DetectorChange, LineChange, MonitorEngineEvent } from '../../../shared/protocol/control.ts';

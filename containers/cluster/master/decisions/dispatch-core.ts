@@ -4,7 +4,7 @@
  * tasks are always pulled (docs/algorithms.md 2 and 4). The per-worker queues live in the master, so no worker is ever
  * sent more tasks than its capacity.
  */
-import type { TaskAssignment } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskAssignment } from '../../protocol/compute-messages.ts';
 import { selectionContextOf } from './retry-core.ts';
 import { chooseWorker, explain, isServing, type SelectionContext, type WorkerCriteria } from '../balancing/choose.ts';
 import { acceptsTasks, type WorkerMember, type Members } from '../workers/worker-member.ts';

@@ -5,7 +5,7 @@
  * connections are stale and ignored. `holding` lists the lease tokens of the tasks that a worker says it has.
  * `drainUntilMs` is set once the master drains a worker, and is the deadline for it to leave.
  */
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';
 import type { MasterEventOf } from './core-types.ts';
 import {

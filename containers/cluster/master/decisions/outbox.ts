@@ -1,5 +1,5 @@
 /** Collects the effects of one step of the master's core. */
-import type { MasterToWorker, TaskAssignment } from '../../../shared/protocol/compute-messages.ts';
+import type { MasterToWorker, TaskAssignment } from '../../protocol/compute-messages.ts';
 import type { ErrorCode, ErrorDetails } from '../../../shared/protocol/errors.ts';
 import type { Random } from '../../../shared/protocol/step.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';

@@ -1,5 +1,5 @@
 /** Counts finished tasks and responds to the requests waiting for them. */
-import type { TaskResult } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskResult } from '../../protocol/compute-messages.ts';
 import type { MasterResponse, Finished, MasterEffect } from './core-types.ts';
 import { CLIENT } from './counters.ts';
 import type { MasterOutbox } from './outbox.ts';

@@ -2,7 +2,7 @@
  * Reports the retries and outcomes of a dead worker's tasks, so that the window can show them. Only a few tasks per
  * worker are tracked, because these events go into the journal, which must not grow with the load.
  */
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import { heldBy } from '../queue/task-queue.ts';
 import { isFinal, type TaskRow } from '../queue/task-row.ts';
 import type { MasterOutbox } from './outbox.ts';

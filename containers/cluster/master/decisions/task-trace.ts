@@ -6,7 +6,7 @@ import {
   spanIdOf,
   traceIdOf,
 } from '../../../shared/algorithms/trace-context.ts';
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import type { SamplingReason, TraceSpan, TracePart } from '../../../shared/protocol/traces.ts';
 import type { Finished } from './core-types.ts';
 import type { TaskHistoryEvent, TaskSpec } from '../queue/task-row.ts';

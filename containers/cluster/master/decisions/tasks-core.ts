@@ -6,7 +6,7 @@
  * that the client chose the task's id or sent an idempotency key, and so may resubmit it. Demo traffic (`isDemo`) is
  * not measured for the autoscaler.
  */
-import type { ResultVerdict, TaskOutcome } from '../../../shared/protocol/compute-messages.ts';
+import type { ResultVerdict, TaskOutcome } from '../../protocol/compute-messages.ts';
 import { isEjected } from '../balancing/ejection.ts';
 import type { MasterResponse, MasterEventOf, MasterEffect } from './core-types.ts';
 import { fingerprintOf, ensureLogged, makeRoom, matchesEvicted, scoped } from '../queue/retention.ts';

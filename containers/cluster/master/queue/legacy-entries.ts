@@ -1,5 +1,5 @@
 /** Migrates log entries and snapshots from data version 1 (docs/data-formats.md) to the current format. */
-import { upgradedDetector } from '../../../shared/protocol/legacy-detector.ts';
+import { upgradedDetector } from '../../protocol/legacy-detector.ts';
 import type { MasterLogEntry, QueueSnapshot } from './log-entry.ts';
 import type { Tuning } from './settings.ts';
 

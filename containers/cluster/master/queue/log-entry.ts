@@ -1,5 +1,5 @@
 /** The master's log entries and their encoding. Entries hold absolute values, not deltas, so replay is idempotent. */
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import type { BatchEnd, BatchRow, Tally } from './batch-row.ts';
 import type { WebhookRow } from './external-row.ts';
 import { upgradedEntry, upgradedSnapshot } from './legacy-entries.ts';

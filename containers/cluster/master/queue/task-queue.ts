@@ -7,7 +7,7 @@
  * `leased`) are not logged: they are maintained here and rebuilt after a replay.
  */
 import { ChurnMap } from '../../algorithms/churn-map.ts';
-import type { TaskOutcome, LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome, LeaseToken } from '../../protocol/compute-messages.ts';
 import type { FruitPayload } from '../../../shared/protocol/tasks.ts';
 import { endsWith, type Tally } from './batch-row.ts';
 import { isPuller } from './external-name.ts';

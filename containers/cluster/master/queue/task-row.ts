@@ -7,7 +7,7 @@
  *
  * DONE and DEAD are final; only an explicit redrive makes a DEAD one READY again.
  */
-import type { LeaseToken } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken } from '../../protocol/compute-messages.ts';
 import {
   DEFAULT_TENANT,
   DEMO_TENANT,

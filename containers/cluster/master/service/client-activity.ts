@@ -9,7 +9,7 @@ import type { ExternalSteps } from '../../kit/external-steps.ts';
 import type { Clock } from '../../kit/ports.ts';
 import { toOrreryError } from '../../../shared/protocol/errors.ts';
 import { PANEL_AGENT, type ExternalStep } from '../../../shared/protocol/external.ts';
-import { LOAD_HEADER } from '../../../shared/protocol/weather-limits.ts';
+import { LOAD_HEADER } from '../../../shared/protocol/balancing.ts';
 import type { RowView } from '../decisions/core-types.ts';
 import { isFinal } from '../queue/task-row.ts';
 import { suggestCall } from './course-calls.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { ExternalStep } from '../../../shared/protocol/external.ts';
 import type { StreamLine } from '../../../shared/protocol/stream.ts';
-import { LOAD_HEADER } from '../../../shared/protocol/weather-limits.ts';
+import { LOAD_HEADER } from '../../../shared/protocol/balancing.ts';
 import { ComputeProcesses, SECRET } from '../compute-processes.testing.ts';
 
 let cluster: ComputeProcesses;

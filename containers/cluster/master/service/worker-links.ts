@@ -1,12 +1,12 @@
 /** Manages the connections to workers: assigns each a number (its link) and validates incoming frames. */
 import { ChurnMap } from '../../algorithms/churn-map.ts';
-import { decodeResults, encodeAssignments } from '../../../shared/protocol/compute-frames.ts';
+import { decodeResults, encodeAssignments } from '../../protocol/compute-frames.ts';
 import {
   workerHeartbeat,
   workerInfo,
   type MasterToWorker,
   type TaskAssignment,
-} from '../../../shared/protocol/compute-messages.ts';
+} from '../../protocol/compute-messages.ts';
 import { OrreryError } from '../../../shared/protocol/errors.ts';
 import { splitForFrames } from '../../kit/frames/frame-portions.ts';
 import type { Hello } from '../../kit/frames/frame-server.ts';

@@ -1,7 +1,7 @@
 /**
  * The master's state for each worker, which extends `MonitoredNode`, and the health changes that a heartbeat causes.
  */
-import type { WorkerInfo } from '../../../shared/protocol/compute-messages.ts';
+import type { WorkerInfo } from '../../protocol/compute-messages.ts';
 import type { ExternalKind } from '../../../shared/protocol/external.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';
 import {

@@ -1,7 +1,7 @@
 /** Runs the datanode's core in the simulator; the counterpart of datanode/service.ts and headnode-link.ts. */
 import { nextIncarnation } from '../../algorithms/incarnation.ts';
 import { exhaustive } from '../../../shared/protocol/step.ts';
-import type { ClientRequest, HeadnodeMessage, PeerMessage } from '../../../shared/protocol/store-messages.ts';
+import type { ClientRequest, HeadnodeMessage, PeerMessage } from '../../protocol/store-messages.ts';
 import { createDatanode, isFromPrimary, stepDatanode } from '../../datanode/core.ts';
 import { PrimaryConnections } from '../../datanode/primary-connections.ts';
 import { decodeLogEntry, encodeLogEntry, encodeSnapshot, finishReplay, replay } from '../../datanode/recovery-core.ts';

@@ -1,6 +1,6 @@
 /** Runs the headnode's core in the simulator; the counterpart of headnode/service.ts and peers.ts. */
 import { exhaustive } from '../../../shared/protocol/step.ts';
-import type { DatanodeInfo, DatanodeMessage } from '../../../shared/protocol/store-messages.ts';
+import type { DatanodeInfo, DatanodeMessage } from '../../protocol/store-messages.ts';
 import type { ShardView } from '../../../shared/protocol/stream.ts';
 import { createHeadnode, headnodeEntries, replayHeadnode, stepHeadnode } from '../../headnode/core.ts';
 import type { HeadnodeOptions } from '../../headnode/core.ts';

@@ -3,7 +3,7 @@ import { exhaustive } from '../../../shared/protocol/step.ts';
 import type { AutoscalerChange } from '../../../shared/protocol/autoscaler.ts';
 import type { BalancerChange } from '../../../shared/protocol/balancing.ts';
 import type { TaskFilter } from '../../../shared/protocol/tasks.ts';
-import { workerHeartbeat, type TaskResult, type WorkerInfo } from '../../../shared/protocol/compute-messages.ts';
+import { workerHeartbeat, type TaskResult, type WorkerInfo } from '../../protocol/compute-messages.ts';
 import { steadyTime } from '../../kit/clock.ts';
 import type { FrameHead } from '../../kit/ports.ts';
 import type { BatchSpec } from '../../master/queue/batch-row.ts';

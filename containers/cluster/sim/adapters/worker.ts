@@ -5,12 +5,7 @@
 import { nextIncarnation } from '../../algorithms/incarnation.ts';
 import { exhaustive } from '../../../shared/protocol/step.ts';
 import { TASK_KINDS } from '../../../shared/protocol/tasks.ts';
-import type {
-  MasterToWorker,
-  TaskAssignment,
-  TaskOutcome,
-  TaskResult,
-} from '../../../shared/protocol/compute-messages.ts';
+import type { MasterToWorker, TaskAssignment, TaskOutcome, TaskResult } from '../../protocol/compute-messages.ts';
 import type { FrameHead } from '../../kit/ports.ts';
 import { holding, keyOf, stepWorker, WorkerState } from '../../worker/core.ts';
 import type { WorkerEffect, WorkerEvent } from '../../worker/core.ts';

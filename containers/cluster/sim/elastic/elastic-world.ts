@@ -5,7 +5,7 @@
 import { createRandom } from '../../../shared/algorithms/seeded-random.ts';
 import { autoscalerDefaults } from '../../../shared/protocol/autoscaler.ts';
 import type { AutoscalerSettings, ScalingDecision } from '../../../shared/protocol/autoscaler.ts';
-import type { LeaseToken, TaskAssignment } from '../../../shared/protocol/compute-messages.ts';
+import type { LeaseToken, TaskAssignment } from '../../protocol/compute-messages.ts';
 import { NO_VITALS } from '../../../shared/protocol/heartbeat.testing.ts';
 import { rebuildState, stepMaster } from '../../master/decisions/core.ts';
 import type { MasterEffect, MasterEvent, MasterState } from '../../master/decisions/core.ts';

@@ -2,7 +2,7 @@
  * The registry of task kinds. To add one, put its name and schema in protocol/tasks.ts, a file here and an entry below.
  */
 import { messageOf } from '../../../shared/protocol/errors.ts';
-import type { TaskOutcome } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome } from '../../protocol/compute-messages.ts';
 import { ERROR_LENGTH_MAX } from '../../../shared/protocol/compute-limits.ts';
 import type { TaskKind } from '../../../shared/protocol/tasks.ts';
 import { calculator } from './calculator.ts';

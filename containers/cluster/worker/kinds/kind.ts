@@ -1,5 +1,5 @@
 /** The interface that each kind of task implements. */
-import type { TaskOutcome } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome } from '../../protocol/compute-messages.ts';
 import type { Random } from '../../../shared/protocol/step.ts';
 
 /** What a task kind can use besides its payload. */

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { TaskOutcome } from '../../../shared/protocol/compute-messages.ts';
+import type { TaskOutcome } from '../../protocol/compute-messages.ts';
 import type { WeatherPayload, WeatherReading } from '../../../shared/protocol/weather.ts';
 import { FakeOpenMeteo, type Behaviour } from '../open-meteo.testing.ts';
 import { runKind } from './index.ts';

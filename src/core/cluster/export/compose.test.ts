@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readEnvironment } from '#protocol/config.ts';
+import { readEnvironment } from '#containers/cluster/protocol/config.ts';
 import { composeDocument, composeEnvironment } from './compose.ts';
 import { testCluster } from './cluster.testing.ts';
 

@@ -2,7 +2,7 @@ import { Deployment, StatefulSet } from 'kubernetes-models/apps/v1';
 import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Secret, Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
-import { readEnvironment } from '#protocol/config.ts';
+import { readEnvironment } from '#containers/cluster/protocol/config.ts';
 import { kubernetesManifests, type Manifest } from './kubernetes.ts';
 import { testCluster } from './cluster.testing.ts';
 

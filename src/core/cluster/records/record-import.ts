@@ -4,8 +4,13 @@
  */
 import { exactJson, parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
 import { OrreryError } from '#protocol/errors.ts';
-import { BULK_RECORDS_MAX, checkKey, CONTENT_TYPE_DEFAULT, VALUE_BYTES_MAX } from '#protocol/record-limits.ts';
-import type { BulkRecord } from '#protocol/records.ts';
+import {
+  BULK_RECORDS_MAX,
+  checkKey,
+  CONTENT_TYPE_DEFAULT,
+  VALUE_BYTES_MAX,
+} from '#containers/cluster/protocol/record-limits.ts';
+import type { BulkRecord } from '#containers/cluster/protocol/records.ts';
 import { parseCsv } from './csv.ts';
 import { checksumOf, ENCODINGS, type FileFormat } from './record-file.ts';
 import { base64Of, bytesOf, isJsonType, textOf } from './value-text.ts';

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { z } from 'zod';
 import { toOrreryError } from '#protocol/errors.ts';
-import { hostChecks, type HostMeasurements } from '#core/shared/doctor/host-checks.ts';
+import { hostChecks, type HostMeasurements } from '#core/cluster/hosts/host-checks.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import type { DockerClient } from '../../shared/engine/docker/docker-engine-client.ts';
 import { isDownForSwarm, SWARM_PORT } from './swarm.ts';

@@ -1,6 +1,6 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { STREAM_VERSION } from '#protocol/version.ts';
+import { STREAM_VERSION } from '#containers/cluster/protocol/version.ts';
 import { MonitorClient } from './monitor-client.ts';
 
 let server: Server;

@@ -5,7 +5,7 @@
 import { request, type ClientRequest, type IncomingMessage } from 'node:http';
 import { faultResponse, faultCommandMs, type FaultResponse, type NodeFaultCommand } from '#protocol/faults.ts';
 import { SAMPLE_INTERVAL_MS, type StreamLine } from '#protocol/stream.ts';
-import { STREAM_VERSION } from '#protocol/version.ts';
+import { STREAM_VERSION } from '#containers/cluster/protocol/version.ts';
 import type { Monitor } from '#core/shared/state/node-names.ts';
 import { LineSplitter } from '../../shared/engine/line-splitter.ts';
 import { postJson, type ControlEndpoint } from '../../shared/system/node-http.ts';

@@ -1,6 +1,6 @@
 /** Contract handlers for records and the record store of the running cluster. */
 import { randomUUID } from 'node:crypto';
-import type { BulkResponse, BulkRecord, RecordPutResponse } from '#protocol/records.ts';
+import type { BulkResponse, BulkRecord, RecordPutResponse } from '#containers/cluster/protocol/records.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf, RecordRead } from '#contract/contract.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';

@@ -9,7 +9,7 @@ import type { FaultResponse, NodeFaultCommand } from '#protocol/faults.ts';
 import type { Role } from '#protocol/roles.ts';
 import { SAMPLE_INTERVAL_MS } from '#protocol/stream.ts';
 import type { MemberHealth, Member, MonitorEvent, StreamLine } from '#protocol/stream.ts';
-import { STREAM_VERSION } from '#protocol/version.ts';
+import { STREAM_VERSION } from '#containers/cluster/protocol/version.ts';
 import { FakeEngine, type FakeNode } from '../../shared/engine/fake-engine.testing.ts';
 import type { Monitor } from '#core/shared/state/node-names.ts';
 import { FakeTraffic } from './fake-traffic.testing.ts';

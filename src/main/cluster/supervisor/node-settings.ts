@@ -1,5 +1,5 @@
 /** User settings named `node.ORRERY_…`, which become environment variables of the nodes. Validated on write. */
-import { readVariable, type VariableName } from '#protocol/config.ts';
+import { readVariable, type VariableName } from '#containers/cluster/protocol/config.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { NodeSettings } from './node-spec.ts';
 

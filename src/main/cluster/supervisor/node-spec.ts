@@ -1,5 +1,5 @@
 /** Builds a node's launch spec: environment, published ports and resource limits. */
-import type { VariableName } from '#protocol/config.ts';
+import type { VariableName } from '#containers/cluster/protocol/config.ts';
 import { coursePublished } from '#core/cluster/course/course-ports.ts';
 import { minInSyncOf } from '#core/shared/state/node-limits.ts';
 import { NODE_LIMITS } from '#core/shared/state/node-limits.ts';

@@ -1,6 +1,6 @@
 /** For tests: an in-memory fake of the part of the record API that the mirror uses. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { RecordListResponse } from '#protocol/records.ts';
+import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 
 type StoredRecord = { version: number; value: string; updatedAtMs: number };
 

@@ -1,6 +1,6 @@
 /** The panel's weather requests: lookups at the master, stored values at the headnode. */
 import { OrreryError } from '#protocol/errors.ts';
-import type { RecordListResponse } from '#protocol/records.ts';
+import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import type { WeatherResponse, WeatherErrorResponse, WeatherStatus } from '#protocol/weather.ts';
 import { WEATHER_PREFIX } from '#protocol/weather-limits.ts';
 import { readWeatherRecord } from '#contract/weather-schema.ts';

@@ -29,7 +29,7 @@ export type NodeRef = ClusterRef & { node: string; role: Role; host?: string };
 
 export type NodeSpec = NodeRef & {
   /**
-   * The node's ORRERY_* variables (see containers/shared/protocol/config.ts). The engine itself adds ORRERY_HOST,
+   * The node's ORRERY_* variables (see containers/cluster/protocol/config.ts). The engine itself adds ORRERY_HOST,
    * ORRERY_BIND, ORRERY_DATA and ORRERY_PORT_*.
    */
   env: Record<string, string>;

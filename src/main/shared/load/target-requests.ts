@@ -1,7 +1,7 @@
 /** Compiles a load plan's target into a connection address, serialised requests and success criteria. */
 import { isUtf8 } from 'node:buffer';
 import { OrreryError } from '#protocol/errors.ts';
-import { LOAD_HEADER } from '#protocol/weather-limits.ts';
+import { LOAD_HEADER } from '#protocol/balancing.ts';
 import type { HttpHeaders, LoadTarget, RequestBody, Work } from '#core/shared/load/load-plan.ts';
 import type { Endpoints } from '../system/node-http.ts';
 import { recordUrl, recordValue, type RecordTarget } from './run-records.ts';

@@ -2,7 +2,7 @@
 import { Button, CloseButton, SegmentedControl } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
 import { exactJson, parseExactJson } from '#containers/cluster/algorithms/exact-json.ts';
-import { VALUE_BYTES_MAX } from '#protocol/record-limits.ts';
+import { VALUE_BYTES_MAX } from '#containers/cluster/protocol/record-limits.ts';
 import type { InputOf } from '#contract/contract.ts';
 import type { RecordContent } from '#contract/inputs.ts';
 import { withLineEndsOf } from '#core/cluster/records/line-ends.ts';

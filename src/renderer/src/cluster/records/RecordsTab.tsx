@@ -3,7 +3,7 @@ import { ActionIcon, Button, CloseButton } from '@mantine/core';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { IconArrowRight, IconDownload, IconPlus, IconRefresh, IconTrash, IconUpload } from 'virtual:icons';
 import { toOrreryError } from '#protocol/errors.ts';
-import type { RecordSummary } from '#protocol/records.ts';
+import type { RecordSummary } from '#containers/cluster/protocol/records.ts';
 import type { RecordContent } from '#contract/inputs.ts';
 import { formatElapsed, formatBytes, formatCount } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';

@@ -1,6 +1,6 @@
 /** Paged record export and batched import, both cancellable between pages. */
 import { toOrreryError } from '#protocol/errors.ts';
-import type { BulkResult } from '#protocol/records.ts';
+import type { BulkResult } from '#containers/cluster/protocol/records.ts';
 import type { Client } from '#contract/contract.ts';
 import { fileEnd, filePage, fileStart, type FileFormat } from '#core/cluster/records/record-file.ts';
 import { importBatchesOf, type ImportRow } from '#core/cluster/records/record-import.ts';

@@ -3,10 +3,10 @@
  * are parsed by hand because this is the hot path. Serializing JSON objects would take longer than most tasks do, and
  * schema validation longer still.
  */
-import { ERROR_LENGTH_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from './compute-limits.ts';
+import { ERROR_LENGTH_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
 import { RESULTS_MAX, type TaskAssignment, type TaskOutcome, type TaskResult } from './compute-messages.ts';
-import { OrreryError } from './errors.ts';
-import type { TaskKind } from './tasks.ts';
+import { OrreryError } from '../../shared/protocol/errors.ts';
+import type { TaskKind } from '../../shared/protocol/tasks.ts';
 
 const ASSIGNMENT_FIELDS = 6;
 const RESULT_FIELDS = 6;

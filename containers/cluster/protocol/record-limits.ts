@@ -1,5 +1,5 @@
 /** Record limits and key rules. Separate from the schemas so that the window needs no schema library. */
-import { OrreryError } from './errors.ts';
+import { OrreryError } from '../../shared/protocol/errors.ts';
 
 export const KEY_BYTES_MAX = 512;
 export const VALUE_BYTES_MAX = 256 * 1024;

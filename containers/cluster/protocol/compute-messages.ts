@@ -14,10 +14,15 @@
  *                     drain, dead
  */
 import { z } from 'zod';
-import { ERROR_LENGTH_MAX, HOLDING_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from './compute-limits.ts';
-import { heartbeat } from './heartbeat.ts';
+import {
+  ERROR_LENGTH_MAX,
+  HOLDING_MAX,
+  RESULT_LENGTH_MAX,
+  TASK_ID_LENGTH_MAX,
+} from '../../shared/protocol/compute-limits.ts';
+import { heartbeat } from '../../shared/protocol/heartbeat.ts';
 import { nodeAddress } from './node-address.ts';
-import type { TaskKind } from './tasks.ts';
+import type { TaskKind } from '../../shared/protocol/tasks.ts';
 
 /**
  * Fencing token of a lease: the master's boot epoch and a counter. If a task has two leases, only the newer one is

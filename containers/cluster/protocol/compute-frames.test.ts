@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { decodeAssignments, decodeResults, encodeAssignments, encodeResults } from './compute-frames.ts';
-import { ERROR_LENGTH_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from './compute-limits.ts';
+import { ERROR_LENGTH_MAX, RESULT_LENGTH_MAX, TASK_ID_LENGTH_MAX } from '../../shared/protocol/compute-limits.ts';
 import { RESULTS_MAX, taskResult, type TaskAssignment, type TaskResult } from './compute-messages.ts';
 
 const GOOD: TaskResult = { task: 'a', token: [1, 2], serviceMs: 0.5, outcome: { ok: true, result: '20' } };

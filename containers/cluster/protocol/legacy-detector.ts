@@ -1,4 +1,4 @@
-import type { DetectorParameters } from './stream.ts';
+import type { DetectorParameters } from '../../shared/protocol/stream.ts';
 
 /**
  * Failure-detector parameters as stored in data version 1. If `thresholdDead` is absent, `threshold` applies to both

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findingInEnglish } from './findings.ts';
+import { findingInEnglish } from '../../shared/doctor/findings.ts';
 import { hostChecks, type HostMeasurements } from './host-checks.ts';
 
 const sound: HostMeasurements = {

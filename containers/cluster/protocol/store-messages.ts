@@ -13,11 +13,11 @@
  * `committed` is the commit index: the position up to which entries are committed.
  */
 import { z } from 'zod';
-import type { ErrorCode, ErrorDetails } from './errors.ts';
+import type { ErrorCode, ErrorDetails } from '../../shared/protocol/errors.ts';
 import { nodeAddress } from './node-address.ts';
 import type { WriteEntry } from './record-codec.ts';
-import type { TraceSpan } from './traces.ts';
-import type { CorruptionPlace, CorruptionRemedy, ShardView, StoreMode } from './stream.ts';
+import type { TraceSpan } from '../../shared/protocol/traces.ts';
+import type { CorruptionPlace, CorruptionRemedy, ShardView, StoreMode } from '../../shared/protocol/stream.ts';
 
 /** A condition on the existing record: one of the listed versions, any live version, or no record. */
 export type Precondition = { match: number[] | 'any' } | { match: 'none' };

@@ -6,7 +6,7 @@
  * checksum; then the byte lengths of the value (44), key (48), content type (50) and opId (52). The key, content type,
  * opId and value follow from offset 60.
  */
-import { OrreryError } from './errors.ts';
+import { OrreryError } from '../../shared/protocol/errors.ts';
 
 /**
  * The fields of a put or delete. They are immutable once the primary has assigned the write its position in the log.

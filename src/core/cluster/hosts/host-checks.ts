@@ -1,5 +1,12 @@
 /** Turns the measurements of an additional Docker host into check results, each with a suggested fix. */
-import { verbatim, findingMessage, type Finding, type CheckId, type MachineCheck, type SwarmPort } from './findings.ts';
+import {
+  verbatim,
+  findingMessage,
+  type Finding,
+  type CheckId,
+  type MachineCheck,
+  type SwarmPort,
+} from '../../shared/doctor/findings.ts';
 
 export type HostMeasurements = {
   /** The host that Orrery itself runs on, for comparison. */

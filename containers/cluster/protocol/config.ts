@@ -2,10 +2,11 @@
  * A node's environment variables, the same on every engine. Parsed without a schema library, which would add a third to
  * every worker's startup time and 3 MB of memory.
  */
-import { OrreryError } from './errors.ts';
-import { CONTAINER_PORTS, ROLES } from './roles.ts';
-import { STORE_MODES } from './stream.ts';
-import { BASE_URL, FORECAST_URL_DEFAULT, GEOCODING_URL_DEFAULT, WEATHER_SOURCE_SETTINGS } from './weather-limits.ts';
+import { OrreryError } from '../../shared/protocol/errors.ts';
+import { CONTAINER_PORTS, ROLES } from '../../shared/protocol/roles.ts';
+import { STORE_MODES } from '../../shared/protocol/stream.ts';
+import { WEATHER_SOURCE_SETTINGS } from '../../shared/protocol/weather-limits.ts';
+import { BASE_URL, FORECAST_URL_DEFAULT, GEOCODING_URL_DEFAULT } from './weather-provider.ts';
 
 /** Parses a variable's text, which is undefined if it is unset. `invalid` builds the error to throw. */
 type Parser<Value> = (raw: string | undefined, invalid: (reason: string) => OrreryError) => Value;
