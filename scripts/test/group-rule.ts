@@ -16,7 +16,7 @@ function groupOf(file: string): string | null {
   return match && (match[1] ?? 'app');
 }
 
-function resolve(importer: string, specifier: string): string {
+export function resolveImport(importer: string, specifier: string): string {
   for (const [alias, folder] of Object.entries(manifest.imports)) {
     const prefix = alias.replace('*', '');
     if (specifier.startsWith(prefix)) return path.posix.normalize(folder.replace('*', specifier.slice(prefix.length)));
@@ -30,7 +30,7 @@ export function groupComplaints({ name, text }: { name: string; text: string }):
   if (!GROUPS.includes(own)) return [`${name}: belongs in one of ${GROUPS.join(', ')}`];
   if (TEST.test(name)) return [];
   return [...text.matchAll(IMPORT)].flatMap(([, specifier = '']) => {
-    const imported = groupOf(resolve(name, specifier));
+    const imported = groupOf(resolveImport(name, specifier));
     const isAllowed = imported === null || imported === own || imported === 'shared';
     return isAllowed ? [] : [`${name}: ${own} may not import ${imported} (${specifier})`];
   });

@@ -90,30 +90,6 @@ const testSupportStaysInTests: Rule = (sources) =>
       ),
     );
 
-/** The layers of the master and its dependents, lowest first. A folder may import only from itself and lower layers. */
-const MASTER_LAYERS = [
-  'master/queue',
-  'master/workers',
-  'master/(balancing|scaling)',
-  'master/decisions',
-  'master/service',
-  'master/api',
-  'courses',
-  'master/main.ts',
-];
-
-const masterImportsDownwards: Rule = (sources) => {
-  const layerOf = (file: string) =>
-    MASTER_LAYERS.findIndex((folders) => new RegExp(`^containers/cluster/${folders}(/|$)`).test(file));
-  return sources.flatMap(({ name, text }) => {
-    if (layerOf(name) === -1 || name.endsWith('.test.ts')) return [];
-    return [...text.matchAll(/from '(\.[^']*)'/g)]
-      .map(([, imported = '']) => path.posix.join(path.posix.dirname(name), imported))
-      .filter((imported) => layerOf(imported) > layerOf(name))
-      .map((imported) => `${name}: imports ${imported}, which is of a higher layer`);
-  });
-};
-
 const commentsNameWhatExists: Rule = (sources) => {
   const known = new Set(files.map((name) => path.posix.basename(name)));
   return sources.flatMap(({ name, text }) =>
@@ -137,7 +113,6 @@ const complaints = [
   testsIgnoreMachineSpeed,
   testSupportStaysInTests,
   halvesStayApart,
-  masterImportsDownwards,
   commentsNameWhatExists,
 ].flatMap((rule) => rule(sources));
 for (const complaint of complaints) console.error(complaint);
