@@ -1,0 +1,64 @@
+/** What accompanied a weak spot. It decides no verdict. These types are stored and printed as JSON, so they hold no log text. */
+import type { EvidenceStep } from '../facts/evidence-step.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+
+/** A log entry that normal operation did not have. */
+export type LogLine = {
+  /** The key of its text in `LogTexts`. */
+  key: string;
+  service: string;
+  /** In ms since the fault began, like the steps of the evidence. */
+  atMs: number;
+  /** `file:line`. The file is an absolute path on the host if the project's folders have it, and otherwise as it was logged. */
+  source?: string;
+  /** Set if all frames of its stack trace are in libraries, to the innermost one. */
+  library?: string;
+  /** An error code, such as `ECONNRESET`. */
+  code?: string;
+};
+
+/** The texts of log lines by key. They may hold secrets, so they stay in memory; a replay or a stored report has none. */
+export type LogTexts = Readonly<Record<string, string>>;
+
+/** A call whose cut led to a weak spot, for `count` of the `total` writes in which it was cut. */
+export type CutPoint = {
+  name: string;
+  /** `request`: the callee never got the call. `response`: it served the call, and the caller did not learn that. */
+  lost: 'request' | 'response';
+  /** The last call before it that made a change permanent. */
+  after?: string;
+  count: number;
+  total: number;
+};
+
+export type Circumstances = {
+  /** The most relevant first. Empty if the caller logged nothing unusual; missing if its log was not read. */
+  log?: LogLine[];
+  /** The callee's error codes that normal operation did not have, such as `NOSCRIPT`. */
+  codes?: string[];
+  cuts?: CutPoint[];
+  /** Set if the callee responded to all of the caller's last calls after the fault. */
+  isReconnected?: true;
+  /** Set if no write request waits for the caller. `takes-jobs`: it fetches its jobs over this connection. */
+  worker?: 'takes-jobs' | 'runs-jobs';
+};
+
+/** One call of a write, and what cutting it did. */
+export type StripCall = {
+  name: string;
+  /**
+   * The worst outcome. `uncut`: it was not cut, or only together with an unsafe call. `harmless`: the write was
+   * acknowledged, and stored as usual. `fails`: the write failed, with no weak spot. `unsafe`: it showed the weak spot `kind`.
+   */
+  result: 'uncut' | 'harmless' | 'fails' | 'unsafe';
+  kind?: WeaknessKind;
+  /** `count` of the `total` writes in which it was cut had that result. */
+  count: number;
+  total: number;
+  /** One such write, for a diagram. Both are empty if it is `uncut`. */
+  steps: EvidenceStep[];
+  log: LogLine[];
+};
+
+/** The calls of one write request on one connection, in their usual order. The fault ended at `faultMs`. */
+export type WriteStrip = { request: string; from: string; to: string; faultMs: number; calls: StripCall[] };
