@@ -44,7 +44,7 @@ export type ResilienceRun = {
   report: ResilienceReport | null;
   /** The path of its recording; null until the run has ended, or if it could not be written. */
   recording: string | null;
-  /** The last output of each service that exited. */
+  /** The texts of the log lines that the project's report refers to, by their keys. They are never stored. */
   outputs: Record<string, string>;
   /** What `update` did. */
   changes?: ProjectChanges;

@@ -8,6 +8,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
+import type { Circumstances, WriteStrip } from '../logs/circumstances.ts';
 import type { FaultName } from '../recording/events.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
 
@@ -34,6 +35,7 @@ export type Weakness = {
   shownBy?: Conditions;
   /** The writes that were counted, if the audit found it. */
   proof?: Proof;
+  circumstances?: Circumstances;
 };
 
 /**
@@ -54,6 +56,8 @@ export type Cell = Verdict & {
   /** The kinds of weak spots whose claims hold. */
   held?: WeaknessKind[];
   exposure?: Exposure;
+  /** Under `cut`, for each marked write request with a weak spot. */
+  strips?: WriteStrip[];
   /** By kind of weak spot, the observation that rules it out. */
   ruledOut?: Partial<Record<WeaknessKind, ResilienceMessage>>;
   /** The claims that could not be observed, each with the reason. */

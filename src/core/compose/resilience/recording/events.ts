@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { loggedFields } from './log-events.ts';
 
 export const RECORDING_VERSION = 1;
 
@@ -173,6 +174,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
     note,
     unseen: z.object({ subject: z.object(edge), fault: z.enum(FAULT_NAMES), kind: text }).exactOptional(),
   }),
+  event('logged', loggedFields),
   event('callers', { callers: z.array(z.object({ ...edge, program: text, evidence: text })) }),
   event('ended', { end: z.enum(['complete', 'stopped', 'aborted']), leftWorking: z.boolean().nullable() }),
 ]);
