@@ -1,12 +1,23 @@
 /** One of the user's requests, with the place in the project to which it goes. */
+import { brotliDecompressSync, unzipSync, zstdDecompressSync } from 'node:zlib';
 import { subject } from '#containers/compose/tap/decoders/names.ts';
 import type { ResponseEnd } from '#contract/inputs.ts';
 import { splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/shared/input/request-targets.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { sendRequest, type SendOptions } from '../../shared/system/http-client.ts';
+
+/** A larger body is not read. */
+const BODY_BYTES_MAX = 2 * 1_048_576;
+const DECOMPRESSORS = new Map([
+  ['gzip', unzipSync],
+  ['deflate', unzipSync],
+  ['br', brotliDecompressSync],
+  ['zstd', zstdDecompressSync],
+]);
 
 export class ProjectRequest {
   readonly spec: RequestSpec;
@@ -51,6 +62,37 @@ export class ProjectRequest {
       'user-agent': 'node',
     };
     return sendRequest(url, copy, { ...options, defaultHeaders });
+  }
+
+  /** Like `send`, but resolves with the whole response, or with null if none arrived. */
+  async fetch(...[copy, nodes, options]: Parameters<ProjectRequest['send']>): Promise<HttpResponse | null> {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    let headers: HttpResponse['headers'] = {};
+    const { outcome, status } = await this.send(copy, nodes, {
+      ...options,
+      onStatus(status, received = {}) {
+        headers = received;
+        options.onStatus?.(status, received);
+      },
+      onData(chunk) {
+        bytes += chunk.length;
+        if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
+      },
+    });
+    if (outcome !== 'complete' || status === null) return null;
+    return { status, headers, body: bytes > BODY_BYTES_MAX ? null : decode(Buffer.concat(chunks), headers) };
+  }
+}
+
+function decode(bytes: Buffer, headers: HttpResponse['headers']): string | null {
+  const decompress = DECOMPRESSORS.get(String(headers['content-encoding']).toLowerCase());
+  const charset = /charset="?([\w-]+)/i.exec(String(headers['content-type']))?.[1];
+  try {
+    const content = decompress && bytes.length > 0 ? decompress(bytes, { maxOutputLength: BODY_BYTES_MAX }) : bytes;
+    return new TextDecoder(charset).decode(content);
+  } catch {
+    return null;
   }
 }
 

@@ -11,6 +11,11 @@ import { HOST } from '#core/compose/resilience/edge.ts';
 import { isLoginLocation } from '#core/compose/resilience/facts/preflight.ts';
 import type { OwnRequest } from '#core/compose/resilience/recording/events.ts';
 import type { OwnTarget } from '#core/compose/resilience/recording/recorder.ts';
+import {
+  ResponseClassifier,
+  type HttpResponse,
+  type ResponseFlags,
+} from '#core/compose/resilience/recording/response-classifier.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { median } from '#core/shared/statistics.ts';
 import { maskedPath, type ProjectRequest } from './project-request.ts';
@@ -40,8 +45,22 @@ export type Observer = {
   /** Each repetition that no tap can read, when it begins and when it ends. */
   onUncaptured(request: ObservedRequest): void;
   /** Gives a write its mark, and returns the function that reports its end. */
-  onWrite(request: RepeatedRequest): { mark: string; end(status: number | null, location: string | null): void };
+  onWrite(request: RepeatedRequest): {
+    mark: string;
+    end(status: number | null, location: string | null, details: Details): void;
+  };
 };
+
+type Details = ResponseFlags & { startMs: number; traceId: string; isRepeat?: true };
+
+/** One copy of a request, ready to be sent. `mark` is empty for a read. */
+export type Copy = { readonly mark: string; readonly spec: RequestSpec };
+
+/** One sending of a copy. `response` is null unless a whole one arrived. */
+export type Exchange = Details & { endMs: number; response: HttpResponse | null };
+
+/** Runs the earlier steps of a write with this mark, and returns its last step, complete; null if a step failed. */
+type Steps = (mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal) => Promise<RequestSpec | null>;
 
 export class RepeatedRequest {
   readonly #request: ProjectRequest;
@@ -53,7 +72,15 @@ export class RepeatedRequest {
   haste = 0;
   /** While set, it is not repeated. */
   isPaused = false;
-  readonly #inFlight = new Map<AbortController, Promise<void>>();
+  /** Set for a write that needs something fresh, such as a cart. */
+  steps: Steps | null = null;
+  /** When a copy last began or ended. */
+  activeMs = -Infinity;
+  readonly classifier: ResponseClassifier;
+  readonly #stock: Copy[] = [];
+  readonly #sent = new WeakSet<Copy>();
+  readonly #writes = new WeakMap<Copy, ReturnType<Observer['onWrite']> | undefined>();
+  readonly #inFlight = new Map<AbortController, Promise<unknown>>();
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
   #renewed: RequestSpec | null = null;
   #error: string | null = null;
@@ -61,6 +88,7 @@ export class RepeatedRequest {
 
   constructor(request: ProjectRequest, observer: Partial<Observer>) {
     [this.#request, this.#observer, this.isWrite] = [request, observer, isWrite(request.spec)];
+    this.classifier = new ResponseClassifier(this.isWrite);
     const { service, spec, target } = request;
     const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
     this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
@@ -95,6 +123,7 @@ export class RepeatedRequest {
   /** Freezes the current request rate, so that faults do not change the load. */
   freezeRate(): void {
     this.#fixedPauseMs = this.pauseMs;
+    this.classifier.freeze();
   }
 
   evidenceSince(startMs: number): OwnRequest {
@@ -115,12 +144,37 @@ export class RepeatedRequest {
 
   /** Sends the request once, unless too many are already in flight. Never rejects. */
   async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
-    if (!this.#request.isReachable(nodes)) return void (this.#error = `${this.#request.target.service} is down`);
+    if (!this.#request.isReachable(nodes)) {
+      [this.#error, this.activeMs] = [`${this.#request.target.service} is down`, Date.now()];
+      return;
+    }
     if (this.inFlight >= MAX_IN_FLIGHT) return;
-    const disconnect = new AbortController();
-    const exchange = this.#exchange(nodes, signal, disconnect).finally(() => this.#inFlight.delete(disconnect));
-    this.#inFlight.set(disconnect, exchange);
-    return exchange;
+    await this.#track(async (disconnect) => {
+      const copy = await this.prepare(nodes, AbortSignal.any([signal, disconnect.signal]));
+      if (copy !== null) await this.#exchange(copy, nodes, signal, disconnect);
+    });
+  }
+
+  /** A copy with a new mark: the oldest in stock, or one that is prepared now. Null if one of its steps failed. */
+  async prepare(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
+    return this.#stock.shift() ?? this.#newCopy(nodes, signal);
+  }
+
+  /** Runs the steps of copies ahead of a fault, until `count` are in stock or one fails. Returns how many are. */
+  async stockUp(count: number, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<number> {
+    while (this.steps !== null && this.#stock.length < count) {
+      const copy = await this.#newCopy(nodes, signal);
+      if (copy === null) break;
+      this.#stock.push(copy);
+    }
+    return this.#stock.length;
+  }
+
+  /** Sends these copies at the same moment, also while paused. A copy can be sent any number of times. Never rejects. */
+  async sendAtOnce(copies: readonly Copy[], nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Exchange[]> {
+    return Promise.all(
+      copies.map((copy) => this.#track((disconnect) => this.#exchange(copy, nodes, signal, disconnect))),
+    );
   }
 
   /** Resolves when no repetition is in flight. Those that still hang after `DRAIN_MS` are closed. */
@@ -131,17 +185,42 @@ export class RepeatedRequest {
     clearTimeout(timer);
   }
 
-  async #exchange(nodes: readonly NodeSnapshot[], signal: AbortSignal, disconnect: AbortController): Promise<void> {
-    const sentMs = performance.now();
+  async #newCopy(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
+    const write = this.isWrite ? this.#observer.onWrite?.(this) : undefined;
+    if (write === undefined) return { mark: '', spec: this.spec };
+    const { mark } = write;
+    const spec = this.steps ? await this.steps(mark, nodes, signal).catch(() => null) : withMark(this.spec, mark);
+    const copy = spec && { mark, spec };
+    if (copy !== null) this.#writes.set(copy, write);
+    return copy;
+  }
+
+  #track<Result>(work: (disconnect: AbortController) => Promise<Result>): Promise<Result> {
+    const disconnect = new AbortController();
+    const done = work(disconnect).finally(() => {
+      this.#inFlight.delete(disconnect);
+      this.activeMs = Date.now();
+    });
+    this.#inFlight.set(disconnect, done);
+    this.activeMs = Date.now();
+    return done;
+  }
+
+  async #exchange(
+    copy: Copy,
+    nodes: readonly NodeSnapshot[],
+    signal: AbortSignal,
+    disconnect: AbortController,
+  ): Promise<Exchange> {
+    const [sentMs, startMs, isRepeat] = [performance.now(), Date.now(), this.#sent.has(copy)];
+    this.#sent.add(copy);
     let timer = setTimeout(() => disconnect.abort(), TIMEOUT_MS);
     const traceId = this.target.tracePrefix + randomHex(12);
     const end = this.#begin(traceId);
-    const write = this.isWrite ? this.#observer.onWrite?.(this) : undefined;
     let [isRefused, isStream] = [false, false];
-    let [location, finalStatus]: [string | null, number | null] = [null, null];
+    let [location, response]: [string | null, HttpResponse | null] = [null, null];
     try {
-      const copy = write === undefined ? this.spec : withMark(this.spec, write.mark);
-      const { outcome, status } = await this.#request.send(copy, nodes, {
+      response = await this.#request.fetch(copy.spec, nodes, {
         // The trace id header comes first, because only the start of a long request is captured.
         defaultHeaders: {
           [TRACEPARENT_HEADER]: formatTraceparent({ traceId, parentId: randomHex(8), sampled: false }),
@@ -159,16 +238,17 @@ export class RepeatedRequest {
           timer = setTimeout(() => disconnect.abort(), STREAM_MS);
         },
       });
-      finalStatus = outcome === 'complete' ? status : null;
-      if (finalStatus !== null) end(finalStatus >= 500 ? 'error' : 'answered', finalStatus);
+      if (response !== null) end(response.status >= 500 ? 'error' : 'answered', response.status);
       else end(isRefused ? 'refused' : 'reset');
     } catch (error) {
       end(isStream ? 'answered' : 'gave-up');
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
-    } finally {
-      clearTimeout(timer);
-      if (!isRefused) write?.end(finalStatus, location);
     }
+    clearTimeout(timer);
+    const flags = response && this.classifier.classify(response, copy.mark);
+    const details = { startMs, traceId, ...flags, ...(isRepeat && { isRepeat }) };
+    if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);
+    return { ...details, endMs: Date.now(), response };
   }
 
   /** Reports a repetition as a tap would, and returns the function that reports its end. */

@@ -19,8 +19,15 @@ const MIN_GAP_MS = 40;
 const JITTER = 0.2;
 /** Hurried requests wait for each other above this number, so that no queue grows in the service. */
 const HURRIED_IN_FLIGHT = 8;
+/** While writes are sent one at a time, one that hangs holds back the next for this long. */
+const HANGING_MS = 5_000;
 
-export type SyntheticTraffic = { requests: RepeatedRequest[]; warnings: PreflightMessage[] };
+export type SyntheticTraffic = {
+  requests: RepeatedRequest[];
+  warnings: PreflightMessage[];
+  /** While set, writes are sent one at a time, each this long after the end of the last. */
+  writeGapMs: number | null;
+};
 export type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
 
 const specsOf = (inputs: readonly (string | RequestSpec)[]): RequestSpec[] =>
@@ -46,7 +53,7 @@ export async function startTraffic(
 ): Promise<SyntheticTraffic> {
   const { nodes } = await project.snapshot();
   const traffic = selectRequests(specsOf(inputs), nodes, observer);
-  if (traffic.requests.length > 0) repeat(project, traffic.requests, nodes).catch(() => undefined);
+  if (traffic.requests.length > 0) repeat(project, traffic, nodes).catch(() => undefined);
   return traffic;
 }
 
@@ -89,12 +96,23 @@ function selectRequests(
       text: 'resilience.preflight.skipped-excess',
       values: { used: used.length, count: fromHar.length },
     });
-  return { requests: [...explicit, ...used], warnings };
+  return { requests: [...explicit, ...used], warnings, writeGapMs: null };
+}
+
+/** Writes that are sent one at a time take turns. */
+function isDue({ requests, writeGapMs }: SyntheticTraffic, request: RepeatedRequest): boolean {
+  if (request.isPaused || !request.isWrite || writeGapMs === null) return !request.isPaused;
+  return requests.every(
+    ({ isWrite, isPaused, inFlight, activeMs }) =>
+      !isWrite ||
+      isPaused ||
+      (activeMs >= request.activeMs && Date.now() - activeMs >= (inFlight > 0 ? HANGING_MS : writeGapMs)),
+  );
 }
 
 /** Sends the requests in turn, round after round, until the project is closed. Never rejects. */
-async function repeat(project: Project, requests: readonly RepeatedRequest[], initial: readonly NodeSnapshot[]) {
-  const { closed: signal } = project;
+async function repeat(project: Project, traffic: SyntheticTraffic, initial: readonly NodeSnapshot[]) {
+  const [{ closed: signal }, { requests }] = [project, traffic];
   // The observer learns of the requests before the first is sent.
   await setImmediate();
   const gapMs = Math.max(MIN_GAP_MS, ROUND_MS / requests.length);
@@ -103,16 +121,16 @@ async function repeat(project: Project, requests: readonly RepeatedRequest[], in
     // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
     // by time.
     for (const request of requests) {
-      if (!request.isPaused) request.send(nodes, signal).catch(() => undefined);
+      if (isDue(traffic, request)) request.send(nodes, signal).catch(() => undefined);
       const pauseMs = Math.max(gapMs, Math.min(request.pauseMs, MAX_ROUND_MS / requests.length));
       const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
       for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
         await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
-        const hurried = requests.filter(({ haste, isPaused }) => haste > 0 && !isPaused);
+        const hurried = requests.filter((one) => one.haste > 0 && isDue(traffic, one));
         const next = hurried[(turn += 1) % hurried.length];
         const room = HURRIED_IN_FLIGHT - hurried.reduce((sum, { inFlight }) => sum + inFlight, 0);
         for (let copy = 0; copy < Math.min(room, next?.haste ?? 0); copy += 1)
-          next?.send(nodes, signal).catch(() => undefined);
+          if (next && isDue(traffic, next)) next.send(nodes, signal).catch(() => undefined);
       }
     }
     // Read the nodes again, because a restarted service may be published on a different port.

@@ -215,7 +215,7 @@ export class Recorder {
       startMs: rounded(request.askedUs),
       endMs: endedUs === null ? null : rounded(endedUs),
       ...(status !== undefined && { status }),
-      ...(trace !== null && { trace: this.#traceNumber(trace) }),
+      ...(trace !== null && { trace: this.traceNumber(trace) }),
       ...(isW3cTrace && { isW3cTrace }),
       ...(own >= 0 && { own }),
       ...(isAstray && { isAstray }),
@@ -231,7 +231,8 @@ export class Recorder {
     return [call];
   }
 
-  #traceNumber(trace: string): number {
+  /** The number that stands for this trace id in the recording. */
+  traceNumber(trace: string): number {
     const number = this.#traces.get(trace) ?? ++this.#lastId;
     this.#traces.set(trace, number);
     if (this.#traces.size > TRACES_MAX) this.#traces.delete(this.#traces.keys().next().value ?? '');
