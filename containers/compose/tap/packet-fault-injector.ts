@@ -5,7 +5,7 @@ import type { CaptureCorrections, QueuedPacket } from './capture-corrections.ts'
 import { Faults, type PacketDecision } from './faults-core.ts';
 import { RawSocket } from './libc.ts';
 import { PacketQueue, type HeldPacket } from './packet-queue.ts';
-import { Packet } from './packet.ts';
+import { Packet, SYN } from './packet.ts';
 import { rulesOf } from './queue-rules.ts';
 import { prefixOf, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
 
@@ -126,6 +126,7 @@ export class PacketFaultInjector {
       if (until !== undefined) return this.#hold(id, until, isOutgoing ? null : queued);
       // The verdict resets only the packet's sender.
       if (cut !== undefined) this.#send(resetInPlaceOf(queued.bytes, breakAt));
+      else if ((packet.flags & SYN) === 0) this.#resetReceiver(queued.bytes);
     }
     if (delayMs <= 0) return this.#queue?.setVerdict(id, action);
     const timer = setTimeout(() => {
@@ -147,6 +148,15 @@ export class PacketFaultInjector {
       // The reset or the first half that the tap sends has the response's sequence number.
       corrections.replace(packet, 'nothing', atUs);
     }
+  }
+
+  /**
+   * Without a reset, a database would keep the session and its locks. A reset needs the exact sequence number, and the
+   * receiver is already past that of a keepalive or a retransmission.
+   */
+  #resetReceiver(refused: Uint8Array): void {
+    const { sequence, payloadBytes } = this.#packet;
+    for (const offset of [0, Math.max(1, payloadBytes)]) this.#send(resetInPlaceOf(refused, (sequence + offset) >>> 0));
   }
 
   #send({ family, bytes, address }: ForgedSegment): void {
