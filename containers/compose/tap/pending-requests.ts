@@ -42,7 +42,7 @@ export type PendingRequest = {
   logged: LoggedRequest[];
 };
 
-type Result = { isError: boolean; status: number | null };
+type Result = { isError: boolean; status: number | null; errorCode: string | undefined };
 
 export class PendingRequests {
   /** Whether the pending requests are known to need a response. If not, a missing response is not a failure. */
@@ -190,7 +190,7 @@ export class PendingRequests {
    * not decoded; it counts as one successful response.
    */
   settle(response: DecodedResponses | null, atUs: number, weight: number): void {
-    const { count = 1, errors = 0, failures, statuses } = response ?? {};
+    const { count = 1, errors = 0, failures, statuses, errorCodes } = response ?? {};
     let matched = 0;
     this.endResponses();
     for (let [head] = this.#pending; head !== undefined; [head] = this.#pending) {
@@ -199,6 +199,7 @@ export class PendingRequests {
       const resultAt = (index: number): Result => ({
         isError: failures?.[offset + index] ?? errors > 0,
         status: statuses?.[offset + index] ?? null,
+        errorCode: errorCodes?.[offset + index],
       });
       this.#respond(head, completed, resultAt, atUs, weight);
       matched += completed;
@@ -278,7 +279,7 @@ export class PendingRequests {
   /** Matches responses to pending requests by id. */
   settleStreams(streams: Required<DecodedResponses>['streams'], atUs: number, weight: number): void {
     this.#respondedStreams = [];
-    for (const { stream, isError, isOpen = false, status = null } of streams) {
+    for (const { stream, isError, isOpen = false, status = null, errorCode } of streams) {
       const index = this.#pending.findIndex((entry) => entry.stream === stream);
       const [head] = index === -1 ? [] : this.#pending.splice(index, 1);
       if (head === undefined) continue;
@@ -288,7 +289,7 @@ export class PendingRequests {
       if (head.command) this.#flow.commands.addResponse(head.command, { latencyUs, isError }, weight);
       const [logged] = head.logged;
       if (logged !== undefined) {
-        logResponse(logged, { isError, status }, atUs);
+        logResponse(logged, { isError, status, errorCode }, atUs);
         logged.isOver = !isOpen;
         this.#respondedStreams.push(logged);
       }
@@ -332,7 +333,8 @@ export class PendingRequests {
   }
 }
 
-function logResponse({ request }: LoggedRequest, { isError, status }: Result, atUs: number): void {
+function logResponse({ request }: LoggedRequest, { isError, status, errorCode }: Result, atUs: number): void {
+  if (errorCode !== undefined) request.errorCode ??= errorCode;
   request.status ??= status;
   // Keep the earliest time, because a response may span several segments.
   request.responseStartUs ??= atUs;

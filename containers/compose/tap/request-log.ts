@@ -43,6 +43,7 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   endedUs: number | null;
   outcome: TapOutcome;
   status: number | null;
+  errorCode?: string;
   isCut?: true;
   isUnserved?: true;
   isStalled?: true;
@@ -145,11 +146,12 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.isCut} ${request.isUnserved} ${request.isStalled} ${request.write} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.errorCode} ${request.isCut} ${request.isUnserved} ${request.isStalled} ${request.write} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
     if (statement !== null) group.statement = statement;
+    if (request.errorCode) group.errorCode = request.errorCode;
     if (request.write) group.write = request.write;
     if (request.isCut) group.isCut = true;
     if (request.isUnserved) group.isUnserved = true;

@@ -148,6 +148,11 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   outcome: TapOutcome;
   /** Status code of an HTTP/1, HTTP/2 or FastCGI response, where one was read. */
   status?: number;
+  /**
+   * A store's code for an error: a SQLSTATE, MySQL's or MongoDB's number, or Redis's prefix. An `answered` request has
+   * one if clients normally handle that error, as with `NOSCRIPT`.
+   */
+  errorCode?: string;
   /** The SQL text, with every value replaced by `?`. */
   statement?: string;
   /** Absent for reads, and if the effect is unknown. */

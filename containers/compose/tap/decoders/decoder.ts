@@ -52,6 +52,8 @@ export type DecodedResponses = {
   failures?: readonly boolean[];
   /** The HTTP status code of each response, in order. */
   statuses?: readonly number[];
+  /** The error code of each response, in order. */
+  errorCodes?: readonly (string | undefined)[];
   /**
    * Names of the commands whose responses began in an earlier segment and fail in this one. `errors` includes these
    * failures.
@@ -72,7 +74,13 @@ export type DecodedResponses = {
    * The requests that this segment responds to, by id; some may no longer be pending. `isOpen` means that more of the
    * response will follow. When this field is set, `errors` counts only failures that are not listed here.
    */
-  streams?: readonly { stream: number; isError: boolean; isOpen?: boolean; status?: number | null }[];
+  streams?: readonly {
+    stream: number;
+    isError: boolean;
+    isOpen?: boolean;
+    status?: number | null;
+    errorCode?: string | undefined;
+  }[];
   /** Ids and outcomes of the requests whose responses began in an earlier segment and end in this one. */
   ended?: readonly { stream: number; isError: boolean }[];
   /** Streams that were reset in the middle of their responses. */

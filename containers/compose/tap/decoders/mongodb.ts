@@ -89,7 +89,10 @@ function decoder(): Decoder {
       errors: failedLogins.length,
       count: responses.length,
       isExact: serverReader.extrapolation === 1,
-      streams: responses.map((reply) => ({ stream: reply.responseTo, isError: isFailure(reply) })),
+      streams: responses.map((reply) => {
+        const isError = isFailure(reply);
+        return { stream: reply.responseTo, isError, ...(isError && { errorCode: errorCodeOf(reply) }) };
+      }),
       unclear: responses.filter(({ opcode }) => opcode === COMPRESSED).length,
     };
   }
@@ -193,6 +196,17 @@ function commandOf(frame: Message): string {
 
 const contains = ({ bytes, start, end }: Message, field: Buffer): boolean =>
   Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).includes(field);
+
+/** The `code` of a failed command, of its first write error, or of its write concern's error. */
+function errorCodeOf(frame: Message, documentAt?: number): string | undefined {
+  for (const { name, at, size } of fieldsOf(frame, documentAt)) {
+    if (name === 'code' && size === 4) return String(i32(frame.bytes, at));
+    if (documentAt !== undefined) continue;
+    if (name === 'writeConcernError') return errorCodeOf(frame, at);
+    if (name === 'writeErrors') return errorCodeOf(frame, fieldsOf(frame, at).next().value?.at ?? frame.end);
+  }
+  return undefined;
+}
 
 /** Whether a response reports an error. Error responses are short, so the captured prefix is enough. */
 function isFailure(frame: Message): boolean {

@@ -70,6 +70,7 @@ function decoder(): Decoder {
   function response(bytes: Uint8Array, start: number, end: number, length = end - start): DecodedResponses | null {
     const packets = serverReader.read(bytes, start, end, length);
     const failures: boolean[] = [];
+    const errorCodes: string[] = [];
     let [errors, unclear] = [0, 0];
     for (const packet of packets) {
       // The login has sequence id 1, so a later OK packet means that authentication has succeeded.
@@ -85,9 +86,11 @@ function decoder(): Decoder {
         // An error in the middle of a response marks that response as failed.
         failures.splice(-1, 1, true);
       }
+      if (hasFailed && failures.length > 0)
+        errorCodes[failures.length - 1] = String(u16(packet.bytes, packet.start + 1));
     }
-    if (failures.length > 0)
-      return { errors, failures, count: failures.length, isExact: serverReader.extrapolation === 1, unclear };
+    const isExact = serverReader.extrapolation === 1;
+    if (failures.length > 0) return { errors, failures, errorCodes, count: failures.length, isExact, unclear };
     // No response starts in this segment. Report any errors in it, but complete no pending request.
     return errors === 0 ? null : { errors, count: 0, isExact: true, streams: [] };
   }

@@ -77,7 +77,8 @@ function decoder(): Decoder {
     // Each ReadyForQuery ends one response. A response failed if it contains an error message.
     const failures = kinds.split(READY).map((part) => part.includes('E'));
     const [errors, count] = [countOf('E', kinds), countOf(READY, kinds)];
-    return { errors, failures, count, isExact: kinds.endsWith(READY), messages };
+    const decoded = { errors, failures, count, isExact: kinds.endsWith(READY), messages };
+    return errors === 0 ? decoded : { ...decoded, errorCodes: errorCodesOf(frames) };
   }
   return {
     request(bytes, start, end, length = end - start): DecodedRequests | 'ignore' | null {
@@ -115,6 +116,16 @@ function decoder(): Decoder {
       else isResponding = false;
     },
   };
+}
+
+/** The SQLSTATE of each response. */
+function errorCodesOf(messages: readonly Message[]): (string | undefined)[] {
+  const codes: (string | undefined)[] = [];
+  let index = 0;
+  for (const { kind, bytes, start, end } of messages)
+    if (kind === READY) index += 1;
+    else if (kind === 'E') codes[index] ??= /\0C([0-9A-Z]{5})\0/.exec(textAt(bytes, start, end))?.[1];
+  return codes;
 }
 
 /** An executed query's text and parameters. The names of its statement and portal depend on the connection. */

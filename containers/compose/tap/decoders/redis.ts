@@ -34,6 +34,9 @@ const PUB_SUB = /^[*>]\d+\r\n\$\d+\r\n([ps]?message|[ps]?(?:un)?subscribe)\r\n(?
  * handshake commands on older servers.
  */
 const EXPECTED_ERROR = /^-(?:(?:MOVED|ASK|TRYAGAIN|NOSCRIPT|BUSYGROUP) |ERR unknown .*(?:SETINFO|HELLO))/i;
+/** The server's own prefixes. A script's error can begin with any word, such as a value. */
+const ERROR_CODE =
+  /^-(ASK|BUSY(?:GROUP|KEY)?|CLUSTERDOWN|CROSSSLOT|ERR|EXECABORT|LOADING|MASTERDOWN|MISCONF|MOVED|NO(?:AUTH|GROUP|PERM|PROTO|REPLICAS|SCRIPT)|OOM|READONLY|TRYAGAIN|UNBLOCKED|WRONG(?:PASS|TYPE))\s/;
 const ERRORS = new Set([byteOf('-'), byteOf('!')]);
 const PUSH = byteOf('>');
 /** Sentinels publish and subscribe to this channel on every server and Sentinel that they monitor. */
@@ -76,16 +79,18 @@ function decoder(): Decoder {
     const { bytes, end, starts, count, extrapolation } = serverReader.read(...segment);
     if (starts.length === 0) return null;
     const pushed = starts.filter((at) => bytes[at] === PUSH || (isSubscribed && isPubSub(bytes, at, end)));
-    const failures = starts.filter((at) => !pushed.includes(at)).map((at) => isFailure(bytes, at, end));
+    const replies = starts.filter((at) => !pushed.includes(at));
+    const failures = replies.map((at) => isFailure(bytes, at, end));
+    const errorCodes = replies.map((at) => errorCodeAt(bytes, at, end));
     const errors = Math.round(failures.filter(Boolean).length * extrapolation);
     const messages = pushed.flatMap((at) => messageAt(bytes, at, end) ?? []);
     const isExact = extrapolation === 1;
-    if (pushed.length === 0) return { count, errors, failures, isExact };
+    if (pushed.length === 0) return { count, errors, failures, errorCodes, isExact };
     const responses = count - Math.round(pushed.length * extrapolation);
     // Pushed messages alone complete no pending request.
     return responses <= 0
       ? { count: 0, errors, isExact, streams: [], messages }
-      : { count: responses, errors, failures, isExact, messages };
+      : { count: responses, errors, failures, errorCodes, isExact, messages };
   }
 
   /** Decodes server data that arrives with no request pending. Any array in it must be a pub/sub message. */
@@ -122,6 +127,9 @@ function messageAt(bytes: Uint8Array, at: number, end: number): string | null {
   const [, kind = '', channel = ''] = pubSubAt(bytes, at, end) ?? [];
   return kind.endsWith('message') ? `message ${subject(channel, ':')}` : null;
 }
+
+const errorCodeAt = (bytes: Uint8Array, at: number, end: number): string | undefined =>
+  ERRORS.has(bytes[at] ?? 0) ? ERROR_CODE.exec(textAt(bytes, at, Math.min(end, at + NAMED_BYTES)))?.[1] : undefined;
 
 const isFailure = (bytes: Uint8Array, at: number, end: number): boolean =>
   ERRORS.has(bytes[at] ?? 0) && !EXPECTED_ERROR.test(textAt(bytes, at, Math.min(end, at + NAMED_BYTES)));

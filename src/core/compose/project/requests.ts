@@ -11,7 +11,17 @@ import { OUTSIDE, type AddressBook } from '../../shared/services/traffic.ts';
  */
 export type ObservedRequest = Pick<
   TapRequests,
-  'port' | 'protocol' | 'command' | 'outcome' | 'status' | 'statement' | 'isCut' | 'isUnserved' | 'isStalled' | 'write'
+  | 'port'
+  | 'protocol'
+  | 'command'
+  | 'outcome'
+  | 'status'
+  | 'errorCode'
+  | 'statement'
+  | 'isCut'
+  | 'isUnserved'
+  | 'isStalled'
+  | 'write'
 > & {
   from: string;
   to: string;
