@@ -21,8 +21,10 @@ import { ActionMenu } from '../shared/parts/ActionMenu.tsx';
 import { StartPanel } from './StartPanel.tsx';
 import { fireAndForget } from '../shared/event-handlers.ts';
 import { Suspicion } from '../cluster/heartbeats/Suspicion.tsx';
+import { QuickActions } from '../cluster/parts/QuickActions.tsx';
+import { ProjectBar, ProjectGone } from '../compose/project/ProjectBar.tsx';
 import { WeakSpotBadge } from '../compose/resilience/WeakSpotBadge.tsx';
-import { NodeSlots } from '../shared/parts/node-slots.ts';
+import { Slots } from '../shared/parts/slots.ts';
 import { PlaybackBar } from '../shared/player/PlaybackBar.tsx';
 import { RecorderBar } from '../shared/player/RecorderBar.tsx';
 import { playFile } from '../shared/player/playback.ts';
@@ -32,7 +34,7 @@ import { clearSelection, selectionStore } from '../shared/stores/selection-store
 import { onMotionAllowed, useSettings } from '../shared/stores/settings-store.ts';
 import { cssVariables, theme } from '../shared/theme/theme.ts';
 
-const SLOTS = { ServiceBadge: WeakSpotBadge, Health: Suspicion };
+const SLOTS = { ServiceBadge: WeakSpotBadge, Health: Suspicion, ClusterBar: QuickActions, ProjectBar, ProjectGone };
 
 function PageBody({ page }: { page: PageName }) {
   const isLoaded = useLoaded();
@@ -113,10 +115,10 @@ export function App({ nonce }: { nonce: string }) {
         containerWidth={640}
         zIndex={150}
       />
-      <NodeSlots value={SLOTS}>
+      <Slots value={SLOTS}>
         {/* Changing the key remounts the app, so that every message is translated into the new language. */}
         <Frame key={language} />
-      </NodeSlots>
+      </Slots>
     </MantineProvider>
   );
 }

@@ -6,7 +6,7 @@ import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { closeProject, stopCluster } from '../../shared/actions.ts';
 import { t, type MessageKey } from '../../shared/messages/i18n.ts';
 import { isDialogOver } from '../../shared/parts/dialog-keys.ts';
-import { OpenProject } from '../../shared/parts/OpenProject.tsx';
+import { OpenProject } from '../../compose/project/OpenProject.tsx';
 import { useKeepName } from '../../shared/parts/use-keep-name.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { closeDialog, openKeysDialog, useNavigation, type ProjectOffer } from '../../shared/stores/navigation-store.ts';

@@ -15,7 +15,7 @@ import {
 import { formatElapsed } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { messages, t, type MessageKey } from '../../shared/messages/i18n.ts';
+import { messages, t, type MessageKey } from '../messages/i18n.ts';
 import { CopyCurl } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';

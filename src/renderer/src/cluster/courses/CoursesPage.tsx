@@ -15,10 +15,10 @@ import {
 import type { ExportFormat } from '#core/cluster/export/exported-cluster.ts';
 import { callPanel, withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { CopyCurl } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
-import { LastFailure } from '../../shared/parts/LastFailure.tsx';
+import { LastFailure } from '../parts/LastFailure.tsx';
 import { saveFile } from '../../shared/save-file.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { useHasCluster, useCluster } from '../../shared/stores/cluster-store.ts';

@@ -13,9 +13,9 @@ import type { BalancerState, WorkerLoad } from '#protocol/stream.ts';
 import { fixed, formatElapsed, formatCount, formatMs, formatRate, formatPercent } from '#core/shared/format.ts';
 import { formatClock } from '../../shared/ui/format-clock.ts';
 import { callPanel } from '../../shared/actions.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChip } from '../../shared/parts/NodeChip.tsx';
-import { ParametersForm } from '../../shared/parts/ParametersForm.tsx';
+import { ParametersForm } from '../parts/ParametersForm.tsx';
 import {
   describeDecision,
   describeInputs,

@@ -6,7 +6,7 @@ import { useCallback, useMemo, useState } from 'react';
 import type { JournalEvent } from '#core/shared/state/journal.ts';
 import { axisMs, axisWhole, formatMs, formatRate } from '#core/shared/format.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { usePolled } from '../../shared/parts/use-polled.ts';
 import { windowNowMs } from '../../shared/stores/clock-store.ts';
 import { elasticNow, type ElasticPoint } from '../../shared/stores/elastic-store.ts';

@@ -10,7 +10,7 @@ import { Bar, ComposedChart, Line, XAxis } from 'recharts';
 import type { DetectorParameters, Suspicion } from '#protocol/stream.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { fixed, formatElapsed, formatMs } from '#core/shared/format.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { FaultStrip } from '../../shared/parts/FaultStrip.tsx';
 import { faultSpans } from '../../shared/parts/fault-spans.ts';
 import { displayStateOf } from '../../shared/parts/display-state.ts';

@@ -1,7 +1,7 @@
 /** The failure detector's view of one node, for the inspector. */
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { formatElapsed } from '#core/shared/format.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { PhiGauge } from './PhiGauge.tsx';

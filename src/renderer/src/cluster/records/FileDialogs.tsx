@@ -15,7 +15,7 @@ import { readRecordFile, type ImportRow } from '#core/cluster/records/record-imp
 import { formatBytes, formatCount } from '#core/shared/format.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { describeFailure, failureText } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { OpenFile } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { saveFileAndWait } from '../../shared/save-file.ts';

@@ -10,7 +10,7 @@ import { base64Of, bytesOf, hexRows, isJsonType, textOf } from '#core/cluster/re
 import { formatElapsed, formatBytes } from '#core/shared/format.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { failureText } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { OpenFile } from '../../shared/parts/buttons.tsx';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';

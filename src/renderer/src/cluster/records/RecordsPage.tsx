@@ -5,7 +5,7 @@ import type { RecoveryResponse } from '#protocol/control.ts';
 import { underReplicationOf } from '#core/shared/state/recovery.ts';
 import { formatElapsed, formatBytes, formatCount } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { showRecordsTab, useNavigation } from '../../shared/stores/navigation-store.ts';

@@ -9,7 +9,7 @@ import { formatElapsed, formatBytes, formatCount } from '#core/shared/format.ts'
 import { withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { failureText } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChips } from '../../shared/parts/NodeChip.tsx';
 import { fireAndForget, onFormSubmit, onSingleClick } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';

@@ -6,7 +6,7 @@ import type { ShardView } from '#protocol/stream.ts';
 import type { ReplicaVerdict, VerifyResponse, VerifyBody } from '#protocol/control.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChip } from '../../shared/parts/NodeChip.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';

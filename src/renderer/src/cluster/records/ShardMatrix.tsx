@@ -5,7 +5,7 @@
 import { memo, useCallback, useMemo, useState, type KeyboardEvent } from 'react';
 import type { CellState, ShardColumn, ShardGrid, ShardRow } from '#core/cluster/records/shard-grid.ts';
 import { formatElapsed } from '#core/shared/format.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { describeReason } from '../../shared/parts/describe-event.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { selectNodes } from '../../shared/stores/selection-store.ts';

@@ -18,7 +18,7 @@ import { formatOffset } from '#core/shared/sequence/layout.ts';
 import type { Repair } from '#core/shared/state/store-history.ts';
 import { formatElapsed, formatBytes, formatCount, formatMs } from '#core/shared/format.ts';
 import { spawnNodes } from '../../shared/actions.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChip, NodeChips } from '../../shared/parts/NodeChip.tsx';
 import { describeReason } from '../../shared/parts/describe-event.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';

@@ -5,7 +5,7 @@ import { BATCH_TASKS_MAX, type BatchView, type TaskView } from '#protocol/tasks.
 import { formatMs } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { usePolled } from '../../shared/parts/use-polled.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useIsLive } from '../../shared/player/playback.ts';

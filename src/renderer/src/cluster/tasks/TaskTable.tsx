@@ -5,7 +5,7 @@ import type { TaskEventView, TaskView } from '#protocol/tasks.ts';
 import { formatMs } from '#core/shared/format.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChip } from '../../shared/parts/NodeChip.tsx';
 import { usePolled } from '../../shared/parts/use-polled.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';

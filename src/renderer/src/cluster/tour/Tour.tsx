@@ -3,7 +3,7 @@ import { Button, CloseButton } from '@mantine/core';
 import { useEffect, useMemo, useState } from 'react';
 import { underReplicationOf } from '#core/shared/state/recovery.ts';
 import { incidentsOf } from '#core/shared/state/incidents.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { describeIncident } from '../../shared/parts/describe-incident.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { usePlayback } from '../../shared/player/playback.ts';

@@ -6,7 +6,7 @@ import type { WeatherResponse, WeatherErrorResponse } from '#protocol/weather.ts
 import type { WeatherLookupResult, WeatherLookupInput, WeatherSeen } from '#contract/weather-schema.ts';
 import { formatElapsed, formatMs } from '#core/shared/format.ts';
 import { failureText } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { NodeChip, NodeChips } from '../../shared/parts/NodeChip.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';

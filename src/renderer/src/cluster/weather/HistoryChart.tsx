@@ -5,7 +5,7 @@ import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts'
 import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
 import { fixed } from '#core/shared/format.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useWeather } from './weather-store.ts';
 import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';

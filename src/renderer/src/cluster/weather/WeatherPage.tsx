@@ -7,7 +7,7 @@ import { CITY_LENGTH_MAX, WEATHER_SOURCES } from '#protocol/weather-limits.ts';
 import type { WeatherSeen } from '#contract/weather-schema.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { repeat } from '../../shared/stores/idle-store.ts';

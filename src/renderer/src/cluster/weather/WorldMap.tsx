@@ -1,5 +1,5 @@
 /** World map of the cities that were looked up. The city table offers the same data to screen readers. */
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useWeather } from './weather-store.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import { formatTemperature } from './temperature.ts';

@@ -10,7 +10,7 @@ import {
   IconSun,
 } from 'virtual:icons';
 import type { Icon } from '../../shared/ui/drawn-icon.tsx';
-import type { MessageKey } from '../../shared/messages/i18n.ts';
+import type { MessageKey } from '../messages/i18n.ts';
 
 export type Sky = { text: Extract<MessageKey, `weather.sky.${string}`>; icon: Icon };
 

@@ -9,7 +9,7 @@ import { shardOf } from '#containers/cluster/algorithms/rendezvous.ts';
 import { underReplicationOf } from '#core/shared/state/recovery.ts';
 import { findFailure, shardRecoveriesOf, type ShardRecovery } from '#core/shared/sequence/node-failure.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { failureSequence, summarizeFailure } from './failure-sequence.ts';
 import { SequenceDialog } from '../../shared/features/sequence/SequenceDialog.tsx';

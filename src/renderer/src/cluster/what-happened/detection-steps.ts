@@ -5,7 +5,7 @@
 import { fixed, formatMs } from '#core/shared/format.ts';
 import { ofType, type FailureEvent, type NodeFailure, type PayloadOf } from '#core/shared/sequence/node-failure.ts';
 import type { NoteTone, Span, Step } from '#core/shared/sequence/sequence.ts';
-import { t, type MessageKey } from '../../shared/messages/i18n.ts';
+import { t, type MessageKey } from '../messages/i18n.ts';
 import { describeEvent, suspicionCauseOf } from '../../shared/parts/describe-event.ts';
 import { describeFault } from '../../shared/parts/describe-fault.ts';
 import { formatTimestamp } from '../../shared/ui/format-clock.ts';

@@ -2,7 +2,7 @@
 import { formatMs } from '#core/shared/format.ts';
 import { ofType, type NodeFailure, type ShardRecovery } from '#core/shared/sequence/node-failure.ts';
 import { lanesOf, type Lane, type Sequence, type Step } from '#core/shared/sequence/sequence.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { formatTimestamp } from '../../shared/ui/format-clock.ts';
 import { detectionSpans, detectionSteps, startOf } from './detection-steps.ts';
 import { RUNTIME_LANE } from './failure-steps.ts';

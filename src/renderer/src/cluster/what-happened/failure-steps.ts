@@ -1,7 +1,7 @@
 /** Types and helpers shared by the modules that build the steps of the "What happened?" diagram. */
 import { briefMs } from '#core/shared/format.ts';
 import type { FailureEvent, NodeFailure } from '#core/shared/sequence/node-failure.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { formatTimestamp } from '../../shared/ui/format-clock.ts';
 
 /**

@@ -5,7 +5,7 @@
 import { briefMs, formatBytes, formatMs } from '#core/shared/format.ts';
 import type { ShardRecovery } from '#core/shared/sequence/node-failure.ts';
 import type { Step } from '#core/shared/sequence/sequence.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { describeReason } from '../../shared/parts/describe-event.ts';
 import { timesOf, type MonitoredFailure } from './failure-steps.ts';
 

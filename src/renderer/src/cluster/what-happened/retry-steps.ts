@@ -4,7 +4,7 @@
  */
 import { ofType, type EventOf } from '#core/shared/sequence/node-failure.ts';
 import type { Step } from '#core/shared/sequence/sequence.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { describeLostLeases } from '../../shared/parts/describe-event.ts';
 import { formatTimestamp } from '../../shared/ui/format-clock.ts';
 import { timesOf, type MonitoredFailure } from './failure-steps.ts';

@@ -12,7 +12,7 @@ import {
 } from '#core/compose/failover/report.ts';
 import { trialSequence } from '#core/compose/failover/sequence.ts';
 import { formatCount, formatMs } from '#core/shared/format.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { Outcome } from '../../shared/ui/StateText.tsx';

@@ -14,7 +14,7 @@ import {
 import type { ReplicatedStore } from '#core/shared/state/replicated-store.ts';
 import { onSingleClick } from '../../shared/event-handlers.ts';
 import { StopTest } from '../../shared/parts/RunningTest.tsx';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useIsLive } from '../../shared/player/playback.ts';
 import { saveFile } from '../../shared/save-file.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';

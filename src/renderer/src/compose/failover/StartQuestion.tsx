@@ -5,7 +5,7 @@ import type { FailoverStart } from '#contract/failover-schema.ts';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { SENTINEL } from '#core/compose/failover/store.ts';
 import { fireAndForget, onFormSubmit, onSingleClick } from '../../shared/event-handlers.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { Dialog } from '../../shared/ui/layout.tsx';
 import { dismissQuestion, startFailover, useFailover } from './failover-store.ts';

@@ -1,5 +1,5 @@
 /** How long ago a check ran, in its largest whole unit. */
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useSettings } from '../../shared/stores/settings-store.ts';
 

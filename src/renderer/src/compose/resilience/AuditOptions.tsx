@@ -1,6 +1,6 @@
 /** The options of the audit, which appear once a request writes. */
 import { useEffect, useRef } from 'react';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { TextArea } from '../../shared/ui/fields.tsx';
 import { markHints, writesIn } from './audit-view.ts';
 import { checkReads, ignoredText, setIgnored, setReads, useResilience } from './resilience-store.ts';

@@ -6,7 +6,7 @@ import { isFromRedactedRequest } from '#core/compose/resilience/facts/preflight.
 import { edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { formatChange } from '#core/shared/format.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { clusterStore } from '../../shared/stores/cluster-store.ts';

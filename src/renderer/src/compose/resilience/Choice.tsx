@@ -2,7 +2,7 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useSessionStorage } from '@mantine/hooks';
 import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import type { Checks } from './retest.ts';
 import styles from './resilience.module.css';

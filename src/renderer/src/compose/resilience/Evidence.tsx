@@ -13,7 +13,7 @@ import {
 import { firstWrongWrite, layOutProof, totalsTable } from '#core/compose/diagrams/proof-layout.ts';
 import { proofTexts } from '#core/compose/diagrams/proof-texts.ts';
 import { weaknessSequence } from '#core/compose/diagrams/weakness-sequence.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { Table } from '../../shared/ui/Table.tsx';
 import { SequenceDiagram } from '../../shared/features/sequence/SequenceDiagram.tsx';
 import { moveFocus, palette, toReact } from '../../shared/features/sequence/svg-view.ts';

@@ -21,7 +21,7 @@ import {
 } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { onSingleClick } from '../../shared/event-handlers.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import { Age } from './Age.tsx';
 import { Evidence, hasEvidence } from './Evidence.tsx';

@@ -8,7 +8,7 @@ import { describeCell, type Cell, type CellState } from '#core/compose/resilienc
 import { edgeLabel } from '#core/compose/resilience/result/coverage.ts';
 import { describeOrigins, faultsOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
-import { t, type MessageKey } from '../../shared/messages/i18n.ts';
+import { t, type MessageKey } from '../messages/i18n.ts';
 import type { Icon } from '../../shared/ui/drawn-icon.tsx';
 import table from '../../shared/ui/table.module.css';
 import { Age } from './Age.tsx';

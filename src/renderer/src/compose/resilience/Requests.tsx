@@ -14,7 +14,7 @@ import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { clusterStore } from '../../shared/stores/cluster-store.ts';
 import { keepReading } from '../../shared/stores/feeds.ts';
 import { Section } from '../../shared/ui/layout.tsx';

@@ -16,7 +16,7 @@ import { checksOf, type ResilienceReport } from '#core/compose/resilience/result
 import { formatElapsed } from '#core/shared/format.ts';
 import { withErrorNotice } from '../../shared/actions.ts';
 import { StopTest } from '../../shared/parts/RunningTest.tsx';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { onSingleClick, fireAndForget } from '../../shared/event-handlers.ts';
 import { saveFile } from '../../shared/save-file.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';

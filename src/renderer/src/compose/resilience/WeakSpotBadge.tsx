@@ -1,7 +1,7 @@
 /** Marks a service in the graph that has weak spots, and leads to them. */
 import { useEffect, type MouseEvent } from 'react';
 import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { followResilience, setTab, useProjectState } from './resilience-store.ts';
 import { translate } from './resilience-view.ts';

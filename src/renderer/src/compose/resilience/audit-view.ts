@@ -6,7 +6,7 @@ import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
 import type { RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 
 type Audited = Pick<ResilienceReport, 'audit'> | null;

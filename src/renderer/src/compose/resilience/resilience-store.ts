@@ -12,7 +12,7 @@ import type { ResilienceProgress } from '#core/compose/resilience/runner/progres
 import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';

@@ -8,7 +8,7 @@ import { connectionKey, edgeText, type ServiceEdge } from '#core/compose/resilie
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { fixed, formatMs } from '#core/shared/format.ts';
 import { resilienceTexts } from '#core/compose/resilience/texts/texts.ts';
-import { t, type MessageKey } from '../../shared/messages/i18n.ts';
+import { t, type MessageKey } from '../messages/i18n.ts';
 
 /** A port from here up is a client's: the capture missed the start of an inbound connection. */
 const FIRST_EPHEMERAL_PORT = 32_768;

@@ -5,7 +5,7 @@ import type { Cell } from '#core/compose/resilience/claims/cell.ts';
 import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/compose/resilience/result/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
-import { t } from '../../shared/messages/i18n.ts';
+import { t } from '../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 
 export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;

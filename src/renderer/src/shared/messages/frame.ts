@@ -152,4 +152,11 @@ export const frame = {
     'Il a atteint la taille maximale et va être sauvegardé.',
     'Alcanzó el tamaño máximo y se guarda ahora.',
   ],
+  'page.courses': ['Courses', 'Cours', 'Cursos'],
+  'courses.guide': ['Guide', 'Guide', 'Guía'],
+  'tour.replay': ['Replay the tour', 'Refaire la visite', 'Repetir la visita'],
+  'tour.load-name': ['Example load', 'Charge d’exemple', 'Carga de ejemplo'],
+  'page.weather': ['Weather', 'Météo', 'Clima'],
+  'request.weather': ['weather', 'météo', 'clima'],
+  'page.resilience': ['Resilience', 'Résilience', 'Resiliencia'],
 } satisfies Messages;

@@ -1,12 +1,10 @@
-/** The window's message catalogue, merged from one file per subject, and its current language. */
+/** The texts that both halves use, merged from one file per subject, and the window's current language. */
 import { findingTexts } from '#core/shared/doctor/findings.ts';
 import { LANGUAGES, translator, type Language, type Text, type Translate } from '#core/shared/texts.ts';
 import { cluster } from './cluster.ts';
-import { courses } from './courses.ts';
 import { demoTraffic } from './demo-traffic.ts';
 import { elastic } from './elastic.ts';
 import { events } from './events.ts';
-import { failover } from './failover.ts';
 import { faults } from './faults.ts';
 import { fields } from './fields.ts';
 import { frame } from './frame.ts';
@@ -15,16 +13,12 @@ import { latency } from './latency.ts';
 import { loadOutcome } from './load-outcome.ts';
 import { load } from './load.ts';
 import { projects } from './projects.ts';
-import { records } from './records.ts';
 import { repairs } from './repairs.ts';
-import { resilience } from './resilience.ts';
 import { scenarios } from './scenarios.ts';
 import { sequence } from './sequence.ts';
 import { settings } from './settings.ts';
 import { tasks } from './tasks.ts';
 import { topology } from './topology.ts';
-import { tour } from './tour.ts';
-import { weather } from './weather.ts';
 
 /** The native name of each language, for the language selector. */
 export const LANGUAGE_NAMES: Record<Language, string> = { en: 'English', fr: 'Français', es: 'Español' };
@@ -34,11 +28,9 @@ export type Messages = Record<string, Text>;
 
 export const messages = {
   ...cluster,
-  ...courses,
   ...demoTraffic,
   ...elastic,
   ...events,
-  ...failover,
   ...faults,
   ...fields,
   ...findingTexts,
@@ -48,16 +40,12 @@ export const messages = {
   ...load,
   ...loadOutcome,
   ...projects,
-  ...records,
   ...repairs,
-  ...resilience,
   ...scenarios,
   ...sequence,
   ...settings,
   ...tasks,
   ...topology,
-  ...tour,
-  ...weather,
 };
 
 export type MessageKey = keyof typeof messages;
@@ -78,5 +66,10 @@ export function setLanguage(language: Language): void {
   translate = translator(messages, language);
 }
 
-/** Translates a message into the current language. */
-export const t: Translate<MessageKey | Text> = (message, values) => translate(message, values);
+/** Returns a function that translates a text, or a key of `catalogue`, into the current language. */
+export const translatorOf =
+  <Key extends string>(catalogue: Record<Key, Text>): Translate<Key | Text> =>
+  (message, values) =>
+    translate(typeof message === 'string' ? catalogue[message] : message, values);
+
+export const t = translatorOf(messages);

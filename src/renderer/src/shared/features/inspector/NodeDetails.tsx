@@ -13,7 +13,7 @@ import { NodeIcon } from '../../parts/NodeIcon.tsx';
 import { faultsAffecting } from '../../parts/fault-marks.ts';
 import { hostName, displayStateOf, roleName } from '../../parts/display-state.ts';
 import { onSingleClick, fireAndForget, onFormSubmit } from '../../event-handlers.ts';
-import { NodeSlots } from '../../parts/node-slots.ts';
+import { Slots } from '../../parts/slots.ts';
 import { useIsLive } from '../../player/playback.ts';
 import { NODE_ACTIONS, availableActions } from '../../registry/node-actions.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
@@ -124,7 +124,7 @@ function Logs({ node }: { node: string }) {
 
 /** Overview tab of one node: its state, the Kill and Respawn buttons, resource usage and counters. */
 function Overview({ node }: { node: NodeSnapshot }) {
-  const { Health } = use(NodeSlots);
+  const { Health } = use(Slots);
   const nowMs = useNowMs();
   const age = formatElapsed(nowMs - node.sinceMs);
   return (

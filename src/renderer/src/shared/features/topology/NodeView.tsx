@@ -18,7 +18,7 @@ import { onSingleClick } from '../../event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { displayStateOf, roleName } from '../../parts/display-state.ts';
 import { NodeIcon } from '../../parts/NodeIcon.tsx';
-import { NodeSlots } from '../../parts/node-slots.ts';
+import { Slots } from '../../parts/slots.ts';
 import { shardCountOf } from '../../parts/shard-counts.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
 import { useCluster, useNode, useRequest } from '../../stores/cluster-store.ts';
@@ -49,7 +49,7 @@ function leadershipOf({ replicatedStores }: ClusterSnapshot, node: string): 'sol
 }
 
 function Card({ node, badges, callers }: Required<NodeData> & { node: NodeSnapshot }) {
-  const { ServiceBadge } = use(NodeSlots);
+  const { ServiceBadge } = use(Slots);
   const name = node.node;
   const descriptionId = useId();
   const isSelected = useIsSelected(name);

@@ -1,22 +1,22 @@
 /** Topology page: the running system as a graph or as tables, with quick actions. */
 import { Progress, SegmentedControl } from '@mantine/core';
-import { useState } from 'react';
+import { use, useState } from 'react';
 import { formatElapsed } from '#core/shared/format.ts';
 import { t } from '../../messages/i18n.ts';
-import { CalculatorBox, RecordBox } from '../../parts/QuickActions.tsx';
+import { Slots } from '../../parts/slots.ts';
 import { useNowMs } from '../../stores/clock-store.ts';
 import { useCluster, useProgress } from '../../stores/cluster-store.ts';
 import { EmptyState, Section } from '../../ui/layout.tsx';
 import { EdgeTable } from './EdgeTable.tsx';
 import { NodeTable } from './NodeTable.tsx';
 import { Graph } from './Graph.tsx';
-import { ProjectBar, ProjectGone } from './ProjectBar.tsx';
 import { RepairLink, useRepairStatus } from './RepairLink.tsx';
 import styles from './topology.module.css';
 
 const VIEWS = ['graph', 'table'] as const;
 
 export function TopologyPage() {
+  const { ClusterBar, ProjectBar, ProjectGone } = use(Slots);
   const lostReason = useCluster((snapshot) => snapshot.engineLost);
   const empty = useCluster((snapshot) => snapshot.nodes.length === 0);
   const isProject = useCluster((snapshot) => snapshot.project !== null);
@@ -26,14 +26,7 @@ export function TopologyPage() {
     <div className={styles['page']}>
       <h1 className="visually-hidden">{t('page.topology')}</h1>
       <div className={styles['bar']}>
-        {isProject ? (
-          <ProjectBar />
-        ) : (
-          <>
-            <CalculatorBox />
-            <RecordBox />
-          </>
-        )}
+        {isProject ? <ProjectBar /> : <ClusterBar />}
         <SegmentedControl
           aria-label={t('topology.view')}
           ml="auto"

@@ -1,4 +1,4 @@
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const tour = {
   'tour.title': ['Quick tour', 'Visite guidée', 'Visita guiada'],
@@ -7,7 +7,6 @@ export const tour = {
   'tour.watch': ['Watch', 'Regardez', 'Observe'],
   'tour.skip': ['Skip the tour', 'Passer la visite', 'Omitir la visita'],
   'tour.close': ['Close the tour', 'Fermer la visite', 'Cerrar la visita'],
-  'tour.replay': ['Replay the tour', 'Refaire la visite', 'Repetir la visita'],
   'tour.spawn': ['Spawn a worker.', 'Lancez un worker.', 'Lance un worker.'],
   'tour.spawn-why': [
     'It starts, joins the master and sends a heartbeat every second.',
@@ -76,5 +75,4 @@ export const tour = {
     'Este paso guarda {count} registros de ejemplo y después los borra.',
   ],
   'tour.what-happened': ['What happened to {node}?', 'Qu’est-il arrivé à {node} ?', '¿Qué le pasó a {node}?'],
-  'tour.load-name': ['Example load', 'Charge d’exemple', 'Carga de ejemplo'],
 } satisfies Messages;

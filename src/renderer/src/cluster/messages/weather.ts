@@ -1,7 +1,6 @@
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const weather = {
-  'page.weather': ['Weather', 'Météo', 'Clima'],
   'weather.text': [
     'A worker fetches the weather; each result is stored as a record on the datanodes.',
     'Un worker consulte la source ; chaque valeur est gardée comme enregistrement sur les datanodes.',
@@ -142,6 +141,5 @@ export const weather = {
   'weather.sky.snow-showers': ['Snow showers', 'Averses de neige', 'Chubascos de nieve'],
   'weather.sky.thunderstorm': ['Thunderstorm', 'Orage', 'Tormenta'],
   'weather.sky.unknown': ['Unknown', 'Inconnu', 'Desconocido'],
-  'request.weather': ['weather', 'météo', 'clima'],
   'weather.try': ['None yet. Try one:', 'Aucune pour l’instant. Essayez :', 'Ninguna todavía. Pruebe una:'],
 } satisfies Messages;

@@ -1,4 +1,4 @@
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const records = {
   'records.text': [

@@ -3,7 +3,9 @@ import { describe, expect, test } from 'vitest';
 import { findingTexts } from '#core/shared/doctor/findings.ts';
 import { resilienceTexts } from '#core/compose/resilience/texts/texts.ts';
 import { translator } from '#core/shared/texts.ts';
-import { messages, preferredLanguage } from './i18n.ts';
+import { messages as clusterMessages } from '../cluster/messages/i18n.ts';
+import { messages as composeMessages } from '../compose/messages/i18n.ts';
+import { messages, preferredLanguage } from '../shared/messages/i18n.ts';
 
 /** The placeholder names of a message. */
 const namesIn = (text: string): string[] => {
@@ -18,7 +20,7 @@ const namesIn = (text: string): string[] => {
   return [...names].sort();
 };
 
-const all = Object.entries({ ...resilienceTexts, ...messages });
+const all = Object.entries({ ...resilienceTexts, ...clusterMessages, ...composeMessages });
 
 test('every translation uses the same placeholders as English', () => {
   const strange = all.filter(([, texts]) => new Set(texts.map((text) => namesIn(text).join())).size > 1);

@@ -3,11 +3,11 @@ import { Autocomplete, Button } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { t } from '../messages/i18n.ts';
-import { fireAndForget, onFormSubmit } from '../event-handlers.ts';
-import { getClient, hasDesktop } from '../bridge.ts';
-import { callPanel, openProject } from '../actions.ts';
-import { useCluster } from '../stores/cluster-store.ts';
-import { TextBox } from '../ui/fields.tsx';
+import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
+import { getClient, hasDesktop } from '../../shared/bridge.ts';
+import { callPanel, openProject } from '../../shared/actions.ts';
+import { useCluster } from '../../shared/stores/cluster-store.ts';
+import { TextBox } from '../../shared/ui/fields.tsx';
 
 type OpenProjectProps = {
   /** Initial value of the path input. */

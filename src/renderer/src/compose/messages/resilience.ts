@@ -1,7 +1,6 @@
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const resilience = {
-  'page.resilience': ['Resilience', 'Résilience', 'Resiliencia'],
   'resilience.text': [
     'What breaks when a service is slow, hung or down.',
     'Ce qui casse quand un service est lent, bloqué ou absent.',

@@ -1,12 +1,12 @@
 /** Toolbar with a Compose project's published ports, and the empty state for when its containers are gone. */
 import { Button } from '@mantine/core';
 import { Fragment, useState } from 'react';
-import { t } from '../../messages/i18n.ts';
-import { fireAndForget } from '../../event-handlers.ts';
-import { startProject } from '../../actions.ts';
-import { useCluster, useProgress } from '../../stores/cluster-store.ts';
-import { SendRequest } from '../../parts/SendRequest.tsx';
-import { EmptyState } from '../../ui/layout.tsx';
+import { t } from '../messages/i18n.ts';
+import { fireAndForget } from '../../shared/event-handlers.ts';
+import { startProject } from '../../shared/actions.ts';
+import { useCluster, useProgress } from '../../shared/stores/cluster-store.ts';
+import { SendRequest } from '../../shared/parts/SendRequest.tsx';
+import { EmptyState } from '../../shared/ui/layout.tsx';
 
 export function ProjectBar() {
   const nodes = useCluster((snapshot) => snapshot.nodes);

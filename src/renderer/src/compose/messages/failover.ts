@@ -1,5 +1,5 @@
 /** Texts of the Failover tab. `{term}` selects a store's own word for its leader; `{role}` is that word, translated. */
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const failover = {
   'failover.start': ['Test failover', 'Tester le basculement', 'Probar la conmutación'],

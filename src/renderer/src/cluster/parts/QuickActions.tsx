@@ -5,17 +5,17 @@ import type { OrreryError } from '#protocol/errors.ts';
 import type { RecordRead } from '#contract/contract.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
 import { formatMs } from '#core/shared/format.ts';
-import { calculate, getRecord, putRecord } from '../actions.ts';
-import { describeFailure } from '../messages/describe-error.ts';
+import { calculate, getRecord, putRecord } from '../../shared/actions.ts';
+import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
-import { fireAndForget, onFormSubmit } from '../event-handlers.ts';
-import { useIsLive } from '../player/playback.ts';
-import { useHasCluster } from '../stores/cluster-store.ts';
-import { useCalculation, useRecordRequest, type RequestState } from '../stores/requests-store.ts';
-import { selectRequest } from '../stores/selection-store.ts';
-import { TextBox } from '../ui/fields.tsx';
-import { CopyCurl } from './buttons.tsx';
-import { NodeChip, NodeChips } from './NodeChip.tsx';
+import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
+import { useIsLive } from '../../shared/player/playback.ts';
+import { useHasCluster } from '../../shared/stores/cluster-store.ts';
+import { useCalculation, useRecordRequest, type RequestState } from '../../shared/stores/requests-store.ts';
+import { selectRequest } from '../../shared/stores/selection-store.ts';
+import { TextBox } from '../../shared/ui/fields.tsx';
+import { CopyCurl } from '../../shared/parts/buttons.tsx';
+import { NodeChip, NodeChips } from '../../shared/parts/NodeChip.tsx';
 import styles from './quick.module.css';
 
 /** Sends an arithmetic expression to the cluster. Shows the result, the worker that computed it and the duration. */
@@ -66,7 +66,7 @@ function Calculated({ answer }: { answer: UserRequest }) {
 }
 
 /** Puts or gets a record, and shows its value and the datanodes that hold its replicas. */
-export function RecordBox() {
+function RecordBox() {
   const [key, setKey] = useState('greeting');
   const [value, setValue] = useState('hello');
   const request = useRecordRequest();
@@ -148,3 +148,10 @@ function Failed({ error }: { error: OrreryError }) {
   const { what, todo } = describeFailure(error);
   return <span>{`${what} ${todo}`}</span>;
 }
+
+export const QuickActions = () => (
+  <>
+    <CalculatorBox />
+    <RecordBox />
+  </>
+);

@@ -3,12 +3,12 @@ import { Button, Group, Text } from '@mantine/core';
 import { useEffect, useState } from 'react';
 import type { KeptCluster } from '#contract/contract.ts';
 import { formatBytes } from '#core/shared/format.ts';
-import { callPanel, startCluster } from '../actions.ts';
+import { callPanel, startCluster } from '../../shared/actions.ts';
 import { t } from '../messages/i18n.ts';
-import { fireAndForget } from '../event-handlers.ts';
-import { useCluster } from '../stores/cluster-store.ts';
-import { Dialog } from '../ui/layout.tsx';
-import { Table } from '../ui/Table.tsx';
+import { fireAndForget } from '../../shared/event-handlers.ts';
+import { useCluster } from '../../shared/stores/cluster-store.ts';
+import { Dialog } from '../../shared/ui/layout.tsx';
+import { Table } from '../../shared/ui/Table.tsx';
 
 export function KeptClusters() {
   const left = useCluster((snapshot) => snapshot.left);

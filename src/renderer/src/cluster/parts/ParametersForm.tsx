@@ -6,7 +6,7 @@ import { Button, NumberInput } from '@mantine/core';
 import { useState, type ReactNode } from 'react';
 import type { z } from 'zod';
 import { t } from '../messages/i18n.ts';
-import { fireAndForget, onFormSubmit } from '../event-handlers.ts';
+import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 
 export type Field<Name extends string> = {
   name: Name;

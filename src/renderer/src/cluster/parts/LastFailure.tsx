@@ -1,5 +1,5 @@
 import { t } from '../messages/i18n.ts';
-import { useCluster } from '../stores/cluster-store.ts';
+import { useCluster } from '../../shared/stores/cluster-store.ts';
 
 /** Shows why the last start failed. The message stays until the next start begins. */
 export function LastFailure() {

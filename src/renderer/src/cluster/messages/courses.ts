@@ -1,7 +1,6 @@
-import type { Messages } from './i18n.ts';
+import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const courses = {
-  'page.courses': ['Courses', 'Cours', 'Cursos'],
   'courses.text': [
     'Five systems from distributed systems courses. Start one, then connect your own programs to it.',
     'Cinq systèmes que construisent les étudiants. Démarrez-en un, puis connectez-y vos propres programmes.',
@@ -37,7 +36,6 @@ export const courses = {
     'Peticiones de ejemplo para {course}',
   ],
   'courses.open-page': ['{page} page', 'Page {page}', 'Página {page}'],
-  'courses.guide': ['Guide', 'Guide', 'Guía'],
   'courses.start': ['Start', 'Démarrer', 'Iniciar'],
   'courses.start-of': ['Start {course}', 'Démarrer {course}', 'Iniciar {course}'],
   'courses.open-ports': ['Publish ports', 'Publier les ports', 'Publicar puertos'],

@@ -1,0 +1,10 @@
+/** The shared message catalogue, with the texts that only Compose projects need. */
+import { messages as shared, translatorOf } from '../../shared/messages/i18n.ts';
+import { failover } from './failover.ts';
+import { resilience } from './resilience.ts';
+
+export const messages = { ...shared, ...failover, ...resilience };
+
+export type MessageKey = keyof typeof messages;
+
+export const t = translatorOf(messages);
