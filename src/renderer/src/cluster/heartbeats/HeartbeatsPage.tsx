@@ -28,7 +28,7 @@ import { Page, Section } from '../../shared/ui/layout.tsx';
 import { NodeSuspicion } from './NodeSuspicion.tsx';
 import { PhiGauge } from './PhiGauge.tsx';
 import { beatTicks, missedBeats } from './beat-scale.ts';
-import { countdownAt } from './countdown.ts';
+import { latestCountdown } from './countdown.ts';
 import styles from './heartbeats.module.css';
 import { verdictsIn, type MonitorVerdict } from './verdicts.ts';
 
@@ -129,7 +129,7 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
     title: t(`heartbeats.${which}-in`),
     hint: t(`hint.${which}-in`),
     cell: (node) => {
-      const deadline = countdownAt(node, nowMs)?.[which];
+      const deadline = latestCountdown(node)?.[which];
       if (deadline === undefined) return null;
       const left = node.state === 'dead' ? '–' : formatElapsed(deadline.leftMs);
       return <PhiGauge {...deadline} label={label} text={left} />;
@@ -160,13 +160,13 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
           className: styles['stripColumn'],
           cell: (node) => <BeatStrip node={node} nowMs={nowMs} label={t('heartbeats.strip', { node: node.node })} />,
         },
-        { title: t('heartbeats.mean'), num: true, hideWhenNarrow: true, cell: (node) => intervalText(node, nowMs) },
+        { title: t('heartbeats.mean'), num: true, hideWhenNarrow: true, cell: intervalText },
         {
           title: t('heartbeats.missed'),
           hint: t('hint.missed'),
           num: true,
           hideWhenNarrow: true,
-          cell: (node) => missedBy(node, nowMs),
+          cell: missedBy,
         },
         gaugeOf('suspect', t('heartbeats.phi-route')),
         gaugeOf('dead', t('heartbeats.phi-dead')),
@@ -175,13 +175,13 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
   );
 }
 
-function intervalText(node: NodeSnapshot, nowMs: number) {
-  const countdown = countdownAt(node, nowMs);
+function intervalText(node: NodeSnapshot) {
+  const countdown = latestCountdown(node);
   return countdown && `${formatMs(countdown.meanMs)} ± ${formatMs(countdown.sigmaMs)}`;
 }
 
-function missedBy(node: NodeSnapshot, nowMs: number) {
-  const countdown = countdownAt(node, nowMs);
+function missedBy(node: NodeSnapshot) {
+  const countdown = latestCountdown(node);
   return countdown && missedBeats(beatsOf(node.node), countdown.everyMs, countdown.silentMs);
 }
 
@@ -267,9 +267,9 @@ function DetectorForm({ nodes }: { nodes: readonly NodeSnapshot[] }) {
 
 /** Shows how long failure detection takes with the current parameters, using one ready node as the example. */
 function DetectionTimePreview({ monitor }: { monitor: Monitor }) {
-  const nowMs = useNowMs(1_000);
+  useSamplesTick();
   const alive = useMembers().filter((node) => monitorOf(node.role) === monitor && node.state === 'ready');
-  const countdown = alive.map((node) => countdownAt(node, nowMs)).find((candidate) => candidate !== undefined);
+  const countdown = alive.map((node) => latestCountdown(node)).find((candidate) => candidate !== undefined);
   if (countdown === undefined) return null;
   const { suspect, dead } = countdown;
   return <p>{t('detector.effect', { suspect: formatMs(suspect.afterMs), dead: formatMs(dead.afterMs) })}</p>;

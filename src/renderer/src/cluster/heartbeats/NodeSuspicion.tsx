@@ -23,7 +23,7 @@ import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import { GUTTER, RIGHT } from '../../shared/ui/plot.ts';
 import { phiMax, STRIP_SPAN_MS } from './beat-scale.ts';
-import { countdownAt, parametersOf, type Countdown } from './countdown.ts';
+import { latestCountdown, parametersOf, type Countdown } from './countdown.ts';
 import { gapHistogram } from './gap-histogram.ts';
 
 export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
@@ -32,7 +32,7 @@ export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
   useSamplesTick();
   const isDead = node.state === 'dead';
   const parameters = parametersOf(node);
-  const countdown = countdownAt(node, nowMs);
+  const countdown = latestCountdown(node);
   const sentenceOf = ({ suspect, dead }: Countdown): string => {
     if (isDead) {
       const silentMs = nowMs - (lastBeatOf(node.node)?.atMs ?? nowMs);

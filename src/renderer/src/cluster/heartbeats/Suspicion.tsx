@@ -5,15 +5,15 @@ import { t } from '../messages/i18n.ts';
 import { useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { PhiGauge } from './PhiGauge.tsx';
-import { countdownAt } from './countdown.ts';
+import { latestCountdown } from './countdown.ts';
 
 /**
  * Shows the time left until the node would be suspected and until it would be probed to confirm its death. Renders
  * nothing for dead or unmonitored nodes.
  */
-export function Suspicion({ node, nowMs }: { node: NodeSnapshot; nowMs: number }) {
+export function Suspicion({ node }: { node: NodeSnapshot }) {
   useSamplesTick();
-  const countdown = countdownAt(node, nowMs);
+  const countdown = latestCountdown(node);
   if (countdown === undefined || node.state === 'dead') return null;
   return (
     <PropertyList

@@ -24,10 +24,9 @@ export type Countdown = { silentMs: number; meanMs: number; sigmaMs: number; sus
 
 type Thresholds = Pick<DetectorParameters, 'thresholdRoute' | 'thresholdDead' | 'pauseMs'>;
 
-/** Computes a node's suspect and dead deadlines. `sinceLastSeenMs` is the time since `suspicion` was received. */
-export function countdownOf(suspicion: Suspicion, sinceLastSeenMs: number, parameters: Thresholds): Countdown {
-  const { meanMs, sigmaMs } = suspicion;
-  const silentMs = suspicion.lastBeatAgoMs + Math.max(0, sinceLastSeenMs);
+/** Computes a node's suspect and dead deadlines. */
+export function countdownOf(suspicion: Suspicion, parameters: Thresholds): Countdown {
+  const { meanMs, sigmaMs, lastBeatAgoMs: silentMs } = suspicion;
   const deadline = (threshold: number, pauseMs: number): Deadline => {
     const afterMs = silenceUntil(threshold, meanMs + pauseMs, sigmaMs);
     return {
@@ -51,19 +50,18 @@ export function countdownOf(suspicion: Suspicion, sinceLastSeenMs: number, param
  * Returns the failure detector parameters of the node's monitor (master or headnode), or undefined until that monitor
  * has reported them.
  */
-export function parametersOf({ role }: NodeSnapshot): DetectorParameters | undefined {
+export function parametersOf({ role }: Pick<NodeSnapshot, 'role'>): DetectorParameters | undefined {
   const monitor = monitorOf(role);
   return monitor === null ? undefined : detectorOf(monitor);
 }
 
 /**
- * Returns a node's deadlines at `nowMs`, or undefined if no suspicion level is reported for it. The countdown of a dead
- * node does not advance.
+ * Returns a node's deadlines as of its monitor's last sample, or undefined if there is none. The sample's age is not
+ * silence: a busy or idle window gets samples seconds late, and with them the heartbeats that arrived meanwhile.
  */
-export function countdownAt(node: NodeSnapshot, nowMs: number) {
+export function latestCountdown(node: Pick<NodeSnapshot, 'node' | 'role'>) {
   const suspicion = suspicionOf(node.node);
   const parameters = parametersOf(node);
   if (suspicion === undefined || parameters === undefined) return undefined;
-  const sinceLastSeenMs = node.state === 'dead' ? 0 : nowMs - suspicion.lastSeenMs;
-  return { ...countdownOf(suspicion, sinceLastSeenMs, parameters), everyMs: parameters.heartbeatIntervalMs };
+  return { ...countdownOf(suspicion, parameters), everyMs: parameters.heartbeatIntervalMs };
 }

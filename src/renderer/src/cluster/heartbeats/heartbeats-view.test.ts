@@ -2,8 +2,9 @@ import { describe, expect, test } from 'vitest';
 import { phi } from '#containers/cluster/algorithms/phi-accrual.ts';
 import type { MonitorEvent } from '#protocol/stream.ts';
 import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
+import { recordSample } from '../../shared/stores/samples-store.ts';
 import { missedBeats, phiMax } from './beat-scale.ts';
-import { countdownOf } from './countdown.ts';
+import { countdownOf, latestCountdown } from './countdown.ts';
 import { gapHistogram } from './gap-histogram.ts';
 import { verdictsIn } from './verdicts.ts';
 
@@ -12,14 +13,14 @@ const parameters = { thresholdRoute: 8, thresholdDead: 12, pauseMs: 2_000 };
 
 describe('countdown', () => {
   test('φ reaches the thresholds when the time is up', () => {
-    const { silentMs, suspect, dead } = countdownOf(suspicion, 250, parameters);
-    expect(silentMs).toBe(650);
+    const { silentMs, suspect, dead } = countdownOf(suspicion, parameters);
+    expect(silentMs).toBe(400);
     expect(phi(silentMs + suspect.leftMs, 1_000, 200)).toBeCloseTo(8, 1);
     expect(phi(silentMs + dead.leftMs, 3_000, 200)).toBeCloseTo(12, 1);
   });
 
-  test('stops at zero, and ignores a clock that goes backwards', () => {
-    expect(countdownOf({ ...suspicion, lastBeatAgoMs: 9_000 }, -50, parameters)).toMatchObject({
+  test('stops at zero', () => {
+    expect(countdownOf({ ...suspicion, lastBeatAgoMs: 9_000 }, parameters)).toMatchObject({
       silentMs: 9_000,
       suspect: { leftMs: 0 },
       dead: { leftMs: 0 },
@@ -50,6 +51,19 @@ test('missed heartbeats are counted in long intervals and in the current silence
   });
   expect(missedBeats([beat(null), beat(1_040), beat(3_960)], 1_000, 1_100)).toBe(3);
   expect(missedBeats([], 1_000, 2_600)).toBe(2);
+});
+
+test.each([
+  ['a healthy node has missed no heartbeat', 400, 0],
+  ['a silent node has missed those that its monitor missed', 3_600, 3],
+])('in a window that gets its samples late, %s', (_, lastBeatAgoMs, missed) => {
+  const detector = { ...parameters, heartbeatIntervalMs: 1_000, windowSize: 100, sigmaMinMs: 200 };
+  const empty = { atMs: 0, intervalMs: 250, beats: [], edges: [], latencies: [], traces: [], gauges: {} };
+  const sample = { ...empty, detector, suspicions: [{ ...suspicion, lastBeatAgoMs }] };
+  recordSample({ monitor: 'master', receivedAtMs: 0, sample });
+  const { everyMs, silentMs, suspect } = latestCountdown({ node: 'worker-1', role: 'worker' }) ?? expect.unreachable();
+  expect(missedBeats([], everyMs, silentMs)).toBe(missed);
+  expect(suspect.leftMs > 0).toBe(missed === 0);
 });
 
 test('a high threshold still fits its gauge', () => {

@@ -6,7 +6,7 @@ type Components = {
   /** On a service in the graph. */
   ServiceBadge: ComponentType<{ service: string }>;
   /** In the inspector's overview. */
-  Health: ComponentType<{ node: NodeSnapshot; nowMs: number }>;
+  Health: ComponentType<{ node: NodeSnapshot }>;
   /** Above the graph. */
   ClusterBar: ComponentType;
   ProjectBar: ComponentType;

@@ -162,7 +162,7 @@ function Overview({ node }: { node: NodeSnapshot }) {
         </div>
       )}
       {node.service && <ServiceDetails service={node.service} measuring={node.measuring} />}
-      <Health node={node} nowMs={nowMs} />
+      <Health node={node} />
       <Usage node={node} />
       <NodeProperties node={node} nowMs={nowMs} />
     </>
