@@ -43,6 +43,8 @@ const call = z.object({
   startMs: ms,
   endMs: ms.nullable(),
   status: z.number().exactOptional(),
+  /** A store's code for an error, such as `40001` or `NOSCRIPT`. Redis's routine errors have the outcome `answered`. */
+  errorCode: text.exactOptional(),
   /** Stands for a trace id or a request id; equal ids have equal numbers. */
   trace: z.number().exactOptional(),
   isW3cTrace: flag,
