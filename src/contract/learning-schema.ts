@@ -7,11 +7,20 @@ import { resilienceStart } from './resilience-schema.ts';
 export type LearnedRequest = {
   /** Identifies it from run to run, such as `POST web:8000/orders/*`. */
   label: string;
+  /** Whether it needs consent. That includes a GET that was seen to store something. */
   isWrite: boolean;
   isChosen: boolean;
   /** Whether the application rejected a copy. It then cannot be chosen. */
   isRejected: boolean;
-  /** What it reaches, where its mark was found, or why it was rejected. */
+  /** Whether its copies replace or delete existing data. Known before consent. */
+  overwrites: boolean;
+  /** The earlier requests that prepare each copy, in order. Until the write is tried, those that it may need. */
+  steps: { label: string; isWrite: boolean }[];
+  /** Whether it is a step of a chosen write, and not chosen itself. It is then shown only beneath that write. */
+  isStep: boolean;
+  /** The `connectionKey` of each connection that it reached, also while requests are being captured. */
+  connections: string[];
+  /** What it reaches and changes, where its mark was found, or why it was rejected. */
   said: ResilienceMessage[];
 };
 
@@ -37,9 +46,19 @@ export const learningMethods = {
   'learning.capture': stream<LearningState>()(nothing),
   /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */
   'learning.propose': call<LearningState>()(z.strictObject({ preferred: z.array(z.string()).max(500).default([]) })),
-  /** To choose a write is to consent to it: copies are sent at once, to find a field for the mark. Throws `bad-usage`. */
+  /** The labels of the writes that each pattern of `--write` names. Only the panel knows their unmasked paths. */
+  'learning.match': call<string[][]>()(z.strictObject({ patterns: z.array(z.string().max(8_000)).max(500) })),
+  /**
+   * To choose a write is to consent to it, and to the writes in `steps`: copies are sent at once, to find a field for the
+   * mark. Throws `bad-usage`.
+   */
   'learning.choose': call<LearningState>()(
-    z.strictObject({ label, isChosen: z.boolean(), storeLogin: resilienceStart.shape.storeLogin }),
+    z.strictObject({
+      label,
+      isChosen: z.boolean(),
+      steps: z.array(label).max(500).optional(),
+      storeLogin: resilienceStart.shape.storeLogin,
+    }),
   ),
   /** Ends the capture, and gives the waiting run its credentials; or ends that run's checks. */
   'learning.renew': call<null>()(z.strictObject({ hasLoggedIn: z.boolean() })),

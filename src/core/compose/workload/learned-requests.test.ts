@@ -3,7 +3,6 @@ import {
   expiryOf,
   kindOf,
   markingsOf,
-  matchesWrite,
   methodOf,
   rejectionOf,
   specOf,
@@ -96,21 +95,6 @@ test.each([
 ])('a copy of a form is rejected as %s: %s, %o', (rejection, body, response, sawLogout) => {
   const original = captured('POST /orders', { body, status: 302 });
   expect(rejectionOf(original, { location: '', ...response }, sawLogout)).toBe(rejection);
-});
-
-test.each([
-  [true, 'POST /projects/*/issues', 'POST web:80/projects/demo/issues'],
-  [true, 'post web:80/orders/*', 'POST web:80/orders/*?draft=…'],
-  [true, 'POST web:80/graphql #0a1b2c', 'POST web:80/graphql #0a1b2c'],
-  [false, 'POST /graphql', 'POST web:80/graphql #0a1b2c'],
-  [false, 'POST /projects/*', 'POST web:80/projects/demo/archive'],
-  [false, 'POST /issues', 'POST web:80/projects/demo/issues'],
-  [false, 'POST api:80/orders', 'POST web:80/orders'],
-  [false, 'POST /a.b', 'POST web:80/axb'],
-  [false, 'POST /orders/*', 'DELETE web:80/orders/*'],
-  [false, 'nonsense', 'POST web:80/'],
-])('consent is %s: %s for %s', (isMatch, pattern, label) => {
-  expect(matchesWrite(pattern, label)).toBe(isMatch);
 });
 
 test('a form that deletes is named as a DELETE', () => {

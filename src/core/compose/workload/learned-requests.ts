@@ -26,7 +26,7 @@ const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */
 const FIELDS_TRIED = 3;
 
-const headerOf = ({ headers }: TapExchange, wanted: string): string =>
+export const headerOf = ({ headers }: TapExchange, wanted: string): string =>
   headers.find(([name]) => name.toLowerCase() === wanted)?.[1] ?? '';
 const fieldsIn = (exchange: TapExchange): BodyField[] => fieldsOf(headerOf(exchange, 'content-type'), exchange.body);
 const pathOf = ({ target }: TapExchange): string => target.replace(/\?.*/, '');
@@ -51,10 +51,6 @@ export function kindOf(exchange: TapExchange): LearnedKind | LeftOut {
   if (status >= (isRead && status !== 304 ? 300 : 400) || isLoginLocation(location)) return 'unsuccessful';
   return target.length > REQUEST_LIMITS.addressLength ? 'excess' : isRead ? 'read' : 'write';
 }
-
-/** Tells apart the GraphQL operations that share an address; empty for any other request. */
-export const operationOf = (exchange: TapExchange): string =>
-  fieldsIn(exchange).find(({ name, value }) => name === 'query' && value.includes('{'))?.value ?? '';
 
 /** The request to repeat, with `{value}` in the `marked` fields. Throws `bad-usage` if HTTP does not allow its headers. */
 export function specOf(captured: Captured, marked: readonly BodyField[] = []): RequestSpec {
@@ -127,17 +123,3 @@ export function rejectionOf(
   const names = [...fieldsIn(original).map(({ name }) => name), ...original.headers.map(([name]) => name)];
   return [400, 403, 419, 422].includes(status) && names.some(isToken) ? 'token' : 'status';
 }
-
-/**
- * Whether a pattern such as `POST /orders/*` or `POST web:8000/orders` names a request's label. `*` stands for one path
- * segment or a part of one. Without a query, the pattern matches any.
- */
-export function matchesWrite(pattern: string, label: string): boolean {
-  const [, method = '', host = '', path = '', rest = ''] = WRITE_PATTERN.exec(pattern.trim()) ?? [];
-  const literal = (text: string): string => text.replaceAll(/[^\w*/]/g, '\\$&').replaceAll('*', '[^/?]*');
-  const query = rest === '' ? String.raw`(?:\?\S*)?` : literal(rest);
-  const expression = `^${method.toUpperCase()} ${host === '' ? '[^/]*' : literal(host)}${literal(path)}${query}$`;
-  return new RegExp(expression).test(label);
-}
-
-export const WRITE_PATTERN = /^([A-Za-z]+) +([\w.-]+:\d+)?(\/[^\s?]*)((?:\?\S*)?(?: #\w+)?)$/;

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline';
 import type { Client } from '#contract/contract.ts';
 import type { LearningState } from '#contract/learning-schema.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
-import { matchesWrite, WRITE_PATTERN } from '#core/compose/workload/learned-requests.ts';
+import { isWritePattern } from '#core/compose/workload/write-pattern.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
@@ -30,8 +30,8 @@ export function checkLearnOptions({ isInputCutOff }: CommandPorts, options: Lear
     throwUsageError('--learn cannot read Enter here; use --learn-from, or the window');
   if (options.learnFrom?.trim() === '') throwUsageError('--learn-from needs a command');
   if (options.write.length > 0 && !learns(options)) throwUsageError('--write needs --learn or --learn-from');
-  if (!options.write.every((pattern) => WRITE_PATTERN.test(pattern.trim())))
-    throwUsageError('--write is written like "POST /projects/*/issues"');
+  if (!options.write.every(isWritePattern))
+    throwUsageError('--write is written like "POST /projects/*/issues", or names a GraphQL operation');
 }
 
 /** Learns requests, and runs `test` with them. `preferred` are the requests of the baseline. */
@@ -78,11 +78,12 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
   if (result === null) return refuse('learn-failed', [`the command ${failure}.`], output);
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
-  const state = await chooseWrites(context, result);
+  const named = await client.call('learning.match', { patterns: options.write });
+  const state = await chooseWrites(context, result, named.flat());
   ports.stderr(`${listLines(state).join('\n')}\n`);
   const lacking = options.write.filter(
-    (pattern) =>
-      !state.requests.some(({ label, isChosen, isWrite }) => isChosen && isWrite && matchesWrite(pattern, label)),
+    (_, index) =>
+      !state.requests.some(({ label, isChosen, isStep }) => (isChosen || isStep) && named[index]?.includes(label)),
   );
   if (lacking.length > 0)
     return refuse('write-not-learned', [`no learned write that can be repeated matches ${lacking.join(', ')}.`]);
@@ -137,11 +138,12 @@ function untilEnter(signal: AbortSignal): Promise<void> {
 async function chooseWrites(
   { ports, client, signal, options, storeLogin }: Context,
   learned: LearningState,
+  named: string[],
 ): Promise<LearningState> {
   const ask = options.learn && options.write.length === 0 ? ports.confirm : null;
   let state = learned;
   for (const { label } of learned.requests.filter(({ isWrite }) => isWrite)) {
-    const isNamed = options.write.some((pattern) => matchesWrite(pattern, label));
+    const isNamed = named.includes(label);
     if (!isNamed && !(await ask?.(`Repeat ${label} hundreds of times? Every copy changes data.`))) continue;
     ports.stderr(`trying ${label}\n`);
     state = await client.call('learning.choose', { label, isChosen: true, storeLogin }, { signal });

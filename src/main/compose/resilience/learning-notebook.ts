@@ -5,12 +5,14 @@ import {
   isAuthenticated,
   kindOf,
   methodOf,
-  operationOf,
+  headerOf,
   specOf,
   type Captured,
   type LearnedKind,
   type LeftOut,
 } from '#core/compose/workload/learned-requests.ts';
+import { documentOf, operationNames } from '#core/compose/workload/graphql-operation.ts';
+import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { ProjectRequest } from './project-request.ts';
 
@@ -60,21 +62,38 @@ export class Notebook {
     this.requests.set(label, { label, kind, captured });
   }
 
+  /** The labels of the writes that each pattern names. */
+  match(patterns: readonly string[]): string[][] {
+    const writes = [...this.requests.values()].filter(({ kind }) => kind === 'write');
+    return patterns.map((pattern) => writes.filter((one) => isNamed(pattern, one)).map(({ label }) => label));
+  }
+
   addUnreadable(node: string, { port, problem }: TapUnreadable): void {
     if (problem === 'incomplete') this.#leftOut.excess += 1;
     else this.#unreadable.set(`${node}:${port}`, message(`resilience.learn.${problem}`, { port: `${node}:${port}` }));
   }
 }
 
-/** As in a report, with a hash of the operation for GraphQL. Null if the request cannot be repeated. */
+/** As in a report, with the name of the operation for GraphQL. Null if the request cannot be repeated. */
 function labelOf(captured: Captured): string | null {
   try {
     const spec = { ...specOf(captured), method: methodOf(captured) };
     const { label } = new ProjectRequest(spec, { service: captured.node, port: captured.port }, []);
-    // Arguments may be written into the operation.
-    const operation = operationOf(captured).replaceAll(/\([^)]*\)/g, '');
-    return operation === '' ? label : `${label} #${createHash('sha256').update(operation).digest('hex').slice(0, 6)}`;
+    const [name] = operationNames(headerOf(captured, 'content-type'), captured.body);
+    return name === undefined ? label : `${label} #${name}`;
   } catch {
     return null;
   }
+}
+
+/** A pattern may name the path as it was sent or as it is shown, and an operation by its name or its hash. */
+function isNamed(pattern: string, { label, captured }: Noted): boolean {
+  const [, method = '', host = '', shown = '', suffix = ''] = /^(\S+) ([^/]*)(\S*)(?: #(\w+))?$/.exec(label) ?? [];
+  const type = headerOf(captured, 'content-type');
+  // Arguments may be written into the operation.
+  const document = documentOf(type, captured.body).replaceAll(/\([^)]*\)/g, '');
+  const hash = document && createHash('sha256').update(document).digest('hex').slice(0, 6);
+  const names = [suffix, hash, ...operationNames(type, captured.body)].filter(Boolean);
+  const hosts = [host, headerOf(captured, 'host')];
+  return [shown, captured.target].some((target) => matchesWrite(pattern, { method, hosts, target, names }));
 }

@@ -69,6 +69,7 @@ export class LearningService {
     return {
       'learning.capture': (_, signal) => this.#captureRequests(signal),
       'learning.propose': ({ preferred }, context) => this.#propose(preferred, context?.signal),
+      'learning.match': async ({ patterns }) => this.#notebook.match(patterns),
       'learning.choose': (choice, context) => this.#choose(choice, context?.signal),
       'learning.renew': async ({ hasLoggedIn }) => {
         await this.#capture?.end();
@@ -243,6 +244,10 @@ export class LearningService {
       isWrite,
       isChosen: this.#chosen.has(label),
       isRejected: Boolean(result?.rejection),
+      overwrites: /^(?:PUT|PATCH|DELETE) /.test(label),
+      steps: [],
+      isStep: false,
+      connections: result?.connections ?? [],
       said: isWrite && result === undefined ? [message('resilience.learn.write')] : said,
     };
   }
