@@ -1,5 +1,6 @@
 /** Sends one of the user's requests repeatedly, and keeps the recent responses. */
 import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { formatTraceparent } from '#algorithms/trace-context.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
@@ -10,8 +11,11 @@ import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { isLoginLocation } from '#core/compose/resilience/facts/preflight.ts';
 import type { OwnRequest } from '#core/compose/resilience/recording/events.ts';
+import { retryAfterMs, type Pacer } from '#core/compose/resilience/recording/pacer.ts';
+import type { Pace } from '#core/compose/resilience/recording/traffic-events.ts';
 import type { OwnTarget } from '#core/compose/resilience/recording/recorder.ts';
 import {
+  isThrottled,
   ResponseClassifier,
   type HttpResponse,
   type ResponseFlags,
@@ -44,12 +48,17 @@ const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 export type Observer = {
   /** Each repetition that no tap can read, when it begins and when it ends. */
   onUncaptured(request: ObservedRequest): void;
+  onPace(pace: Pace): void;
+  onRead(request: RepeatedRequest, response: HttpResponse, details: Details): void;
   /** Gives a write its mark, and returns the function that reports its end. */
   onWrite(request: RepeatedRequest): {
     mark: string;
     end(status: number | null, location: string | null, details: Details): void;
   };
 };
+
+/** What all requests of a run share. `expected`: texts of the responses of successful writes. */
+export type Sending = { observer: Partial<Observer>; pacer: Pacer; expected: readonly string[] };
 
 type Details = ResponseFlags & { startMs: number; traceId: string; isRepeat?: true };
 
@@ -65,6 +74,7 @@ type Steps = (mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal)
 export class RepeatedRequest {
   readonly #request: ProjectRequest;
   readonly #observer: Partial<Observer>;
+  readonly #pacer: Pacer;
   /** All repetitions share its trace id prefix, so that they can be found in the captured traffic. */
   readonly target: OwnTarget;
   readonly isWrite: boolean;
@@ -74,8 +84,6 @@ export class RepeatedRequest {
   isPaused = false;
   /** Set for a write that needs something fresh, such as a cart. */
   steps: Steps | null = null;
-  /** When a copy last began or ended. */
-  activeMs = -Infinity;
   readonly classifier: ResponseClassifier;
   readonly #stock: Copy[] = [];
   readonly #sent = new WeakSet<Copy>();
@@ -86,9 +94,9 @@ export class RepeatedRequest {
   #error: string | null = null;
   #fixedPauseMs: number | null = null;
 
-  constructor(request: ProjectRequest, observer: Partial<Observer>) {
+  constructor(request: ProjectRequest, { observer, pacer, expected }: Sending) {
     [this.#request, this.#observer, this.isWrite] = [request, observer, isWrite(request.spec)];
-    this.classifier = new ResponseClassifier(this.isWrite);
+    [this.#pacer, this.classifier] = [pacer, new ResponseClassifier(this.isWrite, expected)];
     const { service, spec, target } = request;
     const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
     this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
@@ -142,17 +150,32 @@ export class RepeatedRequest {
     };
   }
 
-  /** Sends the request once, unless too many are already in flight. Never rejects. */
+  /** Sends the request once, when the pace allows it, unless too many are already in flight. Never rejects. */
   async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
-    if (!this.#request.isReachable(nodes)) {
-      [this.#error, this.activeMs] = [`${this.#request.target.service} is down`, Date.now()];
-      return;
-    }
+    if (!this.#request.isReachable(nodes)) return void (this.#error = `${this.#request.target.service} is down`);
     if (this.inFlight >= MAX_IN_FLIGHT) return;
     await this.#track(async (disconnect) => {
-      const copy = await this.prepare(nodes, AbortSignal.any([signal, disconnect.signal]));
+      const either = AbortSignal.any([signal, disconnect.signal]);
+      const copy = (await this.takeTurn(either)) ? await this.prepare(nodes, either) : null;
       if (copy !== null) await this.#exchange(copy, nodes, signal, disconnect);
     });
+  }
+
+  /** Waits until the pace allows `count` requests. False if it never will. */
+  async takeTurn(signal: AbortSignal, count = 1): Promise<boolean> {
+    for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) {
+      if (waitMs === Infinity || signal.aborted) return false;
+      await delay(waitMs, undefined, { signal }).catch(() => undefined);
+    }
+    this.#pacer.take(Date.now(), count);
+    return true;
+  }
+
+  /** Adapts the pace to a response to this request, or to one of its steps. */
+  adaptPace(response: HttpResponse, sentMs: number): void {
+    if (!isThrottled(response)) return this.#pacer.accept(this.label, sentMs);
+    const pace = this.#pacer.reject(this.label, sentMs, Date.now(), retryAfterMs(response.headers, Date.now()));
+    if (pace !== null) this.#observer.onPace?.(pace);
   }
 
   /** A copy with a new mark: the oldest in stock, or one that is prepared now. Null if one of its steps failed. */
@@ -172,6 +195,7 @@ export class RepeatedRequest {
 
   /** Sends these copies at the same moment, also while paused. A copy can be sent any number of times. Never rejects. */
   async sendAtOnce(copies: readonly Copy[], nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Exchange[]> {
+    if (!(await this.takeTurn(signal, copies.length))) return [];
     return Promise.all(
       copies.map((copy) => this.#track((disconnect) => this.#exchange(copy, nodes, signal, disconnect))),
     );
@@ -197,12 +221,8 @@ export class RepeatedRequest {
 
   #track<Result>(work: (disconnect: AbortController) => Promise<Result>): Promise<Result> {
     const disconnect = new AbortController();
-    const done = work(disconnect).finally(() => {
-      this.#inFlight.delete(disconnect);
-      this.activeMs = Date.now();
-    });
+    const done = work(disconnect).finally(() => this.#inFlight.delete(disconnect));
     this.#inFlight.set(disconnect, done);
-    this.activeMs = Date.now();
     return done;
   }
 
@@ -248,6 +268,8 @@ export class RepeatedRequest {
     const flags = response && this.classifier.classify(response, copy.mark);
     const details = { startMs, traceId, ...flags, ...(isRepeat && { isRepeat }) };
     if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);
+    if (response !== null && !this.isWrite) this.#observer.onRead?.(this, response, details);
+    if (response !== null) this.adaptPace(response, startMs);
     return { ...details, endMs: Date.now(), response };
   }
 

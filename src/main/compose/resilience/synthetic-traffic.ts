@@ -5,28 +5,34 @@ import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { REQUEST_LIMITS, splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { findTarget } from '#core/shared/input/request-targets.ts';
 import type { PreflightMessage } from '#core/compose/resilience/facts/preflight.ts';
+import { gapOfRate, MIN_GAP_MS } from '#core/compose/resilience/planning/request-rate.ts';
+import { Pacer } from '#core/compose/resilience/recording/pacer.ts';
 import type { ClusterSnapshot, NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { ProjectRequest } from './project-request.ts';
-import { RepeatedRequest, type Observer } from './synthetic-traffic-request.ts';
+import { RepeatedRequest, type Observer, type Sending } from './synthetic-traffic-request.ts';
 
 /** Duration of one round, in which each request is sent once. A round takes longer if the project responds slowly. */
 const ROUND_MS = 200;
 /** Maximum duration of a round, so that even a slow request is sent several times under each fault. */
 const MAX_ROUND_MS = 800;
-/** The minimum time between two requests, which limits the total rate to 25 a second. */
-const MIN_GAP_MS = 40;
 /** Pauses vary by this fraction, so that the requests cannot fall into step with a job of the project. */
 const JITTER = 0.2;
 /** Hurried requests wait for each other above this number, so that no queue grows in the service. */
 const HURRIED_IN_FLIGHT = 8;
-/** While writes are sent one at a time, one that hangs holds back the next for this long. */
-const HANGING_MS = 5_000;
+/** While writes are sent one at a time, a request that hangs holds back the next for this long. */
+const HANGING_MS = 2_000;
 
 export type SyntheticTraffic = {
   requests: RepeatedRequest[];
   warnings: PreflightMessage[];
-  /** While set, writes are sent one at a time, each this long after the end of the last. */
+  /** While set, no request overlaps a write, and each write begins at least this long after the end of the last. */
   writeGapMs: number | null;
+};
+export type TrafficOptions = {
+  /** Texts of which the response of each successful write contains one. */
+  expected?: readonly string[] | undefined;
+  /** The rate of all requests together, such as `30/min`. */
+  rate?: string | undefined;
 };
 export type Project = { snapshot(): Promise<ClusterSnapshot>; closed: AbortSignal };
 
@@ -50,10 +56,20 @@ export async function startTraffic(
   project: Project,
   inputs: readonly (string | RequestSpec)[],
   observer: Partial<Observer> = {},
+  { expected = [], rate }: TrafficOptions = {},
 ): Promise<SyntheticTraffic> {
   const { nodes } = await project.snapshot();
-  const traffic = selectRequests(specsOf(inputs), nodes, observer);
-  if (traffic.requests.length > 0) repeat(project, traffic, nodes).catch(() => undefined);
+  const gapMs = rate === undefined ? 0 : gapOfRate(rate);
+  const pacer = new Pacer(gapMs);
+  const traffic = selectRequests(specsOf(inputs), nodes, { observer, pacer, expected });
+  const { requests } = traffic;
+  if (expected.some((text) => text.trim() === '')) throwUsageError('--expect needs a text');
+  if (expected.length > 0 && !requests.some(({ isWrite }) => isWrite))
+    throwUsageError('--expect describes the response of a write, but no request writes');
+  if (gapMs > 0) observer.onPace?.({ gapMs });
+  const pauseAfter = ({ pauseMs }: RepeatedRequest): number =>
+    gapMs || Math.max(MIN_GAP_MS, ROUND_MS / requests.length, Math.min(pauseMs, MAX_ROUND_MS / requests.length));
+  if (requests.length > 0) new Rounds(project, traffic, pacer, nodes).repeat(pauseAfter).catch(() => undefined);
   return traffic;
 }
 
@@ -64,7 +80,7 @@ export async function startTraffic(
 function selectRequests(
   specs: readonly RequestSpec[],
   nodes: readonly NodeSnapshot[],
-  observer: Partial<Observer>,
+  sending: Sending,
 ): SyntheticTraffic {
   const [explicit, fromHar]: [RepeatedRequest[], RepeatedRequest[]] = [[], []];
   const skipped: { port: string; problem: string }[] = [];
@@ -73,7 +89,7 @@ function selectRequests(
     // The target has a `problem` if the request cannot be sent to the project.
     if (!('problem' in target))
       (spec.source === 'har' ? fromHar : explicit).push(
-        new RepeatedRequest(new ProjectRequest(spec, target, nodes), observer),
+        new RepeatedRequest(new ProjectRequest(spec, target, nodes), sending),
       );
     else if (spec.source !== 'har') throwUsageError(`a request cannot be sent: ${target.problem}`);
     else {
@@ -99,41 +115,61 @@ function selectRequests(
   return { requests: [...explicit, ...used], warnings, writeGapMs: null };
 }
 
-/** Writes that are sent one at a time take turns. */
-function isDue({ requests, writeGapMs }: SyntheticTraffic, request: RepeatedRequest): boolean {
-  if (request.isPaused || !request.isWrite || writeGapMs === null) return !request.isPaused;
-  return requests.every(
-    ({ isWrite, isPaused, inFlight, activeMs }) =>
-      !isWrite ||
-      isPaused ||
-      (activeMs >= request.activeMs && Date.now() - activeMs >= (inFlight > 0 ? HANGING_MS : writeGapMs)),
-  );
-}
+/** Sends the requests in turn, round after round. */
+class Rounds {
+  readonly #project: Project;
+  readonly #traffic: SyntheticTraffic;
+  readonly #pacer: Pacer;
+  #nodes: readonly NodeSnapshot[];
+  /** Resolves when each request so far has ended or hangs. */
+  #quiet: Promise<unknown> = Promise.resolve();
+  #writtenMs = -Infinity;
+  #hurriedTurn = 0;
 
-/** Sends the requests in turn, round after round, until the project is closed. Never rejects. */
-async function repeat(project: Project, traffic: SyntheticTraffic, initial: readonly NodeSnapshot[]) {
-  const [{ closed: signal }, { requests }] = [project, traffic];
-  // The observer learns of the requests before the first is sent.
-  await setImmediate();
-  const gapMs = Math.max(MIN_GAP_MS, ROUND_MS / requests.length);
-  let [nodes, turn] = [initial, 0];
-  while (!signal.aborted) {
-    // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
-    // by time.
-    for (const request of requests) {
-      if (isDue(traffic, request)) request.send(nodes, signal).catch(() => undefined);
-      const pauseMs = Math.max(gapMs, Math.min(request.pauseMs, MAX_ROUND_MS / requests.length));
-      const dueMs = performance.now() + pauseMs * (1 + JITTER * (2 * Math.random() - 1));
-      for (let leftMs = pauseMs; leftMs > 0 && !signal.aborted; leftMs = dueMs - performance.now()) {
-        await delay(Math.min(leftMs, 2 * MIN_GAP_MS), undefined, { signal }).catch(() => undefined);
-        const hurried = requests.filter((one) => one.haste > 0 && isDue(traffic, one));
-        const next = hurried[(turn += 1) % hurried.length];
-        const room = HURRIED_IN_FLIGHT - hurried.reduce((sum, { inFlight }) => sum + inFlight, 0);
-        for (let copy = 0; copy < Math.min(room, next?.haste ?? 0); copy += 1)
-          if (next && isDue(traffic, next)) next.send(nodes, signal).catch(() => undefined);
+  constructor(project: Project, traffic: SyntheticTraffic, pacer: Pacer, nodes: readonly NodeSnapshot[]) {
+    [this.#project, this.#traffic, this.#pacer, this.#nodes] = [project, traffic, pacer, nodes];
+  }
+
+  /** Rejects when the project is closed. */
+  async repeat(pauseAfter: (request: RepeatedRequest) => number): Promise<never> {
+    // The observer learns of the requests before the first is sent.
+    await setImmediate();
+    for (;;) {
+      // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
+      // by time.
+      for (const request of this.#traffic.requests) {
+        const writeGapMs = request.isWrite && !request.isPaused ? this.#traffic.writeGapMs : null;
+        if (writeGapMs !== null)
+          await Promise.all([this.#quiet, this.#sleep(this.#writtenMs + writeGapMs - Date.now())]);
+        for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) await this.#sleep(Math.min(waitMs, ROUND_MS));
+        const dueMs = performance.now() + pauseAfter(request) * (1 + JITTER * (2 * Math.random() - 1));
+        if (!request.isPaused) this.#send(request);
+        if (writeGapMs !== null) this.#writtenMs = await this.#quiet.then(() => Date.now());
+        do {
+          await this.#sleep(Math.min(dueMs - performance.now(), 2 * MIN_GAP_MS));
+          this.#hurry();
+        } while (performance.now() < dueMs);
       }
+      // Read the nodes again, because a restarted service may be published on a different port.
+      this.#nodes = (await this.#project.snapshot().catch(() => null))?.nodes ?? this.#nodes;
     }
-    // Read the nodes again, because a restarted service may be published on a different port.
-    nodes = (await project.snapshot().catch(() => null))?.nodes ?? nodes;
+  }
+
+  #hurry(): void {
+    const hurried = this.#traffic.requests.filter(({ haste, isPaused }) => haste > 0 && !isPaused);
+    const next = hurried[(this.#hurriedTurn += 1) % hurried.length];
+    const room = HURRIED_IN_FLIGHT - hurried.reduce((sum, { inFlight }) => sum + inFlight, 0);
+    for (let copy = 0; next !== undefined && copy < Math.min(room, next.haste); copy += 1)
+      if (this.#pacer.waitMs(Date.now()) === 0) this.#send(next);
+  }
+
+  #send(request: RepeatedRequest): void {
+    const sent = request.send(this.#nodes, this.#project.closed).catch(() => undefined);
+    const settled = Promise.race([sent, delay(HANGING_MS, undefined, { ref: false })]);
+    this.#quiet = this.#quiet.then(() => settled);
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return delay(Math.max(0, ms), undefined, { signal: this.#project.closed });
   }
 }

@@ -1,0 +1,85 @@
+/** Decides when the next of the user's requests may be sent: at the user's rate, and within the project's rate limit. Pure. */
+import { median } from '../../../shared/statistics.ts';
+import type { HttpResponse } from './response-classifier.ts';
+import type { Pace } from './traffic-events.ts';
+
+/** A quota that is not renewed within this time is used up. */
+const MAX_WAIT_MS = 130_000;
+/** With fewer requests than one in this time, a fault would meet too few. */
+export const MAX_GAP_MS = 10_000;
+/** Without a `Retry-After`, the wait doubles within these limits. */
+const [MIN_BACKOFF_MS, MAX_BACKOFF_MS] = [1_000, 15_000];
+/** Leaves part of the limit to the project's other clients, and to the error of the estimate. */
+const HEADROOM = 1.25;
+/** Bounds of one slowdown. The estimate is too low after a burst allowance, and too high if others had used the quota. */
+const [MIN_FACTOR, MAX_FACTOR] = [1.25, 5];
+const GAP_SAMPLES = 20;
+/** A larger number of seconds is a Unix time. */
+const EPOCH_SECONDS = 1e9;
+
+/** How long a throttled response asks its client to wait; null if it does not say. */
+export function retryAfterMs(headers: HttpResponse['headers'], nowMs: number): number | null {
+  const value = String(
+    headers['retry-after'] ??
+      headers['ratelimit-reset'] ??
+      headers['x-ratelimit-reset'] ??
+      /\b(?:reset|t)=(\d+)/.exec(String(headers['ratelimit']))?.[1] ??
+      '',
+  ).trim();
+  const number = /^-?[\d.]+$/.test(value) ? Number(value) : Date.parse(value);
+  if (Number.isNaN(number)) return null;
+  if (number < EPOCH_SECONDS) return Math.max(0, number * 1_000);
+  // The clock of a virtual machine may differ from this one.
+  const serverMs = Date.parse(String(headers['date'])) || nowMs;
+  return Math.max(0, (number < EPOCH_SECONDS * 1_000 ? number * 1_000 : number) - serverMs);
+}
+
+/** From a request's first rejection until it is accepted again. `gapMs` and `accepted` describe the time before. */
+type Episode = { request: string; startMs: number; rejectedMs: number; gapMs: number; accepted: number };
+
+export class Pacer {
+  #gapMs: number;
+  #nextMs = -Infinity;
+  #sentMs: number[] = [];
+  #accepted = { count: 0, sinceMs: Infinity };
+  #episode: Episode | null = null;
+
+  constructor(gapMs = 0) {
+    this.#gapMs = gapMs;
+  }
+
+  /** Infinity once the quota is used up. */
+  waitMs(nowMs: number): number {
+    return Math.max(0, this.#nextMs - nowMs);
+  }
+
+  /** Counts requests that are sent now. The next one waits for all of them. */
+  take(nowMs: number, count = 1): void {
+    this.#nextMs = Math.max(this.#nextMs, nowMs) + count * this.#gapMs;
+    this.#sentMs = [...this.#sentMs.slice(-GAP_SAMPLES), nowMs];
+  }
+
+  /** The request that was sent at `sentMs` got a response from beyond the rate limit. */
+  accept(request: string, sentMs: number): void {
+    if (this.#episode?.request === request && sentMs > this.#episode.rejectedMs)
+      [this.#episode, this.#accepted] = [null, { count: 0, sinceMs: sentMs }];
+    this.#accepted = { count: this.#accepted.count + 1, sinceMs: Math.min(this.#accepted.sinceMs, sentMs) };
+  }
+
+  /** Returns the new pace; null if the request was already in flight at the last rejection. */
+  reject(request: string, sentMs: number, nowMs: number, askedMs: number | null): Pace | null {
+    if (sentMs <= (this.#episode?.rejectedMs ?? -Infinity)) return null;
+    const gapsMs = this.#sentMs.slice(1).map((atMs, index) => atMs - (this.#sentMs[index] ?? atMs));
+    const before = { gapMs: this.#gapMs || (median(gapsMs) ?? 0), accepted: this.#accepted.count };
+    const episode = (this.#episode = { request, startMs: nowMs, ...before, ...this.#episode, rejectedMs: nowMs });
+    const untilMs = nowMs + Math.max(MIN_BACKOFF_MS, askedMs ?? Math.min(MAX_BACKOFF_MS, nowMs - episode.startMs));
+    if (episode.accepted > 0) {
+      const allowedMs = (HEADROOM * (untilMs - this.#accepted.sinceMs)) / episode.accepted;
+      this.#gapMs = Math.ceil(Math.min(MAX_FACTOR * episode.gapMs, Math.max(MIN_FACTOR * episode.gapMs, allowedMs)));
+    }
+    const isUsedUp = untilMs - episode.startMs > MAX_WAIT_MS || episode.gapMs >= MAX_GAP_MS;
+    this.#gapMs = Math.min(this.#gapMs, MAX_GAP_MS);
+    this.#nextMs = isUsedUp ? Infinity : untilMs;
+    return { gapMs: this.#gapMs, limit: { request, untilMs, ...(isUsedUp && { isUsedUp }) } };
+  }
+}
