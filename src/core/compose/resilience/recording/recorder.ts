@@ -224,6 +224,7 @@ export class Recorder {
       ...(isStalled && { isStalled }),
       ...(write && { write }),
       ...(hash && { hash }),
+      ...(request.errorCode && { errorCode: request.errorCode }),
     };
     if (outcome === 'answered') this.#withResponses.add(connectionKey(call));
     if (outcome === 'waiting') this.#inFlight.set(key, { call, node, reportedMs: atMs });
