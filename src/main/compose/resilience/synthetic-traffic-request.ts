@@ -11,7 +11,7 @@ import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { isLoginLocation } from '#core/compose/resilience/facts/preflight.ts';
 import type { OwnRequest } from '#core/compose/resilience/recording/events.ts';
-import { retryAfterMs, type Pacer } from '#core/compose/resilience/recording/pacer.ts';
+import type { Pacer } from '#core/compose/resilience/recording/pacer.ts';
 import type { Pace } from '#core/compose/resilience/recording/traffic-events.ts';
 import type { OwnTarget } from '#core/compose/resilience/recording/recorder.ts';
 import {
@@ -23,6 +23,7 @@ import {
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { median } from '#core/shared/statistics.ts';
 import { maskedPath, type ProjectRequest } from './project-request.ts';
+import { retryAfterMs } from './retry-after.ts';
 
 /** Maximum number of repetitions of one request in flight. The limit keeps a hang from turning into an overload. */
 const MAX_IN_FLIGHT = 20;

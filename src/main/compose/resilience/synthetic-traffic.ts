@@ -77,7 +77,7 @@ export async function startTraffic(
  * Selects the requests that target the project. Other requests are skipped if they come from a HAR file, and cause an
  * error otherwise.
  */
-function selectRequests(
+export function selectRequests(
   specs: readonly RequestSpec[],
   nodes: readonly NodeSnapshot[],
   sending: Sending,

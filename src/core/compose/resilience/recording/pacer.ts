@@ -1,6 +1,5 @@
 /** Decides when the next of the user's requests may be sent: at the user's rate, and within the project's rate limit. Pure. */
 import { median } from '../../../shared/statistics.ts';
-import type { HttpResponse } from './response-classifier.ts';
 import type { Pace } from './traffic-events.ts';
 
 /** A quota that is not renewed within this time is used up. */
@@ -14,25 +13,6 @@ const HEADROOM = 1.25;
 /** Bounds of one slowdown. The estimate is too low after a burst allowance, and too high if others had used the quota. */
 const [MIN_FACTOR, MAX_FACTOR] = [1.25, 5];
 const GAP_SAMPLES = 20;
-/** A larger number of seconds is a Unix time. */
-const EPOCH_SECONDS = 1e9;
-
-/** How long a throttled response asks its client to wait; null if it does not say. */
-export function retryAfterMs(headers: HttpResponse['headers'], nowMs: number): number | null {
-  const value = String(
-    headers['retry-after'] ??
-      headers['ratelimit-reset'] ??
-      headers['x-ratelimit-reset'] ??
-      /\b(?:reset|t)=(\d+)/.exec(String(headers['ratelimit']))?.[1] ??
-      '',
-  ).trim();
-  const number = /^-?[\d.]+$/.test(value) ? Number(value) : Date.parse(value);
-  if (Number.isNaN(number)) return null;
-  if (number < EPOCH_SECONDS) return Math.max(0, number * 1_000);
-  // The clock of a virtual machine may differ from this one.
-  const serverMs = Date.parse(String(headers['date'])) || nowMs;
-  return Math.max(0, (number < EPOCH_SECONDS * 1_000 ? number * 1_000 : number) - serverMs);
-}
 
 /** From a request's first rejection until it is accepted again. `gapMs` and `accepted` describe the time before. */
 type Episode = { request: string; startMs: number; rejectedMs: number; gapMs: number; accepted: number };
