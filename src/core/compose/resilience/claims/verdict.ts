@@ -27,6 +27,27 @@ export type Attempt = {
   tentative?: { kind: WeaknessKind; ifUnconfirmed: ResilienceMessage }[];
 };
 
+/** What one source says about a check: its traffic, the counts of its writes, or what happened after it. */
+export type Evidence = Partial<Pick<Cell, 'weaknesses' | 'said' | 'held' | 'ruledOut'> & Pick<Attempt, 'doubt'>>;
+
+/** The rule of every verdict. Evidence only adds up: a weak spot outweighs any doubt, and a doubt any pass. */
+export function addEvidence(attempt: Attempt, evidence: Evidence): Attempt {
+  const { cell: before } = attempt;
+  const { weaknesses: found = [], said = [], held = [], ruledOut } = evidence;
+  const weaknesses = [...found, ...before.weaknesses.filter(({ kind }) => !found.some((one) => one.kind === kind))];
+  const cell: Cell = {
+    ...before,
+    said: before.state === 'unclear' ? [] : [...before.said, ...said],
+    weaknesses,
+    held: [...(before.held ?? []), ...held].filter((kind) => !weaknesses.some((one) => one.kind === kind)),
+    ruledOut: { ...before.ruledOut, ...ruledOut },
+  };
+  if (weaknesses.length > 0)
+    return { ...attempt, cell: { ...cell, state: 'weak' }, ...(found.length > 0 && { doubt: null }) };
+  const doubt = attempt.doubt?.isContrary ? attempt.doubt : (evidence.doubt ?? attempt.doubt);
+  return { ...attempt, cell: doubt === null ? cell : { ...cell, state: 'unclear', said: [doubt.reason] }, doubt };
+}
+
 type Outcome = { claim: Claim | null; result: Result };
 
 function outcomesOf(facts: CheckFacts, claims = CLAIMS): Outcome[] {
@@ -109,9 +130,9 @@ export function verdictOf(facts: CheckFacts): Attempt {
   const lacksTimeout = weaknesses.some(({ kind }) => kind === 'no-timeout');
   const cell: Cell = {
     fault: facts.fault,
-    state: weaknesses.length > 0 ? 'weak' : doubt === null ? impact.state : 'unclear',
-    said: weaknesses.length === 0 && doubt !== null ? [doubt.reason] : said,
-    weaknesses,
+    state: impact.state,
+    said,
+    weaknesses: [],
     operations: withCachedReads(facts),
     patience: patience && { ...patience, ...(lacksTimeout && { givesUpAfterMs: null }) },
     recoveredMs: facts.recovery?.recoveredMs ?? null,
@@ -126,16 +147,14 @@ export function verdictOf(facts: CheckFacts): Attempt {
     atMs: facts.nowMs,
   };
   const needsRestart = violations.some(({ claim }) => claim.needsRestart);
-  // A weak spot settles a check, unless another one was seen and could not be attributed.
-  const isSettled = weaknesses.length > 0 && standing.length === violations.length;
   const tentative = standing.flatMap(({ claim: { kind }, result: { ifUnconfirmed } }) =>
     ifUnconfirmed ? { kind, ifUnconfirmed } : [],
   );
+  const isFollowUp = facts.trial.isFollowUp === true;
   return {
-    cell,
-    doubt: isSettled ? null : doubt,
-    needsRestart,
-    isFollowUp: facts.trial.isFollowUp === true,
+    ...addEvidence({ cell, doubt: null, needsRestart, isFollowUp }, { weaknesses, doubt }),
+    // A weak spot settles a check, unless another one was seen and could not be attributed.
+    ...(standing.length < violations.length && { doubt }),
     ...(tentative.length > 0 && { tentative }),
   };
 }

@@ -5,7 +5,7 @@ import { AuditedCheck } from '../audit/audited-check.ts';
 import { isAudited, writePath } from '../audit/write-path.ts';
 import { withAudit } from '../claims/audit-verdict.ts';
 import { isWeaknessKind } from '../claims/claims.ts';
-import { combine, verdictOf, type Attempt } from '../claims/verdict.ts';
+import { addEvidence, combine, verdictOf, type Attempt } from '../claims/verdict.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
 import { CheckFacts, type Trial } from '../facts/check-facts.ts';
 import { Normal } from '../facts/normal.ts';
@@ -233,11 +233,9 @@ export class Assessment {
   /** A trial can fail after its checks have ended, when the project does not return to normal. */
   #fail(id: number, trial: TrackedTrial, reason: ResilienceMessage): void {
     trial.failure = reason;
-    for (const checked of [...this.#checked.values()].flat()) {
-      if (checked.trial !== id || checked.attempt.cell.state === 'weak') continue;
-      const cell: Cell = { ...checked.attempt.cell, state: 'unclear', said: [reason] };
-      checked.attempt = { ...checked.attempt, cell, doubt: { is: 'inconclusive', reason, isContrary: true } };
-    }
+    const doubt = { is: 'inconclusive', reason, isContrary: true } as const;
+    for (const checked of [...this.#checked.values()].flat())
+      if (checked.trial === id) checked.attempt = addEvidence(checked.attempt, { doubt });
     this.version += 1;
   }
 
