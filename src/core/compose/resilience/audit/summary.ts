@@ -1,7 +1,9 @@
 /** What a report says about the audit itself: where each write request is stored, or why it was not audited. Pure. */
+import { isStateName } from '#protocol/row-state.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
+import type { PinnedDestination } from './pinned.ts';
 import type { Unread } from '../recording/reading.ts';
 
 /** Stored, and printed as JSON. */
@@ -14,7 +16,7 @@ export type AuditSummary = {
     request: string;
     isMarked: boolean;
     /** `amount` is the number of copies of a write, or for a counter what each write adds. */
-    destinations: { name: string; amount: number; lagMs: number; isCounter: boolean }[];
+    destinations: (Omit<PinnedDestination, 'request'> & { lagMs: number; isCounter: boolean; isQueue?: true })[];
     /** The places that the request reaches, and that were left out. */
     rejected: AuditedRequest['rejected'];
   }[];
@@ -41,6 +43,36 @@ export function auditSummaryOf({ ledger, requests }: Audit): AuditSummary | null
     })),
     unread: [...unread.values()],
   };
+}
+
+/** Every destination of a run, to compare with those that were pinned. */
+export const destinationsOf = (summary: AuditSummary | null | undefined): PinnedDestination[] =>
+  (summary?.requests ?? []).flatMap(({ request, destinations }) =>
+    destinations.map(({ name, amount, states, isUneven }) => ({
+      request,
+      name,
+      amount: Number(amount.toFixed(6)),
+      ...(states && { states }),
+      ...(isUneven && { isUneven }),
+    })),
+  );
+
+/**
+ * What a later run must find again. That leaves out queues, which a fix may replace, and what only some runs learn:
+ * counters beside marks, and states that show by their changes alone.
+ */
+export function destinationsToPin(summary: AuditSummary | null | undefined): PinnedDestination[] {
+  const requests = (summary?.requests ?? []).map((request) => {
+    const lasting = request.destinations.filter(({ isQueue }) => !isQueue);
+    const marked = lasting.filter(({ isCounter }) => !isCounter);
+    return { ...request, destinations: marked.length > 0 ? marked : lasting };
+  });
+  return destinationsOf(summary && { ...summary, requests })
+    .map(({ states: all = [], ...destination }) => {
+      const states = all.filter((state) => isStateName(state.slice(0, state.lastIndexOf('='))));
+      return { ...destination, ...(states.length > 0 && { states }) };
+    })
+    .toSorted((a, b) => (a.request + a.name < b.request + b.name ? -1 : 1));
 }
 
 /** Whether a marked request could not be audited, perhaps only because a store could not be read. */

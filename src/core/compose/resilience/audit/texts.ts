@@ -37,6 +37,21 @@ export const auditTexts = {
     'Exclu de l’audit de {request}, car seules certaines écritures y restent, comme lorsque chacune écrase la précédente : {names}',
     'Excluido de la auditoría de {request}, porque solo quedan algunas escrituras, como cuando cada una sobrescribe la anterior: {names}',
   ],
+  'resilience.audit.gone': [
+    '{request} was counted in {name} before, and is not now',
+    '{request} était compté dans {name} auparavant, et ne l’est plus',
+    '{request} se contaba antes en {name}, y ahora no',
+  ],
+  'resilience.audit.changed': [
+    '{request} is now stored differently in {name}: {now} (was: {before})',
+    '{request} est désormais stocké autrement dans {name} : {now} (avant : {before})',
+    '{request} se guarda ahora de otra forma en {name}: {now} (antes: {before})',
+  ],
+  'resilience.audit.worse': [
+    'some {request} now go wrong in {name} without any fault',
+    'certains {request} sont désormais mal stockés dans {name}, sans aucune panne',
+    'algunos {request} se guardan ahora mal en {name}, sin ningún fallo',
+  ],
   'resilience.audit.not-read': [
     'The audit could not read {names}: {cause}',
     'L’audit n’a pas pu lire {names} : {cause}',
