@@ -20,6 +20,10 @@ export const resilienceStart = z.strictObject({
   reads: requestInputs.optional(),
   /** Destinations that the audit leaves out, such as `db: events`. */
   ignoredDestinations: z.array(z.string().min(1).max(500)).max(100).optional(),
+  /** Texts that the responses of successful writes contain. */
+  expected: z.array(z.string().max(2_000)).max(20).optional(),
+  /** The rate of all requests together, such as `30/min`. */
+  rate: z.string().max(100).optional(),
   /** For stores whose credentials the project's containers do not show. */
   storeLogin: z.strictObject({ user: z.string().optional(), password: z.string().optional() }).optional(),
   /** First rebuilds or restarts the services that have changed, as a retest needs. */

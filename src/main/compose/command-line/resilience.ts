@@ -35,6 +35,8 @@ type ResilienceArguments = OutputOptions &
     header: string[];
     read: string[];
     ignoreDestination: string[];
+    expect: string[];
+    rate?: string;
     user?: string;
     password?: string;
     update?: true;
@@ -74,6 +76,13 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     .option('--learn', 'learn the requests while you use the application, until Enter')
     .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
     .option('--write <pattern>', 'also repeat a learned write: "POST /orders/*/items"; repeatable', collectValues, [])
+    .option(
+      '--expect <text>',
+      'a write has succeeded only if its response contains this; repeatable',
+      collectValues,
+      [],
+    )
+    .option('--rate <rate>', 'the rate of all requests together, such as 30/min or 2/s')
     .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
     .option(
       '--read <request>',
@@ -134,6 +143,8 @@ async function runOrReplay(
     options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
     options.faults.length < FAULT_NAMES.length ||
     learns(options) ||
+    options.expect.length > 0 ||
+    options.rate !== undefined ||
     options.save ||
     options.update
   )
@@ -208,6 +219,8 @@ async function resilience(
       reads,
       storeLogin,
       ignoredDestinations: options.ignoreDestination,
+      expected: options.expect,
+      rate: options.rate,
       ...search,
       isTemporary,
       update: update && !isTemporary && !learns(options),

@@ -107,6 +107,8 @@ export class Effects {
         for (const [index, request] of traffic.requests.entries())
           request.isPaused = request.isWrite && !action.requests.includes(index);
         return Promise.all(traffic.requests.filter(({ isPaused }) => isPaused).map((request) => request.drain()));
+      case 'send-singly':
+        return (traffic.writeGapMs = action.gapMs);
       case 'send-burst':
         return this.#sendBurst(action);
       case 'count':

@@ -20,7 +20,8 @@ import { findRequests } from './find-requests.ts';
 import { identifyCallers, weakConnections } from './identify-callers.ts';
 import { LearnedLogin } from './learned-login.ts';
 import type { LearnedWorkload } from './learning-service.ts';
-import { readRequestsOf, startTraffic, type Project } from './synthetic-traffic.ts';
+import { readRequestsOf, startTraffic, type Project, type TrafficOptions } from './synthetic-traffic.ts';
+import { recordingObserver } from './synthetic-traffic-observer.ts';
 
 /** The runner looks at the traffic this often, and whenever an effect has ended. */
 const STEP_MS = 250;
@@ -43,6 +44,8 @@ export type ResilienceOptions = RunnerOptions & {
   reads?: readonly (string | RequestSpec)[] | undefined;
   /** Destinations that the audit leaves out, such as `db: events`. */
   ignoredDestinations?: readonly string[] | undefined;
+  expected?: TrafficOptions['expected'];
+  rate?: TrafficOptions['rate'];
   storeLogin?: ResilienceStart['storeLogin'];
   /** Whether to look for requests if none is named. The default is true. */
   findsRequests?: boolean | undefined;
@@ -101,7 +104,17 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
 
 /** Starts the user's requests, and returns what executes the runner's effects on them and on the project. */
 async function startWorkload(
-  { client, requests, reads = [], storeLogin, ignoredDestinations = [], learned, signal }: ResilienceOptions,
+  {
+    client,
+    requests,
+    expected,
+    rate,
+    reads = [],
+    storeLogin,
+    ignoredDestinations = [],
+    learned,
+    signal,
+  }: ResilienceOptions,
   project: Project,
   recorder: Recorder,
   record: (...events: Input[]) => void,
@@ -112,12 +125,9 @@ async function startWorkload(
     project.closed,
     storeLogin,
   );
-  const traffic = await startTraffic(project, requests, {
-    onUncaptured: (request) => record(...recorder.ownRequest(request, Date.now())),
-    onWrite(request) {
-      const { mark, end } = counter.beginWrite(traffic.requests.indexOf(request));
-      return { mark, end: (status, location) => record(end(status, location)) };
-    },
+  const traffic = await startTraffic(project, requests, recordingObserver(recorder, counter, record), {
+    expected,
+    rate,
   });
   recorder.targets = traffic.requests.map(({ target }) => target);
   const writers = traffic.requests.flatMap(({ isWrite, spec }, own) =>

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { loggedFields } from './log-events.ts';
+import { pacedFields, readFields, responseFields } from './traffic-events.ts';
 
 export const RECORDING_VERSION = 1;
 
@@ -102,6 +103,8 @@ const ownRequest = z.object({
   hasCredentials: z.boolean(),
   isRedacted: z.boolean(),
   responses: z.array(z.object({ status: z.number(), location: text.nullable(), isLoginRedirect: z.boolean() })),
+  /** Set if most of their bodies say that it failed. */
+  isFailed: flag,
   /** The error of the last attempt that got no response. */
   error: text.nullable(),
 });
@@ -157,7 +160,10 @@ export const recordedEvent = z.discriminatedUnion('type', [
     startMs: ms,
     status: z.number().nullable(),
     location: text.nullable(),
+    ...responseFields,
   }),
+  event('read', readFields),
+  event('paced', pacedFields),
   event('counted', count),
   /** The writes since the last such event have had their time to arrive. They belong to this trial, or else to learning. */
   event('settled', { trial: trial.nullable() }),

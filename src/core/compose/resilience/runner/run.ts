@@ -27,6 +27,8 @@ export type Action =
   | { type: 'hurry'; requests: number[]; floods?: true }
   /** Sends only these of the user's write requests from now on. Ends when the others have none in flight. */
   | { type: 'send-writes'; requests: number[] }
+  /** From now on no request overlaps a write, and writes are `gapMs` apart. Null ends that. */
+  | { type: 'send-singly'; gapMs: number | null }
   /** Sends one write request a number of times, one after the other. */
   | { type: 'send-burst'; request: number; count: number }
   /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
