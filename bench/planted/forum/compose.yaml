@@ -1,0 +1,12 @@
+name: planted-forum
+services:
+  api:
+    extends: { file: ../common.yaml, service: program }
+    entrypoint: [/usr/bin/ruby, app.rb]
+    working_dir: /app
+    volumes: ['.:/app:ro']
+    ports: ['127.0.0.1::8000']
+    depends_on: { db: { condition: service_healthy } }
+  db:
+    extends: { file: ../common.yaml, service: db }
+    volumes: ['./schema.sql:/schema.sql:ro']
