@@ -23,6 +23,8 @@ jobs:
           - npm run soak -- workers --workers 300
           - npm run soak -- hosts --cuts 20
           - npx vitest run --project hosts
+          - ORRERY_TEST_NPM=10 npx vitest run --project process packaging/install
+          - ORRERY_TEST_NPM=11 npx vitest run --project process packaging/install
           - npm run orrery -- test examples/scenarios/*.yaml --engine process
     runs-on: ubuntu-24.04
     timeout-minutes: 90

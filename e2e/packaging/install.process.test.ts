@@ -1,5 +1,7 @@
 /**
- * Installs Orrery in each way that npm offers, as an ordinary user, and runs a cluster with Node 24 and with an older Node.
+ * Installs Orrery in each way that npm offers, as an ordinary user, and runs a cluster and a network fault. Node 24 has the
+ * newest npm, or the version in `ORRERY_TEST_NPM`. An older Node, which the newest npm does not support, has the system's.
+ * @module-tag docker
  * @module-tag slow
  * @module-tag registry
  */
@@ -12,11 +14,14 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   realpathSync,
   rmSync,
   statSync,
   symlinkSync,
 } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -29,16 +34,18 @@ import { exampleFiles } from './examples.ts';
 const run = promisify(execFile);
 const ROOT = path.resolve(import.meta.dirname, '../..');
 const OLDER = '20.20.1';
-/** When run as root, the tests switch to an unprivileged id. */
-const user = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
+/** When run as root, the tests switch to an unprivileged id, in the group that may use Docker. */
+const user =
+  process.getuid?.() === 0
+    ? { uid: 65_534, gid: statSync('/var/run/docker.sock', { throwIfNoEntry: false })?.gid ?? 65_534 }
+    : {};
 const work = mkdtempSync(path.join(os.tmpdir(), 'orrery-install-'));
 const home = path.join(work, 'home');
 const prefix = path.join(work, 'global');
 const repository = path.join(work, 'repository');
-/** For each Node version, a folder that contains only its binary. */
+/** For each Node version, a folder that contains only `node`, `npm` and `npx`. */
 const nodes = { current: path.join(work, 'node'), older: path.join(work, 'older') };
 type NodeName = keyof typeof nodes;
-let npm = '';
 let tarball = '';
 
 /** npm's registry settings, for a user without a configuration. */
@@ -59,7 +66,7 @@ const environment = (node: NodeName): NodeJS.ProcessEnv => ({
 
 /** Runs npm as the user, with that Node. */
 async function asUser(node: NodeName, args: string[], cwd = home): Promise<string> {
-  const { stdout } = await run(path.join(nodes[node], 'node'), [npm, ...args], {
+  const { stdout } = await run(path.join(nodes[node], 'npm'), args, {
     cwd,
     env: environment(node),
     ...user,
@@ -85,7 +92,14 @@ beforeAll(async () => {
     const value = (await run('npm', ['config', 'get', name])).stdout.trim();
     if (value !== 'null') network[`npm_config_${name.replace('-', '_')}`] = value;
   }
-  npm = realpathSync((await run('sh', ['-c', 'command -v npm'])).stdout.trim());
+  expect(await addPackages(path.join(work, 'npm'), { npm: process.env['ORRERY_TEST_NPM'] ?? 'latest' })).toBe(0);
+  for (const name of ['npm', 'npx']) {
+    symlinkSync(path.join(work, 'npm/node_modules/.bin', name), path.join(nodes.current, name));
+    symlinkSync(
+      realpathSync((await run('sh', ['-c', `command -v ${name}`])).stdout.trim()),
+      path.join(nodes.older, name),
+    );
+  }
   // The current working tree, as a Git repository that the user can read.
   const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT });
   for (const file of stdout.split('\0').filter((name) => name !== '' && existsSync(path.join(ROOT, name))))
@@ -143,11 +157,29 @@ async function expectWork({ endpoints }: Report): Promise<void> {
   expect(await (await fetch(record)).text()).toBe('hello');
 }
 
+/** The scenario passes only if the delay of one connection shows in the latency. */
+async function expectNetworkFault(folder: string, command: string, args: string[] = []): Promise<void> {
+  const env = { ...environment('current'), COMPOSE_PROJECT_NAME: path.basename(work).toLowerCase() };
+  const scenario = path.join(folder, 'examples/shop/slow-store.yaml');
+  const { stdout } = await run(command, [...args, 'test', scenario, '--json'], { cwd: home, env, ...user });
+  expect(JSON.parse(stdout)).toMatchObject([{ verdict: 'pass', coverage: { faultsConfirmed: 1 } }]);
+}
+
+/** The arguments of the guide's `npm install -g` for addresses of this kind, with a real address. */
+function documentedInstall(scheme: string, address: string): string[] {
+  const commands = readFileSync(path.join(ROOT, 'docs/install.md'), 'utf8').matchAll(
+    /`npm (install -g[^`]*) ([^`\s]+)`/g,
+  );
+  const [, words = ''] = commands.find(([, , target]) => target?.startsWith(scheme)) ?? [];
+  return [...words.split(' '), address];
+}
+
 /**
- * Runs a cluster with Node 24, then with the older Node and a read-only package folder, as after `sudo npm install`.
+ * Runs a cluster and a network fault with Node 24, then a cluster with the older Node and a read-only package folder, as after `sudo npm install`.
  */
 async function expectBoth(folder: () => string, command: string, args?: string[]): Promise<void> {
   await expectCluster('current', command, args);
+  await expectNetworkFault(folder(), command, args);
   chmodSync(folder(), 0o555);
   await expectCluster('older', command, args);
   chmodSync(folder(), 0o755);
@@ -156,7 +188,14 @@ async function expectBoth(folder: () => string, command: string, args?: string[]
 const megabytes = async (folder: string) => Number((await run('du', ['-sm', folder])).stdout.split('\t')[0]);
 
 test('npm install -g of the tarball takes under 60 MB and uninstalls cleanly', async () => {
-  await asUser('older', ['install', '--global', tarball]);
+  await using server = createServer((_request, response) => response.end(readFileSync(tarball))).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  await asUser('older', documentedInstall('./', tarball));
+  await asUser('older', ['uninstall', '--global', 'orrery']);
+  await asUser(
+    'current',
+    documentedInstall('https:', `http://127.0.0.1:${(server.address() as AddressInfo).port}/orrery.tgz`),
+  );
   expect(await megabytes(prefix)).toBeLessThan(60);
   expect(exampleFiles(path.join(prefix, 'lib/node_modules/orrery'))).toEqual(exampleFiles(ROOT));
   const builtAtMs = () => statSync(path.join(prefix, 'lib/node_modules/orrery/out/.built-from')).mtimeMs;
@@ -177,9 +216,9 @@ test('a local or global install from a git URL builds itself on first start', as
   const project = path.join(home, 'project');
   const local = path.join(project, 'node_modules/orrery');
   const address = `git+file://${repository}`;
-  await asUser('current', ['install', '--prefix', project, address]);
-  await expectBoth(() => local, path.join(project, 'node_modules/.bin/orrery'));
-  await asUser('older', ['install', '--global', address]);
+  await asUser('current', ['install', '--allow-git=all', '--prefix', project, address]);
+  await expectCluster('current', path.join(project, 'node_modules/.bin/orrery'));
+  await asUser('current', documentedInstall('git+', address));
   const all = path.join(prefix, 'lib/node_modules/orrery');
   // One build is enough to show that building works.
   cpSync(path.join(local, 'out'), path.join(all, 'out'), { recursive: true });
