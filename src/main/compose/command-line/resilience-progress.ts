@@ -28,13 +28,18 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
   };
   let lastStepText = '';
   return (progress) => {
-    const { step, trial, done: finishedTrials, of: totalTrials, leftMs, warnings = [], report } = progress;
+    const { step, trial, done, of: total, leftMs, warnings = [], suspicions = [], running = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
     for (const warning of warnings.filter((one) => !isDiscoveryNote(one) && one.text !== 'resilience.learn.renewed'))
       printOnce(`${isAuditScope(warning) ? '  ' : 'warning: '}${englishText(warning)}`);
+    for (const { said, fault, ...edge } of suspicions) {
+      const check = `${edgeText(edge)}, ${fault}`;
+      printOnce(`  suspicion: ${check}: ${englishText(said)}`, `suspicion ${edge.port} ${check}`);
+    }
     for (const { edge, cell } of report === undefined ? [] : checksOf(report)) {
-      // The verdict of a check in progress still lacks the audit's count.
-      if (progress.running?.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
+      // The verdict of a check in progress still lacks the audit's count, and a suspicion stands for an undecided one.
+      const undecided = [...running, ...(cell.state === 'unclear' ? suspicions : [])];
+      if (undecided.some((check) => check.fault === cell.fault && isOnEdge(check, edge))) continue;
       const line = `  ${SIGNS[cell.state]} ${edgeText(edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}`;
       // The key includes the port, because two connections between the same services may have the same text.
       printOnce(line, `${edge.port} ${line}`);
@@ -42,10 +47,12 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     if (step === 'trying' && trial === null) return;
     const stepText = step === 'trying' ? `${trial?.fault}: ${trial?.edge}` : STEPS[step];
     if (stepText === lastStepText) return;
-    if (step === 'trying') {
-      const trialNumber = Math.min(finishedTrials + 1, totalTrials);
-      write(`${trialNumber} of ${totalTrials}  ${stepText}  (about ${formatRoundedMs(leftMs)} left)\n`);
-    } else write(`${stepText}\n`);
+    const left = `  (about ${formatRoundedMs(leftMs)} left)`;
+    if (step === 'trying') write(`${Math.min(done + 1, total)} of ${total}  ${stepText}${left}\n`);
+    else
+      write(
+        `${stepText}${step === 'restoring' && suspicions.length > 0 ? `, and waiting for late writes${left}` : ''}\n`,
+      );
     lastStepText = stepText;
   };
 }

@@ -1,11 +1,13 @@
 /** Estimates how long the rest of a run takes. Pure. */
+import type { Destination } from '../audit/destinations.ts';
+import { ARRIVAL_MS } from '../audit/tally.ts';
 import { OVERDUE_MS } from '../claims/exposure.ts';
 import { isDatabase, maxOf } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import type { FaultName } from '../recording/events.ts';
 import { FAULTS, minimumMs } from './faults.ts';
-import { nextJob, type Job } from './schedule.ts';
+import { LOSSY_FAULTS, nextJob, type Job } from './schedule.ts';
 
 /** The injection, the healing and the recovery around a fault of a fixed length. */
 const AROUND_FAULT_MS = 4_500;
@@ -13,6 +15,19 @@ const AROUND_FAULT_MS = 4_500;
 const RECOVERY_MS = 2_500;
 /** The wait for the last writes of an audited check, and their count. */
 const COUNT_MS = 1_500;
+/** How long a count waits for missing marks before the run goes on. A counter needs the whole time for late writes. */
+const MISSING_MARKS_MS = 9_000;
+/** The fraction of the lossy faults that lost a write in real applications: in background work, and in requests. */
+const LOSS_RATIO = { jobs: 0.6, requests: 0.2 };
+/** The time that a worker needs for the jobs that a fault has left, relative to the check. */
+const BACKLOG_RATIO = 0.3;
+
+export type Knowledge = {
+  /** `tookMs` is without the count of the writes. */
+  finished: readonly { job: Job; tookMs: number }[];
+  memoryBytes: ReadonlyMap<string, number>;
+  destinations: readonly Destination[];
+};
 
 /** Nothing tells how long a running service took to start. It mostly loads code, so its memory is a rough measure. */
 const LOADED_BYTES_PER_MS = 12_000;
@@ -66,26 +81,35 @@ function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number
 const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
-export function expectedMs(
-  job: Job,
-  finished: readonly { job: Job; tookMs: number }[],
-  memoryBytes: ReadonlyMap<string, number>,
-): number {
+export function expectedMs(job: Job, { finished, memoryBytes, destinations }: Knowledge): number {
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
-  const countMs = job.writes === 'audited' ? COUNT_MS : 0;
   const typicalMs =
     alike.length === 0
-      ? typicalMsOf(job, memoryBytes) + countMs
+      ? typicalMsOf(job, memoryBytes)
       : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
-  return Math.max(typicalMs, floorMs(job) + countMs);
+  const checkMs = Math.max(typicalMs, floorMs(job));
+  if (job.writes !== 'audited') return checkMs;
+  const missingMs = destinations.some(({ counter }) => counter !== null) ? ARRIVAL_MS : MISSING_MARKS_MS;
+  return checkMs * (isOfWorker(job) ? 1 + BACKLOG_RATIO : 1) + COUNT_MS + lossRatio(job) * missingMs;
 }
 
-/** The time until all jobs are done, found by running the schedule on a virtual clock. `running` maps jobs to their rest. */
+const isOfWorker = ({ subjects, usages }: Job): boolean =>
+  usages.some(({ from, parents }) => parents.size === 0 && subjects.some((subject) => subject.from === from));
+
+const lossRatio = (job: Job): number =>
+  job.writes === 'audited' && LOSSY_FAULTS.includes(job.fault) ? LOSS_RATIO[isOfWorker(job) ? 'jobs' : 'requests'] : 0;
+
+/**
+ * The time until all jobs are done and their late writes are due, found by running the schedule on a virtual clock.
+ * `running` maps jobs to their rest. The writes that are missing now are due in `dueMs`.
+ */
 export function remainingMs(
   waiting: readonly Job[],
   running: ReadonlyMap<Job, number>,
   durationOf: (job: Job) => number,
+  dueMs: number,
 ): number {
+  const ended: [Job, number][] = [];
   const [left, endsMs] = [new Set(waiting), new Map(running)];
   let nowMs = 0;
   while (left.size > 0 || endsMs.size > 0) {
@@ -99,7 +123,12 @@ export function remainingMs(
       continue;
     }
     nowMs = Math.min(...endsMs.values(), ...restartsEndMs);
-    for (const [one, endMs] of endsMs) if (endMs <= nowMs) endsMs.delete(one);
+    for (const [one, endMs] of endsMs) if (endMs <= nowMs && endsMs.delete(one)) ended.push([one, endMs]);
   }
-  return Math.round(nowMs);
+  // The last job that loses a write decides the end of the run.
+  const expectedEndMs = ended.reduce(
+    (soFarMs, [job, endMs]) => soFarMs + lossRatio(job) * Math.max(0, endMs + ARRIVAL_MS - MISSING_MARKS_MS - soFarMs),
+    Math.max(nowMs, dueMs),
+  );
+  return Math.round(expectedEndMs);
 }

@@ -75,10 +75,31 @@ function readsQueue(usage: Usage): boolean {
   return isRare(traffic) ? protocol === 'redis' && takesJobs(usage) : protocol === 'redis' || isBroker(protocol);
 }
 
+/** The faults that can lose an audited write, those first that do so most often for the time that they take. */
+export const LOSSY_FAULTS: readonly FaultName[] = ['cut', 'refused', 'kill', 'stop', 'restarted'];
+
 /**
- * Checks of rare traffic mostly wait, so they begin first and run beside the others. Then come the outages of what
- * requests depend on, and the restarts, which cannot overlap each other and so should overlap the rest. One-way telemetry
- * comes last.
+ * The worst first: checks that can lose data begin the run, so that the others fill the time that late writes get.
+ * Calls that store a write go before those that pass it on, and a repeat waits for all first attempts.
+ */
+export function inOrder(jobs: readonly Job[], { destinations }: Audit): Job[] {
+  const stores = new Set(destinations.map(({ place }) => place.store));
+  const rankOf = (job: Job): number[] => {
+    const isSequel = Number(job.isAlone ?? job.isFollowUp ?? false);
+    return job.writes === 'audited' && LOSSY_FAULTS.includes(job.fault)
+      ? [0, isSequel, LOSSY_FAULTS.indexOf(job.fault), Number(!job.subjects.some(({ to }) => stores.has(to)))]
+      : [1, isSequel, importance(job), 0];
+  };
+  return jobs
+    .map((job) => ({ job, rank: rankOf(job) }))
+    .toSorted((a, b) => a.rank.map((key, index) => key - (b.rank[index] ?? 0)).find((order) => order !== 0) ?? 0)
+    .map(({ job }) => job);
+}
+
+/**
+ * The order of the other checks. Those of rare traffic mostly wait, so they begin first and run beside the others. Then
+ * come the outages of what requests depend on, and the restarts, which cannot overlap each other and so should overlap
+ * the rest. One-way telemetry comes last.
  */
 function importance(job: Job): number {
   const { usages, restarts, fault } = job;
@@ -103,8 +124,7 @@ export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, fa
       const groups =
         fault === 'restarted' ? [...Map.groupBy(subjects, ({ to }) => to).values()] : subjects.map((one) => [one]);
       return groups.map((group) => jobOf(normal, fault, group));
-    })
-    .toSorted((a, b) => importance(a) - importance(b));
+    });
 }
 
 /**

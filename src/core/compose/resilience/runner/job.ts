@@ -11,6 +11,7 @@ import { loggedOut } from './renew-login.ts';
 import { abnormalIn, awaitBacklog, downIn, hasMoved, restore, settle, type Addresses } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
 import { startWithoutNames } from './start-order.ts';
+import type { Suspicions } from './suspicions.ts';
 import { TrialRun } from './trial.ts';
 
 /** What a job needs from the runner. */
@@ -25,12 +26,16 @@ export type JobContext = {
   halt: (note: ResilienceMessage) => void;
   /** Ends the run, because these connections could not be repaired. */
   giveUp: (abnormal: readonly Usage[]) => void;
+  suspicions: Suspicions;
   /** Whether another running job needs the user's writes. */
   sharesWrites: () => boolean;
 };
 
-/** Returns when the job's last fault or repair ended. */
-export function* runJob(run: Run, job: Job, context: JobContext): Procedure<number> {
+/** `calmMs`: when the job's last fault or repair ended. `tookMs`: the time until its count; null if it needed a repair. */
+export type JobEnd = { calmMs: number; tookMs: number | null };
+
+export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobEnd> {
+  const startMs = run.nowMs;
   if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));
   if (job.fault === 'refused') yield* awaitBacklog(run, job);
@@ -41,9 +46,12 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<numb
   const healedMs = run.assessment.healedMs(trials.at(-1) ?? 0) ?? run.nowMs;
   if (trials.length > 0) abnormal = yield* recover(run, job, context, { trials, healedMs });
   if (abnormal.length > 0) context.giveUp(abnormal);
+  const tookMs = run.nowMs - startMs;
+  if (job.writes === 'audited' && trials[0] !== undefined) context.suspicions.watch(trials[0], job, run.nowMs);
   if (job.writes === 'audited') yield* countWrites(run, trials[0] ?? null);
   else if (job.writes && !context.sharesWrites()) run.start({ type: 'send-writes', requests: [] });
-  return Math.max(healedMs, run.timeline.repairs.findLast(({ service }) => job.services.has(service))?.atMs ?? 0);
+  const repairMs = run.timeline.repairs.findLast(({ service }) => job.services.has(service))?.atMs ?? 0;
+  return { calmMs: Math.max(healedMs, repairMs), tookMs: repairMs < startMs ? tookMs : null };
 }
 
 /** The jobs that repeat or complete the checks of one that has ended. */

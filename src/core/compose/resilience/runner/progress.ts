@@ -4,6 +4,7 @@ import type { RequestCheck } from '../facts/preflight.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { FaultName } from '../recording/events.ts';
 import type { ResilienceReport } from '../result/report.ts';
+import type { Suspicion } from './suspicions.ts';
 
 /** Progress of a run. A *trial* is one injection of a fault; at least one is running while `step` is `trying`. */
 export type ResilienceProgress = {
@@ -15,7 +16,7 @@ export type ResilienceProgress = {
   /** The trial that started last; null before the first. */
   trial: { fault: FaultName; edge: string } | null;
   done: number;
-  /** Total number of trials, of which `done` have finished. 0 until the connections are known. */
+  /** The number of planned checks, of which `done` have run. 0 until the first fault, and constant from then on. */
   of: number;
   /** Estimated time remaining. */
   leftMs: number;
@@ -25,6 +26,8 @@ export type ResilienceProgress = {
   requests?: RequestCheck[];
   /** The report so far, once the connections are known. */
   report?: ResilienceReport;
+  /** Writes that are missing while the time for late ones passes. */
+  suspicions?: Suspicion[];
   /** The checks in progress. */
   running?: (ServiceEdge & { fault: FaultName })[];
 };

@@ -7,16 +7,17 @@ import type { Normal } from '../facts/normal.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { expectedMs, remainingMs } from '../planning/estimate.ts';
-import { areInConflict, isQuiet, jobsOf, nextJob, withWrites, type Job } from '../planning/schedule.ts';
+import { areInConflict, inOrder, isQuiet, jobsOf, nextJob, withWrites, type Job } from '../planning/schedule.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../result/build-report.ts';
 import { learn, recount } from './count-writes.ts';
-import { runJob, sequelsOf } from './job.ts';
+import { runJob, sequelsOf, type JobEnd } from './job.ts';
 import { leave } from './leave.ts';
 import { observe, requireWork } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { Run, type Procedure } from './run.ts';
+import { Suspicions } from './suspicions.ts';
 
 /** `interrupt`: the user stopped the run, or injected a fault of their own. */
 export type Input =
@@ -39,12 +40,17 @@ type Running = { procedure: Procedure; startMs: number };
 /** Why the remaining checks are not run. `broken` names what Orrery could not repair. */
 type Halt = { end: 'complete' | 'stopped' | 'aborted'; note: ResilienceMessage | null; broken?: string[] };
 
+const checksIn = ({ subjects, isAlone, isFollowUp }: Job): number => (isAlone || isFollowUp ? 0 : subjects.length);
+
 export class Runner {
   readonly #run = new Run();
   readonly #options: RunnerOptions;
   readonly #main = this.#perform();
   readonly #running = new Map<Job, Running>();
-  readonly #finished: { job: Job; tookMs: number; calmMs: number }[] = [];
+  readonly #finished: (JobEnd & { job: Job })[] = [];
+  readonly #suspicions = new Suspicions();
+  /** The planned checks, and how many of them are over. A repeat is no further check. */
+  readonly #checks = { done: 0, of: 0 };
   readonly #memoryBytes = new Map<string, number>();
   #waiting: Job[] = [];
   #addresses = new Map<string, string>();
@@ -82,6 +88,7 @@ export class Runner {
         run.outbox.events.push(input);
       }
     }
+    if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run.assessment, nowMs);
     run.isInterrupted = this.#interrupt !== null;
     this.isDone ||= this.#main.next().done === true;
     return run.outbox;
@@ -89,12 +96,18 @@ export class Runner {
 
   /** Changes whenever `progress` does, apart from the time remaining. */
   get version(): string {
-    return `${this.#run.step} ${this.assessment.version} ${this.#finished.length} ${this.#running.size}`;
+    const counts = [this.assessment.version, this.#finished.length, this.#running.size];
+    return JSON.stringify([this.#run.step, counts, this.#suspicions.all]);
   }
 
   progress(): ResilienceProgress {
     const { step, nowMs, assessment } = this.#run;
-    const durationOf = (job: Job): number => expectedMs(job, this.#finished, this.#memoryBytes);
+    const knowledge = {
+      finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
+      memoryBytes: this.#memoryBytes,
+      destinations: assessment.audit.destinations,
+    };
+    const durationOf = (job: Job): number => expectedMs(job, knowledge);
     const rest = new Map(
       [...this.#running].map(([job, { startMs }]) => [job, Math.max(0, durationOf(job) - (nowMs - startMs))]),
     );
@@ -103,9 +116,9 @@ export class Runner {
     return {
       step,
       trial: last === undefined ? null : { fault: last.fault, edge: last.subjects.map(edgeText).join(', ') },
-      done: this.#finished.length,
-      of: this.#finished.length + this.#running.size + this.#waiting.length,
-      leftMs: remainingMs(this.#waiting, rest, durationOf),
+      ...this.#checks,
+      leftMs: remainingMs(this.#waiting, rest, durationOf, this.#suspicions.dueMs - nowMs),
+      suspicions: this.#suspicions.all,
       running: [...this.#running.keys()].flatMap(({ fault, subjects }) =>
         subjects.map((subject) => ({ ...subject, fault })),
       ),
@@ -125,6 +138,7 @@ export class Runner {
     this.#addresses = new Map([...run.timeline.services].map(([service, { addresses }]) => [service, addresses]));
     if (audit.writers.length > 0) yield* learn(run);
     this.#enqueue(normal, jobsOf(normal, plan, faults));
+    this.#checks.of = this.#waiting.reduce((sum, job) => sum + checksIn(job), 0);
     run.step = 'trying';
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
       this.#startJobs(normal);
@@ -155,24 +169,24 @@ export class Runner {
   }
 
   #enqueue(normal: Normal, jobs: readonly Job[]): void {
-    this.#waiting.push(...withWrites(normal, this.assessment.audit, jobs));
+    const { audit } = this.assessment;
+    this.#waiting = inOrder([...this.#waiting, ...withWrites(normal, audit, jobs)], audit);
   }
 
   #startJobs(normal: Normal): void {
     const run = this.#run;
-    // A restart may end the session of the user's requests, after which nothing can be tested.
-    const defersRestarts = run.assessment.workload.requests.some(({ hasCredentials }) => hasCredentials);
     if (this.#options.renewsLogin && this.#running.size === 0)
       this.#needsLogin ||= loggedOut(run, normal, this.#loggedInMs) !== null;
     while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
-      const hasOthers =
-        defersRestarts && [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
-      const job = nextJob(this.#waiting, running, hasOthers || run.restarter !== null);
+      const hasOthers = [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
+      const due = this.#waiting.filter((one) => !(hasOthers && this.#risksLogin(normal, one)));
+      const job = nextJob(due, running, run.restarter !== null);
       if (job === undefined) return;
       this.#waiting = this.#waiting.filter((other) => other !== job);
       // Connections that turned out to be unused are not tested further.
       const subjects = job.subjects.filter((subject) => !run.assessment.isUnused(subject));
+      this.#checks.done += checksIn(job) - checksIn({ ...job, subjects });
       if (subjects.length === 0) continue;
       job.subjects = subjects;
       if (job.restarts !== null) run.restarter = job;
@@ -180,10 +194,16 @@ export class Runner {
     }
   }
 
+  /** A restart may end the session of the user's requests, after which nothing can be tested. A worker holds none. */
+  #risksLogin(normal: Normal, { restarts, writes }: Job): boolean {
+    if (restarts === null || !this.assessment.workload.requests.some(({ hasCredentials }) => hasCredentials))
+      return false;
+    return writes !== 'audited' || (normal.serves(restarts) && !this.#options.renewsLogin);
+  }
+
   *#runJob(normal: Normal, job: Job): Procedure {
     const run = this.#run;
-    const startMs = run.nowMs;
-    const calmMs = yield* runJob(run, job, {
+    const end = yield* runJob(run, job, {
       normal,
       addresses: this.#addresses,
       calmMs: Math.max(
@@ -194,17 +214,16 @@ export class Runner {
       renewLogin: this.#options.renewsLogin ? () => (this.#needsLogin = true) : null,
       halt: (note) => (this.#halt ??= { end: 'complete', note, broken: [] }),
       giveUp: (abnormal) => this.#giveUp(job, abnormal),
+      suspicions: this.#suspicions,
       sharesWrites: () => [...this.#running.keys()].some((other) => other !== job && other.writes),
     });
-    this.#finished.push({ job, tookMs: run.nowMs - startMs, calmMs });
+    this.#finished.push({ job, ...end });
+    this.#checks.done += checksIn(job);
     this.#enqueue(normal, yield* sequelsOf(run, normal, job));
   }
 
   #giveUp(job: Job, abnormal: readonly Usage[]): void {
-    const counts = {
-      done: this.#finished.length + 1,
-      of: this.#finished.length + this.#running.size + this.#waiting.length,
-    };
+    const counts = { ...this.#checks, done: this.#checks.done + checksIn(job) };
     // A failure of the application on the host is a finding, and only the user can restart it.
     this.#halt ??= job.services.has(HOST)
       ? { end: 'complete', note: message('resilience.note.host-down'), broken: [] }

@@ -1,4 +1,4 @@
-/** Notes on the restarts with which a run repairs a project. They are part of `resilienceTexts`. Pure. */
+/** Texts of the runner: its repairs and its suspicions. They are part of `resilienceTexts`. Pure. */
 import type { Text } from '../../../shared/texts.ts';
 
 export const repairTexts = {
@@ -36,5 +36,10 @@ export const repairTexts = {
     'Traffic on {edges} was not as before the faults. No request failed, so Orrery restarted nothing for that',
     'Le trafic sur {edges} n’était plus comme avant les pannes. Aucune requête n’échouait, Orrery n’a donc rien redémarré pour cela',
     'El tráfico en {edges} no era como antes de los fallos. Ninguna petición fallaba, así que Orrery no reinició nada por ello',
+  ],
+  'resilience.suspicion.missing': [
+    '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places}; late writes get {time}',
+    '{count} {request} acquittés sur {total} n’ont pas atteint {places} ; les écritures en retard disposent de {time}',
+    '{count} de {total} {request} confirmados no han llegado a {places}; las escrituras tardías disponen de {time}',
   ],
 } satisfies Record<string, Text>;
