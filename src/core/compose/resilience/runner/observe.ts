@@ -29,6 +29,7 @@ const callsIn = (timeline: Timeline, range: TimeRange): Call[] =>
 export function* observe(run: Run): Procedure {
   const { timeline } = run;
   const beganMs = run.nowMs;
+  run.start({ type: 'send-writes', requests: run.assessment.audit.writers });
   yield* run.wait(OBSERVED_MS);
   for (; ; yield* run.wait(OBSERVED_MS / 4)) {
     const recent = { startMs: run.nowMs - OBSERVED_MS, endMs: run.nowMs };
