@@ -18,8 +18,14 @@ function lessonsOf(segments: (string | number)[], ends: Partial<Ends> = {}): Tap
       exchanges.add(packetOf({ ...BROWSER, ...ends, text, isOutgoing: side === 'server', sequence: sequences[side] }));
     sequences[side] += typeof text === 'string' ? text.length : text;
   }
+  exchanges.close();
   return lessons;
 }
+
+test.each(['Content-Length: 10', 'Connection: close'])('reads the body of a response with %s', (header) => {
+  const segments = [`HTTP/1.1 200 OK\r\n${header}\r\n\r\n`, 'HTTP/', 'HTTP/'];
+  expect(lessonsOf([GET, ...segments, GET, OK])).toMatchObject([{ response: segments.join('') }, { response: OK }]);
+});
 
 test('pairs each request with its final response', () => {
   const post = 'POST /b HTTP/1.1\r\nContent-Length: 3\r\n\r\n';

@@ -9,8 +9,8 @@ import { Packet } from './packet.ts';
 import { send } from './panel-channel.ts';
 
 const READ_MS = 25;
-/** Holds the longest IP packet. */
-const BLOCK_BYTES = 256 * 1_024;
+/** The ring has to hold the scripts of a large page, which arrive all at once. */
+const BLOCK_BYTES = 1_024 * 1_024;
 
 export class Learner {
   readonly #ring: PacketRing;
@@ -27,6 +27,7 @@ export class Learner {
   close(): void {
     clearInterval(this.#timer);
     this.#read();
+    this.#exchanges.close();
     this.#ring.close();
   }
 

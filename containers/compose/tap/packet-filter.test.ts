@@ -82,12 +82,11 @@ test('IPv6: empty packets are skipped too', () => {
   expect([of6(''), of6('hello')]).toEqual([0, SHORT_BYTES]);
 });
 
-test('while requests are learned, captures them whole, the start of their responses, and no other port', () => {
+test('while requests are learned, captures them and their responses whole, and no other port', () => {
   const filter = packetFilter({ requestsTo: [8_080, 80] });
   const [request, response] = [run(filter, packet({})), run(filter, packet({ isOutgoing: true }))];
   expect(request).toBeGreaterThanOrEqual(65_535);
-  expect(response).toBeGreaterThan(HEAD_BYTES);
-  expect(response).toBeLessThan(SHORT_BYTES);
+  expect(response).toBe(request);
   const others = [packet({ localPort: 5_432 }), packet({ transport: UDP }), packet({ text: '' })];
   expect([...others.map((one) => run(filter, one)), run(filter, packet({}), LOOPBACK)]).toEqual([0, 0, 0, 0]);
 });

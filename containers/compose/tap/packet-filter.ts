@@ -16,8 +16,8 @@ export const HEAD_BYTES = 320;
  * ring buffer.
  */
 export const WHOLE_BYTES = 65_000;
-/** While requests are learned: more than any IP packet, and enough for the head of a response. */
-const [REQUEST_BYTES, RESPONSE_BYTES] = [70_000, 8_000];
+/** While requests are learned: more than any IP packet. */
+const LEARNED_BYTES = 70_000;
 /** Maximum number of ports that are captured in full, limited by BPF's 8-bit jump offsets. */
 export const WHOLE_PORTS_MAX = 100;
 
@@ -135,8 +135,7 @@ function requestLengths(ports: readonly number[]): Instruction[] {
     ...jumps(2, 'request'),
     ...jumps(0, 'response'),
     ...['other', 'none', 'names'].map((label) => ({ label, op: OP.take, operand: 0 })),
-    { label: 'request', op: OP.take, operand: REQUEST_BYTES },
-    { label: 'response', op: OP.take, operand: RESPONSE_BYTES },
+    ...['request', 'response'].map((label) => ({ label, op: OP.take, operand: LEARNED_BYTES })),
   ];
 }
 

@@ -284,7 +284,7 @@ export type TapReport = {
 export type TapLearning = { ports: readonly number[]; except: readonly string[] };
 
 /**
- * A whole HTTP/1 request and the head of its response, in byte strings. It holds secrets, so it is never part of a report,
+ * A whole HTTP/1 request and its response, in byte strings. It holds secrets, so it is never part of a report,
  * and must stay in memory.
  */
 export type TapExchange = {
@@ -296,6 +296,11 @@ export type TapExchange = {
   status: number;
   contentType: string;
   location: string;
+  /** With its head and framing. Of a file, a stream or a very long page, only the start. */
+  response: string;
+  /** When the request began, and when the last captured part of its response was sent. */
+  startUs: number;
+  endUs: number;
 };
 
 /** A request that could not be read. `incomplete`: it is too large, or a packet was missed. */
