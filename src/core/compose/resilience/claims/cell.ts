@@ -3,6 +3,7 @@
  * one connection or service. The report is a table with a *row* for each of those, and a *cell* for each check.
  */
 import type { SettingTopic } from '../advice/settings-entry.ts';
+import type { PinnedDestination } from '../audit/pinned.ts';
 import type { Proof } from '../audit/proof.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { CallerTiming } from '../facts/caller-timing.ts';
@@ -19,7 +20,11 @@ export type Exposure = { connections: number; outageMs: number };
  * What it took to show a weak spot, and so what it takes to show its fix. `earlierFaults` had hit the same connection
  * since the caller's start. `requests` came from outside; if it is missing, they are those of the cell.
  */
-export type Conditions = Partial<Exposure> & { earlierFaults?: FaultName[]; requests?: string[] };
+export type Conditions = Partial<Exposure> & {
+  earlierFaults?: FaultName[];
+  requests?: string[];
+  destinations?: PinnedDestination[];
+};
 
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
 export type Weakness = {
@@ -35,6 +40,8 @@ export type Weakness = {
   shownBy?: Conditions;
   /** The writes that were counted, if the audit found it. */
   proof?: Proof;
+  /** Set if the packets alone did not show it. */
+  isCountedOnly?: true;
   circumstances?: Circumstances;
 };
 
@@ -55,6 +62,8 @@ export type Cell = Verdict & {
   recoveredMs: number | null;
   /** The kinds of weak spots whose claims hold. */
   held?: WeaknessKind[];
+  /** Where its writes were counted, and the kinds of weak spots that are ruled out in those places. */
+  counted?: { destinations: PinnedDestination[]; cleared: WeaknessKind[] };
   exposure?: Exposure;
   /** Under `cut`, for each marked write request with a weak spot. */
   strips?: WriteStrip[];

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { loggedFields } from './log-events.ts';
+import { rowStateFields } from './row-states.ts';
 import { pacedFields, readFields, responseFields } from './traffic-events.ts';
 
 export const RECORDING_VERSION = 1;
@@ -119,7 +120,9 @@ const count = {
   isSearch: flag,
   stores: z.array(text),
   /** Each change is a serial number, and how often the place now holds its mark. */
-  marks: z.array(z.object({ ...place, expires: flag, changes: z.array(z.tuple([z.number(), z.number()])) })),
+  marks: z.array(
+    z.object({ ...place, ...rowStateFields, expires: flag, changes: z.array(z.tuple([z.number(), z.number()])) }),
+  ),
   /** `offset` is the difference from the number's first reading, because its value is the user's data. */
   numbers: z.array(z.object({ ...place, field: text.nullable(), offset: z.number() })),
   unread: z.array(z.object({ store: text, name: text.nullable(), cause: text })),
@@ -152,6 +155,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
     prefix: text,
     requests: z.array(z.object({ own: z.number(), isMarked: z.boolean() })),
     ignored: z.array(text),
+    /** How long after a recovery a write may still arrive, if the user has chosen that. */
+    arrivalMs: ms.exactOptional(),
   }),
   /** One copy of such a request has ended. `status` is null without a whole response. */
   event('write', {
