@@ -24,6 +24,8 @@ export const resilienceStart = z.strictObject({
   expected: z.array(z.string().max(2_000)).max(20).optional(),
   /** The rate of all requests together, such as `30/min`. */
   rate: z.string().max(100).optional(),
+  /** How long after a recovery a write may still arrive. */
+  arrivalMs: z.number().min(1_000).max(3_600_000).optional(),
   /** For stores whose credentials the project's containers do not show. */
   storeLogin: z.strictObject({ user: z.string().optional(), password: z.string().optional() }).optional(),
   /** First rebuilds or restarts the services that have changed, as a retest needs. */

@@ -6,8 +6,8 @@ import { copyFileSync } from 'node:fs';
 import { type Command, InvalidArgumentError } from 'commander';
 import { ReportedError } from '#protocol/errors.ts';
 import type { Client, OpenProjectInput } from '#contract/contract.ts';
-import type { ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
-import { parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
+import { resilienceStart, type ResilienceStart, type ResilienceState } from '#contract/resilience-schema.ts';
+import { parseDuration, parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
@@ -37,6 +37,7 @@ type ResilienceArguments = OutputOptions &
     ignoreDestination: string[];
     expect: string[];
     rate?: string;
+    arrivalTimeout?: string;
     user?: string;
     password?: string;
     update?: true;
@@ -82,6 +83,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       collectValues,
       [],
     )
+    .option('--arrival-timeout <duration>', 'how long after a recovery a write may still arrive (default: 60s)')
     .option('--rate <rate>', 'the rate of all requests together, such as 30/min or 2/s')
     .option('--header <name: value>', 'add this header to every request; repeatable', collectValues, [])
     .option(
@@ -145,6 +147,7 @@ async function runOrReplay(
     learns(options) ||
     options.expect.length > 0 ||
     options.rate !== undefined ||
+    options.arrivalTimeout !== undefined ||
     options.save ||
     options.update
   )
@@ -157,6 +160,12 @@ async function runOrReplay(
       ),
     ),
   );
+}
+
+function parseArrivalTimeout(text: string | undefined): number | undefined {
+  if (text === undefined) return undefined;
+  const { data } = resilienceStart.shape.arrivalMs.safeParse(parseDuration(text));
+  return data ?? throwUsageError('--arrival-timeout must be between 1s and 1h');
 }
 
 function parseFaults(text: string): FaultName[] {
@@ -201,6 +210,7 @@ async function resilience(
 ): Promise<ExitCode> {
   const { faults, only, search, save, update = false } = options;
   checkOutput(save);
+  const arrivalMs = parseArrivalTimeout(options.arrivalTimeout);
   const { requests, notes } = readRequestOptions(options.request, options.header);
   const reads = readAuditOptions(options.read, options.header, requests, options.write.length > 0);
   for (const note of notes) ports.stderr(`${note}\n`);
@@ -221,6 +231,7 @@ async function resilience(
       ignoredDestinations: options.ignoreDestination,
       expected: options.expect,
       rate: options.rate,
+      arrivalMs,
       ...search,
       isTemporary,
       update: update && !isTemporary && !learns(options),

@@ -46,6 +46,7 @@ export type ResilienceOptions = RunnerOptions & {
   ignoredDestinations?: readonly string[] | undefined;
   expected?: TrafficOptions['expected'];
   rate?: TrafficOptions['rate'];
+  arrivalMs?: ResilienceStart['arrivalMs'];
   storeLogin?: ResilienceStart['storeLogin'];
   /** Whether to look for requests if none is named. The default is true. */
   findsRequests?: boolean | undefined;
@@ -109,6 +110,7 @@ async function startWorkload(
     requests,
     expected,
     rate,
+    arrivalMs,
     reads = [],
     storeLogin,
     ignoredDestinations = [],
@@ -140,6 +142,7 @@ async function startWorkload(
       prefix: counter.prefix,
       requests: writers,
       ignored: [...ignoredDestinations],
+      ...(arrivalMs !== undefined && { arrivalMs }),
     });
   const onExpiring = (): void => record({ type: 'login-expiring' });
   const login = learned
