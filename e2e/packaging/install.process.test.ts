@@ -170,7 +170,7 @@ function documentedInstall(scheme: string, address: string): string[] {
   const commands = readFileSync(path.join(ROOT, 'docs/install.md'), 'utf8').matchAll(
     /`npm (install -g[^`]*) ([^`\s]+)`/g,
   );
-  const [, words = ''] = commands.find(([, , target]) => target?.startsWith(scheme)) ?? [];
+  const [, words = ''] = [...commands].find(([, , target]) => target?.startsWith(scheme)) ?? [];
   return [...words.split(' '), address];
 }
 
