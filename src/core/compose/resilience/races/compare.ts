@@ -1,0 +1,84 @@
+/** Compares what simultaneous writes left in a destination with what the same writes leave in turn. Pure. */
+import { overlapOf } from './overlap.ts';
+import type { RaceProof } from './proof.ts';
+import type { Round, RoundKind, Series } from './rounds.ts';
+import type { Target } from './targets.ts';
+
+/** A pass rests on this many overlapping rounds, if it can get them. So does a loss, which can have other causes. */
+const ROUNDS_NEEDED = 2;
+
+export type Race = { effect: RaceProof['effect']; rounds: [Round, ...Round[]]; total: number };
+
+export type Comparison = {
+  series: Series;
+  target: Target;
+  /** How many of two equal writes in turn it holds. */
+  inTurn: number;
+  races: Race[];
+  /** The simultaneous rounds that could have shown a race. */
+  witnesses: Round[];
+  /** The rounds that would settle it. */
+  wanted: RoundKind[];
+  doubt: 'rejected' | 'unread' | 'no-overlap' | 'lost-once' | null;
+};
+
+const isNumber = ({ destination: { counter } }: Target): boolean => counter !== null && counter.field !== null;
+
+/** Null if the write does not reach the destination by itself, because one of its preparing steps does. */
+export function compare(series: Series, target: Target): Comparison | null {
+  const stored = (round: Round): number => series.storedIn(round, target.destination);
+  const isServed = (round: Round): boolean =>
+    series.acknowledgedIn(round).length > 0 &&
+    !round.writes.some(({ status, isThrottled }) => status === null || isThrottled);
+  const [first] = series.of('in-turn');
+  const inTurn = first === undefined ? NaN : stored(first);
+  const nothing = { series, target, inTurn, races: [], witnesses: [], wanted: [] };
+  if (first?.writes[0] === undefined || !series.request.isAcknowledged(first.writes[0]) || !isServed(first))
+    return { ...nothing, doubt: 'rejected' };
+  if (inTurn < 1 && target.destination.counter !== null) return null;
+  if (!(inTurn >= 1)) return { ...nothing, doubt: 'unread' };
+
+  const [same, different] = [series.of('same'), series.of('different')];
+  const doubled = inTurn < 2 ? same.filter((round) => stored(round) > inTurn && !mayBeGap(series, round, target)) : [];
+  const lost = [...same, ...different].filter((round) => isLost(series, round, target));
+  const races = [
+    ...raceOf('duplicate', doubled, same),
+    ...raceOf('lost-update', lost.length < ROUNDS_NEEDED ? [] : lost, series.of(lost[0]?.kind ?? 'different')),
+  ];
+  const served = [...same, ...different].filter(isServed);
+  const read = served.filter((round) => !Number.isNaN(stored(round)));
+  const witnesses = read.filter((round) => overlapOf(series, round, target).isOverlapping);
+  if (races.length > 0) return { ...nothing, races, witnesses, doubt: null };
+  if (lost[0] !== undefined) return { ...nothing, witnesses, wanted: [lost[0].kind], doubt: 'lost-once' };
+
+  const deciding = (['same', 'different'] as const).filter((kind) =>
+    kind === 'same' ? inTurn < 2 || series.isExclusive : (inTurn >= 2 || isNumber(target)) && !series.isExclusive,
+  );
+  const countOf = (kind: RoundKind): number => witnesses.filter((round) => round.kind === kind).length;
+  const wanted = deciding.flatMap((kind) => Array.from({ length: ROUNDS_NEEDED - countOf(kind) }, () => kind));
+  const cause = served.length === 0 ? 'rejected' : read.length === 0 ? 'unread' : 'no-overlap';
+  return { ...nothing, witnesses, wanted, doubt: deciding.every((kind) => countOf(kind) > 0) ? null : cause };
+}
+
+const raceOf = (effect: Race['effect'], [first, ...others]: readonly Round[], sent: readonly Round[]): Race[] =>
+  first === undefined ? [] : [{ effect, rounds: [first, ...others], total: new Set([...sent, ...others]).size }];
+
+/** A number that rises by one may hand out ids, and a write that a constraint rejects has used one up. */
+const mayBeGap = (series: Series, round: Round, target: Target): boolean =>
+  isNumber(target) && target.destination.amount === 1 && series.acknowledgedIn(round).length < 2;
+
+/** How many of a round's acknowledged writes the destination lacks. Equal writes need to be stored only once. */
+export const deficitIn = (series: Series, round: Round, { destination }: Target): number =>
+  new Set(series.acknowledgedIn(round).map(({ serial }) => serial)).size - series.storedIn(round, destination);
+
+/** Whether a write is missing although a later one has arrived, and has not corrected that. */
+function isLost(series: Series, round: Round, target: Target): boolean {
+  const later = series.of('single').find(({ atMs }) => atMs > round.atMs);
+  const hasArrived = later !== undefined && series.storedIn(later, target.destination) === 1;
+  if (!hasArrived || !(deficitIn(series, round, target) >= 1)) return false;
+  if (target.destination.counter === null) return true;
+  // Fewer rows, or fewer calls that write, are coalesced work, as of a debounced job.
+  if (!isNumber(target) || !overlapOf(series, round, target).haveBothWritten) return false;
+  const since = series.rounds.slice(series.rounds.indexOf(round), series.rounds.indexOf(later));
+  return since.reduce((sum, one) => sum + deficitIn(series, one, target), 0) >= 1;
+}

@@ -1,0 +1,162 @@
+/** The fault `twice`: sends each write in turn and at once, while the calls to its stores are delayed. Pure. */
+import { ownsOf } from '../audit/write-path.ts';
+import { edgeFilter } from '../edge.ts';
+import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { DELAY_MS } from '../facts/check-facts.ts';
+import { linkFault } from '../planning/faults.ts';
+import { compare, deficitIn } from '../races/compare.ts';
+import type { RoundKind, Series } from '../races/rounds.ts';
+import type { Target } from '../races/targets.ts';
+import type { Procedure, Run } from './run.ts';
+
+const OBSERVED_COPIES = 4;
+/** Maximum wait for a project that has just started to serve a write. */
+const STARTUP_MS = 30_000;
+/** The first delay makes a write take this much longer. Each further attempt multiplies it, up to that of `slow`. */
+const [STRETCH_MS, MIN_DELAY_MS, DELAY_FACTOR] = [600, 10, 3];
+const FIRST_ROUNDS: readonly RoundKind[] = ['in-turn', 'same', 'same', 'different', 'different'];
+/** The attempts after the first, and the pairs in each. */
+const [RETRIES, RETRY_PAIRS] = [2, 2];
+/** A delay is in force after this time. Its injection ends only when traffic has confirmed it. */
+const INSTALL_MS = 200;
+/** The time for a job that was not seen to lag, and for a write that is missing. */
+const [JOB_MS, MISSING_MS] = [1_500, 3_000];
+const POLL_MS = 200;
+const FAULT_MS = 300_000;
+
+/** Whether the run has no other fault. It then sends few writes, and restarts nothing. */
+export const isOnlyTwice = ({ assessment: { faults, audit } }: Run): boolean =>
+  audit.writers.length > 0 && faults.every((fault) => fault === 'twice');
+
+/** The observation of such a run. It needs the path of each write, and no rates. */
+export function* observeWrites(run: Run): Procedure {
+  const { writers, ledger } = run.assessment.audit;
+  const beganMs = run.nowMs;
+  let startMs = beganMs;
+  yield* run.perform({ type: 'send-writes', requests: [] });
+  for (let copies = 0; copies < OBSERVED_COPIES; copies += 1) {
+    for (const request of writers) yield* run.perform({ type: 'send-burst', request, count: 1 });
+    const isStarting = ![...ledger.writes.values()].some(({ status }) => status !== null && status < 500);
+    // The pauses tell a write's calls from those of a job.
+    yield* run.wait(isStarting ? STARTUP_MS / 15 : POLL_MS);
+    if (isStarting && run.nowMs - beganMs < STARTUP_MS) [copies, startMs] = [-1, run.nowMs];
+  }
+  yield* run.wait(REPORTED_WITHIN_MS);
+  yield* run.perform({ type: 'describe-workload', sinceMs: startMs });
+  run.record({ type: 'observed', startMs });
+}
+
+/** Tests each write that uses a selected connection, and leaves the writes paused. */
+export function* sendTwice(run: Run): Procedure {
+  const isSelected = edgeFilter(run.assessment.only);
+  yield* run.perform({ type: 'send-writes', requests: [] });
+  for (const series of run.assessment.rounds.series) {
+    const targets = series.targets.filter(({ usage }) => isSelected(usage));
+    if (targets.length > 0 && series.endMs === null) yield* new SeriesRun(run, series, targets).perform();
+  }
+}
+
+class SeriesRun {
+  readonly #run: Run;
+  readonly #series: Series;
+  readonly #targets: readonly Target[];
+  /** How long after its response a write may still be at work. */
+  readonly #lagMs: number;
+
+  constructor(run: Run, series: Series, targets: readonly Target[]) {
+    [this.#run, this.#series, this.#targets] = [run, series, targets];
+    this.#lagMs = maxOf(
+      series.targets.map(({ isBackground, destination }) => (isBackground ? JOB_MS + 2 * destination.lagMs : 0)),
+    );
+  }
+
+  *perform(): Procedure {
+    const [run, series] = [this.#run, this.#series];
+    let [kinds, delayMs] = [FIRST_ROUNDS, this.#firstDelayMs()];
+    for (let attempt = 0; attempt <= RETRIES && kinds.length > 0; attempt += 1) {
+      yield* this.#attempt(kinds, Math.min(DELAY_MS, delayMs));
+      yield* run.until(() => this.#wanted().length === 0, REPORTED_WITHIN_MS);
+      [kinds, delayMs] = [this.#wanted(), DELAY_FACTOR * delayMs];
+    }
+    // Other writes may share a number with this one, and their next check begins from this reading.
+    yield* this.#count(run.assessment.audit.destinations, series.rounds[0]?.atMs);
+    run.record({ type: 'settled', trial: run.assessment.trialCount });
+  }
+
+  #firstDelayMs(): number {
+    const { normal } = this.#run.assessment;
+    const calls = this.#series.delayed
+      .flatMap(({ origins }) => origins)
+      .filter((origin) => normal !== null && ownsOf(normal, origin).includes(this.#series.request.own))
+      .reduce((sum, origin) => sum + origin.calls, 0);
+    return Math.max(MIN_DELAY_MS, Math.round(STRETCH_MS / Math.max(1, calls)));
+  }
+
+  /** The rounds of the next attempt. What is in doubt comes first; a race that is proven needs no more. */
+  #wanted(): RoundKind[] {
+    const all = this.#targets.flatMap((target) => compare(this.#series, target) ?? []);
+    const isProven = all.some(({ races }) => races.length > 0);
+    const open = all
+      .filter(({ doubt, target }) => doubt === 'lost-once' || !(isProven || (target.isBackground && doubt !== null)))
+      .filter(({ wanted }) => wanted.length > 0)
+      .toSorted((a, b) => Number(a.doubt === null) - Number(b.doubt === null));
+    const kinds = [...new Set(open.flatMap(({ wanted }) => wanted))];
+    return [...kinds, ...kinds].slice(0, RETRY_PAIRS).toSorted((a, b) => Number(b === 'same') - Number(a === 'same'));
+  }
+
+  *#attempt(kinds: readonly RoundKind[], delayMs: number): Procedure {
+    const [run, series] = [this.#run, this.#series];
+    const marks = kinds.length + kinds.filter((kind) => kind === 'different').length + 1;
+    yield* run.perform({ type: 'prepare-rounds', request: series.request.own, count: marks });
+    const trial = run.assessment.trialCount + 1;
+    run.record({ type: 'trial', trial, fault: 'twice', subjects: [] });
+    const injections = series.delayed.map((usage) =>
+      run.start({ type: 'inject', trial, spec: linkFault(usage, FAULT_MS, { delayMs, delayOn: 'requests' }) }),
+    );
+    yield* run.wait(INSTALL_MS);
+    const earlier = series.rounds.length;
+    yield* this.#count();
+    for (const kind of kinds) yield* this.#round(kind);
+    yield* run.until(() => injections.every((id) => run.outcomes.has(id)));
+    const [reason] = injections.flatMap((id) => run.outcomes.get(id) ?? []);
+    if (reason !== undefined) run.record({ type: 'trial-failed', trial, reason });
+    yield* run.perform({ type: 'heal', trial });
+
+    const rounds = (): Series['rounds'] => series.rounds.slice(earlier);
+    const lacks = (target: Target): boolean =>
+      compare(series, target) !== null && rounds().some((round) => deficitIn(series, round, target) >= 1);
+    if (!this.#targets.some(lacks)) return;
+    yield* this.#round('single');
+    const hasLoss = (target: Target): boolean => {
+      const { doubt, races = [] } = compare(series, target) ?? {};
+      return doubt === 'lost-once' || races.some(({ effect }) => effect === 'lost-update');
+    };
+    yield* this.#poll(() => !this.#targets.some(hasLoss), MISSING_MS + 2 * this.#lagMs, rounds()[0]?.atMs);
+  }
+
+  *#round(kind: RoundKind): Procedure {
+    const [run, series] = [this.#run, this.#series];
+    const sinceMs = run.nowMs;
+    yield* run.perform({ type: 'send-round', request: series.request.own, kind, gapMs: this.#lagMs });
+    yield* this.#count(undefined, sinceMs);
+    const round = series.rounds.at(-1);
+    const hasArrived = ({ destination }: Target): boolean =>
+      round === undefined || series.storedIn(round, destination) >= series.acknowledgedIn(round).length;
+    yield* this.#poll(() => series.targets.every(hasArrived), this.#lagMs, sinceMs);
+  }
+
+  *#poll(isDone: () => boolean, limitMs: number, sinceMs?: number): Procedure {
+    for (const endMs = this.#run.nowMs + limitMs; !isDone() && this.#run.nowMs < endMs;) {
+      yield* this.#run.wait(Math.max(POLL_MS, limitMs / 8));
+      yield* this.#count(undefined, sinceMs);
+    }
+  }
+
+  *#count(destinations = this.#series.request.destinations, sinceMs = this.#run.nowMs): Procedure {
+    const scope = {
+      marks: destinations.flatMap(({ place, counter }) => (counter ? [] : place)),
+      numbers: destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
+    };
+    yield* this.#run.perform({ type: 'count', scope, sinceMs });
+  }
+}
