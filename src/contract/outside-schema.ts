@@ -20,7 +20,7 @@ export const outsideMethods = {
   'outside.answer': call<null>()(z.strictObject({ id: z.number(), answer: outsideAnswer })),
   /**
    * Refuses the project's connections to the outside while this stream is open. Yields once that is in force. Throws
-   * `no-project` or `fault-not-possible`.
+   * `no-project` or `outside-not-blocked`.
    */
   'outside.block': stream<null>()(nothing),
 };

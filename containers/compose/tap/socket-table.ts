@@ -80,7 +80,7 @@ function parseEndpoint(text: string): [address: string, port: number] {
   return [addressOf(bytes), Number.parseInt(port, 16)];
 }
 
-function addressOf(bytes: readonly number[]): string {
+export function addressOf(bytes: readonly number[]): string {
   if (bytes.length === 4) return bytes.join('.');
   const groups = bytes.flatMap((byte, index) => (index % 2 === 0 ? [byte * 256 + (bytes[index + 1] ?? 0)] : []));
   const isMapped = groups.slice(0, 5).every((group) => group === 0) && groups[5] === 0xffff;

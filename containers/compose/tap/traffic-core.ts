@@ -69,7 +69,7 @@ export class Traffic {
   directionOf(packet: Packet): TapDirection {
     const connection = this.#connections.get(portKey(packet))?.get(packet.peer * 65_536 + packet.peerPort);
     const isOpening = packet.transport === TCP && (packet.flags & (SYN | ACK)) === SYN;
-    if (isOpening) return packet.isOutgoing ? 'out' : 'in';
+    if (packet.transport === TCP && (packet.flags & SYN) !== 0) return packet.isOutgoing === isOpening ? 'out' : 'in';
     if (connection === undefined) return this.#isCallerLocal(packet) ? 'out' : 'in';
     return connection.flow.name.direction;
   }
@@ -121,7 +121,10 @@ export class Traffic {
     const active = [...this.#flows.values()].filter((flow) => flow.open > 0 || !flow.isQuiet);
     const workOf = ({ counts, open }: FlowCounts) => counts.requests + open;
     const busiest = active.sort((a, b) => workOf(b) - workOf(a)).slice(0, TAP_FLOWS_MAX);
-    return busiest.map((flow) => flow.take(nowUs));
+    return busiest.map((flow) => {
+      const peerName = flow.name.direction === 'out' ? this.lookups.nameOf(flow.name.peer) : undefined;
+      return { ...flow.take(nowUs), ...(peerName !== undefined && { peerName }) };
+    });
   }
 
   /** Server ports whose packets must be captured in full. */

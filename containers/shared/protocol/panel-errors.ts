@@ -47,6 +47,11 @@ export const PANEL_ERRORS = {
     todo: 'Pause or stop the container instead.',
   },
   // Compose projects
+  'outside-not-blocked': {
+    status: 409,
+    what: 'Calls that leave the project cannot be blocked: {reason}.',
+    todo: 'Point the application at a test double, such as a mail catcher, and run without the block.',
+  },
   'project-not-found': {
     status: 404,
     what: 'There is no Compose project at {path}: {reason}.',

@@ -66,6 +66,8 @@ export type TapFlow = {
   transport: TapTransport;
   /** IP address of the other end, as the observed container sees it. */
   peer: string;
+  /** For `out`: the name by which the container looked up `peer`, if the tap saw that. */
+  peerName?: string;
   /** Port of the callee: the observed container's for `in`, the peer's for `out`. */
   port: number;
   /** Multicast or broadcast address that the messages were sent to; null for unicast. */

@@ -4,6 +4,8 @@ import { textAt, type DecodedResponses, type Protocol, type DecodedRequests } fr
 export const DNS_PORT = 53;
 
 const HEADER_BYTES = 12;
+const ANSWER_COUNT_AT = 6;
+const POINTER = 0xc0;
 const IS_RESPONSE = 0x80;
 const RCODE_MASK = 0x0f;
 /** Record types A and AAAA. */
@@ -26,7 +28,11 @@ function response(bytes: Uint8Array, start: number, end: number): DecodedRespons
 }
 
 /** The host name and result of an A or AAAA response; null for anything else. */
-export function lookupIn(bytes: Uint8Array, start: number, end: number): { host: string; isFound: boolean } | null {
+export function lookupIn(
+  bytes: Uint8Array,
+  start: number,
+  end: number,
+): { host: string; isFound: boolean; addresses: number[][] } | null {
   if (end - start <= HEADER_BYTES || !isResponse(bytes, start)) return null;
   const labels: string[] = [];
   let at = start + HEADER_BYTES;
@@ -35,8 +41,26 @@ export function lookupIn(bytes: Uint8Array, start: number, end: number): { host:
     at += length + 1;
   }
   if (!ADDRESS_TYPES.includes(bytes[at + 2] ?? 0) || labels.length === 0) return null;
-  return { host: labels.join('.').toLowerCase(), isFound: !isFailure(bytes, start) };
+  // The question ends with an empty label, its type and its class.
+  const addresses = addressesIn(bytes, at + 5, end, u16(bytes, start + ANSWER_COUNT_AT));
+  return { host: labels.join('.').toLowerCase(), isFound: !isFailure(bytes, start), addresses };
 }
+
+/** A record is a name, which may end in a pointer, then type (2 bytes), class (2), TTL (4), length (2) and data. */
+function addressesIn(bytes: Uint8Array, start: number, end: number, count: number): number[][] {
+  const addresses: number[][] = [];
+  for (let [at, left] = [start, count]; left > 0 && at < end; left -= 1) {
+    for (let length = bytes[at] ?? 0; length > 0 && length < POINTER && at < end; length = bytes[at] ?? 0)
+      at += length + 1;
+    at += bytes[at] === 0 ? 1 : 2;
+    const [type, dataAt] = [u16(bytes, at), at + 10];
+    at = dataAt + u16(bytes, at + 8);
+    if (ADDRESS_TYPES.includes(type) && at <= end) addresses.push([...bytes.subarray(dataAt, at)]);
+  }
+  return addresses;
+}
+
+const u16 = (bytes: Uint8Array, at: number): number => (bytes[at] ?? 0) * 256 + (bytes[at + 1] ?? 0);
 
 const isResponse = (bytes: Uint8Array, start: number): boolean => ((bytes[start + 2] ?? 0) & IS_RESPONSE) !== 0;
 const isFailure = (bytes: Uint8Array, start: number): boolean => ((bytes[start + 3] ?? 0) & RCODE_MASK) !== 0;

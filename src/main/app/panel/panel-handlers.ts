@@ -45,6 +45,8 @@ import { followUsage } from '../../shared/system/usage.ts';
 import { requestHandlers } from '../../compose/requests/request-handlers.ts';
 import { FailoverService } from '../../compose/failover/failover-service.ts';
 import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
+import { OutsideGuard } from '../../compose/outside/outside-guard.ts';
+import { runResilience } from '../../compose/resilience/run-resilience.ts';
 import { LearningService } from '../../compose/resilience/learning-service.ts';
 import { ResilienceService } from '../../compose/resilience/resilience-service.ts';
 import { storeHandlers } from '../../compose/store-client/store-handlers.ts';
@@ -162,15 +164,16 @@ export function panelHandlers(services: PanelServices): Handlers {
 function testHandlers(
   services: PanelServices,
   connect: () => Client,
-): HandlersOf<'resilience' | 'learning' | 'failover'> {
-  const { projects, host } = services;
-  const resilience = new ResilienceService(connect, host.dataFolder);
+): HandlersOf<'resilience' | 'learning' | 'outside' | 'failover'> {
+  const { projects, host, leases } = services;
+  const guard = new OutsideGuard(() => projects.required().session, { leases, home: host.dataFolder });
+  const resilience = new ResilienceService(connect, host.dataFolder, (run) => runResilience({ ...run, guard }));
   const tapOf = (node: string) => projects.session?.taps.tapOf(node) ?? null;
-  const learning = new LearningService(connect, tapOf, () => resilience.isRunning);
+  const learning = new LearningService(connect, tapOf, () => resilience.isRunning, guard);
   resilience.learned = () => learning.workload();
   const failover = new FailoverService(services, connect);
   projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget()));
-  return { ...resilience.handlers, ...learning.handlers, ...failover.handlers };
+  return { ...resilience.handlers, ...learning.handlers, ...guard.handlers, ...failover.handlers };
 }
 
 function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {

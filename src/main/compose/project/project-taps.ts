@@ -11,10 +11,11 @@
  *    caller may still be trying to reach the previous owner.
  * 4. A connection from the new owner counts only once it has traffic: an idle socket may be the previous owner's.
  */
+import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { merge } from '#algorithms/histogram.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
-import type { EdgeCount } from '#protocol/stream.ts';
+import { edgesOf, reachablePortsIn, withoutPeers } from '#core/compose/project/tap-reports.ts';
 import type { TapFaultState, TapFlow, TapListener, TapReport, TapRuleCounts } from '#protocol/tap.ts';
 import { entryLatencies } from '#core/compose/project/entry-requests.ts';
 import { heartbeatEvents } from '#core/shared/services/heartbeats.ts';
@@ -97,6 +98,9 @@ export class ProjectTaps {
   readonly #reassignedAddresses = new Set<string>();
   /** Addresses of the database client containers that Orrery runs in the project's network. Their traffic is hidden. */
   readonly ignoredAddresses = new Set<string>();
+  /** While set, calls to the outside are hidden, because their failures are Orrery's doing. */
+  isOutsideBlocked = false;
+  readonly #flowListeners = new Set<(node: string, flows: readonly TapFlow[]) => void>();
   readonly #listeningPorts = new Map<string, readonly number[]>();
   readonly #faults = new Map<string, TapFaultState[]>();
   /** Nodes with a working tap. */
@@ -146,6 +150,17 @@ export class ProjectTaps {
   /** Streams individual requests in batches, a few times a second, until stopped. */
   watchRequests(listener: RequestListener): RequestSubscription {
     return this.#requests.subscribe(listener);
+  }
+
+  /** Passes on the flows of each report, until the returned function is called. */
+  watchFlows(listener: (node: string, flows: readonly TapFlow[]) => void): () => void {
+    this.#flowListeners.add(listener);
+    return () => this.#flowListeners.delete(listener);
+  }
+
+  /** The addresses that the project's containers have or had (rule 1 in the file header). */
+  get insideAddresses(): string[] {
+    return [...this.#nodeByAddressOrId.keys()].filter((address) => isIP(address) !== 0);
   }
 
   /** A node's tap, or null if none is attached. Rejects, for example with `tap-refused`, if it failed to start. */
@@ -280,7 +295,11 @@ export class ProjectTaps {
     const addresses = { nodeAt: this.#nodeAt.bind(this), isFormer: this.#isStaleAddress.bind(this) };
     try {
       for await (const unfiltered of tap.reports(new AbortController().signal)) {
-        const report = withoutInboundFrom(unfiltered, this.ignoredAddresses);
+        const own = withoutPeers(unfiltered, (one) => one.direction === 'in' && this.ignoredAddresses.has(one.peer));
+        for (const listener of this.#flowListeners) listener(node, own.flows);
+        const report = this.isOutsideBlocked
+          ? withoutPeers(own, ({ direction, peer }) => direction === 'out' && this.#nodeAt(peer) === null)
+          : own;
         // A detached tap still reports the last requests of its container.
         this.#requests.publish(node, report, addresses);
         if (signal.aborted) continue;
@@ -369,27 +388,6 @@ export class ProjectTaps {
     const sample = { atMs, intervalMs: SAMPLE_MS, edges, latencies, nodeLatencies, ...emptyFields };
     this.#options.onSample({ monitor: 'project', receivedAtMs: atMs, sample, connections });
   }
-}
-
-function withoutInboundFrom(report: TapReport, addresses: ReadonlySet<string>): TapReport {
-  if (addresses.size === 0) return report;
-  const isKept = ({ direction, peer }: Pick<TapFlow, 'direction' | 'peer'>) =>
-    direction === 'out' || !addresses.has(peer);
-  const { flows, requests } = report;
-  return { ...report, flows: flows.filter(isKept), ...(requests && { requests: requests.filter(isKept) }) };
-}
-
-const reachablePortsIn = ({ listeners = [], ownPorts = [] }: TapReport): number[] =>
-  listeners.flatMap(({ transport, port }) => (transport === 'tcp' && !ownPorts.includes(port) ? port : []));
-
-/**
- * Converts a connection's counters to one edge per direction. Messages that the server pushes count on the reverse
- * edge.
- */
-function edgesOf({ from, to, requests, pushed, failed, waiting }: Connection): EdgeCount[] {
-  const sent = requests - pushed;
-  const forward = { from, to, sent, ok: sent - failed, failed, inFlight: waiting };
-  return pushed === 0 ? [forward] : [forward, { from: to, to: from, sent: pushed, ok: pushed, failed: 0, inFlight: 0 }];
 }
 
 /** A one-line explanation, for the user, of why a tap failed. */

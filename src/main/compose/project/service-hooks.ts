@@ -15,6 +15,8 @@ type Container = Pick<ProjectContainer, 'id' | 'service' | 'oneOff'>;
 const NO_HOOKS: Hooks = { pre_stop: [], post_start: [] };
 
 export class ServiceHooks {
+  /** Awaited between a container's start and its `post_start` hooks. */
+  afterStart: ((id: string) => Promise<void>) | null = null;
   readonly #docker: Pick<ProjectEngine['docker'], 'act' | 'runHook'>;
   readonly #load: () => Promise<HooksByService>;
   #loaded: Promise<HooksByService> | null = null;
@@ -56,6 +58,7 @@ export class ServiceHooks {
       }
     }
     const hasActed = await this.#docker.act(node, container.id, action, { kills });
+    if (hasActed && isStart(action)) await this.afterStart?.(container.id);
     if (hasActed && isStart(action) && !skips.includes('post_start')) await this.run(node, container, 'post_start');
   }
 

@@ -16,6 +16,7 @@ import { addressesIn, readContainer, readProjects } from './docker-engine-projec
 import { STORE_CLIENT_LABEL } from './docker-engine-store-clients.ts';
 import { dockerLogs, dockerStats, dockerStream, untilAborted } from './docker-engine-streams.ts';
 import type { LogLine, LogOptions, NodeStats } from '../engine.ts';
+import { LineSplitter, parseJsonLine } from '../line-splitter.ts';
 
 const LIMIT_MS = 60_000;
 /** Timeout of a health check. A check that takes longer counts as failed. */
@@ -188,6 +189,17 @@ export class DockerProjects {
       ended.abort(),
     );
     if (!signal.aborted) throw new OrreryError('engine-unavailable', { reason: 'it closed its event stream' });
+  }
+
+  /** Reports the id of each container of the project that starts, until `signal` aborts. */
+  async watchStarts(project: string, signal: AbortSignal, onStart: (id: string) => void): Promise<void> {
+    const { docker, call } = this.#client;
+    const filters = { type: ['container' as const], event: ['start'], label: [`${COMPOSE_LABELS.project}=${project}`] };
+    const [lines, open] = [new LineSplitter(), () => call(docker.getEvents({ filters }))];
+    for await (const line of dockerStream(signal, open, (bytes) => lines.push(bytes))) {
+      const event: { Actor?: { ID?: string } } | null = parseJsonLine(line);
+      if (event?.Actor?.ID !== undefined) onStart(event.Actor.ID);
+    }
   }
 
   /**

@@ -1,0 +1,132 @@
+/** Sends one copy of each write before a run repeats it, and keeps watching for calls that leave the project. */
+import { randomInt } from 'node:crypto';
+import { OrreryError } from '#protocol/errors.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import { gapOfRate, MIN_GAP_MS } from '#core/compose/resilience/planning/request-rate.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
+import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import type { Input } from '#core/compose/resilience/runner/runner.ts';
+import type { Visit } from '../outside/visit.ts';
+import type { ResilienceOptions } from './run-resilience.ts';
+import type { Observer } from './synthetic-traffic-request.ts';
+import { startTraffic } from './synthetic-traffic.ts';
+
+/** Runs the test. It takes its inputs from `inbox`, and sends requests until `closed`. */
+type Drive = (options: ResilienceOptions, inbox: Input[], closed: AbortSignal) => Promise<ResilienceReport>;
+
+/** A service without a health check may still be starting, so a first copy that fails is repeated for this long. */
+const STARTING_MS = 10_000;
+const READS_MS = 5_000;
+
+/** Throws `OutsideDeclined`, `outside-not-blocked`, and the errors of `drive`. */
+export async function guardRun(
+  options: ResilienceOptions,
+  first: readonly Input[],
+  drive: Drive,
+): Promise<ResilienceReport> {
+  const { guard, outside, signal } = options;
+  await using undo = new AsyncDisposableStack();
+  undo.defer(() => guard?.forget());
+  const visit = undo.use(await guard?.visit(outside, signal));
+  const isWatched = visit !== undefined && ((await sendFirstCopies(options, visit)) || visit.blockFailed !== null);
+  for (;;) {
+    const report = await attempt(options, isWatched ? visit : null, [...first], drive);
+    if (report !== null) return report;
+    await visit?.decide(visit.unexpected, null);
+  }
+}
+
+/** Returns whether there is a write. */
+async function sendFirstCopies(options: ResilienceOptions, visit: Visit): Promise<boolean> {
+  const { client, signal, faults, only, rate } = options;
+  const snapshot = await client.call('cluster.picture', undefined);
+  const { nodes } = snapshot;
+  // The prefix differs from the run's, so that its audit does not count these copies.
+  const prefix = `zy${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
+  let [serial, isServed] = [0, false];
+  const onWrite: Observer['onWrite'] = () => ({
+    mark: markOf(prefix, (serial += 1)),
+    end: (status) => (isServed = status !== null && status < 500),
+  });
+  // For a closed project, the requests are checked and created, but not repeated.
+  const project = { snapshot: async () => snapshot, closed: AbortSignal.abort() };
+  const { requests } = await startTraffic(project, options.requests, { onWrite }, options);
+  const { writes = [], reads = [] } = Object.groupBy(requests, ({ isWrite }) => (isWrite ? 'writes' : 'reads'));
+  const isOnHost = requests.some(({ target }) => target.service === HOST);
+  if (isOnHost && visit.blockFailed !== null)
+    throw new OrreryError('outside-not-blocked', { reason: 'the application runs on the host' });
+  if (writes.length === 0) return false;
+  const unseen = [...(isOnHost ? [HOST] : []), ...nodes.filter(({ service }) => service?.hostNetwork).map(serviceOf)];
+  if (unseen.length > 0 && options.outside !== 'allow')
+    visit.notes.push(message('resilience.outside.unseen', { names: unseen.join(', ') }));
+  const roundMs = requests.length * (rate === undefined ? MIN_GAP_MS : gapOfRate(rate));
+  visit.size = {
+    faults,
+    only,
+    perSecond: Math.min(1_000 / roundMs, rate === undefined ? visit.size.perSecond : Infinity),
+  };
+  const limited = AbortSignal.any([signal, AbortSignal.timeout(READS_MS)]);
+  if (reads.length > 0 && visit.blockFailed === null)
+    await visit.read(() => Promise.all(reads.map((read) => read.send(nodes, limited))));
+  const deadlineMs = Date.now() + STARTING_MS;
+  for (const [index, write] of writes.entries()) {
+    // Writes that differ only in their bodies have the same label.
+    const isRepeated = writes.findIndex(({ label }) => label === write.label) < index;
+    const label = isRepeated ? `${write.label} (${index + 1})` : write.label;
+    const known = visit.callsOf(label);
+    isServed = false;
+    if (known !== undefined) await visit.decide(known, label);
+    else
+      do
+        await visit.copy(
+          label,
+          () => write.send(nodes, signal),
+          () => isServed,
+        );
+      while (visit.callsOf(label) === undefined && Date.now() < deadlineMs);
+  }
+  return true;
+}
+
+/**
+ * Returns null if a late job needs the user's answer before the first fault. The run then starts again, because a wait
+ * or a block would distort what it has observed as normal. Until that fault, its events are therefore held back.
+ */
+async function attempt(
+  options: ResilienceOptions,
+  visit: Visit | null,
+  inbox: Input[],
+  drive: Drive,
+): Promise<ResilienceReport | null> {
+  const [closing, interruption] = [new AbortController(), new Error('a call has left the project')];
+  const held: RecordedEvent[] = [];
+  let [hasInjected, noted] = [false, 0];
+  const onEvents = (events: readonly RecordedEvent[]): void => {
+    if (visit === null) return options.onEvents?.(events);
+    const { unexpected } = visit;
+    if (!hasInjected && visit.needsAnswer(unexpected)) throw interruption;
+    visit.note(unexpected, null);
+    for (const note of visit.notes.slice(noted)) inbox.push({ type: 'note', atMs: Date.now(), note });
+    noted = visit.notes.length;
+    hasInjected ||= events.some(({ type }) => type === 'trial');
+    held.push(...events);
+    if (hasInjected || options.outside !== 'ask') options.onEvents?.(held.splice(0));
+    visit.blockFailed?.throwIfAborted();
+  };
+  // Until the checks are planned, the runner's progress has no warnings.
+  const onProgress: typeof options.onProgress = (progress) =>
+    options.onProgress({ warnings: [...(visit?.notes ?? [])], ...progress });
+  try {
+    return await drive({ ...options, onEvents, onProgress }, inbox, closing.signal);
+  } catch (error) {
+    if (error !== interruption) throw error;
+    held.length = 0;
+    return null;
+  } finally {
+    closing.abort();
+    options.onEvents?.(held);
+  }
+}
