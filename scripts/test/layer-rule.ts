@@ -21,6 +21,7 @@ const LAYERS: Record<string, string[]> = {
     'facts',
     'logs',
     'audit',
+    'races',
     'advice',
     'claims',
     'texts',

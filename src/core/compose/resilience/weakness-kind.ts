@@ -4,6 +4,7 @@ export type WeaknessKind =
   | 'repeated-write'
   | 'lost-work'
   | 'partial-write'
+  | 'race'
   | 'caller-ends'
   | 'pool-leak'
   | 'no-recovery'

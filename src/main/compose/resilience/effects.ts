@@ -11,6 +11,7 @@ import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
 import type { LearnedLogin } from './learned-login.ts';
+import { prepareRounds, sendRound } from './send-round.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = {
@@ -113,6 +114,10 @@ export class Effects {
         return this.#sendBurst(action);
       case 'count':
         return record(await counter.count(action.scope, action.sinceMs));
+      case 'prepare-rounds':
+        return prepareRounds(action, this.#context);
+      case 'send-round':
+        return sendRound(action, this.#context);
       case 'renew-login':
         return this.#context.login?.renew();
       case 'await-ready':

@@ -10,6 +10,7 @@ import type { CallerTiming } from '../facts/caller-timing.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
 import type { Circumstances, WriteStrip } from '../logs/circumstances.ts';
+import type { RaceProof } from '../races/proof.ts';
 import type { FaultName } from '../recording/events.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
 
@@ -23,6 +24,7 @@ export type Exposure = { connections: number; outageMs: number };
 export type Conditions = Partial<Exposure> & {
   earlierFaults?: FaultName[];
   requests?: string[];
+  storedOnce?: string[];
   destinations?: PinnedDestination[];
 };
 
@@ -40,6 +42,8 @@ export type Weakness = {
   shownBy?: Conditions;
   /** The writes that were counted, if the audit found it. */
   proof?: Proof;
+  /** The two requests side by side, if `twice` found it. */
+  race?: RaceProof;
   /** Set if the packets alone did not show it. */
   isCountedOnly?: true;
   circumstances?: Circumstances;
@@ -65,6 +69,8 @@ export type Cell = Verdict & {
   /** Where its writes were counted, and the kinds of weak spots that are ruled out in those places. */
   counted?: { destinations: PinnedDestination[]; cleared: WeaknessKind[] };
   exposure?: Exposure;
+  /** Under `twice`: each request and destination that stores two equal writes in turn only once. */
+  storedOnce?: string[];
   /** Under `cut`, for each marked write request with a weak spot. */
   strips?: WriteStrip[];
   /** By kind of weak spot, the observation that rules it out. */

@@ -15,6 +15,7 @@ import { noRecovery } from './no-recovery.ts';
 import { noTimeout } from './no-timeout.ts';
 import { partialWrite } from './partial-write.ts';
 import { poolLeak } from './pool-leak.ts';
+import { race } from './race.ts';
 import { repeatedWrite } from './repeated-write.ts';
 import { retryStorm } from './retry-storm.ts';
 
@@ -23,6 +24,7 @@ export const CLAIMS: readonly Claim[] = [
   falseSuccess,
   lostWork,
   repeatedWrite,
+  race,
   partialWrite,
   callerEnds,
   poolLeak,

@@ -26,6 +26,7 @@ export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
   restarted: { summary: 'the called service restarts at a new address', maxMs: 0, typicalMs: 10_000 },
   stop: { summary: 'the caller is stopped while requests are in flight', maxMs: 0, typicalMs: 8_000 },
   start: { summary: 'the caller starts while its dependencies refuse connections', maxMs: 100_000, typicalMs: 8_000 },
+  twice: { summary: 'each audited write is sent twice, in turn and at once', maxMs: 0, typicalMs: 8_000 },
   kill: { summary: 'a service is killed while audited writes are in flight', maxMs: 0, typicalMs: 9_000 },
 };
 

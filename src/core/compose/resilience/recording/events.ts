@@ -6,6 +6,7 @@ import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { loggedFields } from './log-events.ts';
+import { roundFields } from './round-events.ts';
 import { rowStateFields } from './row-states.ts';
 import { pacedFields, readFields, responseFields } from './traffic-events.ts';
 
@@ -13,7 +14,8 @@ export const RECORDING_VERSION = 1;
 
 export const CONNECTION_FAULTS = ['slow', 'hung', 'refused', 'restarted', 'cut'] as const;
 export const SERVICE_FAULTS = ['stop', 'start', 'kill'] as const;
-export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS] as const;
+/** `twice` is checked only on the connections that store an audited write. */
+export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS, 'twice'] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
 
 /**
@@ -188,6 +190,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
     unseen: z.object({ subject: z.object(edge), fault: z.enum(FAULT_NAMES), kind: text }).exactOptional(),
   }),
   event('logged', loggedFields),
+  event('round', roundFields),
   event('callers', { callers: z.array(z.object({ ...edge, program: text, evidence: text })) }),
   event('ended', { end: z.enum(['complete', 'stopped', 'aborted']), leftWorking: z.boolean().nullable() }),
 ]);

@@ -3,6 +3,7 @@
  * whenever it has to wait. It reads no clock and does no I/O: it looks at the recording, and asks for effects. Pure.
  */
 import type { FaultSpec } from '../../../shared/faults/fault.ts';
+import type { RoundKind } from '../races/rounds.ts';
 import type { ReadingScope } from '../recording/reading.ts';
 import type { Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
@@ -33,6 +34,10 @@ export type Action =
   | { type: 'send-burst'; request: number; count: number }
   /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
   | { type: 'count'; scope: ReadingScope; sinceMs: number }
+  /** Runs the preparing steps of this many copies of a write request, if it has any. */
+  | { type: 'prepare-rounds'; request: number; count: number }
+  /** Records and sends one round of `twice`. Copies in turn are `gapMs` apart. */
+  | { type: 'send-round'; request: number; kind: RoundKind; gapMs: number }
   | { type: 'await-ready' }
   /** Gets new credentials for the learned requests. Fails if there are none. */
   | { type: 'renew-login' }

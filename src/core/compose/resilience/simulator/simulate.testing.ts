@@ -6,6 +6,7 @@ import { buildReport } from '../result/build-report.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import type { Task } from './clock.testing.ts';
 import type { ProjectModel } from './model.testing.ts';
+import { sendRound } from './rounds.testing.ts';
 import { World } from './world.testing.ts';
 
 const STEP_MS = 250;
@@ -47,6 +48,8 @@ function* execute(world: World, action: Action): Task {
     if (action.requests.length === 0) yield* world.stores.drain();
   } else if (action.type === 'send-burst') {
     for (let sent = 0; sent < action.count; sent += 1) yield* world.visit(action.request);
+  } else if (action.type === 'send-round') {
+    yield* sendRound(world, action);
   } else if (action.type === 'count') {
     world.stores.count(action);
   } else if (action.type === 'describe-workload') {

@@ -144,9 +144,9 @@ export class World {
   }
 
   /** Sends one copy of a user's request. */
-  *visit(own: number): Task {
+  *visit(own: number, cause = { id: this.count(OUTSIDE) }): Task {
     const { to = '', command = '' } = this.#model.requests[own] ?? {};
-    const [cause, step] = [{ id: this.count(OUTSIDE) }, { to, command, timeoutMs: 60_000 }];
+    const step = { to, command, timeoutMs: 60_000 };
     const sending = this.network.call(null, { from: OUTSIDE, step, socket: this.network.open(), cause, own });
     yield* this.writers.includes(own) ? this.stores.write(own, cause, sending) : sending;
   }
