@@ -81,8 +81,8 @@ export class RepeatedRequest {
   readonly isWrite: boolean;
   /** While above 0, it is sent in quick succession, this many copies at a time. */
   haste = 0;
-  /** While set, it is not repeated. */
-  isPaused = false;
+  /** While set, it is not repeated. A write begins so. */
+  isPaused: boolean;
   /** Set for a write that needs something fresh, such as a cart. */
   steps: Steps | null = null;
   readonly classifier: ResponseClassifier;
@@ -91,6 +91,8 @@ export class RepeatedRequest {
   readonly #writes = new WeakMap<Copy, ReturnType<Observer['onWrite']> | undefined>();
   readonly #inFlight = new Map<AbortController, Promise<unknown>>();
   #responses: (OwnRequest['responses'][number] & { atMs: number; latencyMs: number })[] = [];
+  /** When the recent bodies arrived that reported a failure. */
+  #failedMs: number[] = [];
   #renewed: RequestSpec | null = null;
   #error: string | null = null;
   #fixedPauseMs: number | null = null;
@@ -98,6 +100,7 @@ export class RepeatedRequest {
   constructor(request: ProjectRequest, { observer, pacer, expected }: Sending) {
     [this.#request, this.#observer, this.isWrite] = [request, observer, isWrite(request.spec)];
     [this.#pacer, this.classifier] = [pacer, new ResponseClassifier(this.isWrite, expected)];
+    this.isPaused = this.isWrite;
     const { service, spec, target } = request;
     const isCaptured = service !== HOST && splitAddress(spec.address).scheme !== 'https';
     this.target = { service, port: target.port, tracePrefix: randomHex(4), isCaptured };
@@ -147,6 +150,7 @@ export class RepeatedRequest {
       responses: (recent.length > 0 ? recent : this.#responses.slice(-1)).map(
         ({ status, location, isLoginRedirect }) => ({ status, location, isLoginRedirect }),
       ),
+      ...(2 * this.#failedMs.filter((atMs) => atMs >= startMs).length > recent.length && { isFailed: true }),
       error: this.#error,
     };
   }
@@ -267,6 +271,7 @@ export class RepeatedRequest {
     }
     clearTimeout(timer);
     const flags = response && this.classifier.classify(response, copy.mark);
+    if (flags?.isFailed) this.#failedMs = [...this.#failedMs.slice(1 - RESPONSES_KEPT), Date.now()];
     const details = { startMs, traceId, ...flags, ...(isRepeat && { isRepeat }) };
     if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);
     if (response !== null && !this.isWrite) this.#observer.onRead?.(this, response, details);

@@ -29,7 +29,10 @@ async function openProject() {
 
 test('a curl command arrives with its host name, credentials and bytes, and a new trace id each time', async () => {
   const { port, start, nextRequest } = await openProject();
-  await start(String.raw`curl 'http://ada:pw@shop.localhost:${port}/a?b=é' -X PUT -b id=1 --data-binary $'\x08\xff'`);
+  const { requests } = await start(
+    String.raw`curl 'http://ada:pw@shop.localhost:${port}/a?b=é' -X PUT -b id=1 --data-binary $'\x08\xff'`,
+  );
+  for (const request of requests) request.isPaused = false;
   const [first] = await nextRequest();
   expect(first).toMatchObject({ method: 'PUT', url: '/a?b=%C3%A9' });
   expect(first.headers).toMatchObject({

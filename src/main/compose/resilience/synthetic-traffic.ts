@@ -6,6 +6,7 @@ import { REQUEST_LIMITS, splitAddress, type RequestSpec } from '#core/shared/inp
 import { findTarget } from '#core/shared/input/request-targets.ts';
 import type { PreflightMessage } from '#core/compose/resilience/facts/preflight.ts';
 import { gapOfRate, MIN_GAP_MS } from '#core/compose/resilience/planning/request-rate.ts';
+import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { Pacer } from '#core/compose/resilience/recording/pacer.ts';
 import type { ClusterSnapshot, NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { ProjectRequest } from './project-request.ts';
@@ -25,6 +26,7 @@ const HANGING_MS = 2_000;
 export type SyntheticTraffic = {
   requests: RepeatedRequest[];
   warnings: PreflightMessage[];
+  expected: readonly string[];
   /** While set, no request overlaps a write, and each write begins at least this long after the end of the last. */
   writeGapMs: number | null;
 };
@@ -112,7 +114,19 @@ export function selectRequests(
       text: 'resilience.preflight.skipped-excess',
       values: { used: used.length, count: fromHar.length },
     });
-  return { requests: [...explicit, ...used], warnings, writeGapMs: null };
+  return { requests: [...explicit, ...used], warnings, expected: sending.expected, writeGapMs: null };
+}
+
+/** Ends the observation. Throws `bad-usage` if an expected text was in no response, since it could then decide nothing. */
+export function describeWorkload(
+  { requests, warnings, expected }: SyntheticTraffic,
+  sinceMs: number,
+): EventOf<'workload'> {
+  for (const request of requests) request.freezeRate();
+  const absent = expected.find((text) => !requests.some(({ classifier }) => classifier.hasMatched(text)));
+  if (absent !== undefined)
+    throwUsageError(`no successful response to a write contains ${JSON.stringify(absent)}, the text of --expect`);
+  return { type: 'workload', atMs: Date.now(), requests: requests.map((one) => one.evidenceSince(sinceMs)), warnings };
 }
 
 /** Sends the requests in turn, round after round. */

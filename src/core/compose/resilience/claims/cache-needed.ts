@@ -2,9 +2,12 @@
 import { edgeOf } from '../edge.ts';
 import { isDatabase, isHousekeeping, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Normal } from '../facts/normal.ts';
 import { isFailing, namesOf } from '../facts/operations.ts';
-import type { Usage } from '../facts/usage.ts';
+import { keyOfCall, type Usage } from '../facts/usage.ts';
+import { isWriteRequest } from '../facts/writes.ts';
 import { message } from '../message.ts';
+import type { Call } from '../recording/events.ts';
 import { holds, notApplicable, violated, type Claim, type Result } from './claim.ts';
 
 /** Redis commands typical of a cache. Queues and counters use others. */
@@ -16,11 +19,28 @@ function worksWithoutCache({ edge, usage, upstream, normal, calls }: CheckFacts)
   const hasSource = normal.usages.some((other) => other.from === edge.from && other.to !== edge.to && isSource(other));
   if (!hasSource) return notApplicable('the caller has no other source of data');
   if (upstream.length === 0) return notApplicable('no request uses the cache');
-  const failing = upstream.filter(({ result }) => isFailing(result));
+  const editors = editorsOf(normal, usage);
+  const failing = upstream.filter(
+    ({ result, failed, begun }) =>
+      isFailing(result) && (failed.length > 0 ? failed : begun).some((one) => !editors.has(kindOf(one))),
+  );
   if (failing.length === 0) return holds(upstream.flatMap(({ ended }) => ended));
   const names = namesOf(failing.map(({ result }) => result));
   const examples = [...(failing[0]?.begun.slice(0, 1) ?? []), ...calls.slice(0, 1)];
   return violated(message('resilience.weak.cache-needed', { ...edgeOf(edge), names }), 'operations', examples);
+}
+
+/** GraphQL's reads and writes share a name. */
+const kindOf = (request: Call): string | number => request.own ?? keyOfCall(request);
+
+/** The write requests that invalidate or replace entries. They are right to fail, or the cache would be stale. */
+function editorsOf({ trees }: Normal, { calls }: Usage): Set<string | number> {
+  const byRequest = Map.groupBy(calls, (call) => trees.pathOf(call).at(-1) ?? call);
+  const edits = ([request, made]: [Call, Call[]]): boolean =>
+    isWriteRequest(nameOf(request)) &&
+    (made.some((call) => /^(?:DEL|UNLINK)/i.test(nameOf(call))) || !made.some((call) => /^M?GET/i.test(nameOf(call))));
+  const byKind = Map.groupBy(byRequest, ([request]) => kindOf(request));
+  return new Set([...byKind].flatMap(([kind, group]) => (2 * group.filter(edits).length > group.length ? kind : [])));
 }
 
 function isCache({ protocol, calls }: Usage): boolean {

@@ -4,7 +4,7 @@ import { message, type ResilienceMessage } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { elapsedMs, isBlockingRead, isFailedConnect, isInFlightAt, maxOf, nameOf } from './calls.ts';
-import { commonStatus, type Normal } from './normal.ts';
+import { classOf, commonStatus, type Normal } from './normal.ts';
 import { operationKey, type Origin } from './usage.ts';
 
 /** Stored. `stalls`: requests are still in flight after several times their normal latency. `unclear`: too few ended. */
@@ -80,8 +80,11 @@ export function sampleOperation(
     if (duringMs === null) return 'unclear';
     return exceeds(duringMs, beforeMs, TOLERANCES.noticeable) && !ended.every(isBlockingRead) ? 'slower' : 'same';
   })();
-  // A response that breaks off halfway has the usual status, and its client sees the failure.
-  const whole = failed.filter(({ status = 500, outcome }) => status < 500 && outcome === 'answered');
+  // A response that breaks off halfway, or that reports its error in the body, has the usual status.
+  const whole = failed.filter(
+    ({ status = 500, outcome }) =>
+      status < 500 && outcome === 'answered' && classOf(status) !== classOf(kind?.status ?? 500),
+  );
   const [before, after] = [kind?.status ?? null, commonStatus(whole)];
   // An occasional 404 also occurs without a fault, so the status itself must have become more frequent.
   const count = failed.filter(({ status }) => status === after).length;

@@ -27,6 +27,26 @@ export const preflightTexts = {
     '{request} reçoit {status}. Les redirections ne sont pas suivies ; indiquez l’adresse finale pour tester cette page',
     '{request} recibe {status}. Las redirecciones no se siguen; indique la dirección final para probar esa página',
   ],
+  'resilience.preflight.failed': [
+    '{request} gets {status}, but its body reports a failure, so only that failure is tested',
+    '{request} reçoit {status}, mais son corps signale un échec : seul cet échec est testé',
+    '{request} recibe {status}, pero su cuerpo indica un fallo, así que solo se prueba ese fallo',
+  ],
+  'resilience.note.throttled': [
+    '{request} met a rate limit, so Orrery waited and slowed down. --rate {rate} starts at that pace',
+    '{request} a atteint une limite de débit : Orrery a attendu et ralenti. --rate {rate} démarre à ce rythme',
+    '{request} alcanzó un límite de peticiones, así que Orrery esperó y redujo el ritmo. --rate {rate} empieza a ese ritmo',
+  ],
+  'resilience.note.quota': [
+    'The run ended early, because the quota of {request} is used up. Raise its rate limit, or wait and set a lower --rate',
+    'Le test s’est arrêté, car le quota de {request} est épuisé. Relevez sa limite de débit, ou attendez et réduisez --rate',
+    'La prueba terminó antes, porque se agotó la cuota de {request}. Suba su límite, o espere y reduzca --rate',
+  ],
+  'resilience.said.throttled': [
+    'a rate limit rejected the requests',
+    'une limite de débit a rejeté les requêtes',
+    'un límite de peticiones las rechazó',
+  ],
   'resilience.preflight.error': [
     '{request} gets {status} without any fault',
     '{request} reçoit {status} sans aucune panne',

@@ -32,7 +32,7 @@ export type RequestCheck = {
   isRedacted: boolean;
   /**
    * - `login`, `rejected`: a 401, a 403 or a redirect to a login page; `rejected` if the request has credentials.
-   * - `error`: any other status from 400 up. `redirect`: any other redirect.
+   * - `error`: any other status from 400 up, or a body that reports a failure. `redirect`: any other redirect.
    * - `unstable`: the status varies. `shallow`: the request reaches only the service that receives it.
    */
   problem: 'no-response' | 'login' | 'rejected' | 'redirect' | 'error' | 'unstable' | 'shallow' | null;
@@ -69,7 +69,7 @@ export function checkRequest(
   const { status, location, isLoginRedirect } = typical;
   const problem = ((): Exclude<RequestCheck['problem'], 'no-response'> => {
     if (status === 401 || status === 403 || isLoginRedirect) return evidence.hasCredentials ? 'rejected' : 'login';
-    if (status >= 400) return 'error';
+    if (status >= 400 || evidence.isFailed) return 'error';
     // A form redirects after it has done its work.
     if (location !== null && !isWriteRequest(request)) return 'redirect';
     if ((byStatus[0]?.length ?? 0) < MIN_STABLE_RATIO * responses.length) return 'unstable';
@@ -78,7 +78,8 @@ export function checkRequest(
   const check = { request, status, location, services, isRedacted, problem };
   const statuses = byStatus.map((group) => `${group.length} × ${group[0]?.status}`).join(', ');
   const values = { request, status: statusText(check), statuses, service: services?.[0] ?? '' };
-  return { check, warning: problem && { text: `resilience.preflight.${problem}`, values } };
+  const cause = problem === 'error' && status < 400 ? 'failed' : problem;
+  return { check, warning: cause && { text: `resilience.preflight.${cause}`, values } };
 }
 
 /** The services that the user's request with this index reaches, nearest first; null if it was not captured. */

@@ -28,16 +28,17 @@ export class ReadRecorder {
     [this.#marks, this.#digestOf] = [new RegExp(`${prefix}(\\d{${SERIAL_DIGITS}})`, 'gi'), digestOf];
   }
 
-  describe(text: string): { body?: number; shown: number[] } {
+  describe(text: string): { body?: number; shown: number[]; marks: number } {
     const digest = this.#digestOf(text);
     if (!this.#bodies.has(digest) && this.#bodies.size < BODIES_MAX)
       this.#bodies.set(digest, isGeneric(text) ? null : this.#bodies.size + 1);
     const highest = new Map<number, number>();
-    for (const [, digits] of text.matchAll(this.#marks)) {
+    const marks = [...text.matchAll(this.#marks)];
+    for (const [, digits] of marks) {
       const own = this.writers.get(Number(digits));
       if (own !== undefined) highest.set(own, Math.max(highest.get(own) ?? 0, Number(digits)));
     }
     const body = this.#bodies.get(digest);
-    return { ...(body && { body }), shown: [...highest.values()] };
+    return { ...(body && { body }), shown: [...highest.values()], marks: marks.length };
   }
 }

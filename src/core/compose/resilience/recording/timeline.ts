@@ -2,6 +2,7 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { connectionKey, edgeOf, HOST, type ServiceEdge } from '../edge.ts';
 import type { Call, EventOf, KnownConnection, RecordedEvent, Service } from './events.ts';
+import { Responses } from './responses.ts';
 
 export type TimeRange = { startMs: number; endMs: number };
 export type MessageFlow = EventOf<'messages'>['flow'];
@@ -41,6 +42,7 @@ const ADDRESS_LAG_MS = 5_000;
 export class Timeline {
   readonly services = new Map<string, Service>();
   readonly connections = new Map<string, KnownConnection>();
+  readonly responses = new Responses();
   readonly exits: Exit[] = [];
   readonly starts: EventOf<'started'>[] = [];
   readonly gaps: EventOf<'gap'>[] = [];
@@ -55,6 +57,7 @@ export class Timeline {
   readonly #inFlight = new Map<number, Call>();
 
   add(event: RecordedEvent): void {
+    this.responses.add(event);
     if (event.type === 'calls') {
       for (const id of event.lost) this.#lose(id, event.atMs - REPEATED_WITHIN_MS);
       for (const call of event.calls) this.#insert(call);

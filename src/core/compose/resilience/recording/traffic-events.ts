@@ -26,6 +26,8 @@ export const readFields = {
   body: z.number().exactOptional(),
   /** The serial numbers of the marks in the body: the highest of each write request. Missing if it was not read. */
   shown: z.array(z.number()).exactOptional(),
+  /** How many marks it holds. */
+  marks: z.number().exactOptional(),
 };
 
 /** From now on, the user's requests are sent at least `gapMs` apart. */

@@ -1,0 +1,55 @@
+/** Indexes the responses to the user's requests, and the pace at which they are sent. Pure. */
+import type { EventOf, RecordedEvent } from './events.ts';
+
+export type Read = EventOf<'read'>;
+export type Write = EventOf<'write'>;
+export type RateLimit = NonNullable<EventOf<'paced'>['limit']>;
+
+/** After the wait for a rate limit, traffic needs this many rounds, and this long, to look normal again. */
+const [RESUMING_ROUNDS, RESUMING_MS] = [2, 3_000];
+
+export const isSuccess = ({ status, isFailed }: Read | Write): boolean => status !== null && status < 400 && !isFailed;
+
+export class Responses {
+  /** In the order of their ends. */
+  readonly reads: Read[] = [];
+  /** By serial number. */
+  readonly writes = new Map<number, Write>();
+  /** The least time between two requests; 0 unless the user or a rate limit has set it. */
+  gapMs = 0;
+  /** The last rejection by a rate limit. */
+  limit: RateLimit | null = null;
+  readonly #byTrace = new Map<number | undefined, Read | Write>();
+  readonly #requests = new Set<number>();
+
+  add(event: RecordedEvent): void {
+    if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
+    if (event.type !== 'read' && event.type !== 'write') return;
+    this.#requests.add(event.own);
+    if (event.trace !== undefined) this.#byTrace.set(event.trace, event);
+    if (event.type === 'read') this.reads.push(event);
+    else this.writes.set(event.serial, event);
+  }
+
+  /** The least time between two copies of one request. */
+  get roundMs(): number {
+    return this.gapMs * this.#requests.size;
+  }
+
+  /** Until when a rate limit makes the traffic unfit as evidence. */
+  get throttledUntilMs(): number {
+    if (this.limit === null) return -Infinity;
+    return this.limit.isUsedUp ? Infinity : this.limit.untilMs + Math.max(RESUMING_MS, RESUMING_ROUNDS * this.roundMs);
+  }
+
+  byTrace(trace: number | undefined): Read | Write | undefined {
+    return this.#byTrace.get(trace);
+  }
+
+  /** The successful reads of one request that began in this period. */
+  readsOf(own: number, startMs: number, endMs = Infinity): Read[] {
+    return this.reads.filter(
+      (one) => one.own === own && one.startMs >= startMs && one.startMs < endMs && isSuccess(one),
+    );
+  }
+}
