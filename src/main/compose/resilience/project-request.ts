@@ -12,7 +12,7 @@ import { sendRequest, type SendOptions } from '../../shared/system/http-client.t
 
 /** A larger body is not read. */
 const BODY_BYTES_MAX = 2 * 1_048_576;
-const DECOMPRESSORS = new Map([
+const DECOMPRESSORS = new Map<string, (bytes: Buffer, options: { maxOutputLength: number }) => Buffer>([
   ['gzip', unzipSync],
   ['deflate', unzipSync],
   ['br', brotliDecompressSync],
