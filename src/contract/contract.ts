@@ -28,6 +28,7 @@ import { clusterOptions, coursePorts, type KeptCluster } from './cluster-schema.
 import { clusterMethods } from './cluster-methods.ts';
 import * as inputs from './inputs.ts';
 import { learningMethods } from './learning-schema.ts';
+import { outsideMethods } from './outside-schema.ts';
 import { call, nothing, stream } from './methods.ts';
 import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
@@ -255,6 +256,7 @@ export const contract = {
 
   ...clusterMethods,
   ...learningMethods,
+  ...outsideMethods,
 
   /**
    * Streams the journal's events after `afterSeq`, then new ones as they occur. With `afterSeq: null`, it starts at the

@@ -7,6 +7,7 @@ import type { ResilienceProgress } from '#core/compose/resilience/runner/progres
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
+import { outsidePolicy } from './outside-schema.ts';
 
 export const resilienceStart = z.strictObject({
   faults: z.array(z.enum(FAULT_NAMES)).min(1),
@@ -28,6 +29,7 @@ export const resilienceStart = z.strictObject({
   arrivalMs: z.number().min(1_000).max(3_600_000).optional(),
   /** For stores whose credentials the project's containers do not show. */
   storeLogin: z.strictObject({ user: z.string().optional(), password: z.string().optional() }).optional(),
+  outside: outsidePolicy.optional(),
   /** First rebuilds or restarts the services that have changed, as a retest needs. */
   update: z.boolean().optional(),
   /** Whether to look for requests if there are none. It does by default. */

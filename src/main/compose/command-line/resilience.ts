@@ -22,12 +22,14 @@ import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
 import { checkLearnOptions, learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 import { printNothingToTest } from './resilience-offer.ts';
+import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
 import { isPrintable, readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 
 type ResilienceArguments = OutputOptions &
+  OutsideOptions &
   LearnOptions & {
     faults: FaultName[];
     only: string[];
@@ -103,6 +105,8 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
       "the user with which the audit reads a store, if the project's environment does not show one",
     )
     .option('--password <password>', "that user's password; ORRERY_STORE_PASSWORD keeps it out of the shell history")
+    .option('--allow-outside', 'repeat writes that call hosts outside the project, without asking')
+    .option('--block-outside', 'refuse connections that leave the project during the run')
     .option('--update', 'first rebuild or restart the changed services of a running project')
     .option('--baseline <file>', 'compare with this file, which is written if it does not exist')
     .option('--save <file>', 'keep the recording of the run in this file')
@@ -148,6 +152,8 @@ async function runOrReplay(
     options.expect.length > 0 ||
     options.rate !== undefined ||
     options.arrivalTimeout !== undefined ||
+    options.allowOutside ||
+    options.blockOutside ||
     options.save ||
     options.update
   )
@@ -210,6 +216,7 @@ async function resilience(
 ): Promise<ExitCode> {
   const { faults, only, search, save, update = false } = options;
   checkOutput(save);
+  const outside = outsidePolicyOf(ports, options);
   const arrivalMs = parseArrivalTimeout(options.arrivalTimeout);
   const { requests, notes } = readRequestOptions(options.request, options.header);
   const reads = readAuditOptions(options.read, options.header, requests, options.write.length > 0);
@@ -232,6 +239,7 @@ async function resilience(
       expected: options.expect,
       rate: options.rate,
       arrivalMs,
+      outside,
       ...search,
       isTemporary,
       update: update && !isTemporary && !learns(options),
@@ -256,9 +264,8 @@ async function resilience(
   };
   const testLearned: typeof test = (client, signal, isOwn) => {
     const run = () => test(client, signal, isOwn);
-    return learns(options)
-      ? withLearned({ ports, client, signal, options, storeLogin }, options.preferred, run)
-      : run();
+    const learnAndRun = () => withLearned({ ports, client, signal, options, storeLogin }, options.preferred, run);
+    return withOutsidePolicy(ports, client, outside, learns(options) ? learnAndRun : run);
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {
     if (!(await hasOpen(ports, client, project))) return null;

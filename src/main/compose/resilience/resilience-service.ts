@@ -8,6 +8,7 @@ import { mergeReports, withFixes } from '#core/compose/resilience/result/compari
 import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
 import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { Latest } from '../../shared/latest.ts';
+import { OutsideDeclined } from '../outside/visit.ts';
 import { lastOutput } from './exit-outputs.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
@@ -153,7 +154,8 @@ export class ResilienceService {
         await client.call('settings.write', { name: REPORT_SETTING, value });
       }
     } catch (error) {
-      ending = { ...ending, failure: signal.aborted ? null : toOrreryError(error, 'the panel').toBody() };
+      const isStopped = signal.aborted || error instanceof OutsideDeclined;
+      ending = { ...ending, failure: isStopped ? null : toOrreryError(error, 'the panel').toBody() };
     }
     await Promise.all(readings);
     client.close();

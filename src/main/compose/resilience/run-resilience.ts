@@ -13,6 +13,8 @@ import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import { buildReport } from '#core/compose/resilience/result/build-report.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
+import type { OutsideGuard } from '../outside/outside-guard.ts';
+import { guardRun } from './guarded-run.ts';
 import { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
@@ -48,6 +50,9 @@ export type ResilienceOptions = RunnerOptions & {
   rate?: TrafficOptions['rate'];
   arrivalMs?: ResilienceStart['arrivalMs'];
   storeLogin?: ResilienceStart['storeLogin'];
+  /** Watches for calls that leave the project, and applies the policy `outside` to them. */
+  guard?: OutsideGuard;
+  outside?: ResilienceStart['outside'];
   /** Whether to look for requests if none is named. The default is true. */
   findsRequests?: boolean | undefined;
   /** As in `ResilienceStart`. */
@@ -71,7 +76,6 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
   const snapshot = await client.call('cluster.picture', undefined);
   if (snapshot.project === null) throw new OrreryError('no-project');
   const releaseLock = lockForRun(snapshot);
-  const closing = new AbortController();
   const began: Input = {
     type: 'began',
     atMs: Date.now(),
@@ -87,10 +91,10 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     const found = finds ? await findRequests(client, signal, options.legacyPaths) : null;
     if (found !== null) options.onOffer?.(found.offer);
     const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
-    return await drive(
+    return await guardRun(
       { ...options, requests: found?.requests ?? named, renewsLogin: Boolean(options.learned) },
       [began, ...notes],
-      closing.signal,
+      drive,
     );
   } catch (error) {
     await client.call('faults.heal', { fault: 'all' }).catch(() => undefined);
@@ -98,7 +102,6 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     signal.throwIfAborted();
     throw error;
   } finally {
-    closing.abort();
     releaseLock();
   }
 }

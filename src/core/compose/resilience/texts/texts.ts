@@ -7,6 +7,7 @@ import { discoveryTexts } from './discovery-texts.ts';
 import { learningTexts } from './learning-texts.ts';
 import { legacyTexts } from './legacy-texts.ts';
 import { preflightTexts } from '../facts/preflight-texts.ts';
+import { outsideTexts } from './outside-texts.ts';
 import { repairTexts } from './repair-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
@@ -19,6 +20,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...learningTexts,
   ...legacyTexts,
   ...repairTexts,
+  ...outsideTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],
   'resilience.said.fails': ['fails: {names}', 'échoue : {names}', 'falla: {names}'],
