@@ -5,6 +5,7 @@ export type WeaknessKind =
   | 'lost-work'
   | 'partial-write'
   | 'race'
+  | 'wrong-response'
   | 'caller-ends'
   | 'pool-leak'
   | 'no-recovery'

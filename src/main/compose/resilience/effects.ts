@@ -12,7 +12,7 @@ import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
 import type { LearnedLogin } from './learned-login.ts';
 import { prepareRounds, sendRound } from './send-round.ts';
-import type { SyntheticTraffic } from './synthetic-traffic.ts';
+import { describeWorkload, type SyntheticTraffic } from './synthetic-traffic.ts';
 
 type Context = {
   client: Client;
@@ -42,6 +42,8 @@ export class Effects {
       () => null,
       (error: unknown) => {
         const { code, message: text } = toOrreryError(error, 'Orrery');
+        // An option that turns out to be wrong ends the run.
+        if (action.type === 'describe-workload') throw error;
         // There was nothing to heal: the fault had expired, or the user had healed it.
         return code === 'unknown-fault'
           ? message('resilience.said.ended-early')
@@ -122,11 +124,8 @@ export class Effects {
         return this.#context.login?.renew();
       case 'await-ready':
         return awaitReady(client, signal);
-      case 'describe-workload': {
-        for (const request of traffic.requests) request.freezeRate();
-        const requests = traffic.requests.map((request) => request.evidenceSince(action.sinceMs));
-        return record({ type: 'workload', atMs: Date.now(), requests, warnings: traffic.warnings });
-      }
+      case 'describe-workload':
+        return record(describeWorkload(traffic, action.sinceMs));
     }
   }
 

@@ -18,6 +18,7 @@ import { poolLeak } from './pool-leak.ts';
 import { race } from './race.ts';
 import { repeatedWrite } from './repeated-write.ts';
 import { retryStorm } from './retry-storm.ts';
+import { wrongResponse } from './wrong-response.ts';
 
 /** All claims, in the order of harm: wrong data, outages that last, outages that end, waste. */
 export const CLAIMS: readonly Claim[] = [
@@ -26,6 +27,7 @@ export const CLAIMS: readonly Claim[] = [
   repeatedWrite,
   race,
   partialWrite,
+  wrongResponse,
   callerEnds,
   poolLeak,
   noRecovery,
