@@ -1,4 +1,5 @@
-/** The store client's calls for the audit, which only read. Their results have names and counts, and no stored text. */
+/** The store client's calls for the audit, which only read. Their results have names, counts and the states of marked rows. */
+import type { RowState } from './row-state.ts';
 import type { Login, StoreServer } from './store-client.ts';
 
 export const READABLE_SYSTEMS = ['postgres', 'mysql', 'mongodb', 'redis'] as const;
@@ -30,8 +31,18 @@ export type ServerScope =
   | 'all'
   | { marks: string[]; numbers: { name: string; field: string | null }[]; isInterim?: boolean | undefined };
 
+/** The marks in one place. A serial number occurs once for each row, document, key or element that has it. */
+export type FoundMarks = {
+  serials: number[];
+  expires: boolean;
+  /** The rows that belong to a single write, grouped by their state. */
+  states?: { state: RowState; serials: number[] }[];
+  /** The store keeps these entries for consumers. */
+  isQueue?: true;
+};
+
 export type ServerReading = {
-  marks: { name: string; serials: number[]; expires: boolean }[];
+  marks: ({ name: string } & FoundMarks)[];
   numbers: { name: string; field: string | null; value: number }[];
   unread: { name: string; cause: string }[];
 };

@@ -1,8 +1,8 @@
 /**
  * What the audit reads from a project's stores. Each copy of a write request carries a *mark*: the run's prefix and a
- * serial number. A reading has names and counts, and no stored text.
+ * serial number. A reading has names, counts and the states of marked rows.
  */
-import { SERIAL_DIGITS } from '#protocol/store-reading.ts';
+import { SERIAL_DIGITS, type FoundMarks } from '#protocol/store-reading.ts';
 
 export { SERIAL_DIGITS };
 
@@ -29,8 +29,7 @@ export type Unread = { store: string; name: string | null; cause: string };
 export type Reading = {
   /** The stores that were read, whether or not they hold a mark. */
   stores: string[];
-  /** The places that hold marks. A serial number occurs once for each row, document, key or element that has it. */
-  marks: (Place & { serials: number[]; expires: boolean })[];
+  marks: (Place & FoundMarks)[];
   /**
    * Numbers that may count writes. A null `field` is the number of rows, documents, keys or elements. Any other is the sum
    * of a numeric column or field, or `value` for Redis strings. Data that expires is left out.

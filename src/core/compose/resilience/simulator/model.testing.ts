@@ -1,6 +1,23 @@
 /** The model of a project. Its parameters are the truth that a verdict has to find; it shares no constant with the claims. */
 import type { Call } from '../recording/events.ts';
 
+/** The row that a call adds for its request. */
+type StoredRow = {
+  table: string;
+  state?: string;
+  isUnique?: boolean;
+  /** Older rows beyond this number are removed. */
+  keeps?: number;
+  /** The row has a time to live, which outlasts the run. */
+  expires?: boolean;
+  /** The row lacks the request's mark. */
+  isAnonymous?: boolean;
+  /** The rows are spread over this many tables. */
+  shards?: number;
+  /** No row is added within this time of the last. */
+  debounceMs?: number;
+};
+
 /** One call in a request or a job, with the client's behaviour on that code path. */
 export type Step = {
   to: string;
@@ -32,9 +49,9 @@ export type Step = {
   transaction?: 'checked' | 'unchecked';
   /** A statement that each connection prepares once. A tap cannot name it on a connection that predates the capture. */
   isPrepared?: boolean;
-  /** Adds a row for its request. `isUnique`: at most one. `keeps`: older rows beyond this number are removed.
-   * `isAnonymous`: the row lacks the request's mark. */
-  stores?: { table: string; isUnique?: boolean; keeps?: number; isAnonymous?: boolean };
+  stores?: StoredRow;
+  /** Gives the latest row of its request a state, or deletes it. */
+  updates?: { table: string; state: string | null };
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
   publish?: 'confirmed' | 'one-way';
 };
@@ -114,7 +131,7 @@ export type Overload = {
 };
 
 /** `unreadable` names the stores for which Orrery has no password. */
-export type AuditModel = { isMarked: boolean; ignored?: string[]; unreadable?: string[] };
+export type AuditModel = { isMarked: boolean; ignored?: string[]; unreadable?: string[]; arrivalMs?: number };
 
 export type ProjectModel = {
   services: Record<string, ServiceModel>;

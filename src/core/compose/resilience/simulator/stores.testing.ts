@@ -17,7 +17,9 @@ const JOB_MS = 300;
 const TAKE_MS = 5;
 
 /** `cause` is the request that wrote it. A job is not handed out before `lockedUntilMs`. */
-type Row = { cause: Cause; lockedUntilMs: number; isActive?: boolean };
+type Row = { cause: Cause; atMs: number; lockedUntilMs: number; state: string | undefined };
+
+const serialsOf = (rows: readonly Row[]): number[] => rows.map(({ cause }) => cause.id);
 
 export class Stores {
   /** The indexes of the write requests that are not being sent. */
@@ -28,6 +30,7 @@ export class Stores {
   /** The writes of open transactions, by the caller's port. */
   readonly #uncommitted = new Map<number, Message>();
   readonly #anonymous = new Set<Row[]>();
+  readonly #expiring = new Set<Row[]>();
   readonly #recorder = new CountRecorder();
   #inFlight = 0;
 
@@ -35,7 +38,8 @@ export class Stores {
     [this.#world, this.#model] = [world, model];
     if (model === undefined) return;
     const requests = writers.map((own) => ({ own, isMarked: model.isMarked }));
-    world.inbox.push({ type: 'audit', atMs: world.clock.nowMs, prefix: 'zq', requests, ignored: model.ignored ?? [] });
+    const { ignored = [], arrivalMs } = model;
+    world.inbox.push({ type: 'audit', atMs: world.clock.nowMs, prefix: 'zq', requests, ignored, ...(arrivalMs && { arrivalMs }) });
   }
 
   rowsOf(store: string, name: string): Row[] {
@@ -49,13 +53,29 @@ export class Stores {
   apply(message: Message): void {
     const { step, socket, cause } = message;
     if (step.transaction) return void this.#uncommitted.set(socket.port, message);
-    const { to, stores } = step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
+    const { to, stores, updates } = step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
     this.#uncommitted.delete(socket.port);
-    if (stores === undefined || cause === undefined) return;
-    const rows = this.rowsOf(to, stores.table);
-    if (stores.isAnonymous) this.#anonymous.add(rows);
-    if (!(stores.isUnique && rows.some((row) => row.cause === cause))) rows.push({ cause, lockedUntilMs: 0 });
-    rows.splice(0, rows.length - (stores.keeps ?? Infinity));
+    if (stores && cause) this.#insert(to, stores, cause);
+    if (updates && cause) this.#update(to, updates, cause);
+  }
+
+  #insert(store: string, stored: NonNullable<Step['stores']>, cause: Cause): void {
+    const { table, state, shards, debounceMs = 0, keeps = Infinity } = stored;
+    const atMs = this.#world.clock.nowMs;
+    const rows = this.rowsOf(store, shards ? `${table}_${cause.id % shards}` : table);
+    if (stored.isAnonymous) this.#anonymous.add(rows);
+    if (stored.expires) this.#expiring.add(rows);
+    if (atMs - (rows.at(-1)?.atMs ?? -Infinity) < debounceMs) return;
+    if (!(stored.isUnique && rows.some((row) => row.cause === cause))) rows.push({ cause, atMs, lockedUntilMs: 0, state });
+    rows.splice(0, rows.length - keeps);
+  }
+
+  #update(store: string, { table, state }: NonNullable<Step['updates']>, cause: Cause): void {
+    const rows = this.rowsOf(store, table);
+    const row = rows.findLast((one) => one.cause === cause);
+    if (row === undefined) return;
+    if (state === null) rows.splice(rows.indexOf(row), 1);
+    else row.state = state;
   }
 
   exited(service: string): void {
@@ -97,12 +117,13 @@ export class Stores {
           ({ place, rows }) =>
             isMarked && !this.#anonymous.has(rows) && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)),
         )
-        .map(({ place, rows }) => ({ ...place, serials: rows.map(({ cause }) => cause.id), expires: false })),
+        .map(({ place, rows }) => ({ ...place, serials: serialsOf(rows), expires: this.#expiring.has(rows),
+ states: [...Map.groupBy(rows, ({ state }) => state)].flatMap(([status, group]) => status === undefined ? [] : { state: { status }, serials: serialsOf(group) }) })),
       numbers: tables
-        .filter(({ place }) => scope === 'all' || isIn(scope.numbers, place))
+        .filter(({ place, rows }) => !this.#expiring.has(rows) && (scope === 'all' || isIn(scope.numbers, place)))
         .flatMap(({ place, rows }) => [
           { ...place, field: null, value: rows.length },
-          { ...place, field: IN_PROGRESS, value: rows.filter(({ isActive }) => isActive).length },
+          { ...place, field: IN_PROGRESS, value: rows.filter(({ state }) => state === 'active').length },
         ]),
       unread: all.flatMap(({ service }) =>
         stores.includes(service) ? [] : { store: service, name: null, cause: 'denied' },
@@ -120,7 +141,7 @@ export class Stores {
       if (!process.isListening || !(yield* process.client.perform(poll))) continue;
       for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs).slice(0, consumer.batch)) {
         row.lockedUntilMs = clock.nowMs + (consumer.expiresMs ?? LOCK_MS);
-        row.isActive = true;
+        row.state = 'active';
         process.spawn(this.#run(process, consumer, rows, row));
         if (consumer.batch !== undefined) yield* clock.sleep(TAKE_MS);
       }
@@ -136,8 +157,9 @@ export class Stores {
     const remove = (): unknown =>
       expiresMs ? (row.lockedUntilMs = Infinity) : rows.includes(row) && rows.splice(rows.indexOf(row), 1);
     if (acknowledges === 'first') remove();
-    if (yield* process.work(steps, row.cause, JOB_MS)) remove();
+    const isDone = yield* process.work(steps, row.cause, JOB_MS);
+    if (isDone) remove();
     else row.lockedUntilMs = this.#world.clock.nowMs + retryMs;
-    row.isActive = false;
+    row.state = isDone ? 'done' : 'waiting';
   }
 }
