@@ -103,6 +103,11 @@ function everyRequestEnds(facts: CheckFacts): Result {
   }
 
   const waitMs = elapsedMs(oldest, during.endMs);
+  // No longer fault would show more. Under `hung`, the calls show the timeout.
+  if (clientsLeaveEarly(late, facts))
+    return facts.fault === 'hung' && closedCalls(facts).timely.length > 0
+      ? notApplicable('the clients leave before the timeout')
+      : unobservable(timed('resilience.unseen.timeout', waitMs));
   if (waitMs >= OVERDUE_MS) {
     // A starved caller may only be slow to work through a limited number of retries.
     const isRetrying = facts.calls.length > MIN_RETRIES * requests.length;
@@ -164,6 +169,15 @@ function keepTimingOut(late: readonly Call[], { during: { endMs } }: CheckFacts)
     2 * elapsedMs(first) >= OVERDUE_MS ||
     answered.some((request) => (request.endMs ?? 0) >= secondRoundMs) ||
     !late.some(isSuspect)
+  );
+}
+
+/** Whether the requests that still wait only replace earlier ones, whose clients had a short timeout of their own. */
+function clientsLeaveEarly(late: readonly Call[], { during: { endMs }, faultMs }: CheckFacts): boolean {
+  const left = new Set(late.filter((one) => one.outcome === 'gave-up' && !isInFlightAt(one, endMs)).map(keyOfCall));
+  return (
+    faultMs >= SAMPLES.hung.ms + OUTLAST_MS &&
+    late.every((one) => elapsedMs(one, endMs) < OUTLAST_MS && (!isInFlightAt(one, endMs) || left.has(keyOfCall(one))))
   );
 }
 
