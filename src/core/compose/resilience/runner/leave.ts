@@ -30,6 +30,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const { addresses, isTemporary, calmMs, unrepaired } = ending;
   [run.step, run.restarter] = ['restoring', null];
   run.start({ type: 'hurry', requests: [] });
+  run.start({ type: 'send-singly', gapMs: null });
   // Heal before and after the effects in flight: a restart may wait for a health check that a fault fails, and an
   // injection may end after the first healing.
   yield* run.perform({ type: 'heal', trial: null });

@@ -1,9 +1,10 @@
 /** Runs one trial: injects its fault, holds it until the claims are decided, heals it, and watches the recovery. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { talliesOf } from '../audit/tally.ts';
 import { outletsAmong, ownsOf } from '../audit/write-path.ts';
 import { awaitedBy } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
-import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
+import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { typicalCount, type Usage } from '../facts/usage.ts';
@@ -27,6 +28,10 @@ const QUICK_JOB_MS = 2_000;
 const FLOOD_MS = 3_000;
 /** Covers a `stop_grace_period` far above the default. */
 const STOP_MS = 120_000;
+/** Under `cut`, a write's jobs get at most this long before the next write. */
+const MAX_GAP_MS = 600;
+/** Maximum wait for the writes before a `start`, and the pause between their counts. */
+const [DRAIN_MS, DRAIN_POLL_MS] = [15_000, 500];
 
 export class TrialRun {
   readonly #run: Run;
@@ -66,9 +71,13 @@ export class TrialRun {
     const { fault } = this.#job;
     const { usage } = this.#facts();
     const maxMs = FAULTS[fault].maxMs + nextRequestWithinMs(usage.traffic);
+    // With one write at a time, the call that was cut and the lines that were logged belong to that write.
+    const isSingly = fault === 'cut' && this.#job.writes === 'audited';
+    if (isSingly) this.#run.start({ type: 'send-singly', gapMs: Math.min(MAX_GAP_MS, this.#lagMs) });
     if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
       yield* this.#hold(maxMs, minimumMs(fault, usage));
     yield* this.#heal();
+    if (isSingly) this.#run.start({ type: 'send-singly', gapMs: null });
   }
 
   /** Delays the service's calls, so that the stop or the kill meets requests and jobs in flight. */
@@ -109,8 +118,7 @@ export class TrialRun {
     const signalMs = run.nowMs;
     this.#enter('signalled');
     const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
-    const hasExited = (): boolean =>
-      run.outcomes.has(restart) || run.timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
+    const hasExited = (): boolean => this.#hasExited(service, restart, signalMs);
     yield* run.until(hasExited, floods ? FLOOD_MS : Infinity);
     run.start({ type: 'hurry', requests: [] });
     yield* run.until(hasExited);
@@ -136,10 +144,10 @@ export class TrialRun {
   *#start(service: string): Procedure {
     const run = this.#run;
     const { without } = this.#job;
+    yield* this.#drainWrites();
     if (without !== undefined) {
-      this.#enter('signalled');
       const sinceMs = run.nowMs;
-      const restart = run.start({ type: 'restart', service, without });
+      const restart = yield* this.#restartIdle({ type: 'restart', service, without });
       // The restart goes on waiting for a service that has exited.
       yield* run.until(
         () => run.outcomes.has(restart) || without.every((one) => run.timeline.startedMs(one) > sinceMs),
@@ -151,12 +159,50 @@ export class TrialRun {
     );
     const { maxMs } = FAULTS.start;
     if (yield* this.#inject(dependencies.map((usage) => linkFault(usage, maxMs, { refusalShare: 1 })))) {
-      this.#enter('signalled');
       // The restart ends only when the service is healthy, which it may not be without its dependencies.
-      run.start({ type: 'restart', service });
+      yield* this.#restartIdle({ type: 'restart', service });
       yield* this.#hold(maxMs);
-    }
+    } else this.#resumeWrites();
     yield* this.#heal();
+  }
+
+  /** The old process meets the refusal and the signal too. What it would lose then is no defect of the start. */
+  *#drainWrites(): Procedure {
+    if (this.#job.writes !== 'audited') return;
+    const run = this.#run;
+    const { audit } = run.assessment;
+    yield* run.perform({ type: 'send-writes', requests: [] });
+    for (const startMs = run.nowMs; run.nowMs - startMs < DRAIN_MS; yield* run.wait(DRAIN_POLL_MS)) {
+      yield* countOnce(run);
+      const tallies = talliesOf(audit, audit.ledger.openPeriod(this.id, run.nowMs));
+      // This count leaves out what is read through the application, which gets its normal lag instead.
+      const isDue = run.nowMs - startMs > 2 * this.#lagMs;
+      if (tallies.every(({ isComplete, unread }) => isComplete || (unread.length > 0 && isDue))) return;
+    }
+  }
+
+  /** Resumes the writes once the old process has exited. Returns the effect, which is still in flight. */
+  *#restartIdle(action: Extract<Action, { type: 'restart' }>): Procedure<number> {
+    this.#enter('signalled');
+    const [signalMs, restart] = [this.#run.nowMs, this.#run.start(action)];
+    if (this.#job.writes === 'audited')
+      yield* this.#run.until(() => this.#hasExited(action.service, restart, signalMs));
+    this.#resumeWrites();
+    return restart;
+  }
+
+  get #lagMs(): number {
+    return maxOf(this.#run.assessment.audit.destinations.map(({ lagMs }) => lagMs));
+  }
+
+  #resumeWrites(): void {
+    if (this.#job.writes === 'audited')
+      this.#run.start({ type: 'send-writes', requests: this.#run.assessment.audit.writers });
+  }
+
+  #hasExited(service: string, restart: number, signalMs: number): boolean {
+    const { outcomes, timeline } = this.#run;
+    return outcomes.has(restart) || timeline.exits.some((exit) => exit.service === service && exit.atMs >= signalMs);
   }
 
   /** Keeps the fault for `minMs` and while a claim waits for it, and runs the health checks if one asks for them. */
