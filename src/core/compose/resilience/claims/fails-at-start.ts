@@ -3,6 +3,7 @@ import { hasFailed } from '../../project/requests.ts';
 import { hasResponse } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Recovery } from '../facts/recovery.ts';
+import { isLoading } from '../facts/stalls.ts';
 import { isStarting } from '../facts/symptoms.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { message, timed } from '../message.ts';
@@ -26,7 +27,9 @@ function worksAfterEarlyStart(facts: CheckFacts): Result {
   const triedMs = refused.reduce((firstMs, { startMs }) => Math.min(firstMs, startMs), exit?.atMs ?? Infinity);
   if (after === null || recovery === null) {
     const endMs = triedMs === Infinity ? start.atMs + FIRST_ATTEMPT_MS : triedMs + OUTAGE_MS;
-    return during.endMs < endMs || (triedMs === Infinity && isStarting(timeline, edge.from, during.endMs))
+    const isSlow = (): boolean =>
+      isStarting(timeline, edge.from, during.endMs) || (facts.isStarved && isLoading(facts, edge.from, during.endMs));
+    return during.endMs < endMs || (triedMs === Infinity && isSlow())
       ? inconclusive(message('resilience.said.silent'), { awaits: 'fault' })
       : awaitsRecovery();
   }
@@ -77,8 +80,10 @@ function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, recov
   const waitedMs = after.endMs - after.startMs;
   if (waitedMs < STALE_ADDRESS_MS + 2 * nextRequestWithinMs(usage.traffic)) return awaitsRecovery();
   // A slow start is no defect, if the service has reached its dependencies, or has lacked the CPU to try them.
-  const isLoading = facts.isStarved && startup.refused.every(({ startMs }) => startMs < timeline.startedMs(edge.from));
-  if ((witnesses.length > 0 || isLoading) && isStarting(timeline, edge.from, after.endMs)) return awaitsRecovery();
+  const lacksCpu = facts.isStarved && startup.refused.every(({ startMs }) => startMs < timeline.startedMs(edge.from));
+  const isSlow =
+    isStarting(timeline, edge.from, after.endMs) || (facts.isOpen && isLoading(facts, edge.from, after.endMs));
+  if ((witnesses.length > 0 || lacksCpu) && isSlow) return awaitsRecovery();
   // A service whose calls succeed may still be starting. One that serves all of its requests has had no reason to call.
   const servesAll = requests.length > 0 && !requests.some(normal.fails) && !missing.includes('pushed');
   if (missing.length === 0 || servesAll)
@@ -91,6 +96,7 @@ function worksAgain(facts: CheckFacts, startup: Startup, after: TimeRange, recov
 export const failsAtStart: Claim = {
   kind: 'fails-at-start',
   faults: ['start'],
+  supersedes: ['no-recovery'],
   needsRestart: true,
   evaluate: worksAfterEarlyStart,
   texts: {

@@ -1,6 +1,7 @@
 /** Claim: a service exits by itself once it is told to stop and has finished its work. */
 import { hasResponse, isBlockingRead, isHousekeeping, isInFlightAt, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import { routinesOf } from '../facts/stalls.ts';
 import { message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import type { Exit } from '../recording/timeline.ts';
@@ -23,7 +24,19 @@ function exitsByItself(facts: CheckFacts): Result {
   if (busy.length > 0)
     return inconclusive(timed('resilience.said.killed-busy', service.graceMs), isOwn ? { isContrary: true } : {});
   const values = { from: service.service, signal: service.stopSignal };
-  if (!hasStoppedListening(facts, stop))
+  const isListening = !hasStoppedListening(facts, stop);
+  const to = isListening ? droppedCallee(facts, stop) : undefined;
+  if (to !== undefined)
+    return violated(
+      timed('resilience.weak.ignores-stop.unfinished', service.graceMs, { ...values, to }),
+      'connection',
+      [],
+      {
+        label: message('resilience.kind.ignores-stop.lingers'),
+        remedy: message('resilience.remedy.ignores-stop.unfinished'),
+      },
+    );
+  if (isListening)
     return violated(timed('resilience.weak.ignores-stop', service.graceMs, values), 'connection', [], {
       topic: 'ignores-stop',
     });
@@ -39,6 +52,22 @@ function exitsByItself(facts: CheckFacts): Result {
 function hasStoppedListening({ timeline, edge }: CheckFacts, { exitMs, graceMs }: Stop): boolean {
   const requests = timeline.inbound(edge.from, { startMs: exitMs - graceMs / 2, endMs: exitMs - TIMING_MS });
   return requests.some(({ outcome }) => outcome === 'refused') && !requests.some(hasResponse);
+}
+
+/** A callee to which the service's background work went until the signal, and not in the second half of the grace period. */
+function droppedCallee(facts: CheckFacts, { signalMs, exitMs, graceMs }: Stop): string | undefined {
+  const { timeline, edge, trial } = facts;
+  if (timeline.gaps.some(({ service, atMs }) => service === edge.from && atMs >= trial.atMs)) return undefined;
+  const late = { startMs: exitMs - graceMs / 2, endMs: exitMs };
+  const before = { startMs: signalMs - graceMs / 2, endMs: signalMs };
+  const [usage] =
+    [...Map.groupBy(routinesOf(facts, edge.from), (routine) => routine.usage)].find(
+      ([{ traffic }, routines]) =>
+        (traffic.intervalMs ?? Infinity) < graceMs / 4 &&
+        routines.some((routine) => routine.successesIn(before) > 0) &&
+        routines.every((routine) => routine.successesIn(late) === 0),
+    ) ?? [];
+  return usage?.to;
 }
 
 /** When Orrery asked for the stop, and the exit that followed. `wasKilled` is set if the grace period ran out. */
@@ -104,6 +133,16 @@ export const ignoresStop: Claim = {
       'After the last request, close idle connections, pools and timers, or exit explicitly. If the cleanup needs longer, raise `stop_grace_period`.',
       'Après la dernière requête, fermez les connexions inactives, les pools et les minuteurs, ou quittez explicitement. Si le nettoyage demande plus de temps, augmentez `stop_grace_period`.',
       'Tras la última petición, cierre las conexiones inactivas, los pools y los temporizadores, o salga explícitamente. Si la limpieza necesita más tiempo, aumente `stop_grace_period`.',
+    ],
+    'resilience.weak.ignores-stop.unfinished': [
+      '{from} begins to stop after {signal}, but does not finish: its calls to {to} end, and it is killed after {time}',
+      '{from} commence à s’arrêter après {signal}, mais ne termine pas : ses appels à {to} cessent, puis il est tué après {time}',
+      '{from} empieza a detenerse tras {signal}, pero no acaba: sus llamadas a {to} cesan, y se le mata tras {time}',
+    ],
+    'resilience.remedy.ignores-stop.unfinished': [
+      'Wait for the jobs in progress before closing their connections, and then exit explicitly. If that needs longer, raise `stop_grace_period`.',
+      'Attendez les tâches en cours avant de fermer leurs connexions, puis quittez explicitement. Si cela demande plus de temps, augmentez `stop_grace_period`.',
+      'Espere a las tareas en curso antes de cerrar sus conexiones, y luego salga explícitamente. Si hace falta más tiempo, aumente `stop_grace_period`.',
     ],
     'resilience.said.killed-once': [
       'in one of two attempts it stopped listening, but was killed after {time}',

@@ -1,8 +1,8 @@
 /** Claim: after the fault, the connection works again, and so do the requests that use it. */
 import { hasFailed } from '../../project/requests.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { edgeOf } from '../edge.ts';
-import { hasResponse, isBroker, isFailedConnect, isInFlightAt, maxOf } from '../facts/calls.ts';
+import { edgeOf, isService } from '../edge.ts';
+import { hasResponse, isBroker, isFailedConnect, isInFlightAt, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commonStatus } from '../facts/normal.ts';
 import { namesOf, requestsOf } from '../facts/operations.ts';
@@ -10,10 +10,21 @@ import type { Recovery } from '../facts/recovery.ts';
 import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { operationKey } from '../facts/usage.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
-import { CONNECTION_FAULTS, type Call } from '../recording/events.ts';
+import { CONNECTION_FAULTS, SERVICE_FAULTS, type Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
-import { awaitsRecovery, holds, inconclusive, NETWORK_FAULTS, violated, type Claim, type Result } from './claim.ts';
+import {
+  awaitsRecovery,
+  holds,
+  inconclusive,
+  NETWORK_FAULTS,
+  notApplicable,
+  violated,
+  type Claim,
+  type Result,
+} from './claim.ts';
 import { affectedCalls, faultWitnesses } from './exposure.ts';
+import { awaitsBatch, LASTING_MS, MIN_REQUESTS, serviceWorksAgain, workResumes } from './no-recovery-service.ts';
+import { noRecoveryTexts } from './no-recovery-texts.ts';
 
 /** Covers a backoff or an open circuit breaker of 30 s. */
 export const RECOVERY_MS = 35_000;
@@ -29,12 +40,14 @@ const STARTUP_MS = 60_000;
 const IDLE_WATCH_MS = 4_000;
 /** A backoff that doubles, with jitter, grows by at most this factor from one attempt to the next. */
 const BACKOFF_GROWTH = 3;
-const LASTING_MS = 10_000;
-const MIN_REQUESTS = 3;
 
 function worksAgain(facts: CheckFacts): Result {
   const { after, recovery, usage, timeline, edge } = facts;
   if (after === null || recovery === null) return awaitsRecovery();
+  if (isService(edge)) {
+    const isLoggedOut = after.endMs - after.startMs >= RECOVERY_MS && lostLoginsOf(facts, latelyIn(after)) !== null;
+    return isLoggedOut ? notApplicable('the requests need a new login') : serviceWorksAgain(facts);
+  }
   if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds(faultWitnesses(facts));
   const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
   if (recovery.isSteady && isWatched)
@@ -50,6 +63,11 @@ function worksAgain(facts: CheckFacts): Result {
     ? brokenConnection(facts, recovery, after)
     : lastingFailures(facts, recovery, after);
 }
+
+const latelyIn = ({ startMs, endMs }: TimeRange): TimeRange => ({
+  startMs: Math.max(startMs, endMs - LASTING_MS),
+  endMs,
+});
 
 /** A poller whose calls all succeeded has nothing to recover from, which saves waiting for its next poll. */
 const sawNoFailure = ({ calls, during, exits }: CheckFacts): boolean =>
@@ -184,9 +202,11 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
     });
   const cause = symptom === '' ? null : gaveUp(facts);
   if (cause !== null) return cause;
+  const isAnswered = symptom === '' && examples.every(hasResponse);
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
-    topic: 'no-recovery',
+    ...(isAnswered ? { remedy: remedyIfAnswered(examples.at(-1)) } : { topic: 'no-recovery' }),
+    ...(symptom === '.connected' && { remedy: message('resilience.remedy.no-recovery.stalled') }),
     ...(pendingConnect(facts) &&
       !hasReached(facts, after.startMs) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.
@@ -202,6 +222,7 @@ function brokenConnection(facts: CheckFacts, { missing }: Recovery, after: TimeR
   if (stale !== undefined && !timeline.calls(edge, { ...after, startMs: stale.startMs }).some(hasResponse))
     return unrecovered(facts, after, hangsOn(stale, after) ? '.dead-socket' : '.address', lastCalls);
   if (lacksCalls && lastCalls.some(hasFailed)) return unrecovered(facts, after, '', lastCalls);
+  if (awaitsBatch(facts, after)) return awaitsRecovery();
 
   // No call fails, but some of the usual traffic is missing. That is a weak spot only if there was something to carry.
   const unseen = inconclusive(
@@ -248,7 +269,7 @@ function hasIdleProducers({ edge, normal, timeline }: CheckFacts, after: TimeRan
 /** The connection works again, but requests do not: for example, because a pool keeps dead connections. */
 function lastingFailures(facts: CheckFacts, { abnormal }: Recovery, after: TimeRange): Result {
   const { timeline, normal, edge } = facts;
-  const lately = { ...after, startMs: Math.max(after.startMs, after.endMs - LASTING_MS) };
+  const lately = latelyIn(after);
   const lostLogins = lostLoginsOf(facts, lately);
   if (lostLogins !== null) return inconclusive(lostLogins, { isContrary: true });
   const requests = abnormal.flatMap((origin) => requestsOf(timeline, origin, lately));
@@ -257,12 +278,22 @@ function lastingFailures(facts: CheckFacts, { abnormal }: Recovery, after: TimeR
   const isCalleeFailing = timeline.calls(edge, lately).some(({ status = 0 }) => status >= 500);
   const failsAtCaller = facts.usage.parents.size === 0 || timeline.inbound(edge.from, lately).some(normal.fails);
   if (failed.length < MIN_REQUESTS || isCalleeFailing || !failsAtCaller)
-    return inconclusive(message('resilience.said.unsettled'), { isContrary: true });
+    return workResumes(facts, after) ?? inconclusive(message('resilience.said.unsettled'), { isContrary: true });
   const values = { ...edgeOf(edge), percent: Math.round((100 * failed.length) / requests.length) };
-  return violated(message('resilience.weak.no-recovery.partly', values), 'operations', failed.slice(-2), {
-    topic: 'no-recovery',
-  });
+  const calls = timeline.calls(edge, lately).filter(({ endMs }) => endMs !== null);
+  const partly = message('resilience.weak.no-recovery.partly', values);
+  if (!calls.every(hasResponse)) return violated(partly, 'operations', failed.slice(-2), { topic: 'no-recovery' });
+  const usualCodes = new Set(facts.usage.calls.map(({ errorCode }) => errorCode));
+  const rejected = calls.findLast(({ errorCode }) => errorCode !== undefined && !usualCodes.has(errorCode));
+  const description = rejected?.errorCode
+    ? message('resilience.weak.no-recovery.answered', { ...values, name: nameOf(rejected), code: rejected.errorCode })
+    : partly;
+  return violated(description, 'operations', failed.slice(-2), { remedy: remedyIfAnswered(rejected) });
 }
+
+/** A caller whose calls get responses has reconnected. */
+const remedyIfAnswered = (call: Call | undefined): ResilienceMessage =>
+  message(`resilience.remedy.no-recovery.${call?.errorCode === 'NOSCRIPT' ? 'script' : 'answered'}`);
 
 /** The note about requests from outside that are now redirected or denied, because a restart ended their session. */
 export function lostLoginsOf(
@@ -284,106 +315,8 @@ export function lostLoginsOf(
 
 export const noRecovery: Claim = {
   kind: 'no-recovery',
-  faults: CONNECTION_FAULTS,
+  faults: [...CONNECTION_FAULTS, ...SERVICE_FAULTS],
   needsRestart: true,
   evaluate: worksAgain,
-  texts: {
-    'resilience.title.no-recovery': ['No recovery', 'Aucune reprise', 'Sin recuperación'],
-    'resilience.kind.no-recovery': ['does not recover', 'ne se rétablit pas', 'no se recupera'],
-    'resilience.kind.no-recovery.within': [
-      'no recovery within {time}',
-      'aucune reprise en {time}',
-      'sin recuperación en {time}',
-    ],
-    'resilience.kind.no-recovery.address': [
-      'still calls the old address after {time}',
-      'appelle encore l’ancienne adresse après {time}',
-      'sigue llamando a la dirección anterior tras {time}',
-    ],
-    'resilience.weak.no-recovery': [
-      '{from} does not reach {to} again within {time}: its requests keep failing',
-      '{from} ne joint plus {to} en {time} : ses requêtes échouent toujours',
-      '{from} no vuelve a alcanzar a {to} en {time}: sus peticiones siguen fallando',
-    ],
-    'resilience.weak.no-recovery.silent': [
-      '{from} does not reach {to} again within {time}: it sends no more requests',
-      '{from} ne joint plus {to} en {time} : il n’envoie plus de requêtes',
-      '{from} no vuelve a alcanzar a {to} en {time}: ya no envía peticiones',
-    ],
-    'resilience.weak.no-recovery.partly': [
-      '{percent}% of the requests to {from} keep failing after {to} is back',
-      '{percent} % des requêtes à {from} échouent encore après le retour de {to}',
-      'El {percent} % de las peticiones a {from} sigue fallando tras volver {to}',
-    ],
-    'resilience.weak.no-recovery.address': [
-      '{from} still calls the old address of {to} {time} after its restart',
-      '{from} appelle encore l’ancienne adresse de {to} {time} après son redémarrage',
-      '{from} sigue llamando a la dirección anterior de {to} {time} después de su reinicio',
-    ],
-    'resilience.weak.no-recovery.dead-socket': [
-      '{from} still waits on an open connection to the old address of {to} {time} after its restart',
-      '{from} attend encore sur une connexion ouverte vers l’ancienne adresse de {to} {time} après son redémarrage',
-      '{from} sigue esperando en una conexión abierta a la dirección anterior de {to} {time} después de su reinicio',
-    ],
-    'resilience.remedy.no-recovery.connecting': [
-      'Its last attempt to connect got no response. Set a connect timeout, and keep trying.',
-      'Sa dernière tentative de connexion est restée sans réponse. Définissez un timeout de connexion, et continuez d’essayer.',
-      'Su último intento de conexión no obtuvo respuesta. Configure un timeout de conexión, y siga intentándolo.',
-    ],
-    'resilience.remedy.no-recovery.dead-socket': [
-      'Set a socket timeout, so that the client closes a dead connection and opens a new one.',
-      'Définissez un timeout de socket, afin que le client ferme une connexion morte et en ouvre une autre.',
-      'Configure un timeout de socket, para que el cliente cierre una conexión muerta y abra otra.',
-    ],
-    'resilience.weak.no-recovery.subscription': [
-      '{from} receives no messages from {to} within {time} after the fault',
-      '{from} ne reçoit aucun message de {to} dans les {time} qui suivent la panne',
-      '{from} no recibe mensajes de {to} en los {time} posteriores al fallo',
-    ],
-    'resilience.weak.no-recovery.connected': [
-      '{from} reaches {to} again, but does not resume its calls within {time}',
-      '{from} joint de nouveau {to}, mais ne reprend pas ses appels en {time}',
-      '{from} vuelve a alcanzar a {to}, pero no reanuda sus llamadas en {time}',
-    ],
-    'resilience.kind.no-recovery.resubscribe': [
-      'reconnects, but receives nothing',
-      'se reconnecte, mais ne reçoit rien',
-      'se reconecta, pero no recibe nada',
-    ],
-    'resilience.weak.no-recovery.resubscribe': [
-      '{from} reconnects to {to}, but receives no messages within {time}',
-      '{from} se reconnecte à {to}, mais ne reçoit aucun message en {time}',
-      '{from} se reconecta a {to}, pero no recibe mensajes en {time}',
-    ],
-    'resilience.remedy.no-recovery.resubscribe': [
-      'Subscribe again after every reconnect. A subscription ends with its connection.',
-      'Réabonnez-vous après chaque reconnexion. Un abonnement prend fin avec sa connexion.',
-      'Vuelva a suscribirse tras cada reconexión. Una suscripción termina con su conexión.',
-    ],
-    'resilience.kind.no-recovery.gives-up': [
-      'stops reconnecting after {time}',
-      'cesse de se reconnecter après {time}',
-      'deja de reconectarse tras {time}',
-    ],
-    'resilience.weak.no-recovery.gives-up': [
-      '{from} stops reconnecting to {to} {time} into the outage, and stays disconnected',
-      '{from} cesse de se reconnecter à {to} après {time} de panne, et reste déconnecté',
-      '{from} deja de reconectarse a {to} tras {time} de caída, y sigue desconectado',
-    ],
-    'resilience.remedy.no-recovery.gives-up': [
-      'Reconnect with a capped backoff and no limit on the attempts. Or exit, and let a restart policy start the service again.',
-      'Reconnectez-vous avec un backoff plafonné et sans limite de tentatives. Ou quittez, et laissez une politique de redémarrage relancer le service.',
-      'Reconecte con un backoff acotado y sin límite de intentos. O salga, y deje que una política de reinicio vuelva a arrancar el servicio.',
-    ],
-    'resilience.weak.no-recovery.publisher': [
-      'No message from {from} reaches {to} within {time} after the fault',
-      'Aucun message de {from} n’atteint {to} dans les {time} qui suivent la panne',
-      'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
-    ],
-    'resilience.remedy.no-recovery': [
-      'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
-      'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
-      'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',
-    ],
-  },
+  texts: noRecoveryTexts,
 };

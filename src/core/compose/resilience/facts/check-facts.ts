@@ -6,7 +6,7 @@
  */
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { hasFailed } from '../../project/requests.ts';
-import { isService, type ServiceEdge } from '../edge.ts';
+import { connectionKey, isService, type ServiceEdge } from '../edge.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, FaultName } from '../recording/events.ts';
 import type { Exit, TimeRange, Timeline } from '../recording/timeline.ts';
@@ -29,6 +29,8 @@ export type Trial = Pick<EventOf<'trial'>, 'fault' | 'subjects' | 'atMs' | 'isFo
   phases: Partial<Record<EventOf<'phase'>['phase'], number>>;
   health?: EventOf<'health'>['results'];
   failure?: ResilienceMessage;
+  /** The subjects whose checks have not ended, by `connectionKey`. */
+  open?: ReadonlySet<string>;
 };
 
 export type CheckContext = {
@@ -78,6 +80,11 @@ export class CheckFacts {
     const { healing, healed } = trial.phases;
     this.during = { startMs: this.#faultStartMs(), endMs: healing ?? nowMs };
     this.after = healed === undefined ? null : { startMs: healed, endMs: nowMs };
+  }
+
+  /** Whether the check can still wait for evidence. */
+  get isOpen(): boolean {
+    return this.trial.open?.has(connectionKey(this.edge)) === true;
   }
 
   get faultMs(): number {

@@ -4,6 +4,7 @@ import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
 import { edgeText, HOST } from '../edge.ts';
 import { nameOf } from '../facts/calls.ts';
 import { recoveryOf } from '../facts/recovery.ts';
+import { isLoading, stallOf } from '../facts/stalls.ts';
 import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
@@ -136,7 +137,16 @@ export function* restore(
     () => ailing(run, scope.services),
     () => withReason([], 'down'),
   ];
-  const isAnyStarting = (): boolean => [...scope.services].some((one) => isStarting(run.timeline, one, run.nowMs));
+  const {
+    timeline,
+    assessment: { normal },
+  } = run;
+  const repaired = new Set<string>();
+  const isAnyStarting = (): boolean =>
+    [...scope.services].some(
+      (one) =>
+        isStarting(timeline, one, run.nowMs) || (normal !== null && isLoading({ timeline, normal }, one, run.nowMs)),
+    );
   for (const [index, remedy] of remedies.entries()) {
     if (index > 0 && abnormal.length > 0 && isAnyStarting()) {
       yield* run.until(() => !isAnyStarting(), STARTING_MS);
@@ -146,11 +156,18 @@ export function* restore(
     const reasons = new Map([...remedy(), ...withReason(downIn(run, scope), 'down')]);
     // Orrery cannot restart a program on the host.
     if (reasons.has(HOST)) return abnormal.length > 0 ? abnormal : scope.usages;
-    if (reasons.size === 0) continue;
+    // The same restart again would not help.
+    if ([...reasons].every(([service, reason]) => repaired.has(service) && reason !== 'down')) continue;
+    for (const service of reasons.keys()) repaired.add(service);
     yield* repair(run, scope, reasons);
     abnormal = yield* settle(run, scope, run.nowMs);
   }
   if (abnormal.length === 0 || abnormal.some(({ services }) => ailing(run, services).size > 0)) return abnormal;
+  const staysStalled = (service: string): boolean =>
+    normal !== null &&
+    stallOf({ timeline, normal }, service, -Infinity, { startMs: timeline.startedMs(service), endMs: run.nowMs }) !==
+      null;
+  if (broken.some(staysStalled)) return abnormal;
   const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
   if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))
     run.record({ type: 'note', note: message('resilience.note.not-repaired', { edges }) });
