@@ -46,6 +46,7 @@ const INTERVALS: Record<FaultName, number> = {
   stop: 0,
   start: 1.2,
   kill: 0,
+  twice: 0,
 };
 
 /** The time that the job's traffic and its fault's length demand, however quickly the project reacts. */
@@ -82,6 +83,8 @@ const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
 export function expectedMs(job: Job, { finished, memoryBytes, destinations }: Knowledge): number {
+  if (job.fault === 'twice')
+    return FAULTS.twice.typicalMs * [...job.operations].filter((key) => key.startsWith('write ')).length;
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
   const typicalMs =
     alike.length === 0

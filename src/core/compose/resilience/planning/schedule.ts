@@ -85,6 +85,7 @@ export const LOSSY_FAULTS: readonly FaultName[] = ['cut', 'refused', 'kill', 'st
 export function inOrder(jobs: readonly Job[], { destinations }: Audit): Job[] {
   const stores = new Set(destinations.map(({ place }) => place.store));
   const rankOf = (job: Job): number[] => {
+    if (job.fault === 'twice') return [-1];
     const isSequel = Number(job.isAlone ?? job.isFollowUp ?? false);
     return job.writes === 'audited' && LOSSY_FAULTS.includes(job.fault)
       ? [0, isSequel, LOSSY_FAULTS.indexOf(job.fault), Number(!job.subjects.some(({ to }) => stores.has(to)))]
@@ -121,6 +122,7 @@ export function jobsOf(normal: Normal, { rows, services, killed = [] }: Plan, fa
         : deepestFirst.flatMap(({ usage: { from, to, port }, faults: applying }) =>
             applying.includes(fault) ? { from, to, port } : [],
           );
+      if (fault === 'twice') return subjects.length === 0 ? [] : jobOf(normal, fault, subjects);
       const groups =
         fault === 'restarted' ? [...Map.groupBy(subjects, ({ to }) => to).values()] : subjects.map((one) => [one]);
       return groups.map((group) => jobOf(normal, fault, group));
@@ -149,7 +151,7 @@ export function withWrites(normal: Normal, audit: Audit, jobs: readonly Job[]): 
 const overlap = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean => [...a].some((item) => b.has(item));
 
 export function areInConflict(a: Job, b: Job): boolean {
-  if (a.writes === 'audited' && b.writes === 'audited') return true;
+  if (a.fault === 'twice' || b.fault === 'twice' || (a.writes === 'audited' && b.writes === 'audited')) return true;
   if ((a.isAlone || b.isAlone) && overlap(a.services, b.services)) return true;
   if (b.services.has(a.restarts ?? '') || a.services.has(b.restarts ?? '')) return true;
   const isChain = a.usages.some((one) =>

@@ -13,6 +13,7 @@ import type { Procedure, Run } from './run.ts';
 import { startWithoutNames } from './start-order.ts';
 import type { Suspicions } from './suspicions.ts';
 import { TrialRun } from './trial.ts';
+import { sendTwice } from './twice.ts';
 
 /** What a job needs from the runner. */
 export type JobContext = {
@@ -35,6 +36,10 @@ export type JobContext = {
 export type JobEnd = { calmMs: number; tookMs: number | null };
 
 export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobEnd> {
+  if (job.fault === 'twice') {
+    yield* sendTwice(run);
+    return { calmMs: run.nowMs, tookMs: null };
+  }
   const startMs = run.nowMs;
   if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));

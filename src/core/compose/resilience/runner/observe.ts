@@ -11,6 +11,7 @@ import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { MAX_FAILURE_RATIO } from '../planning/plan.ts';
 import { buildReport } from '../result/build-report.ts';
 import type { Procedure, Run } from './run.ts';
+import { isOnlyTwice, observeWrites } from './twice.ts';
 
 /** Minimum length of the initial observation, which discovers the connections. */
 const OBSERVED_MS = 10_000;
@@ -27,6 +28,7 @@ const callsIn = (timeline: Timeline, range: TimeRange): Call[] =>
 
 /** Records the period of normal operation. Throws `project-unwell` if containers keep exiting. */
 export function* observe(run: Run): Procedure {
+  if (isOnlyTwice(run)) return yield* observeWrites(run);
   const { timeline } = run;
   const beganMs = run.nowMs;
   run.start({ type: 'send-writes', requests: run.assessment.audit.writers });
