@@ -19,6 +19,8 @@ export type OperationResult = Omit<Origin, 'share'> & {
   highMs?: number;
   /** Set if it worked without meeting the fault, which it may not in another run. */
   isCached?: true;
+  /** Set if requests failed with their normal status, so that only their bodies show it. */
+  failsByBody?: true;
   /** Failure ratio during the fault, 0 to 1. */
   failed: number;
   /** The most common HTTP status before the fault, and that of the failures during it. Set only if that is below 500. */
@@ -98,6 +100,7 @@ export function sampleOperation(
     highMs: ended.map((one) => elapsedMs(one)).toSorted((a, b) => a - b)[Math.floor(0.9 * ended.length)] ?? 0,
     failed: failed.length / Math.max(1, ended.length),
     ...status,
+    ...(failed.some((one) => one.outcome === 'answered' && !whole.includes(one)) && { failsByBody: true as const }),
   };
   return { result, share, begun, ended, failed };
 }

@@ -1,0 +1,106 @@
+/** The bodies that the user's requests get, the rate limit in front of them, and the pace that the sender keeps. */
+import { Pacer } from '../recording/pacer.ts';
+import type { Task } from './clock.testing.ts';
+import type { Cause, Message, Reply } from './network.testing.ts';
+import type { World } from './world.testing.ts';
+
+export type ResponseModel = {
+  /** A failed request gets status 200, with the error in its body. */
+  hasErrorsInBody?: boolean;
+  /** A fixed window. `isSilent`: its 429 has no `Retry-After`. */
+  limit?: { count: number; windowMs: number; isSilent?: boolean };
+  /** Each read has a constant body. `crossed`: the body that a failed read did not get goes to another. */
+  bodies?: 'own' | 'crossed';
+  /**
+   * Reads show the last `UPDATE`, through a cache that `GET` fills and `DEL` empties. With `pageSize`, they list the first
+   * so many instead.
+   */
+  view?: { expiresMs?: number; pageSize?: number };
+  /** It responds with 404 for this long after a start. */
+  lacksRoutesMs?: number;
+};
+
+export class Responder {
+  readonly #world: World;
+  readonly #model: ResponseModel | undefined;
+  readonly #pacer = new Pacer();
+  readonly #sentMs = new Map<number, number>();
+  readonly #cacheHits = new Map<Cause | undefined, number[]>();
+  #pace = { gapMs: 0, untilMs: -Infinity };
+  #window = { endMs: -Infinity, used: 0 };
+  #stored: number[] = [];
+  #cache: { value: number[]; untilMs: number } | null = null;
+  #unanswered: number | null = null;
+
+  constructor(world: World, model: ResponseModel | undefined) {
+    [this.#world, this.#model] = [world, model];
+  }
+
+  /** Whether the pace allows a copy of this request now. */
+  takeTurn(own: number): boolean {
+    const [{ nowMs }, { gapMs, untilMs }] = [this.#world.clock, this.#pace];
+    if (nowMs < Math.max(untilMs, (this.#sentMs.get(own) ?? -Infinity) + gapMs * this.#sentMs.size)) return false;
+    this.#sentMs.set(own, nowMs);
+    this.#pacer.take(nowMs);
+    return true;
+  }
+
+  *serve(message: Message, serving: Task<Reply>): Task<Reply> {
+    const [{ clock, inbox, writers }, model, { own, cause, step }] = [this.#world, this.#model, message];
+    if (model === undefined || cause === undefined) return yield* serving;
+    const startMs = clock.nowMs;
+    const served = (own === undefined ? null : this.#reject(message)) ?? (yield* serving);
+    if (own === undefined) this.#apply(step.command, cause);
+    if (own === undefined || served.status === undefined) return served;
+    const isFailed = model.hasErrorsInBody && served.status >= 500;
+    const status = isFailed ? 200 : served.status;
+    const flags = {
+      trace: cause.id,
+      ...(isFailed && { isFailed }),
+      ...(status === 429 && { isThrottled: true as const }),
+    };
+    const body = this.#bodyOf(own, cause, served.status === 200);
+    if (!writers.includes(own))
+      inbox.push({ type: 'read', atMs: clock.nowMs, own, startMs, status, ...flags, ...body });
+    return { outcome: isFailed ? 'answered' : served.outcome, status, flags };
+  }
+
+  #reject({ step: { to, command } }: Message): Reply | null {
+    const [{ clock, inbox, processes }, { limit, lacksRoutesMs = 0 }] = [this.#world, this.#model ?? {}];
+    const { nowMs } = clock;
+    if (nowMs - (processes.get(to)?.startedMs ?? 0) < lacksRoutesMs) return { outcome: 'answered', status: 404 };
+    if (limit === undefined) return null;
+    if (nowMs >= this.#window.endMs) this.#window = { endMs: nowMs + limit.windowMs, used: 0 };
+    if ((this.#window.used += 1) <= limit.count) {
+      this.#pacer.accept(command, nowMs);
+      return null;
+    }
+    const pace = this.#pacer.reject(command, nowMs, nowMs, limit.isSilent ? null : this.#window.endMs - nowMs);
+    if (pace !== null) {
+      this.#pace = { gapMs: pace.gapMs, untilMs: nowMs + this.#pacer.waitMs(nowMs) };
+      inbox.push({ type: 'paced', atMs: nowMs, ...pace });
+    }
+    return { outcome: 'answered', status: 429 };
+  }
+
+  #apply(command: string, cause: Cause): void {
+    const [{ nowMs }, { expiresMs = Infinity, pageSize }] = [this.#world.clock, this.#model?.view ?? {}];
+    if (command.startsWith('UPDATE'))
+      this.#stored = pageSize ? [...this.#stored, cause.id].slice(0, pageSize) : [cause.id];
+    if (command === 'DEL' || nowMs >= (this.#cache?.untilMs ?? 0)) this.#cache = null;
+    if (command !== 'GET') return;
+    this.#cache ??= { value: this.#stored, untilMs: nowMs + expiresMs };
+    this.#cacheHits.set(cause, this.#cache.value);
+  }
+
+  #bodyOf(own: number, cause: Cause, isSuccess: boolean): { body?: number; shown?: number[]; marks?: number } {
+    const { bodies, view } = this.#model ?? {};
+    if (!isSuccess) {
+      if (bodies === 'crossed') this.#unanswered = own;
+      return {};
+    }
+    const [rows, source] = [this.#cacheHits.get(cause) ?? this.#stored, this.#unanswered ?? own];
+    if (source !== own) this.#unanswered = null;
+    return { ...(bodies && { body: source + 1 }), ...(view && { shown: rows.slice(-1), marks: rows.length }) };
+  }
+}
