@@ -7,6 +7,7 @@ import { Machine } from './machine.testing.ts';
 import type { ProjectModel, ServiceModel } from './model.testing.ts';
 import { Network, type LinkFault, type LinkSpec } from './network.testing.ts';
 import { Process } from './process.testing.ts';
+import { Responder } from './responder.testing.ts';
 import { Stores } from './stores.testing.ts';
 import { Tap } from './tap.testing.ts';
 
@@ -27,6 +28,7 @@ export class World {
   readonly tap = new Tap(this);
   readonly machine: Machine;
   readonly stores: Stores;
+  readonly responder: Responder;
   /** The indexes of the user's requests that write. */
   readonly writers: number[];
   readonly #model: ProjectModel;
@@ -36,13 +38,14 @@ export class World {
     const { clock, inbox } = this;
     [this.#model, this.machine] = [model, new Machine(clock, seed, model.overload)];
     this.writers = model.requests.flatMap(({ command }, own) => (model.audit && command.startsWith('POST') ? own : []));
+    this.responder = new Responder(this, model.responses);
     this.stores = new Stores(this, model.audit, this.writers);
     for (const service of Object.keys(model.services)) this.#launch(new Process(this, service, 1, -Infinity));
     for (const [own, { everyMs }] of model.requests.entries())
       clock.spawn(
         this.machine.repeat(
           () => (this.hurried.has(own) ? HURRIED_MS : everyMs),
-          () => this.stores.paused.has(own) || clock.spawn(this.visit(own)),
+          () => this.stores.paused.has(own) || !this.responder.takeTurn(own) || clock.spawn(this.visit(own)),
         ),
       );
     if (model.overload)
