@@ -11,7 +11,7 @@ export type LogLine = {
   atMs: number;
   /** `file:line`. The file is an absolute path on the host if the project's folders have it, and otherwise as it was logged. */
   source?: string;
-  /** Set if all frames of its stack trace are in libraries, to the innermost one. */
+  /** Set if all frames of its stack trace are in libraries, to the one that called the others. */
   library?: string;
   /** An error code, such as `ECONNRESET`. */
   code?: string;
@@ -41,6 +41,10 @@ export type Circumstances = {
   isReconnected?: true;
   /** Set if no write request waits for the caller. `takes-jobs`: it fetches its jobs over this connection. */
   worker?: 'takes-jobs' | 'runs-jobs';
+  /** The place that lacks writes, and one that has them. `isOneStore`: the request itself writes both, in one store. */
+  split?: { missing: string; kept: string; isOneStore: boolean };
+  /** Set if the service logged that it was stopping. */
+  beganToStop?: true;
 };
 
 /** One call of a write, and what cutting it did. */

@@ -6,6 +6,8 @@ const pattern = z.object({
   id: z.number(),
   level: z.enum(['info', 'warning', 'error']),
   hasTrace: z.literal(true).exactOptional(),
+  /** It says that the service is stopping. */
+  isShutdown: z.literal(true).exactOptional(),
   source: z.string().exactOptional(),
   library: z.string().exactOptional(),
   code: z.string().exactOptional(),

@@ -1,0 +1,62 @@
+/** The labelled rows of a finding in English, which the terminal, Markdown and HTML share. Pure. */
+import { inEnglish } from '../../../shared/texts.ts';
+import { isService } from '../edge.ts';
+import type { LogLine, LogTexts } from '../logs/circumstances.ts';
+import { checksToRepeat, type WeakSpot } from '../result/comparison.ts';
+import type { Finding, ServiceSetting } from '../result/finding.ts';
+import type { ResilienceReport } from '../result/report.ts';
+import { englishText, joinMessages } from '../texts/texts.ts';
+
+export type RowOptions = {
+  /** Also lists every setting, with the link to its documentation. */
+  isVerbose?: boolean;
+  /** Only for a terminal: log text must reach no file. */
+  outputs?: LogTexts;
+  /** Paths in this folder, whose name ends with a separator, are shown relative to it. */
+  folder?: string;
+};
+type Row = { label: 'Seen' | 'When' | 'Log' | 'Fix'; texts: string[] };
+
+export function findingRows(finding: Finding, options: RowOptions): Row[] {
+  const { seen, when, logNotes, fix, settings, moreSettings } = finding;
+  const { isVerbose = false } = options;
+  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, isVerbose));
+  const rows: Row[] = [
+    { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
+    { label: 'When', texts: [`${joinMessages(when)}.`] },
+    { label: 'Log', texts: [...logTexts(finding, options), ...logNotes.map((note) => `${englishText(note)}.`)] },
+    { label: 'Fix', texts: [[...fix.map(englishText), ...ignoreOffer(finding)].join(' '), ...advice] },
+  ];
+  return rows.filter(({ texts }) => texts.length > 0);
+}
+
+export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = '' }: RowOptions): string[] {
+  const textOf = ({ key, service, source = '', code = '' }: LogLine): string | [] => {
+    const text = `${source.startsWith(folder) ? source.slice(folder.length) : source}  ${outputs[key] ?? code}`.trim();
+    if (text === '') return [];
+    return weaknesses.every(({ edge }) => edge.from === service) ? text : `${service}: ${text}`;
+  };
+  return [...new Set(log.flatMap(textOf))];
+}
+
+const settingText = ({ services, program, setting, note, docs }: ServiceSetting, hasLink: boolean): string =>
+  `${program} in ${services.join(', ')}: \`${setting}\`${note ? ` (${inEnglish(note)})` : ''}.${hasLink ? ` See ${docs}` : ''}`;
+
+/** Only the user knows whether a place is a mere log. That is no option if all places are wrong. */
+function ignoreOffer({ weaknesses }: Finding): string[] {
+  const { destinations = [], totals = [] } = weaknesses[0]?.proof ?? {};
+  const all = [...destinations, ...totals];
+  const named = new Set(weaknesses.flatMap(({ said }) => String(said.values?.['places']).split(', ')));
+  const wrong = all.filter(({ store, name }) => named.has(`${store}: ${name}`));
+  // A name comes from the store, and must not reach a shell with special characters.
+  if (wrong.length === 0 || wrong.length === all.length || wrong.some(({ name }) => /[^\w.:* -]/.test(name))) return [];
+  const options = wrong.map(({ name }) => `--ignore-destination ${/^[\w.]+$/.test(name) ? name : `"${name}"`}`);
+  return [`If this is acceptable, add ${options.join(' ')}.`];
+}
+
+/** The options that repeat what led to these weak spots. Double quotes work in every shell. */
+export function checkOptions(report: ResilienceReport, weakSpots: readonly WeakSpot[]): string {
+  const { edges, faults } = checksToRepeat(report, weakSpots);
+  const only = new Set(edges.map((edge) => `--only ${isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`}`));
+  return `${[...only].join(' ')} --faults ${faults.join(',')}`;
+}

@@ -1,0 +1,53 @@
+/** Joins the lines of one output stream into log entries, so that a stack trace stays with its message. Pure. */
+import { isPythonFrame } from './frames.ts';
+
+export type RawEntry = { atMs: number; lines: string[] };
+
+/** The lines of one entry follow each other within this time. */
+const ENTRY_GAP_MS = 300;
+/** Of a longer entry, the middle is dropped: Python's message and innermost frame come last. */
+const LINES_MAX = 400;
+/** A JSON line holds a whole stack trace. */
+const LINE_LENGTH_MAX = 65_536;
+
+// oxlint-disable-next-line no-control-regex -- Colours are escape sequences.
+const COLOUR = /\u001B\[[\d;]*m/g;
+const CONTINUES =
+  /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|(?:[\w-]+ \([\d.]+\) )?[^\s:]+:\d+:in [`'][^']*'$)/;
+const TRACEBACK = 'Traceback (most recent call last):';
+
+export class EntrySplitter {
+  #open: RawEntry | null = null;
+  #lastMs = 0;
+  /** Set where the message follows: after Python's frames, and after the source line that Node.js underlines. */
+  #awaitsMessage = false;
+  #lastText = '';
+
+  /** Returns the entry that this line has ended. */
+  push(raw: string, atMs: number): RawEntry | null {
+    const text = raw.slice(0, LINE_LENGTH_MAX).replaceAll(COLOUR, '').trimEnd();
+    const ended = this.flush(this.#continues(text) ? atMs : Infinity);
+    if (/^\S/.test(text)) this.#awaitsMessage = false;
+    else this.#awaitsMessage ||= isPythonFrame(text) || /^\s*\^+$/.test(text);
+    this.#lastMs = atMs;
+    if (text === '') return ended;
+    this.#lastText = text;
+    const { lines } = (this.#open ??= { atMs, lines: [] });
+    if (lines.push(text) > LINES_MAX) lines.splice(LINES_MAX / 2, 1);
+    return ended;
+  }
+
+  /** Returns the open entry if no further line can belong to it. */
+  flush(nowMs: number): RawEntry | null {
+    if (nowMs - this.#lastMs <= ENTRY_GAP_MS) return null;
+    const ended = this.#open;
+    this.#open = null;
+    return ended;
+  }
+
+  #continues(text: string): boolean {
+    // A traceback belongs to the message before it, or to the exception that led to it.
+    if (text === TRACEBACK) return this.#open?.lines.length === 1 || /exception(?: occurred)?:$/.test(this.#lastText);
+    return this.#awaitsMessage || CONTINUES.test(text.slice(0, 500));
+  }
+}

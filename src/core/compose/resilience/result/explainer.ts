@@ -1,0 +1,145 @@
+/** Adds to each weak spot its circumstances: the call that was cut, and what was logged. It changes no verdict. Pure. */
+import type { Proof } from '../audit/proof.ts';
+import type { Cell, Weakness } from '../claims/cell.ts';
+import type { CheckFacts } from '../facts/check-facts.ts';
+import type { Circumstances, LogLine } from '../logs/circumstances.ts';
+import { blameCuts, positionsOf } from '../logs/cut-points.ts';
+import { LogIndex, logKey, type Logged, type LogQuery } from '../logs/log-index.ts';
+import type { RecordedEvent } from '../recording/events.ts';
+import { startedIn } from '../recording/timeline.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
+import { copiesOf, LOG_LAG_MS, stripOf, wrongAmong, type Copy } from './write-strip.ts';
+
+export type Explain = (cell: Cell) => Cell;
+
+/** The cause of an exit is searched for in this time before it. */
+const BEFORE_EXIT_MS = 3_000;
+const CUT_POINTS_MAX = 50;
+const LASTING = new Set<WeaknessKind>(['no-recovery', 'pool-leak', 'fails-at-start']);
+const EXITS = new Set<WeaknessKind>(['caller-ends', 'crashes', 'fails-at-start']);
+
+/** The copies of a request that met the fault, and those of them that show the weak spot. */
+type Sample = { all: Copy[]; wrong: Copy[] };
+
+export class Explainer {
+  readonly #logs = new LogIndex();
+  readonly #writeStartsMs: number[] = [];
+  #writers: number[] = [];
+  #runStartMs = 0;
+
+  add(event: RecordedEvent): void {
+    if (event.type === 'logged') this.#logs.add(event);
+    else if (event.type === 'write') this.#writeStartsMs.push(event.startMs);
+    else if (event.type === 'audit') this.#writers = event.requests.map(({ own }) => own);
+    else if (event.type === 'began') this.#runStartMs = event.atMs;
+  }
+
+  /** Call this when the check ends. The result also sees the log lines that are recorded later. */
+  forCheck(facts: CheckFacts): Explain {
+    const check = trafficOfCheck(facts, this.#writers);
+    return (cell) => {
+      const weaknesses = cell.weaknesses.map((one) => ({ ...one, circumstances: this.#circumstances(check, one) }));
+      const proven = check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
+      const logOf = ({ range }: Copy): LogLine[] =>
+        this.#lines(check, this.#logs.select({ services: [check.edge.from], range, wrong: [range] }));
+      const strips = [...Map.groupBy(proven, ({ proof }) => proof.request).values()].flatMap(
+        (group) => stripOf(check, group, this.#writeStartsMs, logOf) ?? [],
+      );
+      return { ...cell, weaknesses, ...(strips.length > 0 && { strips }) };
+    };
+  }
+
+  #circumstances(check: CheckTraffic, weakness: Weakness): Circumstances {
+    const [{ kind, proof }, { edge, worker, downstream }] = [weakness, check];
+    const sample = proof ? this.#writesOf(check, proof) : requestsOf(check, weakness);
+    const query = { services: [edge.from], ...periodsOf(check, weakness, sample) };
+    const shutdown =
+      kind === 'ignores-stop' ? this.#logs.during(edge.from, query.range).find(({ pattern }) => pattern.isShutdown) : undefined;
+    const own = this.#logs.select(query);
+    // A write can also be lost further on, as by a job that does not find its row.
+    const others = proof && own.length === 0 ? this.#logs.select({ ...query, services: downstream }) : [];
+    const lines = [shutdown ?? [], own, others.filter(({ pattern }) => pattern.level === 'error')].flat();
+    const cuts = blameCuts(sample.all, sample.wrong).slice(0, CUT_POINTS_MAX);
+    const codes = LASTING.has(kind) ? check.codes.lately : check.codes.all;
+    const split = proof && splitOf(check, proof);
+    return {
+      ...((lines.length > 0 || this.#logs.wasRead(edge.from, query.range)) && { log: this.#lines(check, lines) }),
+      ...(codes.length > 0 && { codes }),
+      ...(cuts.length > 0 && { cuts: cuts.map(({ point }) => point) }),
+      ...(kind === 'no-recovery' && check.isReconnected && { isReconnected: true }),
+      ...(proof && worker && { worker }),
+      ...(split && { split }),
+      ...(shutdown && { beganToStop: true }),
+    };
+  }
+
+  #writesOf(check: CheckTraffic, proof: Proof): Sample {
+    const all = copiesOf(check, proof, this.#writeStartsMs);
+    return { all, wrong: wrongAmong(all, proof) };
+  }
+
+  #lines({ during }: CheckTraffic, logged: readonly Logged[]): LogLine[] {
+    return [...new Set(logged)].map(({ service, atMs, pattern: { id, source, library, code } }) => ({
+      key: logKey(this.#runStartMs, id),
+      service,
+      atMs: Math.round(atMs - during.startMs),
+      ...(source && { source }),
+      ...(library && { library }),
+      ...(code && { code }),
+    }));
+  }
+}
+
+/** For a misleading status, the requests that got it. Other weak spots are no property of single requests. */
+function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind, evidence }: Weakness): Sample {
+  if (kind !== 'misleading-status') return { all: [], wrong: [] };
+  const statuses = new Set(evidence?.steps.flatMap((step) => (step.type === 'call' ? (step.status ?? []) : [])));
+  const all = requests.map(({ startMs, endMs, status = 0 }) => ({
+    status,
+    range: { startMs: Math.floor(startMs), endMs: (endMs ?? checkEndMs) + LOG_LAG_MS },
+    positions: positionsOf(startedIn(calls, { startMs, endMs: endMs ?? checkEndMs })),
+  }));
+  // A success status is misleading only with its body, which the taps do not see.
+  return { all, wrong: all.filter(({ status }) => status >= 300 && statuses.has(status)) };
+}
+
+/** Where in time the lines that explain the weak spot are. */
+function periodsOf(check: CheckTraffic, { kind, proof }: Weakness, sample: Sample): Omit<LogQuery, 'services'> {
+  const { fault, during, endMs, signalMs, exitMs, crashMs, worker } = check;
+  const only = (startMs: number, untilMs: number) => {
+    const range = { startMs, endMs: untilMs };
+    return { range, wrong: [range] };
+  };
+  if (EXITS.has(kind) && crashMs !== undefined)
+    return { ...only(crashMs - BEFORE_EXIT_MS, crashMs + LOG_LAG_MS), prefersLast: true };
+  const range = { startMs: during.startMs, endMs };
+  if (LASTING.has(kind)) return { range, wrong: [{ startMs: endMs - LATELY_MS, endMs }], prefersLast: true };
+  // What follows the exit is the next start.
+  if (fault === 'stop' || fault === 'kill') return only(signalMs ?? during.startMs, exitMs ?? endMs);
+  if (sample.wrong.length === 0) return only(during.startMs, proof ? endMs : during.endMs);
+  return {
+    range,
+    wrong: sample.wrong.map((copy) => copy.range),
+    right: sample.all.flatMap((copy) => (sample.wrong.includes(copy) ? [] : copy.range)),
+    // A job may run long after its write.
+    isStrict: fault === 'cut' && worker === undefined,
+  };
+}
+
+function splitOf(check: CheckTraffic, { destinations, writes, totals }: Proof): Circumstances['split'] {
+  const wrong = writes.filter(({ steps }) => steps !== undefined);
+  const most = Math.max(...totals.flatMap(({ stored, acknowledged }) => [stored, acknowledged]));
+  const lacking = [
+    ...destinations.filter(({ copies }, index) => wrong.some(({ stored }) => (stored[index] ?? 0) < copies)),
+    ...(wrong.length === 0 ? totals.filter(({ stored }) => stored < most) : []),
+  ];
+  const intact = [...destinations, ...totals].filter((place) => !lacking.includes(place));
+  const kept = intact.find(({ store }) => store === lacking[0]?.store) ?? intact[0];
+  if (kept === undefined || lacking.length === 0) return undefined;
+  return {
+    missing: lacking.map(({ name }) => name).join(', '),
+    kept: kept.name,
+    isOneStore: [kept, ...lacking].every(({ store, name }) => store === kept.store && isWrittenInRequest(check, store, name)),
+  };
+}

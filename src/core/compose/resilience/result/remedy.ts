@@ -1,0 +1,76 @@
+/** Chooses the advice for a weak spot from what was seen. A claim's own advice comes first, and its kind's last. Pure. */
+import { jobQueueOn, type IdentifiedCaller } from '../advice/settings.ts';
+import type { Weakness } from '../claims/cell.ts';
+import type { ServiceEdge } from '../edge.ts';
+import { isDatabase } from '../facts/calls.ts';
+import { UNHANDLED_EVENT } from '../logs/entry.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { FaultName } from '../recording/events.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+
+type Shown = Weakness & { edge: ServiceEdge; fault: FaultName };
+type Project = { rows: readonly (ServiceEdge & { protocol: string })[]; callers?: readonly IdentifiedCaller[] };
+type Rule = (weakness: Shown, project: Project) => ResilienceMessage | null;
+
+export const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
+
+const missingWork: Rule = ({ said, edge: { from, to }, fault, circumstances: { worker, split } = {} }, { rows }) => {
+  if (said.text === 'resilience.weak.lost-work.restart') return message('resilience.fix.persistence', { to });
+  if (worker && fault === 'stop') return message('resilience.fix.finish-jobs');
+  if (worker === 'runs-jobs' && from !== to) return message('resilience.fix.retry-job', { to });
+  if (worker) return message('resilience.fix.keep-job', { from });
+  if (split === undefined) return null;
+  const { isOneStore, ...places } = split;
+  if (isOneStore) return message('resilience.fix.transaction', places);
+  return message(`resilience.fix.${fault === 'slow' && isDatabaseIn(rows, to) ? 'after-commit' : 'outbox'}`, places);
+};
+
+const isDatabaseIn = (rows: Project['rows'], service: string): boolean =>
+  rows.some(({ to, protocol }) => to === service && isDatabase(protocol));
+
+const repeatedWrite: Rule = ({ proof }, { rows }) => {
+  if (proof === undefined) return null;
+  const { destinations, writes } = proof;
+  const doubled = destinations.filter(({ copies }, index) => writes.some(({ stored }) => (stored[index] ?? 0) > copies));
+  const table = doubled.find(({ store }) => isDatabaseIn(rows, store));
+  return table ? message('resilience.fix.unique-key', { places: table.name }) : message('resilience.fix.deduplicate');
+};
+
+const exit: Rule = ({ circumstances }) =>
+  circumstances?.log?.[0]?.code === UNHANDLED_EVENT ? message('resilience.fix.listener') : null;
+
+const RULES: Partial<Record<WeaknessKind, Rule>> = {
+  'lost-work': missingWork,
+  'partial-write': missingWork,
+  'repeated-write': repeatedWrite,
+  'false-success': ({ edge: { from }, fault }) =>
+    // A store that restarts may have lost what it had confirmed.
+    fault === 'restarted' ? null : message('resilience.fix.respond-last', { from }),
+  'caller-ends': exit,
+  crashes: exit,
+  'no-recovery': ({ topic, edge: { from, to }, circumstances }) => {
+    if (topic === 'address') return message('resilience.fix.resolve-again');
+    return topic === 'no-recovery' && circumstances?.isReconnected ? message('resilience.fix.stale-state', { from, to }) : null;
+  },
+  'ignores-stop': ({ circumstances }) => (circumstances?.beganToStop ? message('resilience.remedy.ignores-stop.lingers') : null),
+};
+
+export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
+  const { kind, topic, remedy, edge } = weakness;
+  // The user of a job queue can neither reconnect nor subscribe in its place.
+  const library = topic === 'subscription' || topic === 'no-recovery' ? jobQueueOn(project, edge) : null;
+  if (library !== null) return message('resilience.fix.queue-release', { library });
+  return remedy ?? RULES[kind]?.(weakness, project) ?? remedyFor(kind);
+}
+
+/** The weak spots that a library can cause by itself. Any failed call has a trace in its driver, so others prove nothing. */
+const LIBRARY_BUGS = new Set<WeaknessKind>(['caller-ends', 'crashes', 'no-recovery', 'pool-leak']);
+
+/** Suggests a newer release if no logged line passes through the application's own code. */
+export function releaseHint({ kind, remedy, circumstances: { log = [], codes } = {} }: Weakness): ResilienceMessage | null {
+  const library = log.find((line) => line.library !== undefined)?.library;
+  const isExplained = codes !== undefined && kind === 'no-recovery';
+  const isOwn = log.some((line) => line.code === UNHANDLED_EVENT || (line.source && line.library === undefined));
+  if (library === undefined || isOwn || isExplained || !LIBRARY_BUGS.has(kind)) return null;
+  return remedy?.text === 'resilience.fix.queue-release' ? null : message('resilience.fix.library-release', { library });
+}
