@@ -4,7 +4,7 @@ import { isPrintable } from './resilience-requests.ts';
 
 type RunOptions = Partial<
   Record<'request' | 'read' | 'header' | 'write' | 'expect' | 'ignoreDestination', readonly string[]> &
-    Record<'learnFrom' | 'rate' | 'user' | 'password', string> &
+    Record<'learnFrom' | 'rate' | 'arrivalTimeout' | 'user' | 'password', string> &
     Record<'learn' | 'allowOutside' | 'blockOutside', boolean>
 >;
 
@@ -34,21 +34,35 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   const hide = (what: string): string => (missing.add(what), GAP);
   const [terminal, file]: [string[], string[]] = [[], []];
   /** Files get no bodies, headers or query values at all. */
-  const add = (name: string, values: string | readonly string[] = [], isPublic = (_: string) => true, shown = (value: string) => value): void => {
+  const add = (
+    name: string,
+    values: string | readonly string[] = [],
+    isPublic = (_: string) => true,
+    shown = (value: string) => value,
+  ): void => {
     for (const value of [values].flat()) {
       terminal.push(name, quoted(shown(value), platform));
       file.push(name, isPublic(value) ? quoted(value, platform) : GAP);
     }
   };
   const never = (): boolean => false;
-  const request = (value: string): string => (isPrintable(value) || value.startsWith('@') ? value : withoutCredentials(value, hide));
+  const request = (value: string): string =>
+    isPrintable(value) || value.startsWith('@') ? value : withoutCredentials(value, hide);
   add('orrery resilience', project);
   add('--request', options.request, isPrintable, request);
-  add('--learn-from', options.learnFrom, never, (command) => (isHarmlessCommand(command) ? command : hide('your --learn-from command')));
-  add('--write', options.write, (pattern) => /^[A-Za-z_.:*/ -]+$/.test(pattern.replaceAll(/:\d+|\/v\d\b/g, '')), request);
+  add('--learn-from', options.learnFrom, never, (command) =>
+    isHarmlessCommand(command) ? command : hide('your --learn-from command'),
+  );
+  add(
+    '--write',
+    options.write,
+    (pattern) => /^[A-Za-z_.:*/ -]+$/.test(pattern.replaceAll(/:\d+|\/v\d\b/g, '')),
+    request,
+  );
   add('--read', options.read, isPrintable, request);
   add('--expect', options.expect, never);
   add('--rate', options.rate);
+  add('--arrival-timeout', options.arrivalTimeout);
   add('--user', options.user);
   add('--password', options.password, never, () => hide('the store’s password'));
   add('--ignore-destination', options.ignoreDestination);

@@ -22,6 +22,7 @@ import type { ResilienceReport } from '#core/compose/resilience/result/report.ts
 import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
+import type { CheckCommand } from './resilience-check-command.ts';
 import { offerLines } from './resilience-offer.ts';
 import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 
@@ -36,8 +37,9 @@ export function reportPrinter(
   ports: CommandPorts,
   options: OutputOptions,
   baseline: Baseline | null,
-  command: string,
+  check: CheckCommand | string,
 ): PrintReport {
+  const command = typeof check === 'string' ? check : check.file;
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
   for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {

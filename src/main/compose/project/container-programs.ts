@@ -10,14 +10,22 @@ type ContainerReader = {
 
 /**
  * Read-only script that lists the libraries of all processes: loaded shared objects, open JAR files, JARs nested in a
- * Spring Boot JAR, installed Node packages, and the modules in a Go executable's build information.
+ * Spring Boot JAR, the Node packages of the working directory and of the script, Elixir's Postgrex, and the modules in a
+ * Go executable's build information.
  */
 const LIST_LIBRARIES = String.raw`
 export LC_ALL=C
 for process in /proc/[0-9]*; do
-  grep -oE '[^/]+\.so' "$process/maps"
+  grep -oE '[^/]+\.(so|dll)' "$process/maps"
   ls -l "$process/fd" | grep -oE '[^/]+\.jar$'
-  (cd "$process/cwd" && ls -d node_modules/*)
+  (cd "$process/cwd" && { ls -d node_modules/*; ls lib deps | grep -oE '^postgrex'; })
+  tr '\0' '\n' <"$process/cmdline" | sed -n 2p | while read -r script; do
+    folder=$(cd "$process/cwd" && [ -f "$script" ] && readlink -f "$script")
+    while [ -n "$folder" ] && [ "$folder" != / ]; do
+      folder=$(dirname "$folder")
+      (cd "$folder" && ls -d node_modules/*) && break
+    done
+  done
   tr '\0' '\n' <"$process/cmdline" | grep -E '^[^:]+\.jar$' | while read -r jar; do
     (cd "$process/cwd" && grep -aoE 'BOOT-INF/lib/[A-Za-z0-9._-]+\.jar' "$jar" | cut -d / -f 3)
   done
@@ -55,8 +63,8 @@ export async function describePrograms(reader: ContainerReader, node: string, id
 }
 
 /**
- * Returns the executable's name and, for Python, the script or module name. Strips the punctuation from process titles
- * such as `nginx: worker process`.
+ * Returns the executable's name and, for Python, the script or module name and the job worker that it wraps. Strips the
+ * punctuation from process titles such as `nginx: worker process`.
  */
 export function programNames(commandLine: string): string[] {
   const [executable = '', ...args] = withoutEmulator(commandLine.trim()).split(/\s+/);
@@ -64,5 +72,8 @@ export function programNames(commandLine: string): string[] {
   // Options after the script are its own, so only an earlier `-c` is Python's.
   const first = args.find((word) => word === '-c' || !word.startsWith('-'));
   const script = /^python[\d.]*$/.test(name) && first !== '-c' ? first : undefined;
-  return script === undefined ? [name] : [name, path.posix.basename(script)];
+  if (script === undefined) return [name];
+  // As in `manage.py rqworker` and `watchfiles celery.__main__.main`.
+  const workers = args.flatMap((word) => /^(celery|rqworker)(?:\.|$)/.exec(word)?.[1] ?? []);
+  return [...new Set([name, path.posix.basename(script), ...workers])];
 }

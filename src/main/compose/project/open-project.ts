@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { ClosedProject, ProgressState } from '#contract/contract.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/shared/services/project.ts';
+import type { SourceRoots } from '#core/compose/resilience/logs/frames.ts';
 import { changesBetween, type MountScan } from '#core/compose/project/update.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import type { PanelClock } from '../../shared/panel-clock.ts';
@@ -95,6 +96,14 @@ export class OpenProject {
       await this.#compose.up(target, config, combined);
     });
     return changesBetween(before, this.#services(), scan);
+  }
+
+  /** Where the host may have the source files of a container. */
+  async sourceRoots(node: string): Promise<SourceRoots> {
+    const { id, service } = this.session.container(node);
+    const config = this.#location && (await this.#compose.config(this.#target(this.#location), this.#closing.signal));
+    const context = config?.services.find((one) => one.service === service)?.context ?? null;
+    return { mounts: await this.session.docker.bindMounts(node, id), context };
   }
 
   /** The containers that Compose manages as replicas of a service. */

@@ -31,7 +31,13 @@ type Node = { node: string; service?: { service: string } | null };
 export function readLogs(context: Context, nodes: readonly Node[]): (nowMs: number) => EventOf<'logged'>[] {
   let lastId = 0;
   const logs = [...Map.groupBy(nodes, ({ node, service }) => service?.service || node)].map(
-    ([service, replicas]) => new ServiceLog(context, service, replicas.map(({ node }) => node), () => (lastId += 1)),
+    ([service, replicas]) =>
+      new ServiceLog(
+        context,
+        service,
+        replicas.map(({ node }) => node),
+        () => (lastId += 1),
+      ),
   );
   return (nowMs) => logs.flatMap((log) => log.take(nowMs) ?? []);
 }
@@ -46,7 +52,11 @@ class ServiceLog {
   readonly #files: SourceFiles;
   readonly #splitters: EntrySplitter[] = [];
   readonly #normal = new Set<string>();
-  readonly #unusual = { error: new Map<string, Tracked>(), warning: new Map<string, Tracked>(), info: new Map<string, Tracked>() };
+  readonly #unusual = {
+    error: new Map<string, Tracked>(),
+    warning: new Map<string, Tracked>(),
+    info: new Map<string, Tracked>(),
+  };
   readonly #pending = new Set<Tracked>();
   /** The replicas whose logs are closed. */
   readonly #closed = new Set<string>();
@@ -56,7 +66,9 @@ class ServiceLog {
 
   constructor(context: Context, service: string, nodes: readonly string[], nextId: () => number) {
     [this.#context, this.#service, this.#nextId] = [context, service, nextId];
-    this.#files = new SourceFiles(service, () => context.client.call('projects.sources', { node: nodes[0] ?? service }));
+    this.#files = new SourceFiles(service, () =>
+      context.client.call('projects.sources', { node: nodes[0] ?? service }),
+    );
     for (const node of nodes)
       void this.#follow(node)
         // Some logging drivers cannot be read.
@@ -77,7 +89,9 @@ class ServiceLog {
     const isSkipping = this.#hasSkipped || this.#closed.size > 0;
     const isNews = entries.length > 0 || isSkipping !== this.#wasSkipping;
     [this.#wasSkipping, this.#hasSkipped] = [isSkipping, false];
-    return isNews ? { type: 'logged', atMs: nowMs, service: this.#service, patterns, entries, ...(isSkipping && { isSkipping }) } : null;
+    return isNews
+      ? { type: 'logged', atMs: nowMs, service: this.#service, patterns, entries, ...(isSkipping && { isSkipping }) }
+      : null;
   }
 
   async #follow(node: string): Promise<void> {
@@ -129,7 +143,11 @@ class ServiceLog {
     const [{ message, frames, level, code, isShutdown }, id] = [entry, this.#nextId()];
     const tracked: Tracked = { pattern: null, isRecorded: false, lastMs: 0, pendingMs: [] };
     this.#context.texts?.set(logKey(this.#context.run.startedAtMs, id), message);
-    const traits = { ...(code && { code }), ...(isShutdown && { isShutdown }), ...(frames.length > 0 && { hasTrace: true as const }) };
+    const traits = {
+      ...(code && { code }),
+      ...(isShutdown && { isShutdown }),
+      ...(frames.length > 0 && { hasTrace: true as const }),
+    };
     void this.#files.originOf(entry).then((origin) => (tracked.pattern = { id, level, ...traits, ...origin }));
     return tracked;
   }

@@ -41,7 +41,10 @@ export class SourceFiles {
   }
 
   /** The first frame in the application's own code, or else the library that has them all. Never rejects. */
-  async originOf({ frames, caller }: Pick<Entry, 'frames' | 'caller'>): Promise<Pick<LogPattern, 'source' | 'library'>> {
+  async originOf({
+    frames,
+    caller,
+  }: Pick<Entry, 'frames' | 'caller'>): Promise<Pick<LogPattern, 'source' | 'library'>> {
     const own = [frames, caller ?? []].flat().filter(({ library }) => library === null);
     for (const { file, line } of own.slice(0, FRAMES_MAX)) {
       const found = await this.#find(path.posix.normalize(file));
@@ -57,7 +60,9 @@ export class SourceFiles {
 
   async #find(file: string): Promise<string | null> {
     const { mounts: all, context } = await (this.#roots ??= this.#load().catch(() => ({ mounts: [], context: null })));
-    const mounts = all.map((mount) => ({ ...mount, source: hostPathOf(mount.source) })).filter((one) => !isHostState(one));
+    const mounts = all
+      .map((mount) => ({ ...mount, source: hostPathOf(mount.source) }))
+      .filter((one) => !isHostState(one));
     if (!file.startsWith('/')) return this.#onlyMatch([context ?? [], mounts.map(({ source }) => source)].flat(), file);
     const [mount] = mounts
       .filter(({ target }) => `${file}/`.startsWith(`${target}/`))
@@ -72,7 +77,9 @@ export class SourceFiles {
     const droppedMax = (COMPILED.exec(file)?.[0].split('/').length ?? Infinity) - 3;
     const tails = segments.map((_, index) => segments.slice(index).join('/')).slice(0, droppedMax + 1);
     for (const tail of tails) {
-      const found = (await isFile(path.join(context, tail))) ? path.join(context, tail) : await this.#onlyMatch([context], tail);
+      const found = (await isFile(path.join(context, tail)))
+        ? path.join(context, tail)
+        : await this.#onlyMatch([context], tail);
       if (found !== null) return found;
     }
     return null;

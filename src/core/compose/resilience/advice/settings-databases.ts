@@ -1,20 +1,11 @@
 /** The settings that fix a weak spot in well-known database drivers. */
 import type { Text } from '../../../shared/texts.ts';
-import {
-  IN_EACH_CALL,
-  IN_OPTIONS,
-  IN_URL,
-  JAVA,
-  NODE,
-  PYTHON,
-  queryTimeout,
-  timeout,
-  type KnownCaller,
-} from './settings-entry.ts';
+import { IN_EACH_CALL, IN_URL, JAVA, NODE, PYTHON, queryTimeout, timeout, type KnownCaller } from './settings-entry.ts';
 
 const IN_JDBC_URL: Text = ['in the JDBC URL', 'dans l’URL JDBC', 'en la URL JDBC'];
 const ASYNCPG_DOCS = 'https://magicstack.github.io/asyncpg/current/api/';
 const PGX_DOCS = 'https://pkg.go.dev/github.com/jackc/pgx/v5/pgconn';
+const PRISMA_DOCS = 'https://www.prisma.io/docs/orm/v6/overview/databases';
 const NODE_POOL_DOCS = 'https://node-postgres.com/apis/pool';
 
 const POSTGRES: KnownCaller[] = [
@@ -78,6 +69,32 @@ const POSTGRES: KnownCaller[] = [
     ],
   },
   {
+    id: 'npgsql',
+    name: 'Npgsql',
+    library: { file: /^Npgsql\.dll$/ },
+    settings: [
+      queryTimeout(
+        'postgres',
+        'Timeout={5 s to connect};Command Timeout={5 s}',
+        'https://npgsql.org/doc/connection-string-parameters.html',
+        ['in the connection string', 'dans la chaîne de connexion', 'en la cadena de conexión'],
+      ),
+    ],
+  },
+  {
+    id: 'postgrex',
+    name: 'Postgrex (Ecto)',
+    process: /^beam\.smp$/,
+    library: { file: /^postgrex$/ },
+    settings: [
+      queryTimeout('postgres', 'timeout: {5000 ms}', 'https://hexdocs.pm/postgrex/Postgrex.html', [
+        'in the Repo’s configuration',
+        'dans la configuration du Repo',
+        'en la configuración del Repo',
+      ]),
+    ],
+  },
+  {
     id: 'node-postgres',
     name: 'node-postgres',
     process: NODE,
@@ -87,11 +104,16 @@ const POSTGRES: KnownCaller[] = [
         'postgres',
         'query_timeout: {5000 ms}, connectionTimeoutMillis: {5000 ms to connect}',
         'https://node-postgres.com/apis/client',
-        IN_OPTIONS,
+        [
+          'in the client’s options, or Sequelize’s dialectOptions',
+          'dans les options du client, ou dialectOptions de Sequelize',
+          'en las opciones del cliente, o dialectOptions de Sequelize',
+        ],
       ),
       {
         topics: ['timeout', 'no-recovery'],
         protocols: ['postgres'],
+        isOfPool: true,
         code: 'client.release(error)',
         note: [
           'destroys a client from pool.connect() whose query failed: after a timeout it stays stuck. pool.query does this itself',
@@ -103,6 +125,7 @@ const POSTGRES: KnownCaller[] = [
       {
         topics: ['caller-ends'],
         protocols: ['postgres'],
+        isOfPool: true,
         code: "pool.on('error', console.error); pool.on('connect', (client) => client.on('error', console.error))",
         note: [
           'the pool’s listener covers only idle clients. A Client without a pool must also be replaced after an error',
@@ -221,6 +244,17 @@ const MYSQL: KnownCaller[] = [
 export const DATABASE_DRIVERS: readonly KnownCaller[] = [
   ...POSTGRES,
   ...MYSQL,
+  // With a driver adapter, which version 7 requires, the driver's settings apply instead.
+  {
+    id: 'prisma',
+    name: 'Prisma',
+    process: NODE,
+    library: { file: /^libquery_engine-/ },
+    settings: [
+      queryTimeout('postgres', 'socket_timeout={5 s}', `${PRISMA_DOCS}/postgresql`, IN_URL),
+      queryTimeout('mysql', 'socket_timeout={5 s}', `${PRISMA_DOCS}/mysql`, IN_URL),
+    ],
+  },
   // All official MongoDB drivers use the same URL options, so the protocol alone identifies the setting.
   {
     id: 'mongodb',

@@ -32,6 +32,8 @@ export type Setting = {
   unlessUses?: string;
   /** Limits the setting to connections that carry blocking calls. */
   needsBlocking?: true;
+  /** Set if it configures the driver's own pool, which a framework may replace. */
+  isOfPool?: true;
   /** Limits the setting to one variant of the program, by what identified it. */
   evidence?: RegExp;
   /**
@@ -72,6 +74,8 @@ export type KnownCaller = {
 export type Framework = Pick<KnownCaller, 'id' | 'name' | 'settings'> & {
   /** Matches the name of a process or of a library file. */
   marker: RegExp;
+  /** Set if it pools the driver's connections itself. */
+  replacesPool?: true;
 };
 
 export const PYTHON = /^(?:python[\d.]*|gunicorn|uvicorn|uwsgi|celeryd?|flask)$/;

@@ -5,7 +5,41 @@ import { joinNotes, timeout, type Framework, type Setting } from './settings-ent
 const SQL = ['postgres', 'mysql'];
 const SQLALCHEMY_DOCS = 'https://docs.sqlalchemy.org/en/20/core';
 
+const WAITS_A_MINUTE: Text = [
+  'by default, a request waits 60 s for a connection',
+  'par défaut, une requête attend une connexion pendant 60 s',
+  'por defecto, una petición espera 60 s una conexión',
+];
+
 const POOLS: Framework[] = [
+  {
+    id: 'sequelize',
+    name: 'Sequelize',
+    marker: /^node_modules\/sequelize$/,
+    replacesPool: true,
+    settings: [
+      timeout(
+        SQL,
+        'pool: { acquire: {5000 ms to connect} }',
+        'https://sequelize.org/docs/v6/other-topics/connection-pool/',
+        WAITS_A_MINUTE,
+      ),
+    ],
+  },
+  {
+    id: 'knex',
+    name: 'Knex',
+    marker: /^node_modules\/knex$/,
+    replacesPool: true,
+    settings: [
+      timeout(
+        SQL,
+        'acquireConnectionTimeout: {5000 ms to connect}',
+        'https://knexjs.org/guide/#acquireconnectiontimeout',
+        WAITS_A_MINUTE,
+      ),
+    ],
+  },
   {
     id: 'hikaricp',
     name: 'HikariCP',
@@ -69,7 +103,7 @@ const SERVERS: Framework[] = [
     name: 'Gunicorn',
     marker: /^gunicorn$/,
     settings: [
-      requestLimit('--timeout 10', 'https://docs.gunicorn.org/en/stable/settings.html#timeout', [
+      requestLimit('--timeout 10', 'https://gunicorn.org/reference/settings/#timeout', [
         'replaces a stuck sync worker, but does not help with threads. It must exceed the slowest request and the application’s start',
         'remplace un worker sync bloqué, mais n’aide pas avec des threads. Il doit dépasser la requête la plus lente et le démarrage de l’application',
         'reemplaza un worker sync bloqueado, pero no ayuda con hilos. Debe superar la petición más lenta y el arranque de la aplicación',
@@ -115,7 +149,7 @@ const keepsJobs = (subject: Setting['subject'] | null, code: string, docs: strin
 const CELERY_DOCS = 'https://docs.celeryq.dev/en/stable';
 const PG_BOSS_DOCS = 'https://github.com/timgit/pg-boss/tree/master/docs/api';
 
-const JOB_QUEUES: Framework[] = [
+export const JOB_QUEUES: Framework[] = [
   {
     id: 'celery-tasks',
     name: 'Celery',

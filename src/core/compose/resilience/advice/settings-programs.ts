@@ -188,11 +188,6 @@ export const PROGRAMS: readonly KnownCaller[] = [
     name: 'Celery',
     process: /^celeryd?$/,
     settings: [
-      timeout(['redis'], 'redis_socket_timeout = {5 s}', `${CELERY_DOCS}#redis-socket-timeout`, [
-        'applies to the result backend, not to a Redis broker',
-        'concerne le backend de résultats, pas un broker Redis',
-        'se aplica al backend de resultados, no a un broker Redis',
-      ]),
       {
         ...timeout(
           ['redis'],
@@ -202,6 +197,11 @@ export const PROGRAMS: readonly KnownCaller[] = [
         ),
         unlessUses: 'amqp',
       },
+      timeout(['redis'], 'redis_socket_timeout = {5 s}', `${CELERY_DOCS}#redis-socket-timeout`, [
+        'applies to the result backend, not to a Redis broker',
+        'concerne le backend de résultats, pas un broker Redis',
+        'se aplica al backend de resultados, no a un broker Redis',
+      ]),
       timeout(['amqp'], 'broker_heartbeat = 10', `${CELERY_DOCS}#broker-heartbeat`, [
         'only workers send heartbeats, and a long task blocks them in the solo pool',
         'seuls les workers envoient des heartbeats, et une longue tâche les bloque dans le pool solo',

@@ -5,9 +5,10 @@
 import { inEnglish, type Text } from '../../../shared/texts.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
+import type { Circumstances } from '../logs/circumstances.ts';
 import { DATABASE_DRIVERS } from './settings-databases.ts';
-import { joinNotes, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';
-import { FRAMEWORKS } from './settings-frameworks.ts';
+import { joinNotes, type Framework, type KnownCaller, type Setting, type SettingTopic } from './settings-entry.ts';
+import { FRAMEWORKS, JOB_QUEUES } from './settings-frameworks.ts';
 import { HTTP_CLIENTS } from './settings-http.ts';
 import { MESSAGING_CLIENTS } from './settings-messaging.ts';
 import { PROGRAMS } from './settings-programs.ts';
@@ -111,7 +112,7 @@ type Report = {
   untested?: readonly { from: string; protocol?: string }[];
   callers?: readonly IdentifiedCaller[];
 };
-type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind };
+type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind; circumstances?: Circumstances };
 
 const BLOCKS: Text = [
   'some calls on this connection block, and do so for longer when idle: keep the timeout above their own, or give them their own client',
@@ -120,7 +121,7 @@ const BLOCKS: Text = [
 ];
 
 /** The caller's program or library, and then its frameworks. */
-function entriesOf({ program, evidence }: Identification): Pick<KnownCaller, 'name' | 'settings'>[] {
+function entriesOf({ program, evidence }: Identification): Omit<Framework, 'marker'>[] {
   const names = evidence.split(', ').map((part) => part.slice(part.indexOf(' ') + 1));
   return [
     ...[...PROGRAMS, ...LIBRARIES].filter(({ id }) => id === program),
@@ -128,11 +129,29 @@ function entriesOf({ program, evidence }: Identification): Pick<KnownCaller, 'na
   ];
 }
 
+/** The name of the job queue that the caller runs, if this connection can be the one to its broker. */
+export function jobQueueOn(
+  { rows, callers = [] }: { rows: readonly Omit<Row, 'cells'>[]; callers?: readonly IdentifiedCaller[] },
+  edge: ServiceEdge,
+): string | null {
+  const [row, caller] = [rows.find((one) => isOnEdge(one, edge)), callers.find((one) => isOnEdge(one, edge))];
+  if (caller === undefined || (row?.protocol !== 'amqp' && row?.longestBlockMs === undefined)) return null;
+  // A package that is merely installed says less than a process.
+  const processes = caller.evidence.split(', ').flatMap((part) => /^process (.*)/.exec(part)?.[1] ?? []);
+  return JOB_QUEUES.find(({ marker }) => processes.some((name) => marker.test(name)))?.name ?? null;
+}
+
+/** Whether what was seen shows that the setting would change nothing. */
+function isRefuted({ isOfPool, subject }: Setting, { topic, circumstances = {} }: Finding): boolean {
+  const { isReconnected, beganToStop, worker } = circumstances;
+  if (topic === 'no-recovery') return isReconnected === true && !isOfPool;
+  // A job that is lost on its way from the queue never runs, so it is not retried either.
+  return topic === 'lost-work' ? worker === 'takes-jobs' && subject === 'connection' : beganToStop === true;
+}
+
 /** A service's finding gets the settings of the programs behind all of its connections. */
-export function adviceFor(
-  { rows, untested = [], callers = [] }: Report,
-  { edge, topic, kind }: Finding,
-): SettingAdvice[] {
+export function adviceFor({ rows, untested = [], callers = [] }: Report, finding: Finding): SettingAdvice[] {
+  const { edge, topic, kind } = finding;
   const concerned = rows.filter((row) => (isService(edge) ? row.from === edge.from : isOnEdge(row, edge)));
   const subject = isService(edge) ? 'service' : 'connection';
   const advice = concerned.flatMap((row) => {
@@ -142,11 +161,14 @@ export function adviceFor(
     const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
     const used = [...rows, ...untested].filter(({ from }) => from === row.from).map(({ protocol }) => protocol);
     const floorMs = timeoutFloorMs(row.longestBlockMs);
-    return entriesOf(caller).flatMap(({ name, settings }) =>
+    const entries = entriesOf(caller);
+    const hasOtherPool = entries.some(({ replacesPool }) => replacesPool);
+    return entries.flatMap(({ name, settings }) =>
       settings
         .filter((one) => one.topics.includes(topic) && (one.subject ?? subject) === subject)
         .filter((one) => fits(one, row.protocol, caller.evidence) && (floorMs > 0 || !one.needsBlocking))
         .filter((one) => one.unlessUses === undefined || !used.includes(one.unlessUses))
+        .filter((one) => !isRefuted(one, finding) && !(one.isOfPool && hasOtherPool))
         .map(({ code, note, docs }) => ({
           program: name,
           evidence: caller.evidence,

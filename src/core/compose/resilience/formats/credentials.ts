@@ -29,7 +29,9 @@ function withoutSecretFields(text: string, hide: Hide): string {
       ),
     text,
   );
-  return masked.replaceAll(/[\w+=-]+/g, (word) => word.replace(/[^=]+=*$/, (value) => (isGenerated(value) ? hide('a key or id') : value)));
+  return masked.replaceAll(/[\w+=-]+/g, (word) =>
+    word.replace(/[^=]+=*$/, (value) => (isGenerated(value) ? hide('a key or id') : value)),
+  );
 }
 
 function withoutBodySecrets(body: string, hide: Hide): string {
@@ -40,7 +42,10 @@ function withoutBodySecrets(body: string, hide: Hide): string {
 }
 
 const withoutAddressSecrets = (address: string, hide: Hide): string =>
-  withoutSecretFields(address.replace(/^(\w+:\/\/)?[^/?]*@/, (_, scheme = '') => `${scheme}${hide('user:password')}@`), hide);
+  withoutSecretFields(
+    address.replace(/^(\w+:\/\/)?[^/?]*@/, (_, scheme = '') => `${scheme}${hide('user:password')}@`),
+    hide,
+  );
 
 /** The options of curl whose values can hold credentials. A short one may follow flags, and precede its value directly. */
 const OPTIONS: [RegExp, (value: string, hide: Hide) => string][] = [

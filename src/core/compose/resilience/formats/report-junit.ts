@@ -44,8 +44,8 @@ function caseXml({ subject, name, result, text }: Case): string {
   const content =
     result === 'passed'
       ? `<system-out>${escaped(text)}</system-out>`
-      : `<${result}${TYPES[result]} message="${escaped(text)}"/>`;
-  // Some viewers show only the name.
+      : `<${result}${TYPES[result]} message="${escaped(text)}">${escaped(text)}</${result}>`;
+  // Some viewers show only the name, and GitLab shows an element's text in place of its message.
   return `    <testcase name="${escaped(`${subject}: ${name}`)}" classname="${escaped(subject)}">${content}</testcase>\n`;
 }
 

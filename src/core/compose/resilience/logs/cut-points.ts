@@ -57,7 +57,11 @@ export function blameCuts<One extends Copy>(all: readonly One[], wrong: readonly
 }
 
 /** The calls that most `intact` copies make, and the `required` ones, in their usual order. */
-export function usualPositions(all: readonly Copy[], intact: readonly Copy[], required: readonly Position[]): Position[] {
+export function usualPositions(
+  all: readonly Copy[],
+  intact: readonly Copy[],
+  required: readonly Position[],
+): Position[] {
   const placed = all.flatMap((copy) => copy.positions.map((position, index) => ({ copy, position, index })));
   return [...Map.groupBy(placed, ({ position }) => position.key)]
     .flatMap(([key, group]) => {

@@ -18,11 +18,13 @@ const MESSAGE_MAX = 200;
 /** Bounds the time that the patterns take. */
 const SCANNED_MAX = 600;
 
-const TIMESTAMP = /(?:\b(?:time|ts)=)?["[]?\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d| UTC)?["\]]?:?/;
+const TIMESTAMP =
+  /(?:\b(?:time|ts)=)?["[]?\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z| ?[+-]\d\d:?\d\d| UTC)?["\]]?:?/;
 const CALLER =
   /(?:^|[\s[(]|\b(?:caller|source)=)([\w@./+-]+\.(?:go|py|[cm]?[jt]s|rb|php|java|kt|cs|rs|exs?)):(\d+)(?::\d+|:[\w.()*]+\(\)|:in [`'][^']*')?[\]):]?/;
 const EXCEPTION = /^\s*(?:Unhandled exception\. )?[\w.$:\\]*(?:error|exception)(?: [[(]\w+[\])])?: .*[^,{]$/i;
-const LEVEL = /\[([TDIWEFC])\]|\b(TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR|FATAL|CRITICAL)\b|\blevel=(\w+)|^(info|warn|fail|crit):/;
+const LEVEL =
+  /\[([TDIWEFC])\]|\b(TRACE|DEBUG|INFO|WARN(?:ING)?|ERROR|FATAL|CRITICAL)\b|\blevel=(\w+)|^(info|warn|fail|crit):/;
 const TROUBLE =
   /error|exception|fatal|panic|fail|refused|\breset\b|timed? ?out|broken|terminated|unexpected|\blost\b|cannot|could ?n.t|unable|giving up|\bEOF\b/i;
 /** Only these reach files, so the pattern must not match a secret. */
@@ -51,7 +53,9 @@ export function readEntry(lines: readonly string[]): Entry {
 /** Equal for entries that differ only in their numbers and ids. */
 export function patternKey({ message, level, frames, caller }: Entry): string {
   const origin = frames.find(({ library }) => library === null) ?? caller;
-  const words = message.replaceAll(/[\p{L}\p{N}_.-]+/gu, (word) => (/\d|^[a-f]{6,}$|^[^.]{21,}$/.test(word) ? '#' : word));
+  const words = message.replaceAll(/[\p{L}\p{N}_.-]+/gu, (word) =>
+    /\d|^[a-f]{6,}$|^[^.]{21,}$/.test(word) ? '#' : word,
+  );
   // Numbers of different lengths move the point at which a long message was cut.
   return `${level} ${origin?.file}:${origin?.line} ${words.slice(0, MESSAGE_MAX / 2)}`;
 }
@@ -76,14 +80,22 @@ function printable(text: string): string {
 
 function exceptionIn(lines: readonly string[]): string | undefined {
   const lastFrame = lines.findLastIndex(isPythonFrame);
-  return lastFrame < 0 ? lines.find((line) => EXCEPTION.test(line)) : lines.slice(lastFrame).find((line) => /^\S/.test(line));
+  return lastFrame < 0
+    ? lines.find((line) => EXCEPTION.test(line))
+    : lines.slice(lastFrame).find((line) => /^\S/.test(line));
 }
 
 function plainParts(lines: string[]): Parts {
   const [head = '', next = ''] = lines;
   const [, letter, word, field, dotnet] = LEVEL.exec(head) ?? [];
   // .NET puts the category on the first line, and the message on the second.
-  const own = dotnet && /\[\d+\]$/.test(head) ? next : head.replace(TIMESTAMP, '').replace(CALLER, ' ').replace(/^\s*\[[A-Z]\]/, '');
+  const own =
+    dotnet && /\[\d+\]$/.test(head)
+      ? next
+      : head
+          .replace(TIMESTAMP, '')
+          .replace(CALLER, ' ')
+          .replace(/^\s*\[[A-Z]\]/, '');
   return { message: exceptionIn(lines) ?? own, level: letter ?? word ?? field ?? dotnet, trace: lines, caller: head };
 }
 
@@ -96,7 +108,9 @@ function fieldsOf(object: object, depth = 3): Field[] {
     const scalars = [value].flat().filter((one) => typeof one === 'string' || typeof one === 'number');
     return scalars.length === 0 ? [] : { name: name.toLowerCase().replace(/^.*\./, ''), value: scalars.join('\n') };
   });
-  const nested = entries.flatMap(([, value]) => (depth > 1 && value instanceof Object ? fieldsOf(value, depth - 1) : []));
+  const nested = entries.flatMap(([, value]) =>
+    depth > 1 && value instanceof Object ? fieldsOf(value, depth - 1) : [],
+  );
   return [...own, ...nested];
 }
 
@@ -110,9 +124,11 @@ function jsonParts(lines: readonly string[]): Parts | null {
   }
   const all = (names: RegExp): string[] => fields.flatMap(({ name, value }) => (names.test(name) ? value : []));
   const trace = fields.flatMap(({ value }) => (value.includes('\n') ? value.split(/\r?\n/).map(scanned) : []));
-  const texts = [...all(/^(?:msg|message|event|@mt?)$/), ...all(/^(?:err|error|reason)$/), exceptionIn(trace) ?? ''].map(
-    (text) => scanned(text).split('\n', 1)[0] ?? '',
-  );
+  const texts = [
+    ...all(/^(?:msg|message|event|@mt?)$/),
+    ...all(/^(?:err|error|reason)$/),
+    exceptionIn(trace) ?? '',
+  ].map((text) => scanned(text).split('\n', 1)[0] ?? '');
   const distinct = [...new Set(texts)].filter((text) => !texts.some((other) => other !== text && other.includes(text)));
   const [file = '', line] = [all(/^(?:caller|source|file|pathname|filename)$/)[0], all(/^line(?:no|_number)?$/)[0]];
   return {

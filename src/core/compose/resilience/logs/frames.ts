@@ -53,7 +53,9 @@ function frameOf(text: string): Frame | null {
   const [, type, name = '', number] = JVM.exec(text) ?? [];
   if (type !== undefined) {
     const file = [...type.split('.').slice(0, -1), name].join('/');
-    return RUNTIME_PACKAGE.test(type) ? null : { file, line: Number(number), library: JVM_LIBRARY.exec(type)?.[0] ?? null };
+    return RUNTIME_PACKAGE.test(type)
+      ? null
+      : { file, line: Number(number), library: JVM_LIBRARY.exec(type)?.[0] ?? null };
   }
   for (const pattern of WITH_PATH) {
     const [, file, line] = pattern.exec(text) ?? [];

@@ -86,7 +86,9 @@ export function isWrittenInRequest({ usages, edge }: CheckTraffic, store: string
         isOwn: from === edge.from && roles.get(name) !== 'background',
       })),
     );
-  const named = writes.filter(({ name }) => name.toLowerCase().endsWith(` ${place.replace(/^.*\./, '').toLowerCase()}`));
+  const named = writes.filter(({ name }) =>
+    name.toLowerCase().endsWith(` ${place.replace(/^.*\./, '').toLowerCase()}`),
+  );
   if (named.length > 0) return named.some(({ isOwn }) => isOwn);
   // The calls do not name the place, as with Redis keys and encrypted connections.
   return writes.every(({ isOwn }) => isOwn) && usages.every(({ from, to }) => to !== store || from === edge.from);

@@ -40,7 +40,8 @@ export class Explainer {
     const check = trafficOfCheck(facts, this.#writers);
     return (cell) => {
       const weaknesses = cell.weaknesses.map((one) => ({ ...one, circumstances: this.#circumstances(check, one) }));
-      const proven = check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
+      const proven =
+        check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
       const logOf = ({ range }: Copy): LogLine[] =>
         this.#lines(check, this.#logs.select({ services: [check.edge.from], range, wrong: [range] }));
       const strips = [...Map.groupBy(proven, ({ proof }) => proof.request).values()].flatMap(
@@ -55,7 +56,9 @@ export class Explainer {
     const sample = proof ? this.#writesOf(check, proof) : requestsOf(check, weakness);
     const query = { services: [edge.from], ...periodsOf(check, weakness, sample) };
     const shutdown =
-      kind === 'ignores-stop' ? this.#logs.during(edge.from, query.range).find(({ pattern }) => pattern.isShutdown) : undefined;
+      kind === 'ignores-stop'
+        ? this.#logs.during(edge.from, query.range).find(({ pattern }) => pattern.isShutdown)
+        : undefined;
     const own = this.#logs.select(query);
     // A write can also be lost further on, as by a job that does not find its row.
     const others = proof && own.length === 0 ? this.#logs.select({ ...query, services: downstream }) : [];
@@ -140,6 +143,8 @@ function splitOf(check: CheckTraffic, { destinations, writes, totals }: Proof): 
   return {
     missing: lacking.map(({ name }) => name).join(', '),
     kept: kept.name,
-    isOneStore: [kept, ...lacking].every(({ store, name }) => store === kept.store && isWrittenInRequest(check, store, name)),
+    isOneStore: [kept, ...lacking].every(
+      ({ store, name }) => store === kept.store && isWrittenInRequest(check, store, name),
+    ),
   };
 }

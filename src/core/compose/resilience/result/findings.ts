@@ -1,15 +1,14 @@
-/** Merges the weak spots of a report that have one cause into findings. Pure. */
+/** Describes each cause of weak spots as one finding: what was seen, when, what was logged, and the fix. Pure. */
 import { adviceFor } from '../advice/settings.ts';
 import { LOG_LINES_MAX } from '../logs/log-index.ts';
 import { isService } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import type { WeaknessKind } from '../weakness-kind.ts';
+import { causesOf, countOf, needsNoFault } from './causes.ts';
+import { edgeLabel } from './coverage.ts';
 import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint } from './remedy.ts';
-import { checksOf, edgeLabel, sightingsOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { checksOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
-/** A liveness check may ignore the database, an exit may be meant to be restarted, and a cache may be more than one. */
-const MAY_BE_INTENDED = new Set<WeaknessKind>(['crashes', 'health-check-lies', 'cache-needed']);
 /** A finding describes this many of its weak spots. Its `when` names all. */
 const DESCRIBED_MAX = 3;
 const REMEDIES_MAX = 2;
@@ -17,53 +16,17 @@ const REMEDIES_MAX = 2;
 const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown = JSON.stringify): Item[] =>
   [...Map.groupBy(items, (item) => keyOf(item)).values()].flatMap((group) => group.slice(0, 1));
 
-const countOf = ({ said }: ReportedWeakness): number => Number(said.values?.['count'] ?? 0);
-const needsNoFault = ({ said }: ReportedWeakness): boolean => said.text.startsWith('resilience.weak.unfaulted.');
-
-/** A single call that was cut shows most. Next comes a place in the code. */
-function precisionOf({ circumstances: { cuts, log = [] } = {} }: ReportedWeakness): number {
-  return 4 * Number(cuts !== undefined) + 2 * Number(log[0]?.source !== undefined) + Number(log.length > 0);
-}
-
-/** Equal for weak spots that one change fixes. */
-function causeOf(weakness: ReportedWeakness): string {
-  const { kind, edge, said, remedy, proof, race, circumstances } = weakness;
-  if (needsNoFault(weakness) || race) return JSON.stringify(said);
-  if (proof) return [edge.from, proof.request, remedy.text].join(' ');
-  // A timeout is missing from a client's settings, wherever the wait is logged.
-  if (kind === 'no-timeout') return `${kind} ${remedy.text}`;
-  const isOwn = MAY_BE_INTENDED.has(kind) || circumstances?.log?.length;
-  return JSON.stringify([kind, remedy, isOwn ? [edge.from, circumstances?.log?.[0]?.source] : null]);
-}
-
-/** Wrong data first, then outages that last, and last what may be intended. */
-export function findingsOf(report: ResilienceReport): Finding[] {
-  const spots = sightingsOf(report).flatMap((all) => {
-    const [best] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
-    return best === undefined ? [] : { best, all };
-  });
-  return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
-    .flatMap(([key, group]): Finding | [] => {
-      const weaknesses = group.map(({ best }) => best);
-      const kind = weaknesses[0]?.kind;
-      if (kind === undefined) return [];
-      const sightings = distinct([...weaknesses, ...group.flatMap(({ all }) => all)], (one) => one);
-      return {
-        key,
-        kind,
-        title: message(`resilience.title.${kind}`),
-        isToReview: MAY_BE_INTENDED.has(kind),
-        weaknesses,
-        seen: seenIn(report, weaknesses, sightings),
-        when: whenOf(report, sightings),
-        ...logOf(weaknesses),
-        fix: fixOf(sightings),
-        ...settingsOf(report, weaknesses),
-        strips: stripsOf(report, sightings),
-      };
-    })
-    .toSorted((a, b) => Number(a.isToReview) - Number(b.isToReview));
-}
+export const findingsOf = (report: ResilienceReport): Finding[] =>
+  causesOf(report).map(({ sightings, ...cause }) => ({
+    ...cause,
+    title: message(`resilience.title.${cause.kind}`),
+    seen: seenIn(report, cause.weaknesses, sightings),
+    when: whenOf(report, sightings),
+    ...logOf(cause.weaknesses),
+    fix: fixOf(sightings),
+    ...settingsOf(report, sightings),
+    strips: stripsOf(report, sightings),
+  }));
 
 function seenIn(
   report: ResilienceReport,
@@ -78,15 +41,21 @@ function seenIn(
   const all = distinct(weaknesses, ({ said }) => JSON.stringify(said));
   if (all.length <= DESCRIBED_MAX) return all.map(({ said }) => said);
   const names = all.slice(DESCRIBED_MAX - 1).map(({ edge }) => edgeLabel(report, edge));
-  return [...all.slice(0, DESCRIBED_MAX - 1).map(({ said }) => said), message('resilience.seen.same', { names: names.join(', ') })];
+  return [
+    ...all.slice(0, DESCRIBED_MAX - 1).map(({ said }) => said),
+    message('resilience.seen.same', { names: names.join(', ') }),
+  ];
 }
 
 function whenOf(report: ResilienceReport, sightings: readonly ReportedWeakness[]): ResilienceMessage[] {
   if (sightings.some(needsNoFault)) return [message('resilience.when.always')];
-  const subjectOf = ({ edge, fault }: ReportedWeakness): string => (fault === 'restarted' ? edge.to : edgeLabel(report, edge));
+  const subjectOf = ({ edge, fault }: ReportedWeakness): string =>
+    fault === 'restarted' ? edge.to : edgeLabel(report, edge);
   const checks = [...Map.groupBy(sightings, (one) => `${one.fault} ${subjectOf(one)}`).values()];
   const cutsIn = (group: readonly ReportedWeakness[]) =>
-    group.flatMap((one) => (one.circumstances?.cuts ?? []).map((cut) => ({ names: subjectOf(one), after: 'none', ...cut })));
+    group.flatMap((one) =>
+      (one.circumstances?.cuts ?? []).map((cut) => ({ names: subjectOf(one), after: 'none', ...cut })),
+    );
   const located = checks.flatMap((group) => {
     const [first, ...others] = distinct(cutsIn(group), ({ name }) => name);
     return first === undefined ? [] : message('resilience.when.call', { ...first, others: others.length });
@@ -94,8 +63,14 @@ function whenOf(report: ResilienceReport, sightings: readonly ReportedWeakness[]
   const rest = checks.flatMap((group) => (cutsIn(group).length > 0 ? [] : group.slice(0, 1)));
   const byFault = [...Map.groupBy(rest, ({ fault }) => fault)].map(([fault, group]) => {
     // With a single check, the description has the count already.
-    const { count = 0, total = 0 } = (checks.length > 1 && group.length === 1 && group[0]?.proof && group[0].said.values) || {};
-    return message(`resilience.when.${fault}`, { names: group.map(subjectOf).join(', '), number: group.length, count, total });
+    const { count = 0, total = 0 } =
+      (checks.length > 1 && group.length === 1 && group[0]?.proof && group[0].said.values) || {};
+    return message(`resilience.when.${fault}`, {
+      names: group.map(subjectOf).join(', '),
+      number: group.length,
+      count,
+      total,
+    });
   });
   return [...located, ...byFault];
 }
@@ -104,11 +79,18 @@ function logOf(weaknesses: readonly ReportedWeakness[]): Pick<Finding, 'log' | '
   const located = weaknesses.filter(({ circumstances }) => circumstances?.cuts);
   const lists = (located.length > 0 ? located : weaknesses).map(({ circumstances }) => circumstances?.log);
   // Each weak spot's best line comes before any second best.
-  const lines = lists.flatMap((list = []) => list.map((line, rank) => ({ line, rank }))).toSorted((a, b) => a.rank - b.rank);
-  const log = distinct(lines.map(({ line }) => line), ({ source, key }) => source ?? key).slice(0, LOG_LINES_MAX);
+  const lines = lists
+    .flatMap((list = []) => list.map((line, rank) => ({ line, rank })))
+    .toSorted((a, b) => a.rank - b.rank);
+  const log = distinct(
+    lines.map(({ line }) => line),
+    ({ source, key }) => source ?? key,
+  ).slice(0, LOG_LINES_MAX);
   const names = distinct(weaknesses.map(({ edge }) => edge.from)).join(', ');
   const codes = weaknesses.flatMap(({ edge, circumstances }) =>
-    circumstances?.codes && !isService(edge) ? message('resilience.log.codes', { names: edge.to, codes: circumstances.codes.join(', ') }) : [],
+    circumstances?.codes && !isService(edge)
+      ? message('resilience.log.codes', { names: edge.to, codes: circumstances.codes.join(', ') })
+      : [],
   );
   const isSilent = lists.every((list) => list?.length === 0);
   return { log, logNotes: [...(isSilent ? [message('resilience.log.nothing', { names })] : []), ...codes.slice(0, 1)] };
@@ -116,12 +98,20 @@ function logOf(weaknesses: readonly ReportedWeakness[]): Pick<Finding, 'log' | '
 
 function fixOf(sightings: readonly ReportedWeakness[]): ResilienceMessage[] {
   // A kind's general advice adds nothing to a specific one.
-  const specific = sightings.filter(({ kind, remedy }, index) => index === 0 || remedy.text !== `resilience.remedy.${kind}`);
-  const remedies = distinct(specific.map(({ remedy }) => remedy), ({ text }) => text);
+  const specific = sightings.filter(
+    ({ kind, remedy }, index) => index === 0 || remedy.text !== `resilience.remedy.${kind}`,
+  );
+  const remedies = distinct(
+    specific.map(({ remedy }) => remedy),
+    ({ text }) => text,
+  );
   return [...remedies.slice(0, REMEDIES_MAX), ...sightings.slice(0, 1).flatMap((one) => releaseHint(one) ?? [])];
 }
 
-function settingsOf(report: ResilienceReport, weaknesses: readonly ReportedWeakness[]): Pick<Finding, 'settings' | 'moreSettings'> {
+function settingsOf(
+  report: ResilienceReport,
+  weaknesses: readonly ReportedWeakness[],
+): Pick<Finding, 'settings' | 'moreSettings'> {
   const all = distinct(
     weaknesses.flatMap((one) => adviceFor(report, one).map((advice) => ({ advice, service: one.edge.from }))),
     ({ advice, service }) => `${service} ${advice.setting}`,
@@ -138,5 +128,8 @@ const stripsOf = (report: ResilienceReport, sightings: readonly ReportedWeakness
   checksOf(report)
     .flatMap(({ cell }) => cell.strips ?? [])
     .filter(({ request, from, to }) =>
-      sightings.some(({ fault, edge, proof }) => fault === 'cut' && edge.from === from && edge.to === to && proof?.request === request),
+      sightings.some(
+        ({ fault, edge, proof }) =>
+          fault === 'cut' && edge.from === from && edge.to === to && proof?.request === request,
+      ),
     );

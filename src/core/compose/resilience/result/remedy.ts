@@ -31,7 +31,9 @@ const isDatabaseIn = (rows: Project['rows'], service: string): boolean =>
 const repeatedWrite: Rule = ({ proof }, { rows }) => {
   if (proof === undefined) return null;
   const { destinations, writes } = proof;
-  const doubled = destinations.filter(({ copies }, index) => writes.some(({ stored }) => (stored[index] ?? 0) > copies));
+  const doubled = destinations.filter(({ copies }, index) =>
+    writes.some(({ stored }) => (stored[index] ?? 0) > copies),
+  );
   const table = doubled.find(({ store }) => isDatabaseIn(rows, store));
   return table ? message('resilience.fix.unique-key', { places: table.name }) : message('resilience.fix.deduplicate');
 };
@@ -50,9 +52,12 @@ const RULES: Partial<Record<WeaknessKind, Rule>> = {
   crashes: exit,
   'no-recovery': ({ topic, edge: { from, to }, circumstances }) => {
     if (topic === 'address') return message('resilience.fix.resolve-again');
-    return topic === 'no-recovery' && circumstances?.isReconnected ? message('resilience.fix.stale-state', { from, to }) : null;
+    return topic === 'no-recovery' && circumstances?.isReconnected
+      ? message('resilience.fix.stale-state', { from, to })
+      : null;
   },
-  'ignores-stop': ({ circumstances }) => (circumstances?.beganToStop ? message('resilience.remedy.ignores-stop.lingers') : null),
+  'ignores-stop': ({ circumstances }) =>
+    circumstances?.beganToStop ? message('resilience.remedy.ignores-stop.lingers') : null,
 };
 
 export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
@@ -67,10 +72,16 @@ export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
 const LIBRARY_BUGS = new Set<WeaknessKind>(['caller-ends', 'crashes', 'no-recovery', 'pool-leak']);
 
 /** Suggests a newer release if no logged line passes through the application's own code. */
-export function releaseHint({ kind, remedy, circumstances: { log = [], codes } = {} }: Weakness): ResilienceMessage | null {
+export function releaseHint({
+  kind,
+  remedy,
+  circumstances: { log = [], codes } = {},
+}: Weakness): ResilienceMessage | null {
   const library = log.find((line) => line.library !== undefined)?.library;
   const isExplained = codes !== undefined && kind === 'no-recovery';
   const isOwn = log.some((line) => line.code === UNHANDLED_EVENT || (line.source && line.library === undefined));
   if (library === undefined || isOwn || isExplained || !LIBRARY_BUGS.has(kind)) return null;
-  return remedy?.text === 'resilience.fix.queue-release' ? null : message('resilience.fix.library-release', { library });
+  return remedy?.text === 'resilience.fix.queue-release'
+    ? null
+    : message('resilience.fix.library-release', { library });
 }

@@ -121,22 +121,21 @@ export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName;
 export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: WeaknessKind }): string =>
   `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
 
-/**
- * Lists the weak spots, the most harmful kind first. Each is listed once, although several faults can reveal it. A
- * misleading health check is listed once per service.
- */
-export function weaknessesOf(report: Checked): ReportedWeakness[] {
-  const byKey = new Map<string, ReportedWeakness>();
-  for (const { edge, cell } of checksOf(report))
-    for (const weakness of cell.weaknesses) {
-      const { kind } = weakness;
-      const key = weakSpotKey({ edge, kind });
-      // A request that a mere reset strands is worse than one that waits for a hung service.
-      if (!byKey.has(key) || (kind === 'no-timeout' && cell.fault === 'cut'))
-        byKey.set(key, { edge, fault: cell.fault, ...weakness, remedy: weakness.remedy ?? remedyFor(kind) });
-    }
-  return [...byKey.values()].toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
+/** For each weak spot, what every check that shows it says. The most harmful kind comes first. */
+export function sightingsOf(report: Checked): ReportedWeakness[][] {
+  const all = checksOf(report)
+    .flatMap(({ edge, cell }) => cell.weaknesses.map((weakness) => ({ edge, fault: cell.fault, ...weakness })))
+    .map((weakness) => ({ ...weakness, remedy: weakness.remedy ?? remedyFor(weakness.kind) }))
+    .toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
+  return [...Map.groupBy(all, (one) => [weakSpotKey(one), one.race?.request, one.race?.effect].join(' ')).values()];
 }
+
+/** Lists each weak spot once, although several faults can reveal it. */
+export const weaknessesOf = (report: Checked): ReportedWeakness[] =>
+  sightingsOf(report).flatMap(
+    // A request that a mere reset strands is worse than one that waits for a hung service.
+    (all) => all.find(({ kind, fault }) => kind === 'no-timeout' && fault === 'cut') ?? all.slice(0, 1),
+  );
 
 /** The weak spots of one kind. They share a title and a remedy. */
 export type FindingGroup = {

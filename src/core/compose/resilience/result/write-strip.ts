@@ -21,11 +21,18 @@ export type Copy = { range: TimeRange; positions: Position[] };
 type WriteCopy = Copy & { write: ProofWrite };
 
 /** `startsMs` has the starts of all writes, also those of other requests. */
-export function copiesOf({ during, calls, worker }: CheckTraffic, proof: Proof, startsMs: readonly number[]): WriteCopy[] {
+export function copiesOf(
+  { during, calls, worker }: CheckTraffic,
+  proof: Proof,
+  startsMs: readonly number[],
+): WriteCopy[] {
   return proof.writes.map((write) => {
     // The proof's times are rounded.
     const [startMs, responseMs] = [during.startMs + write.atMs - 1, during.startMs + write.endMs + 1];
-    const nextMs = startsMs.reduce((least, one) => (one > startMs + 2 ? Math.min(least, one) : least), responseMs + JOB_MS);
+    const nextMs = startsMs.reduce(
+      (least, one) => (one > startMs + 2 ? Math.min(least, one) : least),
+      responseMs + JOB_MS,
+    );
     const own = startedIn(calls, { startMs, endMs: Math.max(responseMs, nextMs) }).filter(
       // After the response, the reads of a service that serves requests belong to other requests.
       (call) => !isHousekeeping(call) && !isLogin(call) && (worker || call.startMs <= responseMs || mayWrite(call)),
@@ -54,7 +61,9 @@ export function stripOf(
   const blamed = shown.flatMap(({ kind, wrong }) => blameCuts(all, wrong).map((blame) => ({ kind, ...blame })));
   if (blamed.length === 0 || shown.some(({ wrong }) => wrong.length === 0)) return null;
   const right = all.filter((copy) => !shown.some(({ wrong }) => wrong.includes(copy)));
-  const intact = right.filter(({ write, positions }) => write.isAcknowledged && positions.length > 0 && !positions.some(wasCut));
+  const intact = right.filter(
+    ({ write, positions }) => write.isAcknowledged && positions.length > 0 && !positions.some(wasCut),
+  );
   const required = blamed.map(({ position }) => position);
   const callOf = ({ key, name }: Position): StripCall => {
     const cut = all.filter(({ positions }) => positions.some((one) => one.key === key && wasCut(one)));
@@ -81,7 +90,12 @@ export function stripOf(
 }
 
 /** The request, the last change that it made permanent, the call that was cut, and that call's repetition. */
-function stepsOf({ during, edge }: CheckTraffic, proof: Proof, { write, positions }: WriteCopy, key: string): EvidenceStep[] {
+function stepsOf(
+  { during, edge }: CheckTraffic,
+  proof: Proof,
+  { write, positions }: WriteCopy,
+  key: string,
+): EvidenceStep[] {
   const since = (atMs: number): number => Math.round(atMs - during.startMs);
   const index = positions.findIndex((one) => one.key === key);
   const cut = positions[index];
@@ -89,11 +103,25 @@ function stepsOf({ during, edge }: CheckTraffic, proof: Proof, { write, position
   const again = positions.slice(index + 1).find(({ name }) => name === cut?.name);
   const calls = [before ?? [], cut ?? [], again ?? []].flat().map(({ name, call }): EvidenceStep => {
     const { from, to, startMs, endMs, outcome, isCut } = call;
-    return { type: 'call', from, to, name, atMs: since(startMs), endMs: endMs && since(endMs), outcome, ...(isCut && { isCut }) };
+    return {
+      type: 'call',
+      from,
+      to,
+      name,
+      atMs: since(startMs),
+      endMs: endMs && since(endMs),
+      outcome,
+      ...(isCut && { isCut }),
+    };
   });
   const { atMs, endMs, status } = write;
-  const entry = proof.writes.flatMap(({ steps = [] }) => steps).find((step) => step.type === 'call' && step.from === OUTSIDE);
+  const entry = proof.writes
+    .flatMap(({ steps = [] }) => steps)
+    .find((step) => step.type === 'call' && step.from === OUTSIDE);
   const to = entry?.type === 'call' ? entry.to : edge.from;
   const outcome = status === null ? 'reset' : status >= 500 ? 'error' : 'answered';
-  return [{ type: 'call', from: OUTSIDE, to, name: proof.request, atMs, endMs, outcome, ...(status && { status }) }, ...calls];
+  return [
+    { type: 'call', from: OUTSIDE, to, name: proof.request, atMs, endMs, outcome, ...(status && { status }) },
+    ...calls,
+  ];
 }

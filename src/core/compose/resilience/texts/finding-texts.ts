@@ -15,9 +15,17 @@ const WHEN: Record<FaultName, Text> = {
   hung: ['{names} {number, plural, one {hangs} other {hang}}', 'blocage de {names}', 'bloqueo de {names}'],
   refused: ['{names} {number, plural, one {is} other {are}} refused', 'refus de {names}', 'rechazo de {names}'],
   cut: ['{names} {number, plural, one {is} other {are}} cut', 'coupure de {names}', 'corte de {names}'],
-  restarted: ['{names} {number, plural, one {restarts} other {restart}}', 'redémarrage de {names}', 'reinicio de {names}'],
+  restarted: [
+    '{names} {number, plural, one {restarts} other {restart}}',
+    'redémarrage de {names}',
+    'reinicio de {names}',
+  ],
   stop: ['{names} {number, plural, one {is} other {are}} stopped', 'arrêt de {names}', 'parada de {names}'],
-  kill: ['{names} {number, plural, one {is} other {are}} killed', 'arrêt brutal de {names}', 'terminación forzada de {names}'],
+  kill: [
+    '{names} {number, plural, one {is} other {are}} killed',
+    'arrêt brutal de {names}',
+    'terminación forzada de {names}',
+  ],
   start: [
     '{names} {number, plural, one {starts before its} other {start before their}} dependencies',
     'démarrage de {names} avant les dépendances',

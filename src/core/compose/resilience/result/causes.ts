@@ -1,0 +1,50 @@
+/** Groups the weak spots of a report by their cause. Pure. */
+import type { WeaknessKind } from '../weakness-kind.ts';
+import { sightingsOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
+
+/** `weaknesses` has each weak spot from the check that shows it best. `sightings` has those first, and then the others. */
+type Cause = {
+  key: string;
+  kind: WeaknessKind;
+  isToReview: boolean;
+  weaknesses: ReportedWeakness[];
+  sightings: ReportedWeakness[];
+};
+
+/** A liveness check may ignore the database, an exit may be meant to be restarted, and a cache may be more than one. */
+const MAY_BE_INTENDED = new Set<WeaknessKind>(['crashes', 'health-check-lies', 'cache-needed']);
+
+export const countOf = ({ said }: ReportedWeakness): number => Number(said.values?.['count'] ?? 0);
+export const needsNoFault = ({ said }: ReportedWeakness): boolean => said.text.startsWith('resilience.weak.unfaulted.');
+
+/** A single call that was cut shows most. Next comes a place in the code. */
+function precisionOf({ circumstances: { cuts, log = [] } = {} }: ReportedWeakness): number {
+  return 4 * Number(cuts !== undefined) + 2 * Number(log[0]?.source !== undefined) + Number(log.length > 0);
+}
+
+/** Equal for weak spots that one change fixes. */
+function causeOf(weakness: ReportedWeakness): string {
+  const { kind, edge, said, remedy, proof, race, circumstances } = weakness;
+  if (needsNoFault(weakness) || race) return JSON.stringify(said);
+  if (proof) return [edge.from, proof.request, remedy.text].join(' ');
+  // A timeout is missing from a client's settings, wherever the wait is logged.
+  if (kind === 'no-timeout') return `${kind} ${remedy.text}`;
+  const isOwn = MAY_BE_INTENDED.has(kind) || circumstances?.log?.length;
+  return JSON.stringify([kind, remedy, isOwn ? [edge.from, circumstances?.log?.[0]?.source] : null]);
+}
+
+/** Wrong data first, then outages that last, and last what may be intended. */
+export function causesOf(report: ResilienceReport): Cause[] {
+  const spots = sightingsOf(report).flatMap((all) => {
+    const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
+    return best === undefined ? [] : { best, others };
+  });
+  return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
+    .flatMap(([key, group]): Cause | [] => {
+      const weaknesses = group.map(({ best }) => best);
+      const sightings = [...weaknesses, ...group.flatMap(({ others }) => others)];
+      const kind = weaknesses[0]?.kind;
+      return kind === undefined ? [] : { key, kind, isToReview: MAY_BE_INTENDED.has(kind), weaknesses, sightings };
+    })
+    .toSorted((a, b) => Number(a.isToReview) - Number(b.isToReview));
+}
