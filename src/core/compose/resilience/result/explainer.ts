@@ -1,6 +1,7 @@
 /** Adds to each weak spot its circumstances: the call that was cut, and what was logged. It changes no verdict. Pure. */
 import type { Proof } from '../audit/proof.ts';
-import type { Cell, Weakness } from '../claims/cell.ts';
+import type { Weakness } from '../claims/cell.ts';
+import type { Attempt } from '../claims/verdict.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Circumstances, LogLine } from '../logs/circumstances.ts';
 import { blameCuts, positionsOf } from '../logs/cut-points.ts';
@@ -11,7 +12,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
 import { copiesOf, LOG_LAG_MS, stripOf, wrongAmong, type Copy } from './write-strip.ts';
 
-export type Explain = (cell: Cell) => Cell;
+export type Explain = (attempt: Attempt) => Attempt;
 
 /** The cause of an exit is searched for in this time before it. */
 const BEFORE_EXIT_MS = 3_000;
@@ -38,7 +39,7 @@ export class Explainer {
   /** Call this when the check ends. The result also sees the log lines that are recorded later. */
   forCheck(facts: CheckFacts): Explain {
     const check = trafficOfCheck(facts, this.#writers);
-    return (cell) => {
+    return ({ cell, ...attempt }) => {
       const weaknesses = cell.weaknesses.map((one) => ({ ...one, circumstances: this.#circumstances(check, one) }));
       const proven =
         check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
@@ -47,7 +48,7 @@ export class Explainer {
       const strips = [...Map.groupBy(proven, ({ proof }) => proof.request).values()].flatMap(
         (group) => stripOf(check, group, this.#writeStartsMs, logOf) ?? [],
       );
-      return { ...cell, weaknesses, ...(strips.length > 0 && { strips }) };
+      return { ...attempt, cell: { ...cell, weaknesses, ...(strips.length > 0 && { strips }) } };
     };
   }
 
