@@ -10,6 +10,7 @@ import type { Call } from '../recording/events.ts';
 import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { MAX_FAILURE_RATIO } from '../planning/plan.ts';
 import { buildReport } from '../result/build-report.ts';
+import { awaitAccepted } from './rate-limit.ts';
 import type { Procedure, Run } from './run.ts';
 import { isOnlyTwice, observeWrites } from './twice.ts';
 
@@ -30,10 +31,10 @@ const callsIn = (timeline: Timeline, range: TimeRange): Call[] =>
 export function* observe(run: Run): Procedure {
   if (isOnlyTwice(run)) return yield* observeWrites(run);
   const { timeline } = run;
-  const beganMs = run.nowMs;
+  let beganMs = run.nowMs;
   run.start({ type: 'send-writes', requests: run.assessment.audit.writers });
-  yield* run.wait(OBSERVED_MS);
   for (; ; yield* run.wait(OBSERVED_MS / 4)) {
+    beganMs = yield* awaitAccepted(run, beganMs, OBSERVED_MS);
     const recent = { startMs: run.nowMs - OBSERVED_MS, endMs: run.nowMs };
     const isOverdue = run.nowMs - beganMs > SETTLE_MS;
     const down = [...timeline.services.keys()].filter(

@@ -67,6 +67,8 @@ export function* repair(run: Run, owner: object, reasons: ReadonlyMap<string, Re
 /** The connections in the scope whose frequent traffic is not as before. */
 export function abnormalIn(run: Run, { usages, operations }: Scope, sinceMs: number): Usage[] {
   const { normal } = run.assessment;
+  // Requests that wait for a rate limit are no symptom.
+  if (run.nowMs < run.timeline.responses.throttledUntilMs) return [];
   const range = { startMs: Math.max(sinceMs, run.nowMs - LOOKBACK_MS), endMs: run.nowMs };
   return (normal?.usages ?? []).filter((usage) => {
     // Other operations on the same connection may be under a concurrent fault.

@@ -15,6 +15,7 @@ import { runJob, sequelsOf, type JobEnd } from './job.ts';
 import { leave } from './leave.ts';
 import { observe, requireWork } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
+import { RateLimitHandler } from './rate-limit.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { Run, type Procedure } from './run.ts';
 import { Suspicions } from './suspicions.ts';
@@ -44,6 +45,7 @@ const checksIn = ({ subjects, isAlone, isFollowUp }: Job): number => (isAlone ||
 
 export class Runner {
   readonly #run = new Run();
+  readonly #rateLimit = new RateLimitHandler(this.#run);
   readonly #options: RunnerOptions;
   readonly #main = this.#perform();
   readonly #running = new Map<Job, Running>();
@@ -141,6 +143,10 @@ export class Runner {
     this.#checks.of = this.#waiting.reduce((sum, job) => sum + checksIn(job), 0);
     run.step = 'trying';
     while (this.#interrupt === null && (this.#running.size > 0 || (this.#halt === null && this.#waiting.length > 0))) {
+      if (this.#rateLimit.isHit) {
+        yield* this.#waitOutRateLimit();
+        continue;
+      }
       this.#startJobs(normal);
       const before = this.#running.size;
       for (const [job, { procedure }] of this.#running) if (procedure.next().done) this.#running.delete(job);
@@ -159,6 +165,15 @@ export class Runner {
     });
     if (audit.writers.length > 0) yield* recount(run);
     run.record({ type: 'ended', end, leftWorking });
+  }
+
+  *#waitOutRateLimit(): Procedure {
+    const dropped = [...this.#running.keys()];
+    this.#running.clear();
+    this.#waiting.unshift(...(yield* this.#rateLimit.waitOut(dropped)));
+    for (const job of dropped) if (!this.#waiting.includes(job)) this.#checks.done += checksIn(job);
+    const note = this.#rateLimit.exhaustion;
+    if (note !== null) this.#halt ??= { end: 'stopped', note, broken: [] };
   }
 
   *#renewLogin(normal: Normal): Procedure {

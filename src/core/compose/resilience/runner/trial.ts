@@ -14,6 +14,8 @@ import { countOnce } from './count-writes.ts';
 import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
+import { stopWrites, watchViews } from './stale-reads.ts';
+import type { View } from '../facts/normal-reads.ts';
 import type { Job } from '../planning/schedule.ts';
 
 /** A health check can take 10 s, so one that starts now has ended when a typical hang does. */
@@ -38,6 +40,8 @@ export class TrialRun {
   readonly #job: Job;
   readonly #subjects: ServiceEdge[];
   readonly id: number;
+  /** The reads that the fault may have left stale. */
+  #views: View[] = [];
 
   constructor(run: Run, job: Job, subjects = job.subjects, isFollowUp = job.isFollowUp === true) {
     [this.#run, this.#job, this.#subjects, this.id] = [run, job, subjects, run.assessment.trialCount + 1];
@@ -58,6 +62,7 @@ export class TrialRun {
   }
 
   *watchRecovery(): Procedure {
+    yield* watchViews(this.#run, this.#views, () => this.#facts());
     let open = this.#subjects;
     yield* this.#run.until(() => {
       const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
@@ -76,6 +81,7 @@ export class TrialRun {
     if (isSingly) this.#run.start({ type: 'send-singly', gapMs: Math.min(MAX_GAP_MS, this.#lagMs) });
     if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
       yield* this.#hold(maxMs, minimumMs(fault, usage));
+    this.#views = yield* stopWrites(this.#run, this.#facts());
     yield* this.#heal();
     if (isSingly) this.#run.start({ type: 'send-singly', gapMs: null });
   }
