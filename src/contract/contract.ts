@@ -11,6 +11,7 @@ import type { TracePart } from '#protocol/traces.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { ProjectInfo, ProjectLeftovers } from '#core/shared/services/project.ts';
 import type { RequestReport } from '#core/compose/requests/request-buffer.ts';
+import type { SourceRoots } from '#core/compose/resilience/logs/frames.ts';
 import type { ContainerPrograms } from '#core/compose/resilience/advice/settings.ts';
 import type { Connection } from '#core/shared/services/traffic.ts';
 import type { ExportedFile } from '#core/cluster/export/exported-cluster.ts';
@@ -222,6 +223,7 @@ export const contract = {
   'projects.check-health': call<{ node: string; isHealthy: boolean }[]>()(nothing),
   /** The names of the programs and libraries that run in one container of the open project. Throws `unknown-node`. */
   'projects.programs': call<ContainerPrograms>()(z.strictObject({ node: z.string().min(1).max(200) })),
+  'projects.sources': call<SourceRoots>()(z.strictObject({ node: z.string().min(1).max(200) })),
   /** Streams each tap's reports of individual requests, as captured at the caller and the callee. */
   'projects.captures': stream<RequestReport>()(nothing),
   'projects.requests': stream<RequestReport['requests']>()(nothing),

@@ -25,7 +25,8 @@ import { printNothingToTest } from './resilience-offer.ts';
 import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
-import { isPrintable, readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
+import { commandFor } from './resilience-check-command.ts';
+import { readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 
 type ResilienceArguments = OutputOptions &
@@ -51,7 +52,7 @@ const HELP = `
 Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}.
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
-from a file. Their headers, bodies and query values are never stored or printed.
+from a file. Their headers, bodies and query values are never stored; the terminal's Check command repeats them without credentials.
 --learn and --learn-from capture headers and bodies on the published ports, and keep them in memory only.
 Writes are audited in the project's stores. Put {value} into a text field of a write, so that each can be found again.
 Each trial starts once the project has recovered from the previous one. A project that was running is restored.
@@ -113,7 +114,7 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     .option('--replay <file>', 'judge a recording again, without a project or Docker')
     .option('--report <file>', 'also write the findings as one HTML page, or as Markdown if the name ends in .md')
     .option('--junit <file>', 'also write the checks as JUnit XML, for CI')
-    .option('--verbose', 'also list every check')
+    .option('--verbose', 'also list every check and every setting')
     .option('--json', 'print the report as JSON')
     .addHelpText('after', HELP)
     .action((project: string | undefined, options: ResilienceArguments) =>
@@ -180,27 +181,6 @@ function parseFaults(text: string): FaultName[] {
     if (match === undefined) throw new InvalidArgumentError(`Allowed choices are ${FAULT_NAMES.join(', ')}.`);
     return match;
   });
-}
-
-/** The command that repeats this run after a fix. A request that may hold a secret is left for the user to fill in. */
-function commandFor(
-  project: string,
-  { request, read, header, ignoreDestination, user, password, learn, learnFrom, write }: ResilienceArguments,
-): string {
-  const quoted = (word: string): string => (/^[\w./:-]+$/.test(word) ? word : `"${word}"`);
-  const shown = (value: string): string => (isPrintable(value) ? quoted(value) : '…');
-  const requests = [
-    ...request.map((value) => `--request ${shown(value)}`),
-    ...(learn ? ['--learn'] : []),
-    // Any command may hold a secret.
-    ...(learnFrom === undefined ? [] : ['--learn-from …']),
-    ...write.map((pattern) => `--write ${/^[\w.:*/ -]+$/.test(pattern) ? quoted(pattern) : '…'}`),
-    ...read.map((value) => `--read ${shown(value)}`),
-    ...(user === undefined ? [] : [`--user ${/^[\w.-]+$/.test(user) ? user : '…'}`]),
-    ...(password === undefined ? [] : ['--password …']),
-    ...ignoreDestination.map((name) => `--ignore-destination ${/^[\w.:* -]+$/.test(name) ? quoted(name) : '…'}`),
-  ];
-  return ['orrery resilience', quoted(project), ...requests, ...header.map(() => '--header …'), '--update'].join(' ');
 }
 
 const NO_REQUEST_REACHES = 'None of the requests made one service call another, so there is nothing to test.';

@@ -9,7 +9,7 @@ import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
 import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { Latest } from '../../shared/latest.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
-import { lastOutput } from './exit-outputs.ts';
+import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
 import { runResilience } from './run-resilience.ts';
@@ -98,7 +98,7 @@ export class ResilienceService {
       project: name,
       progress: { step: 'waiting', trial: null, done: 0, of: 0, leftMs: 0 },
       report: previous?.project === name ? previous.report : null,
-      run: { report: null, recording: null, outputs: {} },
+      run: { report: null, recording: null, outputs: previous?.run?.outputs ?? {} },
       failure: null,
     });
     const stop = new AbortController();
@@ -117,19 +117,10 @@ export class ResilienceService {
   ): Promise<void> {
     const client = this.#connect();
     const previous = this.#state.value?.report ?? null;
-    const run: ResilienceRun = { report: null, recording: null, outputs: {} };
+    const run: ResilienceRun = { report: null, recording: null, outputs: this.#state.value?.run?.outputs ?? {} };
     let [file, ending]: [RecordingFile | null, Partial<ResilienceState>] = [null, {}];
-    const readings: Promise<unknown>[] = [];
-    const onEvents = (events: readonly RecordedEvent[]): void => {
-      file?.append(events);
-      for (const event of events)
-        if (event.type === 'exited' && !event.isRequested)
-          readings.push(
-            lastOutput(client, event.service, event.atMs).then(
-              (line) => line !== null && (run.outputs[event.service] ??= line),
-            ),
-          );
-    };
+    const logTexts = new Map(Object.entries(run.outputs));
+    const onEvents = (events: readonly RecordedEvent[]): void => file?.append(events);
     try {
       const changes = update ? (await client.call('projects.open', { name }, { signal })).changes : undefined;
       if (changes !== undefined) this.#update({ run: Object.assign(run, { changes }) });
@@ -139,10 +130,12 @@ export class ResilienceService {
         client,
         signal,
         onEvents,
+        logTexts,
         onOffer: (offer) => this.#update({ offer, run: Object.assign(run, { offer }) }),
         onProgress: (progress) => {
           run.report = progress.report ?? null;
-          this.#update({ progress });
+          run.outputs = logTextsOf(logTexts, previous, run.report);
+          this.#update({ progress, run: { ...run, report: null } });
         },
       });
       run.report = withFixes(previous, result);
@@ -157,7 +150,7 @@ export class ResilienceService {
       const isStopped = signal.aborted || error instanceof OutsideDeclined;
       ending = { ...ending, failure: isStopped ? null : toOrreryError(error, 'the panel').toBody() };
     }
-    await Promise.all(readings);
+    run.outputs = logTextsOf(logTexts, ending.report ?? previous, run.report);
     client.close();
     this.#update({ ...ending, progress: null, run: { ...run, recording: (await file?.close()) ?? null } });
   }

@@ -20,6 +20,7 @@ import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
 import { findRequests } from './find-requests.ts';
 import { identifyCallers, weakConnections } from './identify-callers.ts';
+import { readLogs } from './log-reader.ts';
 import { LearnedLogin } from './learned-login.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { readRequestsOf, startTraffic, type Project, type TrafficOptions } from './synthetic-traffic.ts';
@@ -62,6 +63,8 @@ export type ResilienceOptions = RunnerOptions & {
   /** The connections to test, such as `api -> store`. An empty list selects all. */
   only: readonly string[];
   onProgress(progress: ResilienceProgress): void;
+  /** Receives the texts of unusual log lines by their keys. */
+  logTexts?: Map<string, string>;
   /** Receives the recording as it grows. */
   onEvents?(events: readonly RecordedEvent[]): void;
 };
@@ -190,6 +193,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   record(...recorder.snapshot(first, Date.now()));
   const project = { snapshot: () => client.call('cluster.picture', undefined), closed };
   const effects = await startWorkload(options, project, recorder, record);
+  const takeLogs = readLogs({ client, closed, run: runner.assessment, texts: options.logTexts }, first.nodes);
   let backgroundError: unknown = null;
   const fail = (error: unknown): void => void (backgroundError ??= error);
   followProject(client, recorder, first.seq, closed, record).catch(fail);
@@ -197,7 +201,7 @@ async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSi
   let effectEnded = Promise.withResolvers<void>();
   const step = (): void => {
     effectEnded = Promise.withResolvers();
-    const { effects: due, events } = runner.step(inbox.splice(0), Date.now());
+    const { effects: due, events } = runner.step([...inbox.splice(0), ...takeLogs(Date.now())], Date.now());
     onEvents?.(events);
     for (const effect of due)
       effects

@@ -4,6 +4,7 @@ import { auditTexts } from '../audit/texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
+import { findingTexts } from './finding-texts.ts';
 import { learningTexts } from './learning-texts.ts';
 import { legacyTexts } from './legacy-texts.ts';
 import { preflightTexts } from '../facts/preflight-texts.ts';
@@ -20,6 +21,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...learningTexts,
   ...legacyTexts,
   ...repairTexts,
+  ...findingTexts,
   ...outsideTexts,
   /** Shows an error message as it is, without translation. */
   'resilience.said.quote': ['{text}', '{text}', '{text}'],
