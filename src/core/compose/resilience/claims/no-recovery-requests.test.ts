@@ -37,7 +37,12 @@ test.each<Row>([
   [
     'three requests fail',
     recovering(35_000, lasting(3)),
-    'violated: weak.no-recovery.partly(30); operations at [38000, 39000]; topic no-recovery',
+    'violated: weak.no-recovery.partly(30); operations at [38000, 39000]; remedy.no-recovery.answered',
+  ],
+  [
+    'the callee has lost a script',
+    recovering(35_000, lasting(3, FAILED, { errorCode: 'NOSCRIPT' })),
+    'violated: weak.no-recovery.answered(30, SELECT items, NOSCRIPT); operations at [38000, 39000]; remedy.no-recovery.script',
   ],
   ['two fail', recovering(35_000, lasting(2)), 'inconclusive: said.unsettled; contrary'],
   [

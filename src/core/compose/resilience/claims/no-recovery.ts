@@ -206,7 +206,9 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     ...(isAnswered ? { remedy: remedyIfAnswered(examples.at(-1)) } : { topic: 'no-recovery' }),
-    ...(symptom === '.connected' && { remedy: message('resilience.remedy.no-recovery.stalled') }),
+    ...(symptom === '.connected' && {
+      remedy: message(`resilience.remedy.no-recovery.${facts.usage.parents.size > 0 ? 'answered' : 'stalled'}`),
+    }),
     ...(pendingConnect(facts) &&
       !hasReached(facts, after.startMs) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.

@@ -1,9 +1,11 @@
 /** A service that needed a repair is a weak spot of the check that broke it. Pure. */
+import { inconclusive } from '../claims/claim.ts';
 import { noRecovery } from '../claims/no-recovery.ts';
 import { reasonForRepair } from '../claims/no-recovery-service.ts';
 import { addEvidence, weaknessOf, type Attempt } from '../claims/verdict.ts';
 import type { ServiceEdge } from '../edge.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
+import { message } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
 
 type Checked = { trial: number; subject: ServiceEdge; attempt: Attempt };
@@ -30,4 +32,8 @@ export function attributeRepair(
   const violation = disturbances.some(({ atMs }) => atMs >= facts.trial.atMs) ? null : reasonForRepair(facts, service);
   if (violation !== null)
     check.attempt = addEvidence(check.attempt, { weaknesses: [weaknessOf(noRecovery, violation, facts)] });
+  else if (reason !== 'down')
+    check.attempt = addEvidence(check.attempt, {
+      doubt: inconclusive(message('resilience.said.unsettled'), { isContrary: true }),
+    });
 }

@@ -4,7 +4,7 @@ import { STALE_ADDRESS_MS } from '../claims/no-recovery.ts';
 import { edgeText, HOST } from '../edge.ts';
 import { nameOf } from '../facts/calls.ts';
 import { recoveryOf } from '../facts/recovery.ts';
-import { isLoading, stallOf } from '../facts/stalls.ts';
+import { isLoading, isSupplied, STALL_MS, stallOf, type Stall } from '../facts/stalls.ts';
 import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
@@ -103,16 +103,35 @@ export function* awaitBacklog(run: Run, { usages }: Scope): Procedure {
   yield* run.until(() => !usages.some(isCatchingUp), BACKLOG_MS);
 }
 
+/** The background work that has stopped since `sinceMs`, although the service gets work. */
+function stallSince(run: Run, service: string, sinceMs: number, quietMs = STALL_MS): Stall | null {
+  const { timeline, nowMs } = run;
+  const { normal } = run.assessment;
+  if (normal === null || !isSupplied({ timeline, normal }, service, nowMs)) return null;
+  return stallOf({ timeline, normal }, service, sinceMs, { startMs: nowMs - quietMs, endMs: nowMs });
+}
+
 /** Those of the services that are seen not to work, each with its symptom. */
-function ailing(
-  { timeline, assessment: { normal }, nowMs }: Run,
-  services: Iterable<string>,
-): Map<string, RepairReason> {
+function ailing(run: Run, services: Iterable<string>): Map<string, RepairReason> {
+  const { normal } = run.assessment;
   return new Map(
     [...services].flatMap((service) => {
-      const symptom = normal && symptomOf(timeline, normal, service, nowMs);
+      const isStalled = stallSince(run, service, run.nowMs - STEADY_TIMEOUT_MS)?.isClear;
+      const symptom = (normal && symptomOf(run.timeline, normal, service, run.nowMs)) ?? (isStalled ? 'calls' : null);
       return symptom ? [[service, symptom] as const] : [];
     }),
+  );
+}
+
+/** Whether the service is starting, or working through a batch. A restart would only set it back. */
+function needsTime(run: Run, service: string): boolean {
+  const { timeline, nowMs } = run;
+  const { normal } = run.assessment;
+  return (
+    isStarting(timeline, service, nowMs) ||
+    (normal !== null && isLoading({ timeline, normal }, service, nowMs)) ||
+    (ailing(run, [service]).get(service) === 'calls' &&
+      stallSince(run, service, -Infinity, BACKLOG_MS)?.mayBeBusy === true)
   );
 }
 
@@ -139,19 +158,11 @@ export function* restore(
     () => ailing(run, scope.services),
     () => withReason([], 'down'),
   ];
-  const {
-    timeline,
-    assessment: { normal },
-  } = run;
   const repaired = new Set<string>();
-  const isAnyStarting = (): boolean =>
-    [...scope.services].some(
-      (one) =>
-        isStarting(timeline, one, run.nowMs) || (normal !== null && isLoading({ timeline, normal }, one, run.nowMs)),
-    );
+  const isAnyBusy = (): boolean => [...scope.services].some((service) => needsTime(run, service));
   for (const [index, remedy] of remedies.entries()) {
-    if (index > 0 && abnormal.length > 0 && isAnyStarting()) {
-      yield* run.until(() => !isAnyStarting(), STARTING_MS);
+    if (index > 0 && abnormal.length > 0 && isAnyBusy()) {
+      yield* run.until(() => !isAnyBusy(), STARTING_MS);
       abnormal = yield* settle(run, scope, run.nowMs);
     }
     if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;
@@ -165,11 +176,7 @@ export function* restore(
     abnormal = yield* settle(run, scope, run.nowMs);
   }
   if (abnormal.length === 0 || abnormal.some(({ services }) => ailing(run, services).size > 0)) return abnormal;
-  const staysStalled = (service: string): boolean =>
-    normal !== null &&
-    stallOf({ timeline, normal }, service, -Infinity, { startMs: timeline.startedMs(service), endMs: run.nowMs }) !==
-      null;
-  if (broken.some(staysStalled)) return abnormal;
+  if (broken.some((service) => stallSince(run, service, -Infinity))) return abnormal;
   const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
   if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))
     run.record({ type: 'note', note: message('resilience.note.not-repaired', { edges }) });
