@@ -3,12 +3,18 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseHar } from '#core/compose/workload/har-requests.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { checkRequest } from '#core/compose/resilience/facts/preflight.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
+import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
-import { startTraffic } from './synthetic-traffic.ts';
+import { retryAfterMs } from './retry-after.ts';
+import { recordingObserver } from './synthetic-traffic-observer.ts';
+import { describeWorkload, startTraffic, type TrafficOptions } from './synthetic-traffic.ts';
 
 async function openProject() {
   const server = http.createServer();
@@ -24,7 +30,25 @@ async function openProject() {
   const start = (...inputs: (string | RequestSpec)[]) =>
     startTraffic({ snapshot: async () => snapshot, closed: closing.signal }, inputs);
   const nextRequest = async () => (await once(server, 'request')) as [http.IncomingMessage, http.ServerResponse];
-  return { port, server, start, nextRequest, nodes: snapshot.nodes, signal: closing.signal };
+  const record = async (inputs: string[], options?: TrafficOptions) => {
+    const [events, recorder] = [[] as RecordedEvent[], new Recorder()];
+    let lastSerial = 0;
+    const beginWrite = (own: number, serial = ++lastSerial) => ({
+      mark: markOf('zqtest', serial),
+      end: (status: number | null) =>
+        ({ type: 'write', atMs: 0, startMs: 0, own, serial, status, location: null }) as const,
+    });
+    const observer = recordingObserver(recorder, { prefix: 'zqtest', beginWrite }, (...more) => events.push(...more));
+    const traffic = await startTraffic(
+      { snapshot: async () => snapshot, closed: closing.signal },
+      inputs,
+      observer,
+      options,
+    );
+    recorder.targets = traffic.requests.map(({ target }) => target);
+    return { events, traffic, request: traffic.requests[0] ?? expect.unreachable() };
+  };
+  return { port, server, start, record, nextRequest, nodes: snapshot.nodes, signal: closing.signal };
 }
 
 test('a curl command arrives with its host name, credentials and bytes, and a new trace id each time', async () => {
@@ -86,4 +110,54 @@ test('a port outside the project is skipped in a HAR file, and rejected in a cur
   ]);
   await expect(start(...har([outside]))).rejects.toThrow('no request of the HAR file goes to the project');
   await expect(start(`curl ${outside}`)).rejects.toThrow('does not belong to the project');
+});
+
+const WRITE = 'POST web:80/notes?text={value}';
+
+test('a compressed body is read, and the recording gets only the result', async () => {
+  const { server, record, nodes, signal } = await openProject();
+  const bodies = { POST: '{"errors":[{"message":"s3cret"}]}', GET: `s3cret ${markOf('zqtest', 1)}` };
+  server.on('request', ({ method }, response) =>
+    response.writeHead(200, { 'content-encoding': 'gzip' }).end(gzipSync(bodies[method as 'GET'])),
+  );
+  const { events, traffic, request } = await record([WRITE, 'GET web:80/notes']);
+  for (const one of traffic.requests) await one.send(nodes, signal);
+  expect(events.find(({ type }) => type === 'write')).toMatchObject({ status: 200, isFailed: true });
+  expect(events.at(-1)).toMatchObject({ type: 'read', own: 1, body: 1, shown: [1], marks: 1 });
+  expect(JSON.stringify(events)).not.toContain('s3cret');
+  expect(checkRequest(request.evidenceSince(0), null).warning?.text).toBe('resilience.preflight.failed');
+});
+
+test('an expected text that no response has is an error', async () => {
+  const { server, record, nodes, signal } = await openProject();
+  server.on('request', (_, response) => response.end('Saved'));
+  const { traffic, request } = await record([WRITE], { expected: ['Saved', 'Stored'] });
+  await request.send(nodes, signal);
+  expect(() => describeWorkload(traffic, 0)).toThrow('contains "Stored"');
+  await expect(record(['GET web:80/'], { expected: ['Saved'] })).rejects.toThrow('no request writes');
+});
+
+test('nothing is sent before Retry-After, and nothing at all once the quota is used up', async () => {
+  const { server, record, nodes, signal } = await openProject();
+  const waits = ['1', '3600'];
+  server.on('request', (_, response) => response.writeHead(429, { 'retry-after': waits.shift() ?? '' }).end());
+  const { events, request } = await record([WRITE]);
+  for (let copy = 0; copy < 3; copy += 1) await request.send(nodes, signal);
+  const [first, last] = events.flatMap((event) => (event.type === 'paced' ? (event.limit ?? []) : []));
+  const writes = events.filter((event) => event.type === 'write');
+  expect(writes).toMatchObject([{ isThrottled: true }, { isThrottled: true }]);
+  expect(writes[1]?.startMs).toBeGreaterThanOrEqual(first?.untilMs ?? Infinity);
+  expect([first?.isUsedUp, last?.isUsedUp]).toEqual([undefined, true]);
+});
+
+test.each([
+  [{ 'retry-after': ' 30 ' }, 30_000],
+  [{ 'retry-after': 'Fri, 15 Jan 2027 09:00:30 GMT', date: 'Fri, 15 Jan 2027 09:00:00 GMT' }, 30_000],
+  [{ 'x-ratelimit-reset': '1800000030' }, 30_000],
+  [{ 'x-ratelimit-reset': '2027-01-15T08:00:30.000Z' }, 30_000],
+  [{ ratelimit: 'limit=100, remaining=0, reset=30' }, 30_000],
+  [{ 'retry-after': 'soon' }, null],
+  [{}, null],
+])('the headers %j ask for a wait of %s ms', (headers, waitMs) => {
+  expect(retryAfterMs(headers, 1_800_000_000_000)).toBe(waitMs);
 });

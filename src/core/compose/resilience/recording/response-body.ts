@@ -62,10 +62,15 @@ function addResponse(traits: BodyTraits, response: Fields, path: string): void {
     traits.isError ||= !isEmpty(error);
     addFields(result, 'result.');
   }
-  if (!isGraphQl(response)) return;
+  // Some servers add fields of their own, such as a request id.
+  if (!isGraphQl(response) && !('data' in response && Array.isArray(errors))) return;
   const results = Object.entries(isFields(data) ? data : {}).filter(([name]) => name !== '__typename');
   addFields(data, 'data.');
-  for (const [name, value] of results) addFields(value, `data.${name}.`);
+  for (const [name, value] of results) {
+    addFields(value, `data.${name}.`);
+    // Many schemas return a mutation's errors as a part of its result.
+    if (isFields(value) && !isEmpty(value['errors'] ?? value['userErrors'])) traits.errorPaths.add(path + name);
+  }
   if (!Array.isArray(errors) || errors.length === 0) return;
   traits.isError ||= results.every(([, value]) => value === null);
   for (const one of errors) {

@@ -2,6 +2,7 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import type { FaultSpec } from '../../../shared/faults/fault.ts';
 import type { Call } from '../recording/events.ts';
+import type { ResponseFlags } from '../recording/response-classifier.ts';
 import { Future, resultOf, type Task } from './clock.testing.ts';
 import type { Cutter } from './cutter.testing.ts';
 import type { Step } from './model.testing.ts';
@@ -13,7 +14,11 @@ export type LinkSpec = Extract<FaultSpec, { kind: 'link' }>;
 export type LinkFault = { spec: LinkSpec; cutter: Cutter; healed: Future<void> };
 
 /** `timeout`: the client has moved on, and left the socket open. */
-export type Reply = { outcome: Call['outcome'] | 'timeout'; status?: number };
+export type Reply = {
+  outcome: Call['outcome'] | 'timeout';
+  status?: number;
+  flags?: ResponseFlags & { trace: number };
+};
 /** One TCP connection. */
 export type Socket = { port: number; predatesCapture: boolean; closed: Future<void>; isClosed: boolean };
 /** The request from outside on whose behalf a call is made, however many services lie between. */
@@ -107,7 +112,7 @@ export class Network {
       endAtCallee({ outcome: 'reset' }, { isUnserved: true });
       return clock.after(0.2, () => respond({ outcome: 'reset' }));
     }
-    const reply = yield* callee.serve(message, delayMs);
+    const reply = yield* this.#world.responder.serve(message, callee.serve(message, delayMs));
     const hang = faults.find(({ spec }) => spec.hangShare);
     const isCut = cut === 'after';
     const mayHalve = hang?.spec.halfway !== undefined || (isCut && message.step.write === undefined);
