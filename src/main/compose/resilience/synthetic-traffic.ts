@@ -147,7 +147,7 @@ class Rounds {
   /** Rejects when the project is closed. */
   async repeat(pauseAfter: (request: RepeatedRequest) => number): Promise<never> {
     // The observer learns of the requests before the first is sent.
-    await setImmediate();
+    await setImmediate(undefined, { signal: this.#project.closed });
     for (;;) {
       // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
       // by time.
