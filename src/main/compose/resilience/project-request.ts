@@ -81,11 +81,11 @@ export class ProjectRequest {
       },
     });
     if (outcome !== 'complete' || status === null) return null;
-    return { status, headers, body: bytes > BODY_BYTES_MAX ? null : decode(Buffer.concat(chunks), headers) };
+    return { status, headers, body: bytes > BODY_BYTES_MAX ? null : decodeBody(Buffer.concat(chunks), headers) };
   }
 }
 
-function decode(bytes: Buffer, headers: HttpResponse['headers']): string | null {
+export function decodeBody(bytes: Buffer, headers: HttpResponse['headers']): string | null {
   const decompress = DECOMPRESSORS.get(String(headers['content-encoding']).toLowerCase());
   const charset = /charset="?([\w-]+)/i.exec(String(headers['content-type']))?.[1];
   try {

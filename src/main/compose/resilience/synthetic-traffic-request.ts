@@ -69,8 +69,17 @@ export type Copy = { readonly mark: string; readonly spec: RequestSpec };
 /** One sending of a copy. `response` is null unless a whole one arrived. */
 export type Exchange = Details & { endMs: number; response: HttpResponse | null };
 
-/** Runs the earlier steps of a write with this mark, and returns its last step, complete; null if a step failed. */
-type Steps = (mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal) => Promise<RequestSpec | null>;
+/** Keeps prepared copies of a write that needs something fresh, such as a cart. */
+export type Supply = {
+  /** Whether the regular traffic may use another copy. */
+  readonly isDue: boolean;
+  /** Runs the earlier steps with this mark, and returns the last step, complete; null if a step failed. */
+  prepare(mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<RequestSpec | null>;
+  /** Prepares copies until `count` are in stock or one fails. Returns how many are. */
+  fill(count: number): Promise<number>;
+  take(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null>;
+  report(copy: Copy, exchange: Exchange): void;
+};
 
 export class RepeatedRequest {
   readonly #request: ProjectRequest;
@@ -83,10 +92,8 @@ export class RepeatedRequest {
   haste = 0;
   /** While set, it is not repeated. A write begins so. */
   isPaused: boolean;
-  /** Set for a write that needs something fresh, such as a cart. */
-  steps: Steps | null = null;
+  supply: Supply | null = null;
   readonly classifier: ResponseClassifier;
-  readonly #stock: Copy[] = [];
   readonly #sent = new WeakSet<Copy>();
   readonly #writes = new WeakMap<Copy, ReturnType<Observer['onWrite']> | undefined>();
   readonly #inFlight = new Map<AbortController, Promise<unknown>>();
@@ -185,17 +192,7 @@ export class RepeatedRequest {
 
   /** A copy with a new mark: the oldest in stock, or one that is prepared now. Null if one of its steps failed. */
   async prepare(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
-    return this.#stock.shift() ?? this.#newCopy(nodes, signal);
-  }
-
-  /** Runs the steps of copies ahead of a fault, until `count` are in stock or one fails. Returns how many are. */
-  async stockUp(count: number, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<number> {
-    while (this.steps !== null && this.#stock.length < count) {
-      const copy = await this.#newCopy(nodes, signal);
-      if (copy === null) break;
-      this.#stock.push(copy);
-    }
-    return this.#stock.length;
+    return this.supply ? this.supply.take(nodes, signal) : this.newCopy(nodes, signal);
   }
 
   /** Sends these copies at the same moment, also while paused. A copy can be sent any number of times. Never rejects. */
@@ -214,11 +211,13 @@ export class RepeatedRequest {
     clearTimeout(timer);
   }
 
-  async #newCopy(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
+  async newCopy(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
     const write = this.isWrite ? this.#observer.onWrite?.(this) : undefined;
     if (write === undefined) return { mark: '', spec: this.spec };
     const { mark } = write;
-    const spec = this.steps ? await this.steps(mark, nodes, signal).catch(() => null) : withMark(this.spec, mark);
+    const spec = this.supply
+      ? await this.supply.prepare(mark, nodes, signal).catch(() => null)
+      : withMark(this.spec, mark);
     const copy = spec && { mark, spec };
     if (copy !== null) this.#writes.set(copy, write);
     return copy;
@@ -276,7 +275,9 @@ export class RepeatedRequest {
     if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);
     if (response !== null && !this.isWrite) this.#observer.onRead?.(this, response, details);
     if (response !== null) this.adaptPace(response, startMs);
-    return { ...details, endMs: Date.now(), response };
+    const exchange = { ...details, endMs: Date.now(), response };
+    this.supply?.report(copy, exchange);
+    return exchange;
   }
 
   /** Reports a repetition as a tap would, and returns the function that reports its end. */

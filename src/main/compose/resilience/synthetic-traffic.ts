@@ -157,7 +157,7 @@ class Rounds {
           await Promise.all([this.#quiet, this.#sleep(this.#writtenMs + writeGapMs - Date.now())]);
         for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) await this.#sleep(Math.min(waitMs, ROUND_MS));
         const dueMs = performance.now() + pauseAfter(request) * (1 + JITTER * (2 * Math.random() - 1));
-        if (!request.isPaused) this.#send(request);
+        if (!request.isPaused && request.supply?.isDue !== false) this.#send(request);
         if (writeGapMs !== null) this.#writtenMs = await this.#quiet.then(() => Date.now());
         do {
           await this.#sleep(Math.min(dueMs - performance.now(), 2 * MIN_GAP_MS));
