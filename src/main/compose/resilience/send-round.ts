@@ -12,10 +12,9 @@ const IDEMPOTENCY_KEY = /^(?:x-)?idempotency-key$/i;
 
 export async function prepareRounds(
   { request, count }: Extract<Action, { type: 'prepare-rounds' }>,
-  { client, signal, traffic }: Context,
+  { traffic }: Context,
 ): Promise<void> {
-  const { nodes } = await client.call('cluster.picture', undefined);
-  await traffic.requests[request]?.stockUp(count, nodes, signal);
+  await traffic.requests[request]?.supply?.fill(count);
 }
 
 /** The reads pause meanwhile: their calls would mix with the round's, and they would take turns of a load balancer. */
