@@ -6,6 +6,8 @@ export type ServiceImage = {
   service: string;
   image: string | null;
   isBuilt: boolean;
+  /** Its build context, which Compose has made absolute. */
+  context?: string;
   /** Whether the service's `pull_policy` says to use an existing image instead of building one. */
   usesExistingImage: boolean;
   /** Published host ports, such as `8000/tcp`. */
@@ -18,7 +20,7 @@ export type ComposeConfig = { name: string; services: ServiceImage[] };
 
 type ServiceConfig = {
   image?: string;
-  build?: unknown;
+  build?: { context?: string } | null;
   pull_policy?: string;
   ports?: { published?: string; protocol?: string }[];
   /** In Compose v1, this is a list of service names. */
@@ -52,6 +54,7 @@ export function readConfig(output: readonly string[]): ComposeConfig {
       service,
       image,
       isBuilt: build !== undefined && build !== null,
+      ...(build?.context && { context: build.context }),
       usesExistingImage: policy === 'missing' || policy === 'if_not_present' || policy === 'never',
       needs: needsIn(needs),
       ports: (ports ?? []).flatMap(({ published, protocol = 'tcp' }) =>

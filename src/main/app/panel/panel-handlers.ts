@@ -198,6 +198,7 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
     'projects.close': ({ then }) => projects.close(then),
     'projects.connections': () => Promise.resolve(projects.session?.taps.connections ?? []),
     'projects.check-health': () => projects.required().session.checkHealth(),
+    'projects.sources': ({ node }) => projects.required().sourceRoots(node),
     'projects.programs': ({ node }) => {
       const { session } = projects.required();
       return describePrograms(session.docker, node, session.container(node).id);
