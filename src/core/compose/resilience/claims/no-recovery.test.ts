@@ -128,7 +128,7 @@ test.each<Row>([
   [
     'reconnects, and only pings',
     recovering(35_000, (atMs) => [silent(atMs), query(atMs + 500, 1, { command: 'PING' })]),
-    'violated: weak.no-recovery.connected(35 s); caller at [38000, 39000]; kind.no-recovery.within(35 s); topic no-recovery',
+    'violated: weak.no-recovery.connected(35 s); caller at [38000, 39000]; kind.no-recovery.within(35 s); remedy.no-recovery.answered; topic no-recovery',
   ],
   [
     'makes no call for three requests',
@@ -222,7 +222,7 @@ test.each<Row>([
   [
     'called it, and has been answered since',
     recovering(45_000, silent, moved([query(6_000, 1, ASTRAY), query(7_000), query(7_100)])),
-    'violated: weak.no-recovery.connected(45 s); caller at [48000, 49000]; kind.no-recovery.within(45 s); topic no-recovery',
+    'violated: weak.no-recovery.connected(45 s); caller at [48000, 49000]; kind.no-recovery.within(45 s); remedy.no-recovery.answered; topic no-recovery',
   ],
   [
     'was answered, and then called it',
