@@ -37,7 +37,7 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   const add = (
     name: string,
     values: string | readonly string[] = [],
-    isPublic = (_: string) => true,
+    isPublic: (value: string) => boolean = () => true,
     shown = (value: string) => value,
   ): void => {
     for (const value of [values].flat()) {

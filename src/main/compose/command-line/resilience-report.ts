@@ -1,5 +1,6 @@
 /** Prints the report of the `resilience` command, and compares it with a baseline. */
 import { statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
 import type { ResilienceRun } from '#contract/resilience-schema.ts';
 import {
   BASELINE_BYTES_MAX,
@@ -37,9 +38,9 @@ export function reportPrinter(
   ports: CommandPorts,
   options: OutputOptions,
   baseline: Baseline | null,
-  check: CheckCommand | string,
+  { terminal, missing, file: command }: CheckCommand,
 ): PrintReport {
-  const command = typeof check === 'string' ? check : check.file;
+  const shown = { command: terminal, missing, folder: path.join(process.cwd(), path.sep) };
   const { baseline: file = '', report: page, junit, json, verbose: isVerbose = false } = options;
   for (const output of [page, junit]) checkOutput(output);
   return (report, { outputs, offer } = { outputs: {} }) => {
@@ -56,7 +57,7 @@ export function reportPrinter(
     const summary = comparison && joinMessages(describeComparison(comparison, file));
     const text = json
       ? ''
-      : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, command, outputs });
+      : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, outputs, ...shown });
     const remarks = [
       ...(unsent.length === 0
         ? []

@@ -8,7 +8,7 @@ import type { ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
 export type RowOptions = {
-  /** Also lists every setting, with the link to its documentation. */
+  /** Lists every setting with the link to its documentation, and in a terminal every check. */
   isVerbose?: boolean;
   /** Only for a terminal: log text must reach no file. */
   outputs?: LogTexts;

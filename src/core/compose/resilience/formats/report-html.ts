@@ -8,19 +8,16 @@ import { firstWrongWrite, totalsTable } from '../../diagrams/proof-layout.ts';
 import { proofSvg } from '../../diagrams/proof-svg.ts';
 import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
 import { weaknessSequence } from '../../diagrams/weakness-sequence.ts';
-import { settingsFor } from '../advice/settings.ts';
-import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
+import { raceLines } from '../races/proof-lines.ts';
+import type { FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { outcomeOf } from '../baseline/outcome.ts';
-import { checkOptions, retestLines } from './report-text.ts';
-import {
-  faultsOf,
-  findingsOf,
-  type FindingGroup,
-  type ReportedWeakness,
-  type ResilienceReport,
-} from '../result/report.ts';
+import { checkOptions, findingRows } from './finding-rows.ts';
+import type { Finding } from '../result/finding.ts';
+import { findingsOf } from '../result/findings.ts';
+import { retestLines } from './report-text.ts';
+import { connectionFaultsOf, faultsOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
 const STATES: Record<CellState, { name: string; className: string }> = {
@@ -56,37 +53,34 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     section(
       'Checks',
-      matrix('Connection', CONNECTION_FAULTS, connections) +
+      matrix('Connection', connectionFaultsOf(rows), connections) +
         matrix('Service', faultsOf(services.find(({ isKilled }) => isKilled) ?? {}), callers),
     ),
     responses.length === 0 ? '' : section('Requests', table(['Request', 'Status without a fault'], responses, false)),
   ]);
 }
 
-function findingHtml(report: ResilienceReport, group: FindingGroup, number: number, command: string): string {
-  const { title, remedy, weaknesses } = group;
-  const weaknessHtml = (weakness: ReportedWeakness, index: number): string => {
-    const evidence = evidenceHtml(weakness);
-    const open = index === 0 ? ' open' : '';
-    return [
-      paragraph(`Seen: ${englishText(weakness.said)}.`),
-      evidence === '' ? '' : `<details${open}><summary>Evidence</summary>${evidence}</details>`,
-    ].join('');
-  };
-  const settings = new Set(weaknesses.flatMap((one) => settingsFor(report, one).map(({ sentence }) => sentence)));
+function findingHtml(report: ResilienceReport, finding: Finding, number: number, command: string): string {
+  const { title, weaknesses, isToReview } = finding;
+  const rows = findingRows(finding, { isVerbose: true }).flatMap(({ label, texts }) =>
+    texts.map((text, index) => paragraph(index === 0 ? `${label}: ${text}` : text)),
+  );
+  const evidence = weaknesses.map((weakness, index) => {
+    const [content, summary] = [evidenceHtml(weakness), escapeText(`Evidence: ${englishText(weakness.said)}`)];
+    return content === ''
+      ? ''
+      : `<details${index === 0 ? ' open' : ''}><summary>${summary}</summary>${content}</details>`;
+  });
+  const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`;
   return section(
-    `${number}. ${englishText(title)}`,
-    [
-      ...weaknesses.map(weaknessHtml),
-      paragraph(`Fix: ${englishText(remedy)}`),
-      ...[...settings].map(paragraph),
-      `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`,
-    ].join(''),
+    `${number}. ${englishText(title)}${isToReview ? ' (to review)' : ''}`,
+    [...rows, check, ...evidence].join(''),
   );
 }
 
 function evidenceHtml(weakness: ReportedWeakness): string {
-  const { proof } = weakness;
+  const { proof, race } = weakness;
+  if (race) return `<pre>${escapeText(raceLines(race).join('\n'))}</pre>`;
   const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
   const totals = proof && totalsTable(proof, sequenceInEnglish);
   return [

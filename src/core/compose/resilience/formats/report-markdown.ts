@@ -1,13 +1,13 @@
 /** Renders a run as Markdown for a pull request or a job summary: what is new first. Pure. */
-import { settingsFor } from '../advice/settings.ts';
 import { edgeText } from '../edge.ts';
-import { message } from '../message.ts';
 import type { BaselineDifference } from '../baseline/baseline.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { newKindsIn, sortWeakSpots, type Gate } from '../baseline/gate.ts';
-import { checkOptions } from './report-text.ts';
-import { checksOf, type ReportedWeakness } from '../result/report.ts';
+import { checkOptions, findingRows } from './finding-rows.ts';
+import type { Finding } from '../result/finding.ts';
+import { findingsOf } from '../result/findings.ts';
+import { checksOf } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
 const OUTCOMES: Record<Gate['outcome'], string> = { done: 'passed', failed: 'failed', inconclusive: 'inconclusive' };
@@ -37,12 +37,13 @@ const differenceItem = ({ edge, fault, said }: BaselineDifference): string =>
 export function reportMarkdown(gate: Gate, command: string): string {
   const { report, outcome, comparison, remarks } = gate;
   const { added, known } = sortWeakSpots(gate);
-  const seen = ({ kind, said }: ReportedWeakness): string =>
-    `- **${plain(englishText(message(`resilience.title.${kind}`)))}**: ${plain(englishText(said))}.`;
-  const advised = (weakness: ReportedWeakness): string => {
-    const fixes = [englishText(weakness.remedy), ...settingsFor(report, weakness).map(({ sentence }) => sentence)];
-    const check = code(`${command} ${checkOptions(report, [weakness])}`);
-    return [seen(weakness), `  - Fix: ${plain(fixes.join(' '))}`, `  - Check: ${check}`].join('\n');
+  const seen = ({ title, seen: sentences, isToReview }: Finding): string =>
+    `- **${plain(englishText(title))}**${isToReview ? ' (to review)' : ''}: ${plain(joinMessages(sentences))}.`;
+  const advised = (finding: Finding): string => {
+    const rows = findingRows(finding, { isVerbose: true }).filter(({ label }) => label !== 'Seen');
+    const check = code(`${command} ${checkOptions(report, finding.weaknesses)}`);
+    const details = rows.map(({ label, texts }) => `  - ${label}: ${plain(texts.join(label === 'Log' ? '; ' : ' '))}`);
+    return [seen(finding), ...details, `  - Check: ${check}`].join('\n');
   };
   const fixed = (comparison?.fixed ?? []).map(({ edge, fault, now, was }) =>
     item(`${edgeText(edge)}, ${fault}: ${englishText(now)} (was: ${englishText(was)}).`),
@@ -55,10 +56,10 @@ export function reportMarkdown(gate: Gate, command: string): string {
   const blocks = [
     `## Resilience of ${plain(report.project)}: ${OUTCOMES[outcome]}`,
     plain([`${headlineOf(report)}.`, ...remarks].join(' ')),
-    ...section(comparison === null ? 'Weak spots' : 'New weak spots', added.map(advised)),
+    ...section(comparison === null ? 'Weak spots' : 'New weak spots', findingsOf(report, added).map(advised)),
     ...section('Worse than the baseline', otherwiseWorse.map(differenceItem)),
     ...section('Fixed', fixed),
-    ...section('Known weak spots', known.map(seen)),
+    ...section('Known weak spots', findingsOf(report, known).map(seen)),
     ...section('Not compared', (comparison?.notCompared ?? []).map(differenceItem)),
     ...section('Inconclusive', inconclusive),
     ...section(

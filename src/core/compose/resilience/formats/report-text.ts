@@ -1,34 +1,27 @@
 /** Renders a report for a terminal: the findings first, then what the requests depend on, and what was not tested. Pure. */
-import { settingsFor } from '../advice/settings.ts';
-import { edgeText, isService } from '../edge.ts';
+import { edgeText } from '../edge.ts';
 import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from '../claims/cell.ts';
-import {
-  checksToRepeat,
-  fixesOf,
-  unconfirmedIn,
-  type Fix,
-  type Unconfirmed,
-  type WeakSpot,
-} from '../result/comparison.ts';
+import { fixesOf, unconfirmedIn, type Fix, type Unconfirmed } from '../result/comparison.ts';
 import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
-import { checksOf, findingsOf, type FindingGroup, type ResilienceReport } from '../result/report.ts';
+import { raceLines } from '../races/proof-lines.ts';
+import type { Finding } from '../result/finding.ts';
+import { findingsOf } from '../result/findings.ts';
+import { checksOf, resultsWithout, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
+import { GAP } from './credentials.ts';
+import { checkOptions, findingRows, logTexts, type RowOptions } from './finding-rows.ts';
 
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
 const LEGEND = '✓ fine  ~ slower  ✗ fails (expected)  ! weak spot  ? inconclusive';
-/** A finding describes this many of its weak spots, and only names the others. */
-const DESCRIBED_MAX = 3;
 
-export type TextOptions = {
+export type TextOptions = RowOptions & {
   width: number;
-  /** Also lists every check. */
-  isVerbose?: boolean;
   /** The command that runs these checks again, without `--only` and `--faults`. */
   command?: string;
-  /** The last output of each service that exited. */
-  outputs?: Readonly<Record<string, string>>;
+  /** What the gaps in that command stand for. */
+  missing?: readonly string[];
 };
 
 export function reportText(report: ResilienceReport, options: TextOptions): string {
@@ -46,7 +39,7 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
   const sections = [
     retestLines(report),
     [`${headlineOf(report)}.`],
-    ...findingsOf(report).map((group, index) => findingLines(report, group, index + 1, options)),
+    ...findingSections(report, options),
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
@@ -71,41 +64,52 @@ export const retestLines = (report: ResilienceReport): string[] => [
 
 const cellText = (cell: Cell): string => joinMessages(describeCell(cell));
 
-function findingLines(
-  report: ResilienceReport,
-  { title, remedy, weaknesses }: FindingGroup,
-  number: number,
-  options: TextOptions,
-): string[] {
-  const { width, outputs = {}, command = 'orrery resilience .' } = options;
-  const line = (label: string, text: string): string => wrap(`   ${label.padEnd(7)}`, text, width);
-  const [described, named] =
-    weaknesses.length > DESCRIBED_MAX + 1
-      ? [weaknesses.slice(0, DESCRIBED_MAX), weaknesses.slice(DESCRIBED_MAX)]
-      : [weaknesses, []];
-  const seen = described.flatMap(({ said, edge, topic }) => {
-    const output = topic === 'caller-ends' ? outputs[edge.from] : undefined;
-    return [`${englishText(said)}.`, ...(output === undefined ? [] : [`Its last output: ${output}`])];
-  });
-  const also =
-    named.length === 0 ? [] : [`The same on ${named.map(({ edge }) => edgeLabel(report, edge)).join(', ')}.`];
-  const settings = new Set(
-    weaknesses.flatMap((weakness) => settingsFor(report, weakness).map(({ sentence }) => sentence)),
-  );
-  return [
-    `${number}. ${englishText(title)}`,
-    ...[...seen, ...also].map((text, index) => line(index === 0 ? 'Seen:' : '', text)),
-    ...[englishText(remedy), ...settings].map((text, index) => line(index === 0 ? 'Fix:' : '', text)),
-    // The command is not wrapped, so that it can be pasted.
-    `   Check: ${command} ${checkOptions(report, weaknesses)}`,
+function findingSections(report: ResilienceReport, options: TextOptions): string[][] {
+  const { width, isVerbose, missing = [], command = 'orrery resilience .' } = options;
+  const findings = findingsOf(report);
+  const { certain = [], toReview = [] } = Object.groupBy(findings, (one) => (one.isToReview ? 'toReview' : 'certain'));
+  // The command is not wrapped, so that it can be pasted.
+  const check = (...some: Finding[]): string =>
+    `   Check: ${command} ${checkOptions(
+      report,
+      some.flatMap(({ weaknesses }) => weaknesses),
+    )}`;
+  const full = (finding: Finding): string[] => [
+    `${findings.indexOf(finding) + 1}. ${englishText(finding.title)} (docs/weak-spots.md#${finding.kind})`,
+    ...rowLines(finding, options),
+    check(finding),
   ];
+  const brief = (finding: Finding): string => {
+    const [logged] = finding.kind === 'crashes' ? logTexts(finding, options) : [];
+    return wrap(
+      '   - ',
+      `${englishText(finding.title)}: ${joinMessages(finding.seen)}.${logged ? ` Log: ${logged}` : ''}`,
+      width,
+    );
+  };
+  const hasMore = findings.some(({ isToReview, settings }) => isToReview || settings.length > 0);
+  const review =
+    toReview.length === 0
+      ? []
+      : isVerbose
+        ? [['To review'], ...toReview.map(full)]
+        : [['To review', ...toReview.map(brief), check(...toReview)]];
+  const hints = [
+    findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
+    hasMore && !isVerbose ? '--verbose adds further advice, with links.' : [],
+  ].flat();
+  return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
 }
 
-/** The options that repeat what led to these weak spots. Double quotes work in every shell. */
-export function checkOptions(report: ResilienceReport, weakSpots: readonly WeakSpot[]): string {
-  const { edges, faults } = checksToRepeat(report, weakSpots);
-  const only = new Set(edges.map((edge) => `--only ${isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`}`));
-  return `${[...only].join(' ')} --faults ${faults.join(',')}`;
+function rowLines(finding: Finding, options: TextOptions): string[] {
+  const race = finding.weaknesses[0]?.race;
+  const prefix = (label = ''): string => `   ${label.padEnd(7)}`;
+  return findingRows(finding, options).flatMap(({ label, texts }) => [
+    ...texts.map((text, index) =>
+      wrap(prefix(index === 0 ? `${label}:` : ''), text, options.width, label === 'Log' ? 12 : 10),
+    ),
+    ...(label === 'When' && race ? raceLines(race).map((line) => prefix() + line) : []),
+  ]);
 }
 
 /** For each request from upstream, the services without which it fails. */
@@ -121,7 +125,12 @@ function dependencyLines(report: ResilienceReport, width: number): string[] {
   const byRequest = [...Map.groupBy(uses, ({ operation }) => `${operation.name} on ${operation.to}`)];
   const nameWidth = Math.max('Request'.length, ...byRequest.map(([name]) => name.length));
   const lines = byRequest.map(([name, group]) => {
-    const needed = new Set(group.flatMap(({ edge, operation }) => (isFailing(operation) ? edge.to : [])));
+    const needed = new Set(
+      group.flatMap(({ edge, operation }) => {
+        const cells = outages.flatMap((outage) => (outage.edge === edge ? outage.cell : []));
+        return resultsWithout(cells, operation).some(isFailing) ? edge.to : [];
+      }),
+    );
     return wrap(
       `${name.padEnd(nameWidth)}  `,
       needed.size === 0 ? 'none of the tested services' : [...needed].join(', '),

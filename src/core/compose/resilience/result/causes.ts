@@ -1,6 +1,6 @@
 /** Groups the weak spots of a report by their cause. Pure. */
 import type { WeaknessKind } from '../weakness-kind.ts';
-import { sightingsOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { sightingsOf, weakSpotKey, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
 /** `weaknesses` has each weak spot from the check that shows it best. `sightings` has those first, and then the others. */
 type Cause = {
@@ -34,10 +34,10 @@ function causeOf(weakness: ReportedWeakness): string {
 }
 
 /** Wrong data first, then outages that last, and last what may be intended. */
-export function causesOf(report: ResilienceReport): Cause[] {
+export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakness[]): Cause[] {
   const spots = sightingsOf(report).flatMap((all) => {
     const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
-    return best === undefined ? [] : { best, others };
+    return best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best)) ? [] : { best, others };
   });
   return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
     .flatMap(([key, group]): Cause | [] => {

@@ -5,7 +5,8 @@ import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.t
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { isInconclusive, unseenIn } from '../claims/cell.ts';
-import { checksOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
+import { causesOf } from './causes.ts';
+import { checksOf, connectionFaultsOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
 import type { Untested } from '../planning/plan.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
@@ -38,7 +39,7 @@ export function coverageOf(report: ResilienceReport): Coverage {
   const known =
     services === undefined
       ? FIRST_FAULTS
-      : [...CONNECTION_FAULTS, ...faultsOf(services.find(({ isKilled }) => isKilled) ?? {})];
+      : [...connectionFaultsOf(rows), ...faultsOf(services.find(({ isKilled }) => isKilled) ?? {})];
   const perConnection = CONNECTION_FAULTS.filter((fault) => known.includes(fault));
   // Connections within a replicated store are not application calls, so they do not count as skipped checks.
   const gaps = untested.filter((link) => !isStoreLink(link));
@@ -62,13 +63,35 @@ export function coverageOf(report: ResilienceReport): Coverage {
 
 type TranslateMessage = (said: ResilienceMessage) => string;
 
-/** Returns the report's headline, such as "No weak spots in 5 of 20 checks; 7 inconclusive". */
+/** Counts the findings, as in "2 weak spots, 1 to review; 7 checks ran, 1 of them inconclusive; 8 left out". */
 export function headlineOf(report: ResilienceReport, translate: TranslateMessage = englishText): string {
+  const { checks, judged, skipped } = coverageOf(report);
+  const [causes, ran, planned] = [causesOf(report), checksOf(report).length, checks - skipped];
+  if (judged === 0) return translate(message('resilience.summary.nothing', { checks: planned || checks }));
+  const review = causes.filter(({ isToReview }) => isToReview).length;
+  const count = causes.length - review;
+  return joinMessages(
+    [
+      message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
+      message('resilience.headline.ran', {
+        ran,
+        planned,
+        unfinished: planned - ran,
+        inconclusive: ran - judged,
+        skipped,
+      }),
+    ],
+    translate,
+  );
+}
+
+/** The start of `summary` in the JSON, which scripts may parse. It counts the entries of `weaknesses`. */
+function countsOf(report: ResilienceReport): string {
   const { checks, judged, inconclusive } = coverageOf(report);
   const count = weaknessesOf(report).length;
   const kind = judged === 0 && count === 0 ? 'nothing' : count === 0 ? 'none' : count === 1 ? 'one' : 'many';
   const tail = inconclusive === 0 || judged === 0 ? [] : [message('resilience.summary.inconclusive', { inconclusive })];
-  return joinMessages([message(`resilience.summary.${kind}`, { count, judged, checks }), ...tail], translate);
+  return joinMessages([message(`resilience.summary.${kind}`, { count, judged, checks }), ...tail]);
 }
 
 /** The connections, services and faults that were left out: one text for each reason. */
@@ -147,7 +170,7 @@ export function unseenLines(report: ResilienceReport, translate: TranslateMessag
 
 export function summaryOf(report: ResilienceReport): string {
   const gaps = gapsOf(report, englishText).map(({ text }) => text);
-  return [headlineOf(report), ...(gaps.length === 0 ? [] : [notTested(gaps.join(', '), englishText)])].join('; ');
+  return [countsOf(report), ...(gaps.length === 0 ? [] : [notTested(gaps.join(', '), englishText)])].join('; ');
 }
 
 /** Names a connection, adding the port where the service names alone are ambiguous. */

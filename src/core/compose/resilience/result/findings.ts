@@ -16,8 +16,9 @@ const REMEDIES_MAX = 2;
 const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown = JSON.stringify): Item[] =>
   [...Map.groupBy(items, (item) => keyOf(item)).values()].flatMap((group) => group.slice(0, 1));
 
-export const findingsOf = (report: ResilienceReport): Finding[] =>
-  causesOf(report).map(({ sightings, ...cause }) => ({
+/** `only` limits them to these weak spots. */
+export const findingsOf = (report: ResilienceReport, only?: readonly ReportedWeakness[]): Finding[] =>
+  causesOf(report, only).map(({ sightings, ...cause }) => ({
     ...cause,
     title: message(`resilience.title.${cause.kind}`),
     seen: seenIn(report, cause.weaknesses, sightings),

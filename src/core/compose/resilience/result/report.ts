@@ -5,14 +5,15 @@ import type { AuditSummary } from '../audit/summary.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
-import { isFailing, namesOf } from '../facts/operations.ts';
+import { isEvaluated, isFailing, namesOf, type OperationResult } from '../facts/operations.ts';
 import type { RequestCheck } from '../facts/preflight.ts';
 import type { TrafficPattern } from '../facts/traffic-pattern.ts';
-import type { Origin } from '../facts/usage.ts';
+import { operationKey, type Origin } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
+import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import type { Cell, Weakness } from '../claims/cell.ts';
 import type { Untested } from '../planning/plan.ts';
+import { remedyFor, remedyOf } from './remedy.ts';
 
 export const REPORT_VERSION = 1;
 
@@ -33,6 +34,11 @@ export type ConnectionRow = ServiceEdge & {
 
 /** A service that calls others, with the checks of its own stop and start. `isKilled`: `kill` applies to it too. */
 type ServiceRow = { service: string; isKilled?: true; cells: Cell[] };
+
+/** The columns of the connections' table. `twice` applies only to the connections of audited writes. */
+export const connectionFaultsOf = (rows: readonly ConnectionRow[]): FaultName[] => [
+  ...new Set([...CONNECTION_FAULTS, ...rows.flatMap(({ faults = [] }) => faults)]),
+];
 
 export const faultsOf = ({ isKilled }: Pick<ServiceRow, 'isKilled'>): FaultName[] =>
   SERVICE_FAULTS.filter((fault) => fault !== 'kill' || isKilled);
@@ -77,7 +83,7 @@ export type ResilienceReport = {
   notes: ResilienceMessage[];
 };
 
-type Checked = Pick<ResilienceReport, 'rows' | 'services'>;
+type Checked = Pick<ResilienceReport, 'rows' | 'services' | 'callers'>;
 
 /** Every check of a report with its subject: a connection, or a service in the form of one. */
 export const checksOf = ({ rows, services = [] }: Checked): { edge: ServiceEdge; cell: Cell }[] =>
@@ -85,6 +91,17 @@ export const checksOf = ({ rows, services = [] }: Checked): { edge: ServiceEdge;
     ...rows.map((row) => [edgeOf(row), row.cells] as const),
     ...services.map(({ service, cells }) => [serviceSubject(service), cells] as const),
   ].flatMap(([edge, cells]) => cells.map((cell) => ({ edge, cell })));
+
+/** An operation's results under these outages. `refused` decides, because a hang can also use up the workers of others. */
+export function resultsWithout(
+  outages: readonly Cell[],
+  origin: Pick<Origin, 'name' | 'from' | 'to'>,
+): OperationResult[] {
+  const resultsIn = (cells: readonly Cell[]): OperationResult[] =>
+    cells.flatMap(({ operations }) => operations.filter((one) => operationKey(one) === operationKey(origin)));
+  const refused = resultsIn(outages.filter(({ fault }) => fault === 'refused')).filter(isEvaluated);
+  return refused.length > 0 ? refused : resultsIn(outages);
+}
 
 /**
  * Describes what happens to each operation without this connection: it fails, it still works, or the effect is unknown.
@@ -96,9 +113,7 @@ export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins
   // briefly during a restart.
   const relevant = outages.length > 0 ? outages : conclusive.filter(({ fault }) => fault === 'restarted');
   const groups = Map.groupBy(origins, ({ name, from, to }) => {
-    const states = relevant.flatMap(({ operations }) =>
-      operations.filter((operation) => operation.name === name && operation.from === from && operation.to === to),
-    );
+    const states = resultsWithout(relevant, { name, from, to });
     if (states.some(isFailing)) return 'needs';
     // Only a `hung` or `refused` check can show that an operation works without the connection. A restart may be so
     // short that none of the operation's requests overlaps it.
@@ -113,8 +128,6 @@ export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins
   });
 }
 
-export const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
-
 export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName; remedy: ResilienceMessage };
 
 /** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
@@ -125,7 +138,7 @@ export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: WeaknessK
 export function sightingsOf(report: Checked): ReportedWeakness[][] {
   const all = checksOf(report)
     .flatMap(({ edge, cell }) => cell.weaknesses.map((weakness) => ({ edge, fault: cell.fault, ...weakness })))
-    .map((weakness) => ({ ...weakness, remedy: weakness.remedy ?? remedyFor(weakness.kind) }))
+    .map((weakness) => ({ ...weakness, remedy: remedyOf(report, weakness) }))
     .toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
   return [...Map.groupBy(all, (one) => [weakSpotKey(one), one.race?.request, one.race?.effect].join(' ')).values()];
 }
