@@ -15,6 +15,8 @@ import { message, type ResilienceMessage } from '../message.ts';
 import { planOf, type Plan } from '../planning/plan.ts';
 import { jobOf } from '../planning/schedule.ts';
 import type { EventOf, FaultName, RecordedEvent } from '../recording/events.ts';
+import { twiceCell } from '../claims/twice-cell.ts';
+import { Rounds } from '../races/rounds.ts';
 import { Timeline } from '../recording/timeline.ts';
 import type { Cell } from '../claims/cell.ts';
 
@@ -29,6 +31,7 @@ const RETENTION_MS = 60_000;
 export class Assessment {
   readonly timeline = new Timeline();
   readonly audit = new Audit();
+  readonly rounds = new Rounds(this.audit, this.timeline);
   /** The connections on which the user's writes travel. */
   writePath: ReadonlySet<Usage> = new Set();
   project = '';
@@ -56,7 +59,10 @@ export class Assessment {
 
   add(event: RecordedEvent): void {
     this.timeline.add(event);
-    this.audit.add(event);
+    if (!this.rounds.owns(event)) this.audit.add(event);
+    this.rounds.add(event, this.normal);
+    if (event.type === 'learned')
+      for (const { usage, faults } of this.plan?.rows ?? []) if (this.rounds.appliesTo(usage)) faults.push('twice');
     const trial = 'trial' in event ? this.#trials.get(event.trial ?? 0) : undefined;
     if (event.type === 'began')
       [this.project, this.startedAtMs, this.faults, this.only] = [event.project, event.atMs, event.faults, event.only];
@@ -93,6 +99,7 @@ export class Assessment {
   }
 
   cell(subject: ServiceEdge, fault: FaultName): Cell | null {
+    if (fault === 'twice') return twiceCell(this.rounds, subject);
     const cell = combine(this.#attemptsAt(subject, fault));
     const unseen = this.#unseen.get(`${connectionKey(subject)} ${fault}`);
     if (cell === null || unseen === undefined) return cell;

@@ -42,6 +42,8 @@ export function whyNotFixed(
   if (requests.length > 0) return message('resilience.unconfirmed.requests', { names: requests.join(', ') });
   const faults = (shownBy.earlierFaults ?? []).filter((fault) => !siblings.some((one) => one.fault === fault));
   if (faults.length > 0) return message('resilience.unconfirmed.faults', { names: faults.join(', ') });
+  const unguarded = (shownBy.storedOnce ?? []).filter((one) => !cell.storedOnce?.includes(one));
+  if (unguarded.length > 0) return message('resilience.unconfirmed.stored-once', { names: unguarded.join(', ') });
   const { connections = 0, outageMs = 0 } = cell.exposure ?? {};
   if (connections < Math.round(MIN_CONNECTIONS_RATIO * (shownBy.connections ?? 0)))
     return message('resilience.unconfirmed.connections', { now: connections, before: shownBy.connections ?? 0 });
