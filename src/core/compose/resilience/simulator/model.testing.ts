@@ -1,5 +1,6 @@
 /** The model of a project. Its parameters are the truth that a verdict has to find; it shares no constant with the claims. */
 import type { Call } from '../recording/events.ts';
+import type { Task } from './clock.testing.ts';
 
 /** The row that a call adds for its request. */
 type StoredRow = {
@@ -27,6 +28,8 @@ export type Step = {
   timeoutMs: number;
   /** How long the callee works on it, if that is not its `workMs`. */
   takesMs?: number;
+  /** What the callee does when it serves the call. It may wait, as for a lock. */
+  execute?(): Task;
   /** The client times out, but leaves the socket open. */
   abandons?: boolean;
   /**
@@ -86,6 +89,10 @@ export type ServiceModel = {
   workMs?: number;
   /** The calls of each request. A service without routes serves any command at once. */
   routes?: Record<string, Step[]>;
+  /** Serves every request in place of `routes`, where calls depend on what was read. Returns a failure's status, or null. */
+  program?(call: (step: Step) => Task<boolean>, mark: number): Task<number | null>;
+  /** The numeric columns that it stores. */
+  numbers?: { name: string; field: string; value: number }[];
   /** The status of a request that succeeds, by route; 200 otherwise. */
   statuses?: Record<string, number>;
   /** One in this many requests of each route fails without any fault. */

@@ -39,7 +39,14 @@ export class Stores {
     if (model === undefined) return;
     const requests = writers.map((own) => ({ own, isMarked: model.isMarked }));
     const { ignored = [], arrivalMs } = model;
-    world.inbox.push({ type: 'audit', atMs: world.clock.nowMs, prefix: 'zq', requests, ignored, ...(arrivalMs && { arrivalMs }) });
+    world.inbox.push({
+      type: 'audit',
+      atMs: world.clock.nowMs,
+      prefix: 'zq',
+      requests,
+      ignored,
+      ...(arrivalMs && { arrivalMs }),
+    });
   }
 
   rowsOf(store: string, name: string): Row[] {
@@ -53,7 +60,8 @@ export class Stores {
   apply(message: Message): void {
     const { step, socket, cause } = message;
     if (step.transaction) return void this.#uncommitted.set(socket.port, message);
-    const { to, stores, updates } = step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
+    const { to, stores, updates } =
+      step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
     this.#uncommitted.delete(socket.port);
     if (stores && cause) this.#insert(to, stores, cause);
     if (updates && cause) this.#update(to, updates, cause);
@@ -66,7 +74,8 @@ export class Stores {
     if (stored.isAnonymous) this.#anonymous.add(rows);
     if (stored.expires) this.#expiring.add(rows);
     if (atMs - (rows.at(-1)?.atMs ?? -Infinity) < debounceMs) return;
-    if (!(stored.isUnique && rows.some((row) => row.cause === cause))) rows.push({ cause, atMs, lockedUntilMs: 0, state });
+    if (!(stored.isUnique && rows.some((row) => row.cause === cause)))
+      rows.push({ cause, atMs, lockedUntilMs: 0, state });
     rows.splice(0, rows.length - keeps);
   }
 
@@ -117,8 +126,14 @@ export class Stores {
           ({ place, rows }) =>
             isMarked && !this.#anonymous.has(rows) && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)),
         )
-        .map(({ place, rows }) => ({ ...place, serials: serialsOf(rows), expires: this.#expiring.has(rows),
- states: [...Map.groupBy(rows, ({ state }) => state)].flatMap(([status, group]) => status === undefined ? [] : { state: { status }, serials: serialsOf(group) }) })),
+        .map(({ place, rows }) => ({
+          ...place,
+          serials: serialsOf(rows),
+          expires: this.#expiring.has(rows),
+          states: [...Map.groupBy(rows, ({ state }) => state)].flatMap(([status, group]) =>
+            status === undefined ? [] : { state: { status }, serials: serialsOf(group) },
+          ),
+        })),
       numbers: tables
         .filter(({ place, rows }) => !this.#expiring.has(rows) && (scope === 'all' || isIn(scope.numbers, place)))
         .flatMap(({ place, rows }) => [
@@ -129,6 +144,9 @@ export class Stores {
         stores.includes(service) ? [] : { store: service, name: null, cause: 'denied' },
       ),
     };
+    for (const store of stores)
+      for (const number of this.#world.modelOf(store).numbers ?? [])
+        reading.numbers.push({ store, kind: 'table', ...number });
     inbox.push(this.#recorder.record(reading, scope === 'all', clock.nowMs, clock.nowMs));
   }
 
