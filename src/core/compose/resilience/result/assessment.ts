@@ -53,6 +53,10 @@ export class Assessment {
 
   #audited: ReadonlySet<Usage> = new Set();
 
+  get trials(): ReadonlyMap<number, TrackedTrial> {
+    return this.#trials;
+  }
+
   get trialCount(): number {
     return this.#trials.size;
   }
@@ -70,6 +74,7 @@ export class Assessment {
     else if (event.type === 'callers') this.callers = event.callers;
     else if (event.type === 'note') this.#note(event);
     else if (event.type === 'ended') this.ended = event;
+    else if (event.type === 'paced') this.normal?.followPace();
     else if (event.type === 'observed') {
       this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
       this.plan = planOf(this.timeline, this.normal, this.only);
