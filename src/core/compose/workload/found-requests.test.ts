@@ -11,6 +11,7 @@ test('a port is not probed if its number, service, image, protocol or process su
   expect(isProbed('app', 'app', 7000)).toBe(true);
   expect(isProbed('feedback', 'postgrest/postgrest:v12', 3000, 'http')).toBe(true);
   expect(isProbed('app', 'app', 5432)).toBe(false);
+  expect([isProbed('app', 'app', 5678), isProbed('app', 'n8nio/n8n', 5678)]).toEqual([false, true]);
   expect(isProbed('orders-db', 'app', 7000)).toBe(false);
   expect(isProbed('app', 'registry:5000/bitnami/redis:7', 7000)).toBe(false);
   expect(isProbed('app', 'app', 7000, 'redis')).toBe(false);

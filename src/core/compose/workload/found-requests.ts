@@ -17,6 +17,9 @@ const OTHER_PORTS = new Set([
   4317, 5005, 5432, 5433, 5671, 5672, 5678, 5984, 6333, 6379, 6380, 6432, 7474, 7687, 7700, 8086, 8123, 8443, 8529,
   9042, 9092, 9093, 9200, 9229, 9300, 11211, 15672, 26257, 26379, 27017, 27018, 27019, 28015, 29092, 33060, 50051,
 ]);
+/** n8n serves HTTP on the port of Python's debugger. */
+const isOtherPort = (port: number, names: readonly string[]): boolean =>
+  OTHER_PORTS.has(port) && !(port === 5678 && names.some((name) => /n8n/i.test(name)));
 const STORES =
   'db|database|cache|broker|postgres(?:ql)?|postgis|postmaster|pg(?:bouncer|pool|vector|admin)?|timescaledb|patroni|' +
   'mysqld?|mariadbd?|phpmyadmin|adminer|mssql|sqlservr|oracle|redis|valkey|keydb|dragonfly|memcached|mongo(?:d|s|db)?|' +
@@ -42,7 +45,7 @@ export function webPortsOf(nodes: readonly ProjectNode[], connections: readonly 
       connections.some((flow) => flow.to === node && flow.port === port && !['http', 'tcp'].includes(flow.protocol));
     const names = [name, service.image.replace(/@.*/, '').replace(/:[^/]*$/, '')];
     return service.ports.flatMap(({ container: port, host: hostPort, protocol, address }) =>
-      protocol !== 'tcp' || OTHER_PORTS.has(port) || speaksOther(port) || mayBeStore(port, names)
+      protocol !== 'tcp' || isOtherPort(port, names) || speaksOther(port) || mayBeStore(port, names)
         ? []
         : { node, service: name, port, hostPort, address },
     );

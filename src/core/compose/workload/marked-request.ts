@@ -1,6 +1,7 @@
 /** Puts a mark into a request wherever the user wrote `{value}`, and says which requests write. Pure. */
 import { inEnglish, type Text, type Translate } from '../../shared/texts.ts';
 import { bodyOf, splitAddress, type RequestSpec } from '../../shared/input/request-spec.ts';
+import { graphQlQuery } from './har-requests.ts';
 import { fromByteString, toByteString } from './shell-words.ts';
 
 /** Also as curl's `--data-urlencode` and a browser's address bar encode it. */
@@ -9,13 +10,22 @@ const PLACEHOLDER = /(?:\{|%7B)value(?:\}|%7D)/gi;
 const bytesOf = ({ body, bodyEncoding }: RequestSpec): string | null =>
   body === null ? null : bodyEncoding === 'base64' ? atob(body) : toByteString(body);
 
-export const isMarked = (request: RequestSpec): boolean =>
+const hasMarkedContent = (request: RequestSpec): boolean =>
   [request.address, bytesOf(request) ?? ''].some((text) => text.search(PLACEHOLDER) !== -1);
 
-/** A HAR file contributes only reads, GraphQL queries among them. */
+/** An idempotency key is rarely stored with its write. */
+export const isMarked = (request: RequestSpec): boolean =>
+  hasMarkedContent(request) ||
+  Object.entries(request.headers).some(
+    ([name, value]) => !/idempotency/i.test(name) && String(value).search(PLACEHOLDER) !== -1,
+  );
+
+/** A HAR file contributes only reads. */
 export const isWrite = (request: RequestSpec): boolean =>
   request.source !== 'har' &&
-  (isMarked(request) || !/^(?:GET|HEAD|OPTIONS|TRACE|QUERY|SEARCH|REPORT|PROPFIND)$/.test(request.method));
+  (hasMarkedContent(request) ||
+    (!/^(?:GET|HEAD|OPTIONS|TRACE|QUERY|SEARCH|REPORT|PROPFIND)$/.test(request.method) &&
+      graphQlQuery(bytesOf(request) ?? '') === null));
 
 /** A header may hold the mark too, as an idempotency key does. */
 export function withMark(request: RequestSpec, mark: string): RequestSpec {
