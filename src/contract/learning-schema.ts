@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { call, nothing, stream } from './methods.ts';
+import { outsidePolicy } from './outside-schema.ts';
 import { resilienceStart } from './resilience-schema.ts';
 
 export type LearnedRequest = {
@@ -45,9 +46,13 @@ export const learningMethods = {
    */
   'learning.capture': stream<LearningState>()(nothing),
   /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */
-  'learning.propose': call<LearningState>()(z.strictObject({ preferred: z.array(z.string()).max(500).default([]) })),
+  'learning.propose': call<LearningState>()(
+    z.strictObject({ preferred: z.array(z.string()).max(500).default([]), rate: resilienceStart.shape.rate }),
+  ),
   /** The labels of the writes that each pattern of `--write` names. Only the panel knows their unmasked paths. */
-  'learning.match': call<string[][]>()(z.strictObject({ patterns: z.array(z.string().max(8_000)).max(500) })),
+  'learning.match': call<{ labels: string[][]; state: LearningState }>()(
+    z.strictObject({ patterns: z.array(z.string().max(8_000)).max(500) }),
+  ),
   /**
    * To choose a write is to consent to it, and to the writes in `steps`: copies are sent at once, to find a field for the
    * mark. Throws `bad-usage`.
@@ -57,7 +62,8 @@ export const learningMethods = {
       label,
       isChosen: z.boolean(),
       steps: z.array(label).max(500).optional(),
-      storeLogin: resilienceStart.shape.storeLogin,
+      ...resilienceStart.pick({ storeLogin: true, rate: true }).shape,
+      outside: outsidePolicy.optional(),
     }),
   ),
   /** Ends the capture, and gives the waiting run its credentials; or ends that run's checks. */

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { captured, FORM, noted, responseOf } from './captured.testing.ts';
 import {
   expiryOf,
   kindOf,
@@ -7,18 +8,9 @@ import {
   rejectionOf,
   specOf,
   withCredentialsOf,
-  type Captured,
+  lookupsOf,
 } from './learned-requests.ts';
 import { isWrite, withMark } from './marked-request.ts';
-
-const FORM = 'application/x-www-form-urlencoded';
-
-function captured(line: string, change: Partial<Captured> & { type?: string } = {}): Captured {
-  const [method = '', target = ''] = line.split(' ');
-  const response = { status: 200, contentType: 'text/html', location: '' };
-  const headers: Captured['headers'] = [['Content-Type', change.type ?? FORM]];
-  return { node: 'web', port: 80, method, target, headers, body: '', ...response, ...change };
-}
 
 test.each([
   ['read', 'GET /orders', { status: 304 }],
@@ -26,6 +18,15 @@ test.each([
   ['write', 'POST /graphql', { body: '{"query":"mutation { order { id } }"}' }],
   ['write', 'POST /orders', { status: 302, location: '/orders/1' }],
   ['write', 'PUT /files/a.png', {}],
+  ['write', 'POST /auth/register', { body: 'email=a&password=b', status: 302, location: '/login' }],
+  ['write', 'POST /api/users/', { body: '{"email":"a","password":"b"}' }],
+  ['write', 'POST /payments/7/authorize', {}],
+  ['write', 'POST /checkout/sessions', {}],
+  ['write', 'POST /admin/auth/group/add/', { status: 302, location: '/admin/auth/group/' }],
+  ['login', 'POST /api/v1/sessions', { body: 'email=a&password=b', status: 201 }],
+  ['login', 'POST /account', { body: 'old_password=a&password=b' }],
+  ['login', 'POST /graphql', { body: JSON.stringify({ query: 'mutation { enter(password: "b") { id } }' }) }],
+  ['logout', 'POST /graphql', { body: '{"query":"mutation { logout { success } }"}' }],
   ['static', 'GET /app.js?v=1', {}],
   ['static', 'GET /avatar', { contentType: 'image/png' }],
   ['stream', 'GET /events', { contentType: 'text/event-stream' }],
@@ -40,13 +41,15 @@ test.each([
 ])('%s: %s %o', (kind, line, change) => {
   const request = captured(line, change);
   expect(kindOf(request)).toBe(kind);
-  if (kind === 'read' || kind === 'write') expect(isWrite(specOf(request))).toBe(kind === 'write');
+  if (kind === 'read' || kind === 'write') expect(isWrite(specOf({ kind, captured: request }))).toBe(kind === 'write');
 });
 
 describe('marks', () => {
   const bodiesOf = (body: string, type = FORM): string[] => {
     const request = captured('POST /a', { body, type });
-    return markingsOf(request).map((fields) => atob(withMark(specOf(request, fields), 'M').body ?? ''));
+    return markingsOf(request).map((fields) =>
+      atob(withMark(specOf({ kind: 'write', captured: request }, fields), 'M').body ?? ''),
+    );
   };
 
   test('in JSON, the likeliest field first, and all other bytes as they were', () => {
@@ -70,15 +73,45 @@ describe('marks', () => {
     expect(bodiesOf('email=a%40b.org')[0]).toBe('email=M%40example.com');
   });
 
-  test('in a multipart body, never in a file', () => {
+  test('in a multipart body, never in a binary file', () => {
     const part = (name: string, value: string) => `--b\r\nContent-Disposition: form-data; ${name}\r\n\r\n${value}\r\n`;
     const body = (title: string) =>
-      `${part('name="name"; filename="a"', '\x00\xff')}${part('name="title"', title)}--b--\r\n`;
+      `${part('name="name"; filename=""', '\x00\xff a@b.org')}${part('name="title"', title)}--b--\r\n`;
     expect(bodiesOf(body('a\r\nb'), 'multipart/form-data; boundary=b')).toEqual([body('M'), body('a\r\nb')]);
   });
 
+  test.each([
+    ['a.txt', 'one\ntwo\n', 'one\nM\n'],
+    ['a.csv', '\xef\xbb\xbfid;name\r\n1,5;"A; b"\r\n', '\xef\xbb\xbfid;name\r\n1,5;"M"\r\n'],
+    ['a.csv', 'name,mail\nAnn,ann@corp.org', 'name,mail\nM,ann@example.com'],
+    ['a.json', '[{"id":1,"title":"a"}]', '[{"id":1,"title":"M"}]'],
+    ['a.xml', '<a><title>b</title></a>', '<a><title>M</title></a>'],
+  ])('in the uploaded file %s', (name, content, marked) => {
+    const body = (text: string) =>
+      `--b\r\nContent-Disposition: form-data; name="f"; filename="${name}"\r\n\r\n${text}\r\n--b--\r\n`;
+    expect(bodiesOf(body(content), 'multipart/form-data; boundary=b')[0]).toBe(body(marked));
+  });
+
+  test('in the arguments of a call', () => {
+    const mutation = (note: string) => JSON.stringify({ query: `mutation { add(itemId: "a", note: "${note}") }` });
+    expect([bodiesOf(mutation('b'))[0], bodiesOf('["a",1]', 'text/plain')[0]]).toEqual([mutation('M'), '["M",1]']);
+  });
+
+  test.each([
+    '{"message":"hi","to":["Ann <ann@corp.org>","bob+x\\u0040mail.corp.org"]}',
+    'message=hi&to=ann%40corp.org%2C+BOB%40CORP.ORG&cc=eve%40m%C3%BCller.corp.org',
+  ])('with no real recipient in any marking of %s', (body) => {
+    expect(bodiesOf(body).join()).not.toMatch(/corp/i);
+    expect(specOf(noted('POST /invite?to=ann%40corp.org')).address).toBe('web:80/invite?to=ann%40example.com');
+  });
+
+  test('with other uses of @ as they were', () => {
+    const body = '{"a":["logo@2x.png","pkg@1.2.3","https://u:p@git.corp.org/","@ann.lee"]}';
+    expect(bodiesOf(body)).toEqual([body]);
+  });
+
   test('in an idempotency key', () => {
-    const spec = specOf(captured('POST /a', { headers: [['Idempotency-Key', 'one']] }));
+    const spec = specOf(noted('POST /a', { headers: [['Idempotency-Key', 'one']] }));
     expect(withMark(spec, 'M').headers).toEqual({ 'Idempotency-Key': ['M'] });
   });
 });
@@ -90,11 +123,25 @@ test.each([
   ['status', 'a=b', { status: 403 }, false],
   ['session', 'a=b', { status: 302, location: '/login' }, false],
   ['logged-out', 'a=b', { status: 401 }, true],
+  ['redirect', 'a=b', { status: 302, location: '/cart' }, false],
   ['gone', 'a=b', { status: 404 }, true],
-  ['no-response', 'a=b', { status: null }, false],
+  ['no-response', 'a=b', null, false],
 ])('a copy of a form is rejected as %s: %s, %o', (rejection, body, response, sawLogout) => {
-  const original = captured('POST /orders', { body, status: 302 });
-  expect(rejectionOf(original, { location: '', ...response }, sawLogout)).toBe(rejection);
+  const original = noted('POST /orders', { body, status: 302, location: '/orders/1' });
+  expect(rejectionOf(original, response && responseOf(response), sawLogout)).toBe(rejection);
+});
+
+test('a GraphQL result of another type is a rejection', () => {
+  const paid = (result: object) => ({ reply: { data: { pay: result } } });
+  const original = noted('POST /graphql', paid({ id: 1 }));
+  const results = [{ id: 2 }, { errorCode: 'NO_ORDER' }, {}];
+  expect(results.map((one) => rejectionOf(original, responseOf(paid(one)), false))).toEqual([null, 'body', 'body']);
+});
+
+test('a later read with the marked value in its address looks a copy up', () => {
+  const write = noted('POST /buy', { body: 'name=Ann+Lee' });
+  const history = [write, noted('GET /'), noted('GET /bookings?name=Ann%20Lee')];
+  expect(lookupsOf(history, write, ['name'])).toMatchObject([{ spec: { address: 'web:80/bookings?name={value}' } }]);
 });
 
 test('a form that deletes is named as a DELETE', () => {
@@ -106,8 +153,11 @@ test('a form that deletes is named as a DELETE', () => {
 
 test('a later login replaces credentials, and states its expiry', () => {
   const bearing = (token: string) => captured('GET /a', { headers: [['Authorization', `Bearer ${token}`]] });
-  const [before, later] = [specOf(bearing('opaque')), bearing(`eyJh.${btoa('{"exp":1700}').replaceAll('=', '')}.x`)];
+  const [before, later] = [
+    specOf({ kind: 'read', captured: bearing('opaque') }),
+    bearing(`eyJh.${btoa('{"exp":1700}').replaceAll('=', '')}.x`),
+  ];
   expect([expiryOf([before]), expiryOf([withCredentialsOf(before, later)])]).toEqual([Infinity, 1_700_000]);
-  const anonymous = specOf(captured('GET /a'));
+  const anonymous = specOf(noted('GET /a'));
   expect(withCredentialsOf(anonymous, later)).toEqual(anonymous);
 });

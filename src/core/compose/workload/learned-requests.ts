@@ -1,7 +1,20 @@
 /** Decides which captured requests can be repeated, and how a learned write is marked. Pure. */
 import type { TapExchange } from '#protocol/tap.ts';
 import { isLoginLocation } from '../resilience/facts/preflight.ts';
-import { fieldsOf, isToken, markableOf, withPlaceholders, type BodyField } from './body-fields.ts';
+import { compareBody, traitsOf } from '../resilience/recording/response-body.ts';
+import { isThrottled, type HttpResponse } from '../resilience/recording/response-classifier.ts';
+import { operationNames } from './graphql-operation.ts';
+import {
+  CARRIED,
+  fieldsOf,
+  isFreeText,
+  isMailAddress,
+  isToken,
+  withoutRecipients,
+  markableOf,
+  withPlaceholders,
+  type BodyField,
+} from './body-fields.ts';
 import { graphQlQuery, isLogout, isStatic } from './har-requests.ts';
 import {
   bodyOf,
@@ -15,71 +28,124 @@ import {
 import { fromByteString } from './shell-words.ts';
 
 /** A request as the container `node` received it. It holds secrets, and must stay in memory. */
-export type Captured = TapExchange & { node: string };
+export type Captured = Omit<TapExchange, 'response'> & { node: string; response: HttpResponse };
 export type LearnedKind = 'read' | 'write';
 export type LeftOut = 'static' | 'stream' | 'login' | 'logout' | 'unsuccessful' | 'excess';
+/** `label` is the same for requests that differ only in ids, tokens and query values. */
+export type Noted = { label: string; kind: LearnedKind | LeftOut; captured: Captured };
 
 const CREDENTIAL = /^cookie$|auth(?!ority)|token|key|secret|session/i;
 const IDEMPOTENCY_KEY = /idempotency/i;
 const SESSION_PATH = /\/(?:tokens?|sessions?|refresh)\/?$/i;
+const LOGIN =
+  /(?:log|sign)[-_]?(?:in|on)(?![a-z])|\b(?:oauth\d?|openid|sso|saml|authenticate)\b|refresh[-_]?token|token[-_]?refresh/i;
+/** These words mean a login only if no resource precedes them, as one does in `/payments/7/authorize`. */
+const LOGIN_PATH =
+  /(?:^(?:\/(?:api|rest|v\d+|users?|accounts?|admin|security|jwt))*|\/auth)(?:\/(?:auth|authorize|tokens?|sessions?|refresh))+(?:\/new)?\/?$/i;
+const SIGN_UP =
+  /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
+const PASSWORD = /passw(?:or)?d|^pwd$/i;
 const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */
 const FIELDS_TRIED = 3;
 
-export const headerOf = ({ headers }: TapExchange, wanted: string): string =>
+export const headerOf = ({ headers }: Captured, wanted: string): string =>
   headers.find(([name]) => name.toLowerCase() === wanted)?.[1] ?? '';
-const fieldsIn = (exchange: TapExchange): BodyField[] => fieldsOf(headerOf(exchange, 'content-type'), exchange.body);
-const pathOf = ({ target }: TapExchange): string => target.replace(/\?.*/, '');
+export const fieldsIn = (exchange: Captured): BodyField[] =>
+  fieldsOf(headerOf(exchange, 'content-type'), exchange.body);
+export const pathOf = ({ target }: Captured): string => target.replace(/\?.*/, '');
 
 /** The method that the application acts on. A form can only POST, and names another in a field or a header. */
-export function methodOf(exchange: TapExchange): string {
+export function methodOf(exchange: Captured): string {
   const named =
     fieldsIn(exchange).find(({ name }) => name === '_method')?.value ?? headerOf(exchange, 'x-http-method-override');
   return exchange.method === 'POST' && /^(?:put|patch|delete)$/i.test(named) ? named.toUpperCase() : exchange.method;
 }
 
-export function kindOf(exchange: TapExchange): LearnedKind | LeftOut {
-  const { method, target, status, contentType, location, body } = exchange;
+export const operationsOf = (exchange: Captured): string[] =>
+  operationNames(headerOf(exchange, 'content-type'), exchange.body);
+
+const isLoginPath = (path: string): boolean => LOGIN.test(path) || LOGIN_PATH.test(path);
+const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(location, 'http://host')?.pathname ?? '');
+const passwordsIn = (exchange: Captured): BodyField[] =>
+  fieldsIn(exchange).filter(({ name, value }) => PASSWORD.test(name) && value !== '');
+
+/** A request with a password is a login or a change of that password, unless it shows that it creates an account. */
+function isSignUp(exchange: Captured): boolean {
+  const [names, passwords] = [[pathOf(exchange), ...operationsOf(exchange)], passwordsIn(exchange)];
+  const isChange = names.some((name) => PASSWORD.test(name)) || passwords.some(({ name }) => /old|current/i.test(name));
+  if (passwords.length === 0 || methodOf(exchange) !== 'POST' || isChange) return false;
+  const isNew = exchange.status === 201 || (passwords.length > 1 && markableOf(fieldsIn(exchange)).length > 0);
+  return names.some((name) => SIGN_UP.test(name)) || (isNew && !names.some(isLoginPath));
+}
+
+export const isReadRequest = ({ method, body }: Captured): boolean =>
+  method === 'GET' || method === 'HEAD' || (method === 'POST' && graphQlQuery(body) !== null);
+
+export const hasRecipient = (exchange: Captured): boolean =>
+  [exchange.target, exchange.body].some((text) => withoutRecipients(text, headerOf(exchange, 'content-type')) !== text);
+
+export function kindOf(exchange: Captured): LearnedKind | LeftOut {
+  const { method, target, status, contentType, location } = exchange;
   const path = pathOf(exchange);
   if (status === 101 || contentType.startsWith('text/event-stream') || STREAM_PATH.test(path)) return 'stream';
-  const isRead = method === 'GET' || method === 'HEAD' || (method === 'POST' && graphQlQuery(body) !== null);
+  const isRead = isReadRequest(exchange);
   if (method === 'OPTIONS' || (isRead && isStatic(contentType, path))) return 'static';
-  if (isLogout(target) || (methodOf(exchange) === 'DELETE' && SESSION_PATH.test(path))) return 'logout';
-  const hasPassword = fieldsIn(exchange).some(({ name, value }) => /passw(?:or)?d|^pwd$/i.test(name) && value !== '');
-  if (isLoginLocation(path) || hasPassword || (!isRead && SESSION_PATH.test(path))) return 'login';
+  const operations = isRead ? [] : operationsOf(exchange);
+  if ([target, ...operations].some(isLogout) || (methodOf(exchange) === 'DELETE' && SESSION_PATH.test(path)))
+    return 'logout';
+  if (!isSignUp(exchange)) {
+    const isLogin = isRead ? isLoginLocation(path) : [path, ...operations].some(isLoginPath);
+    if (isLogin || passwordsIn(exchange).length > 0) return 'login';
+    if (leadsToLogin(location)) return 'unsuccessful';
+  }
   // A form's success is a redirect.
-  if (status >= (isRead && status !== 304 ? 300 : 400) || isLoginLocation(location)) return 'unsuccessful';
+  if (status >= (isRead && status !== 304 ? 300 : 400) || traitsOf(exchange.response.body ?? '').isError)
+    return 'unsuccessful';
   return target.length > REQUEST_LIMITS.addressLength ? 'excess' : isRead ? 'read' : 'write';
 }
 
-/** The request to repeat, with `{value}` in the `marked` fields. Throws `bad-usage` if HTTP does not allow its headers. */
-export function specOf(captured: Captured, marked: readonly BodyField[] = []): RequestSpec {
+/**
+ * The request to repeat, with `{value}` in the `marked` fields. `keySuffix` tells apart the idempotency keys of one copy's
+ * steps. Throws `bad-usage` if HTTP does not allow its headers.
+ */
+export function specOf(
+  { kind, captured }: Omit<Noted, 'label'>,
+  marked: readonly BodyField[] = [],
+  keySuffix = '',
+): RequestSpec {
   const { node, port, method, target, body } = captured;
-  const isRead = kindOf(captured) === 'read';
+  const isRead = kind !== 'write';
+  const safe = (text: string): string => (isRead ? text : withoutRecipients(text, headerOf(captured, 'content-type')));
   // With one key for all copies, the application would serve only the first.
   const headers = captured.headers.map(([name, value]): Header => [
     name,
-    !isRead && IDEMPOTENCY_KEY.test(name) ? '{value}' : fromByteString(value),
+    !isRead && IDEMPOTENCY_KEY.test(name) && !value.includes(CARRIED) ? `{value}${keySuffix}` : fromByteString(value),
   ]);
   return {
     method,
-    address: `${node}:${port}${fromByteString(target)}`,
+    address: `${node}:${port}${fromByteString(safe(target))}`,
     headers: repeatableHeaders(headers),
-    ...bodyOf(body === '' ? null : withPlaceholders(body, marked)),
+    ...bodyOf(body === '' ? null : safe(withPlaceholders(body, marked))),
     source: isRead ? 'har' : 'curl',
   };
 }
 
-const credentialsOf = ({ headers }: TapExchange): Header[] =>
+const credentialsOf = ({ headers }: Captured): Header[] =>
   headers.flatMap(([name, value]): Header[] =>
     CREDENTIAL.test(name) && !IDEMPOTENCY_KEY.test(name) ? [[name, fromByteString(value)]] : [],
   );
 
-export const isAuthenticated = (exchange: TapExchange): boolean => credentialsOf(exchange).length > 0;
+export const isAuthenticated = (exchange: Captured): boolean => credentialsOf(exchange).length > 0;
 
 /** Replaces a request's credentials with those of a later one, because the session may have been rotated meanwhile. */
-export const withCredentialsOf = (spec: RequestSpec, later: TapExchange | undefined): RequestSpec =>
-  later === undefined || !hasCredentials(spec) ? spec : withHeaders(spec, credentialsOf(later));
+export const withCredentialsOf = (spec: RequestSpec, later: Captured | undefined): RequestSpec =>
+  later === undefined || !hasCredentials(spec)
+    ? spec
+    : withHeaders(
+        spec,
+        credentialsOf(later).filter(([name]) => !String(spec.headers[name]).includes(CARRIED)),
+      );
 
 /** When the first JSON Web Token in the requests' headers expires; Infinity if they have none. */
 export function expiryOf(specs: readonly RequestSpec[]): number {
@@ -90,32 +156,87 @@ export function expiryOf(specs: readonly RequestSpec[]): number {
   return Math.min(...claims.map((text) => Number(/"exp": *(\d+)/.exec(text)?.[1] ?? Infinity) * 1_000));
 }
 
-/** The sets of fields in which to try a mark, in order. All at once suit a write with several unique fields. */
-export function markingsOf(exchange: TapExchange): BodyField[][] {
+/**
+ * The sets of fields in which to try a mark, in order. Several at once suit a write with unique fields. `isCautious`
+ * prefers no mark to one outside free text, where a step may accept it and a later one fail.
+ */
+export function markingsOf(exchange: Captured, isCautious = false): BodyField[][] {
   const fields = markableOf(fieldsIn(exchange));
   const filled = fields.filter(({ value }) => value !== '');
-  return [...fields.slice(0, FIELDS_TRIED).map((field) => [field]), ...(filled.length > 1 ? [filled] : []), []];
+  const [texts, addresses] = [filled.filter(isFreeText), filled.filter(isMailAddress)];
+  const identity = [...new Set([...texts, ...addresses])];
+  const singles = fields.slice(0, FIELDS_TRIED).map((field) => [field]);
+  // A sign-up may hide that an address is taken, and respond as if it had worked.
+  const marked = isSignUp(exchange) ? [identity, addresses, ...singles] : [...singles, identity];
+  const markings = isCautious
+    ? [[...new Set([...texts.slice(0, 1), ...addresses])], identity, addresses, [], filled]
+    : [...[...marked, filled].filter((some) => some.length > 0), []];
+  return [...new Map(markings.map((some) => [fields.map((one) => some.includes(one)).join(), some])).values()];
 }
 
 /** The same fields in another capture of the request. */
-export const fieldsNamed = (exchange: TapExchange, names: readonly string[]): BodyField[] =>
+export const fieldsNamed = (exchange: Captured, names: readonly string[]): BodyField[] =>
   markableOf(fieldsIn(exchange)).filter(
     ({ name }, index, all) => names.includes(name) && all.findIndex((one) => one.name === name) === index,
   );
 
-export type Response = { status: number | null; location: string };
-export type Rejection = 'no-response' | 'logged-out' | 'session' | 'token' | 'gone' | 'duplicate' | 'status';
+/** The reads after a write that had the value of one of these fields in their address, with `{value}` in its place. */
+export function lookupsOf(history: readonly Noted[], write: Noted, names: readonly string[]) {
+  const decoded = (text: string): string => new URLSearchParams(`v=${fromByteString(text)}`).get('v') ?? '';
+  const values = fieldsNamed(write.captured, names).map(({ value }) => decoded(value));
+  const withPlaceholder = (value: string): string =>
+    values.includes(decoded(value)) ? withPlaceholders(value, [{ name: '', value, start: 0 }]) : value;
+  return history
+    .slice(history.indexOf(write) + 1)
+    .flatMap(({ kind, captured }) => {
+      const target = captured.target.replaceAll(/(?<=[/=])[^/?&=]+/g, withPlaceholder);
+      if (kind !== 'read' || target === captured.target) return [];
+      return { spec: specOf({ kind, captured: { ...captured, target } }), node: captured.node, port: captured.port };
+    })
+    .slice(0, FIELDS_TRIED);
+}
+
+export type Rejection =
+  | 'no-response'
+  | 'logged-out'
+  | 'session'
+  | 'token'
+  | 'gone'
+  | 'duplicate'
+  | 'status'
+  | 'throttled'
+  | 'body'
+  | 'redirect';
+
+const depthOf = (location: string): number => URL.parse(location, 'http://host')?.pathname.split('/').length ?? 0;
+
+/** Also true of a GraphQL result of another type, which has none of the original's fields. */
+function bodyRejects({ kind, captured }: Omit<Noted, 'label'>, body: string): boolean {
+  const [original, copy] = [traitsOf(captured.response.body ?? ''), traitsOf(body)];
+  if (kind !== 'write' || captured.response.body === null) return copy.isError;
+  const result = [...original.content].filter((name) => /^data\..+\./.test(name));
+  return (
+    compareBody(copy, original, true) === 'failed' ||
+    (result.length > 0 && !result.some((name) => copy.content.has(name)))
+  );
+}
 
 /** Why the application did not treat a copy like the original; null if it did. */
 export function rejectionOf(
-  original: TapExchange,
-  { status, location }: Response,
+  noted: Omit<Noted, 'label'>,
+  response: HttpResponse | null,
   sawLogout: boolean,
 ): Rejection | null {
-  if (status === null) return 'no-response';
-  const isLogin = status === 401 || isLoginLocation(location);
+  if (response === null) return 'no-response';
+  if (isThrottled(response)) return 'throttled';
+  const [original, { status, body }, location] = [noted.captured, response, String(response.headers['location'] ?? '')];
+  const isLogin = status === 401 || (isLoginLocation(location) && !isLoginLocation(original.location));
   const classOf = (code: number): number => (code === 304 ? 2 : Math.floor(code / 100));
-  if (!isLogin && classOf(status) === classOf(original.status)) return null;
+  if (!isLogin && classOf(status) === classOf(original.status)) {
+    // Ids and slugs vary from copy to copy, but the number of segments does not.
+    if (classOf(status) === 3 && depthOf(location) !== depthOf(original.location)) return 'redirect';
+    return body !== null && bodyRejects(noted, body) ? 'body' : null;
+  }
   if (sawLogout && (isLogin || status === 403)) return 'logged-out';
   if (isLogin) return 'session';
   if (status === 404 || status === 410) return 'gone';

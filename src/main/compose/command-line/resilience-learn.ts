@@ -1,7 +1,7 @@
 /** `--learn` and `--learn-from`: learns the requests of a `resilience` run, and renews their login during it. */
 import { createInterface } from 'node:readline';
 import type { Client } from '#contract/contract.ts';
-import type { LearningState } from '#contract/learning-schema.ts';
+import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import { isWritePattern } from '#core/compose/workload/write-pattern.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
@@ -11,14 +11,24 @@ import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { describeChanges } from './open.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import { runCommand, type CommandEnd } from './resilience-command-run.ts';
+import { outsidePolicyOf } from './resilience-outside.ts';
 
-export type LearnOptions = { learn?: true; learnFrom?: string; write: string[]; update?: true; json?: true };
+export type LearnOptions = {
+  learn?: true;
+  learnFrom?: string;
+  write: string[];
+  update?: true;
+  json?: true;
+  rate?: string;
+} & Parameters<typeof outsidePolicyOf>[1];
 type Context = {
   ports: Pick<CommandPorts, 'stdout' | 'stderr' | 'confirm'>;
   client: Client;
   signal: AbortSignal;
   options: LearnOptions;
   storeLogin: ResilienceStart['storeLogin'];
+  /** Whether this command has opened the project. */
+  isOwn?: boolean;
 };
 
 export const learns = ({ learn, learnFrom }: LearnOptions): boolean => learn === true || learnFrom !== undefined;
@@ -45,8 +55,9 @@ export async function withLearned(
   try {
     // An update may end sessions, so it comes first.
     const { project } = await client.call('cluster.picture', undefined);
+    const isFresh = context.isOwn && project?.before !== 'running';
     const opened =
-      options.update && project && (await client.call('projects.open', { name: project.name }, { signal }));
+      options.update && !isFresh && project && (await client.call('projects.open', { name: project.name }, { signal }));
     if (opened?.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
     if (!(await learnRequests(context, preferred))) return EXIT.inconclusive;
     renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
@@ -73,14 +84,14 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
   };
   const { failure, output, result } = await whileUsed(context, true, () => {
     ports.stderr('trying the learned reads\n');
-    return client.call('learning.propose', { preferred: [...preferred] }, { signal });
+    return client.call('learning.propose', { preferred: [...preferred], rate: options.rate }, { signal });
   });
   if (result === null) return refuse('learn-failed', [`the command ${failure}.`], output);
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
-  const named = await client.call('learning.match', { patterns: options.write });
-  const state = await chooseWrites(context, result, named.flat());
-  ports.stderr(`${listLines(state).join('\n')}\n`);
+  const { labels: named, state: matched } = await client.call('learning.match', { patterns: options.write });
+  const state = await chooseWrites(context, matched, named.flat());
+  ports.stderr(`${listLines(state, named.flat()).join('\n')}\n`);
   const lacking = options.write.filter(
     (_, index) =>
       !state.requests.some(({ label, isChosen, isStep }) => (isChosen || isStep) && named[index]?.includes(label)),
@@ -134,37 +145,75 @@ function untilEnter(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => input.once('line', () => input.close()).once('close', resolve));
 }
 
-/** A write needs a `--write` that names it. Only `--learn` without any asks instead. */
+/** A write needs a `--write` that names it, and so does each step that writes. Only `--learn` without any asks instead. */
 async function chooseWrites(
   { ports, client, signal, options, storeLogin }: Context,
   learned: LearningState,
   named: string[],
 ): Promise<LearningState> {
   const ask = options.learn && options.write.length === 0 ? ports.confirm : null;
+  const settings = { isChosen: true, storeLogin, rate: options.rate, outside: outsidePolicyOf(ports, options) };
   let state = learned;
-  for (const { label } of learned.requests.filter(({ isWrite }) => isWrite)) {
-    const isNamed = named.includes(label);
-    if (!isNamed && !(await ask?.(`Repeat ${label} hundreds of times? Every copy changes data.`))) continue;
-    ports.stderr(`trying ${label}\n`);
-    state = await client.call('learning.choose', { label, isChosen: true, storeLogin }, { signal });
+  // The last comes first, because earlier ones may turn out to be its steps.
+  for (const { label } of learned.requests.filter(({ isWrite }) => isWrite).toReversed()) {
+    const current = () => state.requests.find((one) => one.label === label) as LearnedRequest;
+    const choose = async (steps: string[]): Promise<void> => {
+      ports.stderr(`trying ${label}${current().isRejected ? '' : `: ${joinMessages(current().said)}`}\n`);
+      state = await client.call('learning.choose', { ...settings, label, steps }, { signal });
+    };
+    if (current().isStep) continue;
+    if (named.includes(label)) await choose(named);
+    if (ask === null) continue;
+    // A rejection may suggest further steps.
+    for (let asked = -1; !current().isChosen && writeSteps(current()).length > asked;) {
+      const steps = writeSteps(current());
+      asked = steps.length;
+      const question = `Repeat it hundreds of times${steps.length === 0 ? '' : ', with these steps if it needs them'}?`;
+      if (await ask([...requestLines(current(), state), question].join('\n'))) await choose(steps);
+    }
   }
   return state;
 }
 
 const noteLines = ({ notes }: LearningState): string[] => notes.map((note) => `${englishText(note)}.`);
+const writeSteps = ({ steps }: LearnedRequest): string[] =>
+  steps.flatMap(({ label, isWrite }) => (isWrite ? label : []));
+const optionFor = (label: string): string => `--write "${label.replaceAll('$', '*')}"`;
+
+function requestLines({ label, said, steps, isChosen }: LearnedRequest, { requests }: LearningState): string[] {
+  const warningOf = (step: string): string =>
+    !isChosen && requests.some((one) => one.label === step && one.overwrites) ? ' (overwrites data)' : '';
+  return [
+    `  ${label}: ${joinMessages(said)}`,
+    ...steps.map((step) => `    after ${step.label}${warningOf(step.label)}`),
+  ];
+}
 
 /** The chosen requests, the rejected ones, and the options that would allow the other writes. */
-function listLines(state: LearningState): string[] {
-  const { requests } = state;
-  const group = (title: string, some: typeof requests): string[] =>
-    some.length === 0 ? [] : [title, ...some.map(({ label, said }) => `  ${label}: ${joinMessages(said)}`)];
+function listLines(state: LearningState, named: readonly string[]): string[] {
+  const requests = state.requests.filter(({ isStep }) => !isStep);
+  const group = (title: string, lines: string[]): string[] => (lines.length === 0 ? [] : [title, ...lines]);
   const [chosen, rejected] = [requests.filter((one) => one.isChosen), requests.filter((one) => one.isRejected)];
   const offered = requests.filter(({ isWrite, isChosen, isRejected }) => isWrite && !isChosen && !isRejected);
+  const rejectionLines = (one: LearnedRequest): string[] => {
+    const lacking = [...new Set(writeSteps(one))].filter((label) => !named.includes(label));
+    if (lacking.length === 0) return requestLines(one, state);
+    return [
+      ...requestLines({ ...one, steps: [] }, state),
+      `    It may need earlier steps. Add ${lacking.map(optionFor).join(' ')}`,
+    ];
+  };
+  const offerLine = ({ label, said }: LearnedRequest): string => {
+    const warnings = said.filter(({ text }) => text !== 'resilience.learn.write');
+    return `  ${optionFor(label)}${warnings.length === 0 ? '' : `  # ${joinMessages(warnings)}`}`;
+  };
   return [
-    ...group(`Repeating ${chosen.length} of ${requests.length} learned requests:`, chosen),
-    ...group('Cannot be repeated:', rejected),
-    ...(offered.length === 0 ? [] : ['Writes are repeated only if you name them; every copy changes data:']),
-    ...offered.map(({ label }) => `  --write "${label.replaceAll('$', '*')}"`),
+    ...group(
+      `Repeating ${chosen.length} of ${requests.length} learned requests:`,
+      chosen.flatMap((one) => requestLines(one, state)),
+    ),
+    ...group('Cannot be repeated:', rejected.flatMap(rejectionLines)),
+    ...group('Writes are repeated only if you name them; every copy changes data:', offered.map(offerLine)),
     ...noteLines(state),
   ];
 }

@@ -1,7 +1,7 @@
 /** Captures whole requests on the published ports of the open project. */
 import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { TapLesson, TapUnreadable } from '#protocol/tap.ts';
+import type { TapExchange, TapLesson, TapUnreadable } from '#protocol/tap.ts';
 import type { Client } from '#contract/contract.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { mayBeStore, webPortsOf } from '#core/compose/workload/found-requests.ts';
@@ -12,6 +12,7 @@ import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.t
 import type { Tap } from '../tap/tap.ts';
 import { awaitReady } from './await-ready.ts';
 import { awaitHomes } from './find-requests.ts';
+import { decodeBody } from './project-request.ts';
 
 export type TapOf = (node: string) => Promise<Pick<Tap, 'learn'>> | null;
 export type Listener = {
@@ -44,6 +45,26 @@ export function observeCalls(client: Client, signal: AbortSignal): ObservedReque
   return calls;
 }
 
+function parseResponse({ status, response }: TapExchange): Captured['response'] {
+  const [whole = '', head = ''] = /^(?:HTTP\/1\.1 10[03][^]*?\r\n\r\n)*([^]*?)(?:\r\n\r\n|$)/.exec(response) ?? [];
+  const lines = Map.groupBy(head.matchAll(/\r\n([^:]+): *(.*)/g), ([, name = '']) => name.toLowerCase());
+  const headers = Object.fromEntries([...lines].map(([name, all]) => [name, all.map(([, , value = '']) => value)]));
+  const framed = response.slice(whole.length);
+  const bytes = /chunked/i.test(String(headers['transfer-encoding'])) ? joinChunks(framed) : framed;
+  return { status, headers, body: decodeBody(Buffer.from(bytes, 'latin1'), headers) };
+}
+
+function joinChunks(framed: string): string {
+  const size = /([\da-f]+).*\r\n/iy;
+  let body = '';
+  for (let line; (line = size.exec(framed)) !== null;) {
+    const end = size.lastIndex + Number.parseInt(line[1] ?? '', 16);
+    body += framed.slice(size.lastIndex, end);
+    size.lastIndex = end + 2;
+  }
+  return body;
+}
+
 /** The published ports of a container, unless it is a store: requests to those come from an application on the host. */
 const portsOf = ({ node, service }: NodeSnapshot) =>
   (service?.hostNetwork ? [] : (service?.ports ?? [])).filter(
@@ -67,7 +88,9 @@ export async function startCapture(
   const follow = async (target: NodeSnapshot, onStarted: () => void): Promise<void> => {
     const { node } = target;
     const onLesson = (lesson: TapLesson): void =>
-      'problem' in lesson ? listener.onUnreadable(node, lesson) : listener.onRequest({ ...lesson, node });
+      'problem' in lesson
+        ? listener.onUnreadable(node, lesson)
+        : listener.onRequest({ ...lesson, node, response: parseResponse(lesson) });
     const learn = async (): Promise<void> => {
       const except = (await runningNodes()).flatMap(({ service }) => service?.addresses ?? []);
       const ports = portsOf(target).map(({ container }) => container);

@@ -10,20 +10,34 @@ import {
   type Captured,
   type LearnedKind,
   type LeftOut,
+  type Noted,
+  isReadRequest,
 } from '#core/compose/workload/learned-requests.ts';
 import { documentOf, operationNames } from '#core/compose/workload/graphql-operation.ts';
+import type { ObservedRequest } from '#core/compose/project/requests.ts';
+import { callsDuring, withoutBackground } from '#core/compose/resilience/planning/propose-requests.ts';
+import { storingCalls } from '#core/compose/workload/request-effects.ts';
+import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
 import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { ProjectRequest } from './project-request.ts';
 
 /** Each read is tried, which takes about a second. */
-const REQUESTS_MAX: Record<LearnedKind, number> = { read: 60, write: 20 };
-
-/** `label` is the same for requests that differ only in ids, tokens and query values. */
-export type Noted = { label: string; kind: LearnedKind; captured: Captured };
+const REQUESTS_MAX: Record<LearnedKind, number> = { read: 60, write: 40 };
+/** Bounds the memory. Beyond it, the oldest read that has a later capture is dropped. */
+const HISTORY_MAX = 200;
 
 export class Notebook {
+  /** The last capture of each read and write: it has the newest session. */
   readonly requests = new Map<string, Noted>();
+  /** The captures in order, among which the steps of a write are found. */
+  readonly history: Noted[] = [];
+  readonly #calls = new WeakMap<Noted, ObservedRequest[]>();
+  /** By label, the calls with which a read has stored something. */
+  readonly #stored = new Map<string, string>();
+  readonly #steps = new Map<string, Noted[]>();
+  readonly #spans: { startUs: number; endUs: number; isRead: boolean }[] = [];
+  #patterns: readonly string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
     static: 0,
     stream: 0,
@@ -52,19 +66,101 @@ export class Notebook {
 
   add(captured: Captured): void {
     const kind = kindOf(captured);
+    if (kind === 'static' || kind === 'stream' || kind === 'excess') return void (this.#leftOut[kind] += 1);
+    const label = labelOf({ kind, captured });
+    if (label === null) return void (this.#leftOut.excess += 1);
+    const noted: Noted = { label, kind: kind === 'read' && this.#stored.has(label) ? 'write' : kind, captured };
+    this.#remember(noted);
     if (kind !== 'read' && kind !== 'write') return void (this.#leftOut[kind] += 1);
-    const label = labelOf(captured);
+    if (isAuthenticated(captured)) this.#authenticated.set(`${captured.node}:${captured.port}`, captured);
     const isFull = [...this.requests.values()].filter((one) => one.kind === kind).length >= REQUESTS_MAX[kind];
-    if (label !== null && isAuthenticated(captured))
-      this.#authenticated.set(`${captured.node}:${captured.port}`, captured);
-    if (label === null || (isFull && !this.requests.has(label))) return void (this.#leftOut.excess += 1);
-    // The later request has the newer session.
-    this.requests.set(label, { label, kind, captured });
+    if (isFull && !this.requests.has(label)) this.#leftOut.excess += 1;
+    else this.requests.set(label, noted);
   }
 
-  /** The labels of the writes that each pattern names. */
+  #remember(noted: Noted): void {
+    const { startUs, endUs } = noted.captured;
+    this.#spans.push({ startUs, endUs, isRead: isReadRequest(noted.captured) });
+    this.history.splice(this.history.findLastIndex(({ captured }) => captured.startUs <= startUs) + 1, 0, noted);
+    if (this.history.length <= HISTORY_MAX) return;
+    const spare = this.history.findIndex((one) => one.kind === 'read' && this.requests.get(one.label) !== one);
+    this.history.splice(Math.max(0, spare), 1);
+  }
+
+  /** Finds the calls of the captures, so far. */
+  attribute(observed: readonly ObservedRequest[]): void {
+    const calls = observed.filter(({ seenBy }) => seenBy === 'caller');
+    for (const noted of this.history) {
+      const { node, startUs, endUs } = noted.captured;
+      const during = calls.filter(({ askedUs }) => askedUs >= startUs && askedUs <= endUs);
+      if (during.length > this.callsOf(noted).length)
+        this.#calls.set(noted, callsDuring({ to: node, askedUs: startUs, endedUs: endUs, answeredUs: null }, during));
+    }
+  }
+
+  /** Ends the capture. A read has stored something unless a job or a simultaneous write accounts for the call. */
+  findStoringReads(observed: readonly ObservedRequest[]): void {
+    const spansAt = (atUs: number) => this.#spans.filter(({ startUs, endUs }) => startUs <= atUs && atUs <= endUs);
+    const own = new Set(withoutBackground(observed, (atUs) => spansAt(atUs).length > 0));
+    const isOfRead = (call: ObservedRequest): boolean =>
+      own.has(call) && spansAt(call.askedUs).every(({ isRead }) => isRead);
+    for (const noted of this.history) this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
+  }
+
+  /** Turns a read into a write if these calls of it store something. Returns whether it did. */
+  checkRead(noted: Noted, calls: readonly ObservedRequest[]): boolean {
+    const { label, kind, captured } = noted;
+    const names = [...new Set(storingCalls(calls).map(({ command, to, port }) => command || `${to}:${port}`))];
+    if (names.length === 0 || !isReadRequest(captured) || captured.status >= 400 || kind === 'logout') return false;
+    this.#stored.set(label, names.slice(0, 3).join(', '));
+    for (const one of [noted, ...this.history])
+      if (one.label === label && isReadRequest(one.captured)) one.kind = 'write';
+    if (kind === 'unsuccessful' && !this.requests.has(label)) this.requests.set(label, noted);
+    this.#steps.clear();
+    return true;
+  }
+
+  callsOf(noted: Noted): ObservedRequest[] {
+    return this.#calls.get(noted) ?? [];
+  }
+
+  storedBy(label: string): string {
+    return this.#stored.get(label) ?? '';
+  }
+
+  /** The steps that a write would get if all were allowed. */
+  stepsOf(write: Noted, scope: ChainScope): Noted[] {
+    const key = `${scope} ${write.label}`;
+    const steps =
+      this.#steps.get(key) ??
+      chainOf(this.history, write, scope, () => true)
+        .slice(0, -1)
+        .map(({ noted }) => noted);
+    this.#steps.set(key, steps);
+    return steps;
+  }
+
+  get patterns(): readonly string[] {
+    return this.#patterns;
+  }
+
+  /**
+   * The labels of the writes that each pattern names. Masking can give `/hooks/lead` and `/hooks/purge` one label, so
+   * captures that the patterns tell apart get labels of their own.
+   */
   match(patterns: readonly string[]): string[][] {
-    const writes = [...this.requests.values()].filter(({ kind }) => kind === 'write');
+    this.#patterns = patterns;
+    const writesIn = (all: Iterable<Noted>): Noted[] => [...all].filter(({ kind }) => kind === 'write');
+    for (const [label, same] of Map.groupBy(writesIn(this.history), (one) => one.label)) {
+      const groups = [...Map.groupBy(same, (one) => patterns.map((pattern) => isNamed(pattern, one)).join()).values()];
+      for (const [index, group] of groups.entries())
+        for (const one of group) {
+          if (index > 0) one.label = `${label}${label.includes(' #') ? '_' : ' #'}${index + 1}`;
+          if (groups.length > 1 || patterns.some((pattern) => isNamed(pattern, one))) this.requests.set(one.label, one);
+        }
+    }
+    this.#steps.clear();
+    const writes = writesIn(this.requests.values());
     return patterns.map((pattern) => writes.filter((one) => isNamed(pattern, one)).map(({ label }) => label));
   }
 
@@ -75,9 +171,9 @@ export class Notebook {
 }
 
 /** As in a report, with the name of the operation for GraphQL. Null if the request cannot be repeated. */
-function labelOf(captured: Captured): string | null {
+function labelOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
   try {
-    const spec = { ...specOf(captured), method: methodOf(captured) };
+    const spec = { ...specOf({ kind, captured }), method: methodOf(captured) };
     const { label } = new ProjectRequest(spec, { service: captured.node, port: captured.port }, []);
     const [name] = operationNames(headerOf(captured, 'content-type'), captured.body);
     return name === undefined ? label : `${label} #${name}`;

@@ -2,21 +2,29 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
-import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
+import type { LearningState } from '#contract/learning-schema.ts';
+import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
-import { fieldsNamed, specOf, withCredentialsOf } from '#core/compose/workload/learned-requests.ts';
+import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
-import { hasCredentials, type RequestSpec } from '#core/shared/input/request-spec.ts';
+import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { connectionKey, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { REPORTED_WITHIN_MS } from '#core/compose/resilience/facts/calls.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { proposeRequests, reachOf, type Reach } from '#core/compose/resilience/planning/propose-requests.ts';
+import { jobCalls, proposeRequests, reachOf, usualCalls } from '#core/compose/resilience/planning/propose-requests.ts';
+import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
-import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { hasFinished, isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { Latest } from '../../shared/latest.ts';
+import type { OutsideGuard } from '../outside/outside-guard.ts';
+import { OutsideDeclined } from '../outside/visit.ts';
+import { openAuditStores } from './audit-stores.ts';
+import type { Chain } from './learned-steps.ts';
 import { observeCalls, startCapture, type Capture, type TapOf } from './learning-capture.ts';
-import { Notebook, type Noted } from './learning-notebook.ts';
+import { Notebook } from './learning-notebook.ts';
+import { LearningResults, requestOf } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
+import { WriteTrial } from './learning-write.ts';
 
 /** How long a run waits for a new login. */
 const LOGIN_TIMEOUT_MS = 15 * 60_000;
@@ -29,9 +37,18 @@ const NOTHING: LearningState = {
   renewals: 0,
 };
 
-/** The chosen requests. `renew` resolves with the same ones under a new login, or with null if there is none. */
-export type LearnedWorkload = { requests: RequestSpec[]; renew(signal: AbortSignal): Promise<RequestSpec[] | null> };
-type Result = Trial & Reach;
+export type LearnedWorkload = {
+  requests: RequestSpec[];
+  /** The label of each request, under which it was tried. */
+  labels: string[];
+  /** The steps of those requests that need any. */
+  chains: ReadonlyMap<RequestSpec, Chain>;
+  /** Requests through which writes are counted. */
+  reads: RequestSpec[];
+  /** Resolves with the same requests under a new login, or with null if there is none. */
+  renew(signal: AbortSignal): Promise<RequestSpec[] | null>;
+};
+type TrialOptions = Omit<InputOf<'learning.choose'>, 'label' | 'isChosen'>;
 
 /** Null unless the connection is between two services of the project. */
 function nameOf({ from, to, port }: ServiceEdge, nodes: readonly NodeSnapshot[]): string | null {
@@ -45,31 +62,35 @@ export class LearningService {
   readonly #connect: () => Client;
   readonly #tapOf: TapOf;
   readonly #isTesting: () => boolean;
+  readonly #guard: OutsideGuard;
   readonly #state = new Latest(NOTHING);
   #notebook = new Notebook();
   /** While a run waits for a login, requests are captured into a notebook of their own. */
   #renewal: { notebook: Notebook; done(hasLoggedIn: boolean): void } | null = null;
   #renewals = 0;
-  #capture: Capture | null = null;
+  #capture: Pick<Capture, 'end'> | null = null;
   #phase: LearningState['phase'] = 'idle';
   #addresses: string[] = [];
   /** The project's connections; null until the reads have been tried. */
   #connections: string[] | null = null;
-  readonly #results = new Map<string, Result>();
-  readonly #chosen = new Set<string>();
+  #results = new LearningResults(this.#notebook);
+  #nodes: readonly NodeSnapshot[] = [];
   /** Aborts whatever belongs to the requests that are forgotten. */
   #forgetting = new AbortController();
 
   /** `isTesting`: whether a resilience run is in progress. */
-  constructor(connect: () => Client, tapOf: TapOf, isTesting: () => boolean) {
-    [this.#connect, this.#tapOf, this.#isTesting] = [connect, tapOf, isTesting];
+  constructor(connect: () => Client, tapOf: TapOf, isTesting: () => boolean, guard: OutsideGuard) {
+    [this.#connect, this.#tapOf, this.#isTesting, this.#guard] = [connect, tapOf, isTesting, guard];
   }
 
   get handlers(): HandlersOf<'learning'> {
     return {
       'learning.capture': (_, signal) => this.#captureRequests(signal),
-      'learning.propose': ({ preferred }, context) => this.#propose(preferred, context?.signal),
-      'learning.match': async ({ patterns }) => this.#notebook.match(patterns),
+      'learning.propose': (input, context) => this.#propose(input, context?.signal),
+      'learning.match': async ({ patterns }) => ({
+        labels: this.#notebook.match(patterns),
+        state: this.#enter(this.#phase),
+      }),
       'learning.choose': (choice, context) => this.#choose(choice, context?.signal),
       'learning.renew': async ({ hasLoggedIn }) => {
         await this.#capture?.end();
@@ -86,8 +107,8 @@ export class LearningService {
     this.#renewal?.done(false);
     [this.#forgetting, this.#notebook, this.#connections] = [new AbortController(), new Notebook(), null];
     [this.#capture, this.#addresses] = [null, []];
-    this.#results.clear();
-    this.#chosen.clear();
+    this.#results = new LearningResults(this.#notebook);
+    this.#guard.forget();
     this.#enter('idle');
     return null;
   }
@@ -95,22 +116,20 @@ export class LearningService {
   /** Null if no request is chosen. Throws `run-in-progress` while requests are being learned. */
   workload(): LearnedWorkload | null {
     this.#requireIdle();
-    const chosen = [...this.#notebook.requests.values()].flatMap((noted) => {
-      const result = this.#results.get(noted.label);
-      return result !== undefined && this.#chosen.has(noted.label) ? { noted, result } : [];
-    });
-    const renew = async (signal: AbortSignal): Promise<RequestSpec[] | null> => {
-      const notebook = await this.#awaitLogin(signal);
-      if (notebook === null) return null;
-      return chosen.map(({ noted: { label, captured }, result }) => {
-        // A form's token belongs to its session. The application may have rotated that session since.
-        const again = notebook.requests.get(label)?.captured;
-        const fresh = again && specOf(again, fieldsNamed(again, result.fields));
-        const spec = fresh && hasCredentials(fresh) ? fresh : result.spec;
-        return (result.spec = withCredentialsOf(spec, notebook.lastAuthenticated(captured)));
-      });
+    const [results, { patterns }] = [this.#results, this.#notebook];
+    const chosen = results.ofChosen.map((result) => ({ ...result, spec: requestOf(result) }));
+    if (chosen.length === 0) return null;
+    return {
+      requests: chosen.map(({ spec }) => spec),
+      labels: chosen.map(({ steps }) => steps.at(-1)?.noted.label ?? ''),
+      chains: new Map(chosen.flatMap(({ spec, chain }) => (chain ? [[spec, chain] as const] : []))),
+      reads: chosen.flatMap(({ lookup }) => lookup ?? []),
+      renew: async (signal) => {
+        const later = await this.#awaitLogin(signal);
+        later?.match(patterns);
+        return later && results.renew(later);
+      },
     };
-    return chosen.length === 0 ? null : { requests: chosen.map(({ result }) => result.spec), renew };
   }
 
   async #awaitLogin(signal: AbortSignal): Promise<Notebook | null> {
@@ -142,74 +161,138 @@ export class LearningService {
       onUnreadable: notebook.addUnreadable.bind(notebook),
     };
     this.#enter('capturing');
+    const done = new AbortController();
     try {
+      const calls = observeCalls(client, done.signal);
       const capture = await startCapture(client, this.#tapOf, listener, signal);
-      [this.#capture, this.#addresses] = [capture, capture.addresses];
+      this.#nodes = (await client.call('cluster.picture', undefined)).nodes;
+      const watched = this.#watchCalls(notebook, calls, capture, signal);
+      watched.catch(() => undefined);
+      [this.#capture, this.#addresses] = [{ end: () => capture.end().then(() => watched) }, capture.addresses];
       yield this.#enter('capturing');
-      await capture.ended;
+      await watched;
     } finally {
+      done.abort();
       client.close();
       if (this.#phase === 'capturing') this.#enter('idle');
     }
   }
 
-  async #propose(preferred: readonly string[], signal: AbortSignal | undefined): Promise<LearningState> {
+  /** Notes what the user's own requests reach, store and call, until the capture ends. */
+  async #watchCalls(
+    notebook: Notebook,
+    calls: ObservedRequest[],
+    { ended }: Capture,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const results = this.#results;
+    await using visit = await this.#guard.visit(undefined, signal);
+    for (let hasEnded = false; !hasEnded;) {
+      hasEnded = await Promise.race([ended.then(() => true), delay(REPORTED_WITHIN_MS, false)]);
+      notebook.attribute(calls);
+      results.outside = visit.unexpected;
+      if (hasEnded) notebook.findStoringReads(calls);
+      this.#enter(this.#phase);
+    }
+  }
+
+  async #propose(
+    { preferred = [], rate }: InputOf<'learning.propose'>,
+    signal: AbortSignal | undefined,
+  ): Promise<LearningState> {
     this.#requireNoRun();
     await this.#capture?.end();
+    const { tried, chosen } = this.#results;
     const reads = [...this.#notebook.requests.values()].filter(({ kind }) => kind === 'read');
-    await this.#try(reads, signal);
-    const candidates = [...this.#results].flatMap(([label, one]) =>
-      one.rejection === null && reads.some((read) => read.label === label) ? { ...one, label } : [],
+    await this.#try(reads, { rate }, signal);
+    const candidates = [...tried].flatMap(([label, one]) =>
+      one.rejected === null && reads.some((read) => read.label === label) ? { ...one, label } : [],
     );
-    for (const { label } of proposeRequests(candidates, preferred)) this.#chosen.add(label);
+    for (const { label } of proposeRequests(candidates, preferred)) chosen.add(label);
     return this.#enter('idle');
   }
 
   async #choose(
-    { label, isChosen, storeLogin }: InputOf<'learning.choose'>,
+    { label, isChosen, ...options }: InputOf<'learning.choose'>,
     signal: AbortSignal | undefined,
   ): Promise<LearningState> {
     this.#requireNoRun();
     this.#requireIdle();
+    const { tried, chosen } = this.#results;
     const noted = this.#notebook.requests.get(label) ?? throwUsageError('that request was not learned');
-    if (isChosen && this.#results.get(label)?.rejection !== null) await this.#try([noted], signal, storeLogin);
-    if (isChosen && this.#results.get(label)?.rejection === null) this.#chosen.add(label);
-    else this.#chosen.delete(label);
+    if (isChosen && tried.get(label)?.rejected !== null) await this.#try([noted], options, signal);
+    const result = tried.get(label);
+    if (isChosen && result?.rejected === null) {
+      // Sent by itself too, a step could replace the token or the cart of a prepared copy.
+      for (const step of result.steps) chosen.delete(step.noted.label);
+      chosen.add(label);
+    } else chosen.delete(label);
     return this.#enter('idle');
   }
 
   /** Sends the requests one at a time, so that each call can be attributed. */
-  async #try(
-    requests: readonly Noted[],
-    cancelled: AbortSignal | undefined,
-    login?: InputOf<'learning.choose'>['storeLogin'],
-  ): Promise<void> {
+  async #try(requests: readonly Noted[], options: TrialOptions, cancelled: AbortSignal | undefined): Promise<void> {
     if (this.#phase === 'trying') this.#requireIdle();
-    const [client, done] = [this.#connect(), new AbortController()];
+    const [client, done, notebook, results] = [this.#connect(), new AbortController(), this.#notebook, this.#results];
     const signal = AbortSignal.any([done.signal, this.#forgetting.signal, ...(cancelled ? [cancelled] : [])]);
     this.#enter('trying');
     try {
       const calls = observeCalls(client, signal);
-      const { nodes } = await client.call('cluster.picture', undefined);
-      const trials = new Trials({ client, nodes, notebook: this.#notebook, signal });
-      const tried: [string, Trial][] = [];
+      const nodes = (this.#nodes = (await client.call('cluster.picture', undefined)).nodes);
+      const trials = new Trials({
+        nodes,
+        notebook,
+        signal,
+        gapMs: options.rate === undefined ? 0 : gapOfRate(options.rate),
+      });
+      const tried: [Noted, Trial][] = [];
       // The taps take a moment to begin their log.
-      await delay(REPORTED_WITHIN_MS, undefined, { signal });
-      for (const { label, kind, captured } of requests)
-        tried.push([label, await (kind === 'write' ? trials.markWrite(captured, login) : trials.repeat(captured))]);
-      await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
+      if (requests.length > 0) await delay(REPORTED_WITHIN_MS, undefined, { signal });
+      const startUs = Date.now() * 1_000;
+      for (const noted of requests)
+        tried.push([
+          noted,
+          await (noted.kind === 'write' ? this.#tryWrite(noted, trials, client, options) : trials.read(noted)),
+        ]);
+      if (requests.length > 0) await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
+      const name = (edge: ServiceEdge): string | null => nameOf(edge, nodes);
       const connections = await client.call('projects.connections', undefined, { signal });
-      this.#connections = [...new Set(connections.flatMap((connection) => nameOf(connection, nodes) ?? []))];
-      const roots = calls.filter(({ from, outcome }) => from === OUTSIDE && outcome !== 'waiting');
-      for (const [label, trial] of tried) {
-        const copies = roots.filter(({ trace }) => trace !== null && trial.traces.includes(trace));
-        this.#results.set(label, { ...trial, ...reachOf(copies, calls, (call) => nameOf(call, nodes)) });
+      this.#connections = [...new Set(connections.flatMap((connection) => name(connection) ?? []))];
+      const ended = calls.filter(({ outcome }) => outcome !== 'waiting');
+      for (const [noted, trial] of tried) {
+        const copies = ended.filter(
+          ({ from, trace }) => from === OUTSIDE && trace !== null && trial.traces.includes(trace),
+        );
+        const caused = usualCalls(copies, calls, name);
+        if (noted.kind === 'read' && notebook.checkRead(noted, caused)) continue;
+        const jobs = noted.kind === 'write' ? jobCalls(copies, ended, startUs) : [];
+        results.tried.set(noted.label, { ...trial, ...reachOf([...caused, ...jobs], name) });
       }
+    } catch (error) {
+      if (!(error instanceof OutsideDeclined)) throw error;
     } finally {
       done.abort();
       client.close();
       this.#enter('idle');
     }
+  }
+
+  async #tryWrite(
+    write: Noted,
+    trials: Trials,
+    client: Client,
+    { steps = [], storeLogin, outside }: TrialOptions,
+  ): Promise<Trial> {
+    const { signal } = trials.context;
+    await using visit = await this.#guard.visit(outside, signal);
+    const stores = openAuditStores(client, trials.prefix, signal, storeLogin);
+    const allowed = [write.label, ...steps, ...this.#results.chosen];
+    const trial = await new WriteTrial(write, { trials, stores, visit, allowed }).run();
+    const hosts = new Set(visit.callsOf(write.label)?.map(({ host }) => host));
+    return {
+      ...trial,
+      said: [...trial.said, ...[...hosts].map((host) => message('resilience.learn.outside', { host }))],
+    };
   }
 
   #startAfresh(): null {
@@ -228,36 +311,31 @@ export class LearningService {
   /** Publishes the state. */
   #enter(phase: LearningState['phase']): LearningState {
     this.#phase = phase;
-    const requests = [...this.#notebook.requests.values()].map((noted) => this.#describe(noted));
+    const requests = this.#results.list(
+      (edge) => nameOf(edge, this.#nodes),
+      phase === 'capturing' && this.#renewal === null,
+    );
     const login = { needsLogin: this.#renewal !== null, renewals: this.#renewals };
     this.#state.set({ phase, addresses: this.#addresses, requests, notes: this.#notes(), ...login });
     return this.#state.value;
   }
 
-  #describe({ label, kind }: Noted): LearnedRequest {
-    const [result, isWrite] = [this.#results.get(label), kind === 'write'];
-    const names = result?.connections.join(', ') ?? '';
-    const reach = message(`resilience.learn.${names === '' ? 'shallow' : 'reaches'}`, { names });
-    const said = result === undefined ? [] : result.rejection ? [result.rejection] : [reach, ...result.said];
-    return {
-      label,
-      isWrite,
-      isChosen: this.#chosen.has(label),
-      isRejected: Boolean(result?.rejection),
-      overwrites: /^(?:PUT|PATCH|DELETE) /.test(label),
-      steps: [],
-      isStep: false,
-      connections: result?.connections ?? [],
-      said: isWrite && result === undefined ? [message('resilience.learn.write')] : said,
-    };
-  }
-
   #notes(): ResilienceMessage[] {
     const { requests, notes } = this.#notebook;
     if (this.#connections === null) return [];
-    if (requests.size === 0) return notes.length > 0 ? notes : [message('resilience.learn.host')];
-    const reached = [...this.#chosen].flatMap((label) => this.#results.get(label)?.connections ?? []);
+    const exits = this.#nodes
+      .filter((node) => isDown(node) && (!hasFinished(node) || requests.size === 0))
+      .map(({ node, tombstone }) =>
+        message('resilience.learn.exited', { service: node, code: tombstone?.exitCode ?? '?' }),
+      );
+    if (requests.size === 0) {
+      const isExplained =
+        notes.length > 0 ||
+        this.#nodes.some((node) => isDown(node) && (!hasFinished(node) || this.#addresses.length === 0));
+      return [...exits, ...notes, ...(isExplained ? [] : [message('resilience.learn.host')])];
+    }
+    const reached = this.#results.ofChosen.flatMap(({ connections }) => connections);
     const names = this.#connections.filter((connection) => !reached.includes(connection)).join(', ');
-    return [...(names === '' ? [] : [message('resilience.learn.unreached', { names })]), ...notes];
+    return [...exits, ...(names === '' ? [] : [message('resilience.learn.unreached', { names })]), ...notes];
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { ObservedRequest } from '../../project/requests.ts';
-import { proposeRequests, reachOf } from './propose-requests.ts';
+import { jobCalls, proposeRequests, reachOf, usualCalls } from './propose-requests.ts';
 
 const call = (from: string, to: string, askedUs: number, tookUs = 10) =>
   ({ from, to, askedUs, endedUs: askedUs + tookUs, seenBy: 'caller', command: 'GET' }) as ObservedRequest;
@@ -11,10 +11,17 @@ test('a request reaches what most of its copies call, also through another servi
   const usual = starts.flatMap((atUs) => [call('web', 'api', atUs + 10, 50), call('api', 'db', atUs + 20)]);
   const unrelated = starts.flatMap((atUs) => [call('worker', 'db', atUs + 20), call('api', 'mail', atUs + 80)]);
   const cacheMiss = call('web', 'search', 5);
-  expect(reachOf(copies, [...usual, ...unrelated, cacheMiss], ({ from, to }) => `${from} ${to}`)).toEqual({
+  const nameOf = ({ from, to }: ObservedRequest): string => `${from} ${to}`;
+  expect(reachOf(usualCalls(copies, [...usual, ...unrelated, cacheMiss], nameOf), nameOf)).toEqual({
     connections: ['api db', 'web api'],
     commands: 2,
   });
+});
+
+test('a write reaches what a worker calls for each copy, but not what it polls', () => {
+  const calls = (from: string, to: string, ...times: number[]) => times.map((atUs) => call(from, to, atUs));
+  const [copies, jobs] = [calls('(outside)', 'web', 100, 200), calls('worker', 'db', 500, 600)];
+  expect(jobCalls(copies, [...jobs, ...calls('cron', 'db', 50, 300, 550)], 100)).toEqual(jobs);
 });
 
 const CANDIDATES = Object.entries({ ping: '', a: 'x', b: 'xy', c: 'x', d: 'x', e: 'z' }).map(([label, reach]) => ({

@@ -9,9 +9,15 @@ const ENOUGH_COMMANDS = 12;
 
 /** `commands` counts the distinct calls, as a measure of how much of the application the request runs. */
 export type Reach = { connections: string[]; commands: number };
+/** Names a call's connection; null if it leaves the project. */
+type NameOf = (call: ObservedRequest) => string | null;
 
 /** The calls that began while `request` was being served, and so on downstream. */
-function callsDuring(request: ObservedRequest, calls: readonly ObservedRequest[], path: string[]): ObservedRequest[] {
+export function callsDuring(
+  request: Pick<ObservedRequest, 'to' | 'askedUs' | 'endedUs' | 'answeredUs'>,
+  calls: readonly ObservedRequest[],
+  path: string[] = [],
+): ObservedRequest[] {
   const { to, askedUs, endedUs, answeredUs } = request;
   const endUs = endedUs ?? answeredUs ?? askedUs;
   return calls
@@ -19,24 +25,56 @@ function callsDuring(request: ObservedRequest, calls: readonly ObservedRequest[]
     .flatMap((call) => [call, ...callsDuring(call, calls, [...path, to])]);
 }
 
+const keyOf = ({ from, to, port, command }: ObservedRequest): string => `${from} ${to} ${port} ${command}`;
+
 /**
- * What most of the `copies` of a request reached. They must have been sent one at a time. The majority leaves out
- * background calls, and the cache misses of the first copy. `nameOf` is null for a call that leaves the project.
+ * The calls that most of the `copies` of a request caused. They must have been sent one at a time. The majority leaves out
+ * background calls, and the cache misses of the first copy. `nameOf` gives replicas one name.
  */
-export function reachOf(
+export function usualCalls(
   copies: readonly ObservedRequest[],
   observed: readonly ObservedRequest[],
-  nameOf: (call: ObservedRequest) => string | null,
-): Reach {
-  const calls = observed.filter((call) => call.seenBy === 'caller' && nameOf(call) !== null);
-  const caused = copies.map((copy) => callsDuring(copy, calls, []));
-  const usual = (keyOf: (call: ObservedRequest) => string): string[] => {
-    const keys = caused.flatMap((group) => [...new Set(group.map(keyOf))]);
-    return [...Map.groupBy(keys, (key) => key)].flatMap(([key, seen]) => (2 * seen.length > copies.length ? key : []));
-  };
+  nameOf: NameOf,
+): ObservedRequest[] {
+  const calls = observed.filter((call) => call.seenBy === 'caller');
+  const caused = copies.map((copy) => callsDuring(copy, calls));
+  const nameWith = (call: ObservedRequest): string => `${nameOf(call)} ${call.command}`;
+  const seen = Map.groupBy(
+    caused.flatMap((group) => [...new Set(group.map(nameWith))]),
+    String,
+  );
+  return caused.flat().filter((call) => 2 * (seen.get(nameWith(call))?.length ?? 0) > copies.length);
+}
+
+/** The calls of a write's jobs: those of workers that began with its first copy, and came at least once for each. */
+export function jobCalls(
+  copies: readonly ObservedRequest[],
+  observed: readonly ObservedRequest[],
+  startUs: number,
+): ObservedRequest[] {
+  const called = new Set(observed.flatMap(({ from, to }) => (from === to ? [] : to)));
+  const ofWorkers = observed.filter(({ seenBy, from }) => seenBy === 'caller' && !called.has(from));
+  return [...Map.groupBy(ofWorkers, keyOf).values()]
+    .filter(
+      (same) => copies.length > 0 && same.length >= copies.length && same.every(({ askedUs }) => askedUs >= startUs),
+    )
+    .flat();
+}
+
+/** Leaves out the kinds of call that also occur while no request is being served. */
+export function withoutBackground(
+  observed: readonly ObservedRequest[],
+  isServing: (atUs: number) => boolean,
+): ObservedRequest[] {
+  const background = new Set(observed.filter(({ askedUs }) => !isServing(askedUs)).map(keyOf));
+  return observed.filter((call) => !background.has(keyOf(call)));
+}
+
+export function reachOf(calls: readonly ObservedRequest[], nameOf: NameOf): Reach {
+  const inside = calls.filter((call) => nameOf(call) !== null);
   return {
-    connections: usual((call) => nameOf(call) ?? '').toSorted(),
-    commands: usual((call) => `${nameOf(call)} ${call.command}`).length,
+    connections: [...new Set(inside.flatMap((call) => nameOf(call) ?? []))].toSorted(),
+    commands: new Set(inside.map((call) => `${nameOf(call)} ${call.command}`)).size,
   };
 }
 

@@ -1,4 +1,4 @@
-/** Messages about learned requests, in English, French and Spanish. Stored reports refer to `renewed`. */
+/** Messages about learned requests, in English, French and Spanish. Stored reports refer to some of them. */
 import type { Text } from '../../../shared/texts.ts';
 
 export const learningTexts = {
@@ -46,6 +46,71 @@ export const learningTexts = {
     'no text field takes a mark, so it can be counted only in total',
     'aucun champ de texte n’accepte de marque : elle ne peut être comptée qu’au total',
     'ningún campo de texto admite una marca, así que solo se puede contar en total',
+  ],
+  'resilience.learn.overwrites': [
+    'every copy overwrites or deletes existing data',
+    'chaque copie écrase ou supprime des données existantes',
+    'cada copia sobrescribe o borra datos existentes',
+  ],
+  'resilience.learn.stores': [
+    'looks like a read, but changes data: {names}',
+    'ressemble à une lecture, mais modifie les données : {names}',
+    'parece una lectura, pero cambia datos: {names}',
+  ],
+  'resilience.learn.outside': [
+    'calls {host}, outside the project',
+    'appelle {host}, hors du projet',
+    'llama a {host}, fuera del proyecto',
+  ],
+  'resilience.learn.recipient': [
+    'mail addresses get the domain example.com',
+    'les adresses e-mail prennent le domaine example.com',
+    'las direcciones de correo usan el dominio example.com',
+  ],
+  'resilience.learn.exclusive': [
+    'only one copy can be prepared at a time, so its steps meet the faults too',
+    'une seule copie peut être préparée à la fois : ses étapes subissent aussi les pannes',
+    'solo se puede preparar una copia a la vez, así que sus pasos también sufren los fallos',
+  ],
+  'resilience.learn.not-passed-on': [
+    'marked in {fields}, but the last step was not seen to store the mark',
+    'marquée dans {fields}, mais la dernière étape ne semble pas enregistrer la marque',
+    'marcada en {fields}, pero no se vio que el último paso guarde la marca',
+  ],
+  'resilience.learn.not-prepared': [
+    'Too few copies of a write were prepared, because {step} failed',
+    'Trop peu de copies d’une écriture ont été préparées, car {step} a échoué',
+    'Se prepararon muy pocas copias de una escritura porque {step} falló',
+  ],
+  'resilience.learn.exited': [
+    '{service} has exited with code {code}',
+    '{service} s’est arrêté avec le code {code}',
+    '{service} terminó con el código {code}',
+  ],
+  'resilience.learn.rejected.step': [
+    'step {number} of {of}, {request}, was rejected',
+    'l’étape {number} sur {of}, {request}, a été rejetée',
+    'el paso {number} de {of}, {request}, fue rechazado',
+  ],
+  'resilience.learn.rejected.body': [
+    'a copy got {status}, but its body reports a failure',
+    'une copie a reçu {status}, mais son corps signale un échec',
+    'una copia recibió {status}, pero su cuerpo indica un fallo',
+  ],
+  'resilience.learn.rejected.redirect': [
+    'a copy was redirected to another page than the original',
+    'une copie a été redirigée vers une autre page que l’original',
+    'una copia fue redirigida a otra página que el original',
+  ],
+  'resilience.learn.rejected.no-value': [
+    'a copy got {status}, but not the value that a later step needs',
+    'une copie a reçu {status}, mais pas la valeur requise par une étape suivante',
+    'una copia recibió {status}, pero no el valor que necesita un paso posterior',
+  ],
+  'resilience.learn.rejected.throttled': [
+    'a copy got {status}: a rate limit is used up; raise it for tests',
+    'une copie a reçu {status} : une limite de débit est atteinte ; relevez-la pour les tests',
+    'una copia recibió {status}: se agotó un límite de peticiones; auméntelo en las pruebas',
   ],
   'resilience.learn.rejected.no-response': [
     'a copy got no response',

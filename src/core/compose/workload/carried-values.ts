@@ -1,0 +1,143 @@
+/** Finds the values in a request that came from earlier responses, and replaces them with placeholders. Pure. */
+import { CARRIED, fieldsMatching, replaceFields, type BodyField } from './body-fields.ts';
+import { fieldsIn, operationsOf, pathOf, type Captured, type Noted } from './learned-requests.ts';
+import { valuesIn, type ResponseValue } from './response-values.ts';
+import { toByteString } from './shell-words.ts';
+
+/** `encode` writes a new value as the request has the old one. */
+export type Carried = { placeholder: string; source: Noted; path: string[]; encode: (value: string) => string };
+export type Template = { captured: Captured; carried: Carried[] };
+type Offer = ResponseValue & { source: Noted };
+type Part = 'target' | 'header' | 'body';
+
+/** Random enough that an equal text in a request is no coincidence. */
+const DISTINCTIVE = /^(?!https?:|\/[\w/-]*$)(?=.*\d|.{20})\S{12,}$/;
+const TOKEN_NAME =
+  /[cx]srf|nonce|token|challenge|session|form_?(?:key|build)|viewstate|idempoten|version$|^_?rev$|etag|if-match/i;
+const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\]?$/i;
+const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-match|content-.*|accept.*)$/i;
+const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
+const SEGMENT = /(?<=([^/]*))\/([^/]+)/g;
+const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
+
+const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
+const inJson = (value: string): string => toByteString(JSON.stringify(value).slice(1, -1));
+const fromUrl = (value: string): string =>
+  value.replaceAll(/%([\da-f]{2})/gi, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)));
+
+/** The likeliest first: a value may read the same in all, and its successor not. */
+function encodingsIn(part: Part, text: string): Carried['encode'][] {
+  if (part === 'header' || text.startsWith('--')) return [toByteString, fromUrl, inUrl];
+  return /^\s*[[{]/.test(text) ? [inJson, fromUrl, inUrl] : [inUrl, toByteString];
+}
+
+const known = new WeakMap<Captured, ResponseValue[]>();
+function offersOf(source: Noted): Offer[] {
+  const values = known.get(source.captured) ?? valuesIn(source.captured.response);
+  known.set(source.captured, values);
+  return values.map((value) => ({ ...value, source }));
+}
+
+const nameOf = ({ path }: Offer): string => path.at(-1) ?? '';
+const textsOf = ({ target, headers, body }: Captured): string[] => [target, body, ...headers.map(([, value]) => value)];
+/** `cartId`, `cart_id` and `carts` all give `cart`. */
+const stemsOf = (text: string): string[] =>
+  (text.match(/[A-Z]?[a-z]+|[A-Z]+/g) ?? [])
+    .map((word) => word.toLowerCase().replace(/(?:ies|es|s|e|y)$/, ''))
+    .filter((stem) => !/^(?:|u?u?id|number|slug|ke|cod|ref|pk|nam|bod|data|result|location)$/.test(stem));
+
+/**
+ * A read supplies only tokens. An id in its response names existing data, and copies that followed it would change or
+ * delete one of the user's records after another.
+ */
+function mayCarry(offer: Offer, slots: readonly Omit<BodyField, 'start'>[]): boolean {
+  if (offer.source.kind === 'write') return true;
+  const names = [nameOf(offer), ...slots.filter(({ value }) => value === offer.value).map(({ name }) => name)];
+  return !offer.path.includes('[]') && names.some((name) => TOKEN_NAME.test(name));
+}
+
+/** Short ids repeat from table to table, so the names have to agree too. 0: the slot does not hold this id. */
+function affinity(offer: Offer, slot: BodyField, isSegment: boolean): number {
+  const { source, path, value, isLink } = offer;
+  if (slot.name === nameOf(offer) && TOKEN_NAME.test(slot.name)) return 3;
+  const isId = isLink ? /\d/.test(value) : ID_NAME.test(nameOf(offer));
+  if (source.kind !== 'write' || !isId) return 0;
+  const segments = pathOf(source.captured).split('/').filter(Boolean);
+  const owner = path.map(stemsOf).findLast((stems) => stems.length > 0);
+  const subject = (!isLink && owner) || stemsOf([segments.at(-1), ...operationsOf(source.captured)].join(' '));
+  const wanted = stemsOf(slot.name);
+  if (subject.includes(wanted.at(-1) ?? '')) return 3;
+  const isOwnId = isLink === true || owner === undefined || path.length <= (path[1] === 'data' ? 4 : 2);
+  const isEcho =
+    segments.includes(value) || (!isSegment && fieldsIn(source.captured).some((one) => one.name === slot.name));
+  return isOwnId && !isEcho && (isSegment || wanted.length === 0) ? 1 : 0;
+}
+
+/** `earlier` are the requests before it, oldest first. Values are carried only from those that `mayRepeat`. */
+export function templateOf(
+  { captured }: Noted,
+  earlier: readonly Noted[],
+  mayRepeat: (one: Noted) => boolean,
+): Template {
+  const carried: Carried[] = [];
+  const carry = ({ source, path }: Offer, encode: Carried['encode']): string => {
+    const placeholder = `${CARRIED}${carried.length}}`;
+    carried.push({ placeholder, source, path, encode });
+    return placeholder;
+  };
+  const slots = [...fieldsIn(captured), ...captured.headers.map(([name, value]) => ({ name, value }))];
+  const offers = earlier
+    .toReversed()
+    .flatMap(offersOf)
+    .filter((offer) => mayCarry(offer, slots));
+  // A request that sent a value only had it echoed.
+  const isIssued = ({ source, value }: Offer): boolean =>
+    !textsOf(source.captured).some((text) => text.includes(value));
+  const distinctive = offers
+    .filter((offer) => DISTINCTIVE.test(offer.value) && mayRepeat(offer.source) && isIssued(offer))
+    .toSorted((a, b) => b.value.length - a.value.length);
+  const withTokens = (text: string, part: Part): string =>
+    distinctive.reduce((result, offer) => {
+      const encode = encodingsIn(part, text).find((one) => result.includes(one(offer.value)));
+      return encode ? result.replaceAll(encode(offer.value), carry(offer, encode)) : result;
+    }, text);
+  const byValue = Map.groupBy(offers, ({ value }) => value);
+  const withIds = (text: string, part: Part, fields: BodyField[], segments: BodyField[] = []): string =>
+    replaceFields(
+      text,
+      [...fields, ...segments].filter(({ value }) => byValue.has(value)),
+      (slot) => {
+        const scoreOf = (offer: Offer): number => affinity(offer, slot, segments.includes(slot));
+        const [best] = (byValue.get(slot.value) ?? []).toSorted(
+          (a, b) => scoreOf(b) - scoreOf(a) || a.path.length - b.path.length,
+        );
+        const [encode = inUrl] = encodingsIn(part, text);
+        return best && scoreOf(best) > 0 && mayRepeat(best.source) ? carry(best, encode) : slot.value;
+      },
+    );
+  const [target, body] = [withTokens(captured.target, 'target'), withTokens(captured.body, 'body')];
+  const headers = captured.headers.map(([name, value]): [string, string] => [
+    name,
+    UNRELATED_HEADER.test(name)
+      ? value
+      : withIds(
+          withTokens(value, 'header'),
+          'header',
+          /-id$/i.test(name) && !DISTINCTIVE.test(value) ? [{ name, value, start: 0 }] : [],
+        ),
+  ]);
+  const segments = fieldsMatching(target.replace(/\?.*/, ''), SEGMENT);
+  const fields = [
+    ...fieldsIn({ ...captured, body }),
+    ...(/^\s*[[{]/.test(body) ? fieldsMatching(body, NUMBER_FIELD) : []),
+  ];
+  return {
+    captured: {
+      ...captured,
+      headers,
+      target: withIds(target, 'target', fieldsMatching(target, QUERY_PAIR), segments),
+      body: withIds(body, 'body', fields),
+    },
+    carried,
+  };
+}

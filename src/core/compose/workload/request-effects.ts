@@ -1,0 +1,49 @@
+/** Says from a request's calls whether it stores or overwrites data, before any copy of it is sent. Pure. */
+import { OUTSIDE } from '../../shared/services/traffic.ts';
+import type { ObservedRequest } from '../project/requests.ts';
+import { methodOf, operationsOf, pathOf, type Captured } from './learned-requests.ts';
+
+type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write'>;
+
+const MAIL_PORTS = [25, 465, 587, 1025, 2525];
+const SESSION_TABLE = /(?:^|[\s._])(?:sessions?|cache)(?:_?(?:data|store|entries|attributes))?$/i;
+/** Columns that say when or from where a login was last used. */
+const TOUCH_COLUMN = /last|seen|access|expir|updated|modified|used|activity/i;
+const CHANGE = /^(?:update|delete|replace|findAndModify)\b/i;
+const CHANGE_NAME = /(?:^|[/_-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
+
+function touchesSession({ command, statement = '' }: Call): boolean {
+  if (SESSION_TABLE.test(command)) return true;
+  if (!/^UPDATE\b/i.test(command)) return false;
+  const assignments = /\bSET\b([^]*?)(?:\bWHERE\b|$)/i.exec(statement)?.[1] ?? '';
+  const columns = [...assignments.matchAll(/(\w+)["`]?\s*=/g)].map(([, column = '']) => column);
+  // Some libraries write every column of a token's row.
+  return (
+    /token|api_?key/i.test(command) || (columns.length > 0 && columns.every((column) => TOUCH_COLUMN.test(column)))
+  );
+}
+
+/** The calls that leave something behind. A touched session, a filled cache and a rate limiter's counter do not. */
+export function storingCalls<One extends Call>(calls: readonly One[]): One[] {
+  const expires = calls.some(({ command }) => /^P?EXPIRE/.test(command));
+  return calls.filter((call) => {
+    const { protocol, command, write, port, to } = call;
+    if (MAIL_PORTS.includes(port)) return true;
+    if (write === undefined || protocol === 'memcached') return false;
+    if (protocol === 'redis') return write === 'once' && !(expires && /INCR|DECR/.test(command));
+    // Services also read with POST. What one of them stores shows in its own calls.
+    if (/^(?:http|fastcgi)/.test(protocol)) return to === OUTSIDE || !command.startsWith('POST');
+    return !touchesSession(call);
+  });
+}
+
+/** Whether copies of this write replace or delete what exists, instead of adding to it. */
+export function overwrites(captured: Captured, calls: readonly Call[]): boolean {
+  const stored = storingCalls(calls);
+  return (
+    /^(?:PUT|PATCH|DELETE)$/.test(methodOf(captured)) ||
+    [pathOf(captured), ...operationsOf(captured)].some((name) => CHANGE_NAME.test(name)) ||
+    // An edit may add a line to a history afterwards, and a creation may update a total.
+    stored.slice(0, 1).some(({ command, write }) => CHANGE.test(command) && write === 'idempotent')
+  );
+}

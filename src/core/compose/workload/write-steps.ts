@@ -1,0 +1,129 @@
+/** Finds the earlier requests that a write depends on, and carries their fresh values into a copy of it. Pure. */
+import { bodyOf, withHeaders, type RequestSpec } from '../../shared/input/request-spec.ts';
+import type { HttpResponse } from '../resilience/recording/response-classifier.ts';
+import type { BodyField } from './body-fields.ts';
+import { templateOf, type Template } from './carried-values.ts';
+import { fieldsIn, headerOf, specOf, type Noted } from './learned-requests.ts';
+import { withMark } from './marked-request.ts';
+import { cookiesOf, valuesIn } from './response-values.ts';
+import { fromByteString } from './shell-words.ts';
+
+const STEPS_MAX = 12;
+
+/** A request with placeholders for the values that it takes from earlier steps. */
+export type Step = Template & { noted: Noted };
+/** `spec` has `{value}` in the `fields`. */
+export type MarkedStep = Step & { spec: RequestSpec; fields: string[] };
+
+/**
+ * Which earlier requests precede a write. `tokens`: the reads that gave it a token. `values`: also the writes that gave
+ * it a value, and those that used the same. `session`: all writes since the login, since a session can hold a cart.
+ */
+export const CHAIN_SCOPES = ['tokens', 'values', 'session'] as const;
+export type ChainScope = (typeof CHAIN_SCOPES)[number];
+
+export const plainStep = (noted: Noted): Step => ({ noted, captured: noted.captured, carried: [] });
+
+/** `remaining` counts the steps after it. */
+export const markStep = (step: Step, fields: readonly BodyField[], remaining = 0): MarkedStep => ({
+  ...step,
+  spec: specOf({ kind: step.noted.kind, captured: step.captured }, fields, remaining === 0 ? '' : `-${remaining}`),
+  fields: fields.map(({ name }) => name),
+});
+
+const parseCookies = (header: string): Map<string, string> =>
+  new Map([...header.matchAll(/([^=;\s]+)=([^;]*)/g)].map(([, name = '', value = '']) => [name, value]));
+const cookiesSent = ({ captured }: Noted): Map<string, string> => parseCookies(headerOf(captured, 'cookie'));
+const isLogin = ({ kind, captured }: Noted): boolean =>
+  kind === 'logout' || (kind === 'login' && captured.method !== 'GET');
+const shapeOf = ({ label, captured }: Noted): string =>
+  [label, captured.target, ...fieldsIn(captured).map(({ name }) => name)].join();
+
+/** The requests that began a session: they came without one of this request's cookies, and got it. */
+const cookieIssuers = (noted: Noted, earlier: readonly Noted[]): Noted[] =>
+  [...cookiesSent(noted).keys()].flatMap(
+    (cookie) =>
+      earlier.findLast(
+        (one) => cookiesOf(one.captured.response).some(([name]) => name === cookie) && !cookiesSent(one).has(cookie),
+      ) ?? [],
+  );
+
+/** The steps of a write, which is the last of them. Of the writes in `history`, only those that are `allowed` are used. */
+export function chainOf(
+  history: readonly Noted[],
+  write: Noted,
+  scope: ChainScope,
+  allowed: (label: string) => boolean,
+): Step[] {
+  const before = history.slice(0, Math.max(0, history.indexOf(write)));
+  // A session that began before the login would be anonymous in a copy.
+  const since = before.slice(before.findLastIndex(isLogin) + 1);
+  const mayRepeat = ({ kind, label, captured }: Noted): boolean =>
+    kind === 'write'
+      ? scope !== 'tokens' && allowed(label)
+      : kind === 'read' || (captured.method === 'GET' && captured.status < 400);
+  const analyse = (noted: Noted) => {
+    const earlier = noted === write ? since : since.slice(0, since.indexOf(noted));
+    const template = templateOf(noted, earlier, mayRepeat);
+    const sources = [...template.carried.map(({ source }) => source), ...cookieIssuers(noted, earlier)];
+    return { step: { ...template, noted }, sources: sources.filter(mayRepeat) };
+  };
+  const steps = new Map<Noted, Step>();
+  const add = (noted: Noted): void => {
+    if (steps.has(noted) || steps.size > STEPS_MAX) return;
+    const { step, sources } = analyse(noted);
+    steps.set(noted, step);
+    sources.forEach(add);
+  };
+  add(write);
+  // What preceded an earlier use of the same write prepared that one.
+  const shape = shapeOf(write);
+  const recent = since.slice(since.findLastIndex((one) => shapeOf(one) === shape) + 1);
+  for (const one of recent.filter((noted) => noted.kind === 'write' && mayRepeat(noted)).slice(1 - STEPS_MAX))
+    if (scope === 'session' || analyse(one).sources.some((source) => steps.has(source))) add(one);
+  return steps.size > STEPS_MAX ? [plainStep(write)] : [...since, write].flatMap((noted) => steps.get(noted) ?? []);
+}
+
+/** One copy of a chain. Like a browser, it sends the cookies that its earlier steps received. */
+export class ChainCopy {
+  readonly #steps: readonly MarkedStep[];
+  readonly #mark: string;
+  readonly #cookies = new Map<string, string>();
+  readonly #values = new Map<object, string>();
+
+  constructor(steps: readonly MarkedStep[], mark: string) {
+    [this.#steps, this.#mark] = [steps, mark];
+  }
+
+  /** Returns false if the response lacks a value that a later step needs. */
+  receive({ noted }: Step, response: HttpResponse): boolean {
+    for (const [name, value] of cookiesOf(response)) this.#cookies.set(name, value);
+    const needed = this.#steps.flatMap(({ carried }) => carried).filter(({ source }) => source === noted);
+    const values = needed.length === 0 ? [] : valuesIn(response);
+    for (const one of needed) {
+      const found = values.find(({ path }) => path.join() === one.path.join());
+      if (found === undefined) return false;
+      this.#values.set(one, one.encode(found.value));
+    }
+    return true;
+  }
+
+  request({ spec, carried, noted }: MarkedStep): RequestSpec {
+    const marked = noted.kind === 'write' ? withMark(spec, this.#mark) : spec;
+    const fill = (text: string, convert = fromByteString): string =>
+      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#values.get(one) ?? '')), text);
+    const headers = Object.entries(marked.headers).map(
+      ([name, lines]) => [name, [lines].flat().map((line) => fill(line))] as const,
+    );
+    const request = {
+      ...marked,
+      address: fill(marked.address),
+      headers: Object.fromEntries(headers),
+      ...bodyOf(marked.body === null ? null : fill(atob(marked.body), String)),
+    };
+    if (this.#cookies.size === 0) return request;
+    const cookies = new Map([...parseCookies(request.headers['Cookie']?.join('; ') ?? ''), ...this.#cookies]);
+    const pairs = [...cookies].flatMap(([name, value]) => (value === '' ? [] : `${name}=${value}`));
+    return withHeaders(request, [['Cookie', pairs.join('; ')]]);
+  }
+}

@@ -1,0 +1,143 @@
+/** Supplies a run with prepared copies of a learned write that has steps. */
+import { message } from '#core/compose/resilience/message.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { SERIAL_DIGITS, type Reading } from '#core/compose/resilience/recording/reading.ts';
+import type { Action } from '#core/compose/resilience/runner/run.ts';
+import { CopyStock } from '#core/compose/workload/copy-stock.ts';
+import { isMarked } from '#core/compose/workload/marked-request.ts';
+import type { RequestSpec } from '#core/shared/input/request-spec.ts';
+import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import { fetchStep, StepSender, type Chain } from './learned-steps.ts';
+import type { Copy, Exchange, RepeatedRequest, Supply } from './synthetic-traffic-request.ts';
+
+/** The time between two copies is that of their preparation, within these limits. Each copy has to be prepared ahead. */
+const [MIN_GAP_MS, MAX_GAP_MS] = [400, 1_000];
+/** Under a rate limit, the copies that this time allows last long enough. */
+const FILL_MS = 120_000;
+
+type Context = { nodes(): Promise<readonly NodeSnapshot[]>; signal: AbortSignal; record(event: RecordedEvent): void };
+
+const serialOf = (mark: string): number => Number(mark.slice(-SERIAL_DIGITS));
+
+class LearnedSupply implements Supply {
+  readonly #request: RepeatedRequest;
+  readonly #chain: Chain;
+  readonly #context: Context;
+  readonly #stock: CopyStock<Copy>;
+  readonly gapMs: number;
+  readonly #wasSent = new Map<number, boolean>();
+  readonly #noted = new Set<string>();
+  #rejectedStep = '';
+  #takenMs = -Infinity;
+  #hasSeenFault = false;
+
+  constructor(request: RepeatedRequest, chain: Chain, context: Context) {
+    [this.#request, this.#chain, this.#context] = [request, chain, context];
+    this.gapMs = Math.min(MAX_GAP_MS, Math.max(MIN_GAP_MS, chain.prepareMs));
+    this.#stock = new CopyStock(chain.isExclusive);
+    // The observation sees only the last step.
+    this.#stock.isSealed = true;
+  }
+
+  get isDue(): boolean {
+    return Date.now() - this.#takenMs >= this.gapMs;
+  }
+
+  follow(action: Action): void {
+    if (action.type === 'inject') this.#stock.isSealed = this.#hasSeenFault = true;
+    if (action.type === 'heal' || action.type === 'describe-workload') this.#stock.isSealed = false;
+    if (action.type === 'renew-login') this.#stock.clear();
+  }
+
+  async fill(count: number): Promise<number> {
+    const [nodes, endMs] = [await this.#context.nodes(), Date.now() + FILL_MS];
+    const { signal } = this.#context;
+    this.#rejectedStep = '';
+    const stocked = await this.#stock.fill(count, async () =>
+      Date.now() < endMs ? this.#request.newCopy(nodes, signal) : null,
+    );
+    const step = this.#rejectedStep;
+    if (step !== '' && !signal.aborted && !this.#noted.has(step)) {
+      this.#noted.add(step);
+      this.#context.record({
+        type: 'note',
+        atMs: Date.now(),
+        note: message('resilience.learn.not-prepared', { step }),
+      });
+    }
+    return stocked;
+  }
+
+  async take(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Copy | null> {
+    this.#takenMs = Date.now();
+    const copy = await this.#stock.take(() => this.#request.newCopy(nodes, signal));
+    if (copy !== null) this.#wasSent.set(serialOf(copy.mark), true);
+    return copy;
+  }
+
+  report(copy: Copy, { response, isFailed, isThrottled }: Exchange): void {
+    const status = response?.status ?? 500;
+    this.#stock.report(copy, !isThrottled && status < 500 && (isFailed === true || status >= 400));
+  }
+
+  /** Sends the preparing steps with this mark, and returns the last one; null if a step was rejected. */
+  async prepare(mark: string, nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<RequestSpec | null> {
+    const { steps } = this.#chain;
+    let status: number | string = '–';
+    this.#wasSent.set(serialOf(mark), false);
+    const sender = new StepSender(steps, mark, async (step, request) => {
+      if (!(await this.#request.takeTurn(signal))) return null;
+      const [sentMs, response] = [Date.now(), await fetchStep(step, request, nodes, { signal })];
+      if (response !== null) this.#request.adaptPace(response, sentMs);
+      status = response?.status ?? '–';
+      return response;
+    });
+    const rejected = await sender.prepare();
+    if (rejected === null) return sender.last;
+    this.#rejectedStep = `${steps[rejected.index]?.noted.label} (${status})`;
+    return null;
+  }
+
+  /** Leaves only what last steps have stored. Before the first fault, the stock shows what the steps store late. */
+  withoutSteps(reading: Reading): Reading {
+    const { footprint } = this.#chain;
+    if (!this.#hasSeenFault) footprint.learn(reading, new Set(this.#stock.copies.map(({ mark }) => serialOf(mark))));
+    return footprint.subtract(reading, this.#wasSent);
+  }
+}
+
+/** The supplies of a run's requests. */
+export class LearnedSupplies {
+  readonly #supplies: LearnedSupply[];
+  readonly #chains: ReadonlyMap<RequestSpec, Chain> | undefined;
+
+  constructor(
+    requests: readonly RepeatedRequest[],
+    chains: ReadonlyMap<RequestSpec, Chain> | undefined,
+    context: Context,
+  ) {
+    this.#chains = chains;
+    this.#supplies = requests.flatMap((request) => {
+      const chain = chains?.get(request.spec);
+      return chain ? (request.supply = new LearnedSupply(request, chain, context)) : [];
+    });
+  }
+
+  /** A write as the recording describes it. Its mark may stand in any step. */
+  describe(spec: RequestSpec): { isMarked: boolean; hasSteps?: true } {
+    const steps = this.#chains?.get(spec)?.steps;
+    return { isMarked: (steps ?? [{ spec }]).some((step) => isMarked(step.spec)), ...(steps && { hasSteps: true }) };
+  }
+
+  follow(action: Action): void {
+    for (const supply of this.#supplies) supply.follow(action);
+  }
+
+  async fillFor(ms: number): Promise<void> {
+    for (const supply of this.#supplies) await supply.fill(Math.ceil(ms / supply.gapMs));
+  }
+
+  withoutSteps(reading: Reading): Reading {
+    return this.#supplies.reduce((rest, supply) => supply.withoutSteps(rest), reading);
+  }
+}

@@ -1,0 +1,70 @@
+import { createHash } from 'node:crypto';
+import { expect, test } from 'vitest';
+import type { ObservedRequest } from '#core/compose/project/requests.ts';
+import { captured } from '#core/compose/workload/captured.testing.ts';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { Notebook } from './learning-notebook.ts';
+import { LearningResults } from './learning-results.ts';
+
+const SPAN = { startUs: 10, endUs: 20 };
+const INSERT = { command: 'INSERT mails', write: 'once' } as const;
+const update = (table: string, column: string) =>
+  ({
+    command: `UPDATE ${table}`,
+    statement: `UPDATE ${table} SET "${column}" = ? WHERE id = ?`,
+    write: 'idempotent',
+  }) as const;
+
+function notebookOf(requests: Captured[], calls: readonly Partial<ObservedRequest>[] = []): Notebook {
+  const notebook = new Notebook();
+  const defaults = { from: 'web', to: 'db', protocol: 'postgres', seenBy: 'caller', askedUs: 15 };
+  const observed = calls.map((call) => ({ ...defaults, ...call }) as ObservedRequest);
+  for (const request of requests) notebook.add(request);
+  notebook.attribute(observed);
+  notebook.findStoringReads(observed);
+  return notebook;
+}
+const firstOf = (...args: Parameters<typeof notebookOf>) =>
+  new LearningResults(notebookOf(...args)).list(() => null, false)[0];
+
+test.each([
+  [true, 'adds a row', [INSERT]],
+  [true, 'changes a row', [update('users', 'is_subscribed')]],
+  [true, 'queues a job', [{ protocol: 'redis', command: 'LPUSH', write: 'once' }]],
+  [true, 'sends mail', [{ protocol: 'tcp', command: '', port: 587 }]],
+  [false, 'touches its session', [update('django_session', 'data'), update('users', 'last_seen_at')]],
+  [false, 'fills a cache', [{ protocol: 'redis', command: 'SETEX', write: 'idempotent' }]],
+  [false, 'coincides with a job', [INSERT, { ...INSERT, askedUs: 99 }]],
+] as const)('needs consent is %s for a GET that %s', (isWrite, _, calls) => {
+  expect(firstOf([captured('GET /invoices/7', SPAN)], calls)?.isWrite).toBe(isWrite);
+});
+
+test('a GET is not blamed for the row of a simultaneous write', () => {
+  expect(firstOf([captured('GET /a', SPAN), captured('POST /a', SPAN)], [INSERT])?.isWrite).toBe(false);
+});
+
+test.each([
+  ['overwrites', 'PATCH /me', []],
+  ['overwrites', 'POST /me', [update('users', 'name'), INSERT]],
+  ['write', 'POST /orders', [update('sessions', 'data'), INSERT, update('users', 'name')]],
+])('says “%s” before consent to %s', (text, line, calls) => {
+  expect(firstOf([captured(line, SPAN)], calls)?.said).toMatchObject([{ text: `resilience.learn.${text}` }]);
+});
+
+test('a path as sent selects its own capture among those with one label', () => {
+  const notebook = notebookOf(['POST /webhook/xq1', 'POST /webhook/xq2'].map((line) => captured(line)));
+  expect([...notebook.requests.keys()]).toEqual(['POST web:80/webhook/*']);
+  const labels = notebook.match(['POST /webhook/xq1']).flat();
+  expect(labels.map((label) => notebook.requests.get(label)?.captured.target)).toEqual(['/webhook/xq1']);
+});
+
+test('an operation is named by its name, its field or its hash', () => {
+  const queries = ['mutation Pay { addPayment { id } }', 'mutation { refund { id } }'];
+  const notebook = notebookOf(queries.map((query) => captured('POST /graphql', { body: JSON.stringify({ query }) })));
+  const hash = createHash('sha256')
+    .update(queries[0] ?? '')
+    .digest('hex')
+    .slice(0, 6);
+  const patterns = ['Pay', 'addPayment', `POST web:80/graphql #${hash}`];
+  expect(notebook.match(patterns)).toEqual(patterns.map(() => ['POST web:80/graphql #Pay']));
+});
