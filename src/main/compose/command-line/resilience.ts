@@ -244,7 +244,8 @@ async function resilience(
   };
   const testLearned: typeof test = (client, signal, isOwn) => {
     const run = () => test(client, signal, isOwn);
-    const learnAndRun = () => withLearned({ ports, client, signal, options, storeLogin }, options.preferred, run);
+    const learnAndRun = () =>
+      withLearned({ ports, client, signal, options, storeLogin, isOwn }, options.preferred, run);
     return withOutsidePolicy(ports, client, outside, learns(options) ? learnAndRun : run);
   };
   const inRunningPanel = async (client: Client): Promise<ExitCode | null> => {

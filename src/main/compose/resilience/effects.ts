@@ -11,6 +11,7 @@ import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { identifyCallers } from './identify-callers.ts';
 import type { LearnedLogin } from './learned-login.ts';
+import type { LearnedSupplies } from './learned-supply.ts';
 import { prepareRounds, sendRound } from './send-round.ts';
 import { describeWorkload, type SyntheticTraffic } from './synthetic-traffic.ts';
 
@@ -21,6 +22,7 @@ type Context = {
   traffic: SyntheticTraffic;
   counter: AuditCounter;
   login: LearnedLogin | null;
+  supplies: LearnedSupplies;
   record(event: RecordedEvent): void;
 };
 
@@ -38,6 +40,7 @@ export class Effects {
 
   /** Resolves with the reason why the action failed, or null. It cannot be aborted: a half-done restart would stay so. */
   execute(action: Action): Promise<ResilienceMessage | null> {
+    this.#context.supplies.follow(action);
     return this.#perform(action).then(
       () => null,
       (error: unknown) => {
@@ -120,6 +123,8 @@ export class Effects {
         return prepareRounds(action, this.#context);
       case 'send-round':
         return sendRound(action, this.#context);
+      case 'prepare-writes':
+        return this.#context.supplies.fillFor(action.forMs);
       case 'renew-login':
         return this.#context.login?.renew();
       case 'await-ready':

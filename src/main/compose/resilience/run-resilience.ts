@@ -4,7 +4,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { Client } from '#contract/contract.ts';
 import type { RequestOffer, ResilienceStart } from '#contract/resilience-schema.ts';
-import { isMarked } from '#core/compose/workload/marked-request.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { Runner, type Input, type RunnerOptions } from '#core/compose/resilience/runner/runner.ts';
@@ -22,6 +21,7 @@ import { findRequests } from './find-requests.ts';
 import { identifyCallers, weakConnections } from './identify-callers.ts';
 import { readLogs } from './log-reader.ts';
 import { LearnedLogin } from './learned-login.ts';
+import { LearnedSupplies } from './learned-supply.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { readRequestsOf, startTraffic, type Project, type TrafficOptions } from './synthetic-traffic.ts';
 import { recordingObserver } from './synthetic-traffic-observer.ts';
@@ -95,7 +95,12 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     if (found !== null) options.onOffer?.(found.offer);
     const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
     return await guardRun(
-      { ...options, requests: found?.requests ?? named, renewsLogin: Boolean(options.learned) },
+      {
+        ...options,
+        requests: found?.requests ?? named,
+        renewsLogin: Boolean(options.learned),
+        isSerial: options.isSerial || Boolean(options.learned?.chains.size),
+      },
       [began, ...notes],
       drive,
     );
@@ -129,7 +134,7 @@ async function startWorkload(
 ): Promise<Effects> {
   const counter = new AuditCounter(
     client,
-    readRequestsOf(reads, (await project.snapshot()).nodes),
+    readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes),
     project.closed,
     storeLogin,
   );
@@ -138,8 +143,12 @@ async function startWorkload(
     rate,
   });
   recorder.targets = traffic.requests.map(({ target }) => target);
+  const ended = AbortSignal.any([signal, project.closed]);
+  const nodes = async () => (await project.snapshot()).nodes;
+  const supplies = new LearnedSupplies(traffic.requests, learned?.chains, { nodes, signal: ended, record });
+  counter.withoutSteps = (reading) => supplies.withoutSteps(reading);
   const writers = traffic.requests.flatMap(({ isWrite, spec }, own) =>
-    isWrite ? { own, isMarked: isMarked(spec) } : [],
+    isWrite ? { own, ...supplies.describe(spec) } : [],
   );
   if (writers.length > 0)
     record({
@@ -151,10 +160,8 @@ async function startWorkload(
       ...(arrivalMs !== undefined && { arrivalMs }),
     });
   const onExpiring = (): void => record({ type: 'login-expiring' });
-  const login = learned
-    ? new LearnedLogin(learned, traffic, AbortSignal.any([signal, project.closed]), onExpiring)
-    : null;
-  return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, record });
+  const login = learned ? new LearnedLogin(learned, traffic, ended, onExpiring) : null;
+  return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, supplies, record });
 }
 
 /** Records the captures and the journal until `closed`, and the containers' memory at the start. */

@@ -155,7 +155,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
   /** The user's requests that write, by their index, and the patterns of the destinations to leave out. */
   event('audit', {
     prefix: text,
-    requests: z.array(z.object({ own: z.number(), isMarked: z.boolean() })),
+    requests: z.array(z.object({ own: z.number(), isMarked: z.boolean(), hasSteps: z.literal(true).optional() })),
     ignored: z.array(text),
     /** How long after a recovery a write may still arrive, if the user has chosen that. */
     arrivalMs: ms.exactOptional(),

@@ -38,6 +38,8 @@ export type Action =
   | { type: 'prepare-rounds'; request: number; count: number }
   /** Records and sends one round of `twice`. Copies in turn are `gapMs` apart. */
   | { type: 'send-round'; request: number; kind: RoundKind; gapMs: number }
+  /** Sends the preparing steps of as many copies as the writes need for this time. */
+  | { type: 'prepare-writes'; forMs: number }
   | { type: 'await-ready' }
   /** Gets new credentials for the learned requests. Fails if there are none. */
   | { type: 'renew-login' }
