@@ -75,7 +75,8 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit): Promis
   for (const [index, write] of writes.entries()) {
     // Writes that differ only in their bodies have the same label.
     const isRepeated = writes.findIndex(({ label }) => label === write.label) < index;
-    const label = isRepeated ? `${write.label} (${index + 1})` : write.label;
+    const learnedAs = options.learned?.labels[options.learned.requests.indexOf(write.spec)];
+    const label = learnedAs ?? (isRepeated ? `${write.label} (${index + 1})` : write.label);
     const known = visit.callsOf(label);
     isServed = false;
     if (known !== undefined) await visit.decide(known, label);
