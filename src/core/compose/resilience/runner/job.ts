@@ -7,6 +7,7 @@ import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { jobOf, type Job } from '../planning/schedule.ts';
 import { countWrites, sampling } from './count-writes.ts';
+import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut } from './renew-login.ts';
 import { abnormalIn, awaitBacklog, downIn, hasMoved, restore, settle, type Addresses } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
@@ -41,7 +42,10 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
     return { calmMs: run.nowMs, tookMs: null };
   }
   const startMs = run.nowMs;
-  if (job.writes) yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
+  if (job.writes) {
+    yield* prepareWrites(run, [job.fault]);
+    yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
+  }
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));
   if (job.fault === 'refused') yield* awaitBacklog(run, job);
   const injecting = inject(run, job, context.addresses);

@@ -16,6 +16,7 @@ import { leave } from './leave.ts';
 import { observe, requireWork } from './observe.ts';
 import type { ResilienceProgress } from './progress.ts';
 import { RateLimitHandler } from './rate-limit.ts';
+import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
 import { Run, type Procedure } from './run.ts';
 import { Suspicions } from './suspicions.ts';
@@ -131,6 +132,7 @@ export class Runner {
   *#perform(): Procedure {
     const run = this.#run;
     const { audit } = run.assessment;
+    yield* prepareWrites(run, run.assessment.faults);
     // The numbers in the stores before the observation show which of them the writes move.
     if (audit.writers.length > 0) yield* run.perform({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
