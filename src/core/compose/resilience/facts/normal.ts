@@ -9,7 +9,7 @@ import type { TimeRange, Timeline } from '../recording/timeline.ts';
 import { CallTrees } from './call-trees.ts';
 import { elapsedMs, maxOf } from './calls.ts';
 import { NormalReads } from './normal-reads.ts';
-import { intervalOf } from './traffic-pattern.ts';
+import { intervalOf, isRare } from './traffic-pattern.ts';
 import { keyOfCall, usageOf, type Usage } from './usage.ts';
 
 /** The normal behaviour of one kind of request between two services. */
@@ -31,6 +31,9 @@ export function commonStatus(requests: readonly Call[]): number | null {
   const statuses = requests.flatMap(({ status }) => status ?? []);
   return [...Map.groupBy(statuses, classOf).values()].toSorted((a, b) => b.length - a.length)[0]?.[0] ?? null;
 }
+
+/** Allows for the sender's jitter. */
+const PACE_TOLERANCE = 1.5;
 
 export class Normal {
   readonly range: TimeRange;
@@ -97,6 +100,11 @@ export class Normal {
   /** The method and path of the user's request with this index. */
   nameOf(own: number): string {
     return this.#commands.get(own) ?? `#${own + 1}`;
+  }
+
+  /** Whether traffic can be waited for: it is frequent, or rare only because of the pace of the user's requests. */
+  isRegular(pattern: { intervalMs: number | null }): boolean {
+    return !isRare(pattern) || (pattern.intervalMs ?? Infinity) <= PACE_TOLERANCE * this.#responses.roundMs;
   }
 
   /** Expects no traffic more often than the user's requests are now sent. */

@@ -33,9 +33,9 @@ export const preflightTexts = {
     '{request} recibe {status}, pero su cuerpo indica un fallo, así que solo se prueba ese fallo',
   ],
   'resilience.note.throttled': [
-    '{request} met a rate limit, so Orrery waited and slowed down. --rate {rate} starts at that pace',
-    '{request} a atteint une limite de débit : Orrery a attendu et ralenti. --rate {rate} démarre à ce rythme',
-    '{request} alcanzó un límite de peticiones, así que Orrery esperó y redujo el ritmo. --rate {rate} empieza a ese ritmo',
+    '{request} met a rate limit, so Orrery waited and slowed down to {rate}. --rate sets the pace from the start',
+    '{request} a atteint une limite de débit : Orrery a attendu et ralenti à {rate}. --rate fixe le rythme dès le début',
+    '{request} alcanzó un límite de peticiones, así que Orrery esperó y redujo el ritmo a {rate}. --rate lo fija desde el principio',
   ],
   'resilience.note.quota': [
     'The run ended early, because the quota of {request} is used up. Raise its rate limit, or wait and set a lower --rate',

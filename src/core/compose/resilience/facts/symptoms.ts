@@ -34,24 +34,28 @@ export function symptomOf(timeline: Timeline, normal: Normal, service: string, n
   if (timeline.staysDown(service)) return 'down';
   const range = { startMs: nowMs - OLDEST_MS, endMs: nowMs };
   const regular = normal.usages.filter(
-    ({ from, to, traffic, failureRatio }) => from !== to && to !== OUTSIDE && !isRare(traffic) && failureRatio <= 0.5,
+    ({ from, to, traffic, failureRatio }) =>
+      from !== to && to !== OUTSIDE && normal.isRegular(traffic) && failureRatio <= 0.5,
   );
   // Calls to an address that the service no longer has are the caller's failure.
   const arrived = (usage: Usage): Call[] => timeline.calls(usage, range).filter(({ isAstray }) => !isAstray);
   if (regular.some((usage) => usage.to === service && areFailing(normal, arrived(usage), nowMs))) return 'requests';
   const isBroken = (usage: Usage): boolean =>
-    areFailing(normal, timeline.calls(usage, range), nowMs) || hasStopped(timeline, usage, range);
+    areFailing(normal, timeline.calls(usage, range), nowMs) ||
+    (!isRare(usage.traffic) && hasStopped(timeline, usage, range));
   return regular.some((usage) => usage.from === service && isBroken(usage)) ? 'calls' : null;
 }
 
 /** Whether recent requests fail more than normal, or wait far longer than those that succeed. */
 function areFailing(normal: Normal, requests: readonly Call[], nowMs: number): boolean {
   return [...Map.groupBy(requests, keyOfCall)].some(([key, group]) => {
-    const ended = group.filter(({ endMs }) => endMs !== null && endMs >= nowMs - RECENT_MS);
+    const kind = normal.kind(key);
+    const recentMs = Math.max(RECENT_MS, kind && normal.isRegular(kind) ? 2 * (kind.intervalMs ?? 0) : 0);
+    const ended = group.filter(({ endMs }) => endMs !== null && endMs >= nowMs - recentMs);
     const served = ended.filter((request) => !normal.fails(request));
     const limitMs = Math.max(
       RECENT_MS,
-      lateAfterMs(normal.kind(key)?.longestMs ?? 0),
+      lateAfterMs(kind?.longestMs ?? 0),
       2 * maxOf(served.map((request) => elapsedMs(request))),
     );
     const hanging = group.filter((request) => isInFlightAt(request, nowMs) && elapsedMs(request, nowMs) > limitMs);
