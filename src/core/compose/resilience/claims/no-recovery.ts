@@ -48,7 +48,8 @@ function worksAgain(facts: CheckFacts): Result {
     const isLoggedOut = after.endMs - after.startMs >= RECOVERY_MS && lostLoginsOf(facts, latelyIn(after)) !== null;
     return isLoggedOut ? notApplicable('the requests need a new login') : serviceWorksAgain(facts);
   }
-  if (isRare(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts)) return holds(faultWitnesses(facts));
+  if (!facts.normal.isRegular(usage.traffic) && facts.fault !== 'restarted' && sawNoFailure(facts))
+    return holds(faultWitnesses(facts));
   const isWatched = !isIdle(usage.traffic) || after.endMs - after.startMs >= IDLE_WATCH_MS;
   if (recovery.isSteady && isWatched)
     return holds(recovery.witnesses.length > 0 ? recovery.witnesses : faultWitnesses(facts), () =>

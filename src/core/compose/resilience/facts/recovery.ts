@@ -160,7 +160,7 @@ function isNormalAgain(
 ): boolean {
   const key = operationKey(origin);
   const kind = normal.kind(key);
-  if (kind === undefined || isRare(kind) || kind.failed * 2 > kind.requests.length) return true;
+  if (kind === undefined || !normal.isRegular(kind) || kind.failed * 2 > kind.requests.length) return true;
   // A prepared statement gains or loses its name when its connection is replaced.
   const all = timeline.between(origin, after);
   const isNameUnsure = origin.name === UNKNOWN_COMMAND || all.some(({ command }) => command === UNKNOWN_COMMAND);

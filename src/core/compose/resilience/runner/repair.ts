@@ -6,7 +6,6 @@ import { nameOf } from '../facts/calls.ts';
 import { recoveryOf } from '../facts/recovery.ts';
 import { isLoading, isSupplied, STALL_MS, stallOf, type Stall } from '../facts/stalls.ts';
 import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
-import { isRare } from '../facts/traffic-pattern.ts';
 import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import type { RepairReason } from '../recording/events.ts';
@@ -69,12 +68,15 @@ export function abnormalIn(run: Run, { usages, operations }: Scope, sinceMs: num
   const { normal } = run.assessment;
   // Requests that wait for a rate limit are no symptom.
   if (run.nowMs < run.timeline.responses.throttledUntilMs) return [];
-  const range = { startMs: Math.max(sinceMs, run.nowMs - LOOKBACK_MS), endMs: run.nowMs };
+  const range = {
+    startMs: Math.max(sinceMs, run.nowMs - LOOKBACK_MS - 2 * run.timeline.responses.roundMs),
+    endMs: run.nowMs,
+  };
   return (normal?.usages ?? []).filter((usage) => {
     // Other operations on the same connection may be under a concurrent fault.
     const origins = usage.origins.filter((origin) => operations.has(operationKey(origin)));
     const isWatched = (usages.includes(usage) || origins.length > 0) && usage.to !== OUTSIDE && usage.from !== usage.to;
-    if (normal === null || !isWatched || isRare(usage.traffic) || usage.failureRatio > 0.5) return false;
+    if (normal === null || !isWatched || !normal.isRegular(usage.traffic) || usage.failureRatio > 0.5) return false;
     const { subscriptionMs: _, ...frequent } = usage;
     return !recoveryOf(run.timeline, normal, { ...frequent, origins }, range).isSteady;
   });
