@@ -44,6 +44,8 @@ export type Lifecycle = {
   graceMs: number;
   hasHealthCheck: boolean;
   cpuLimit: number | null;
+  /** Set by `init: true`. */
+  hasInit?: true;
 };
 
 /** A `depends_on` entry with its condition. */

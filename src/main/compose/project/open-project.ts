@@ -42,6 +42,8 @@ export class OpenProject {
   readonly #closing = new AbortController();
   #location: ProjectLocation | null;
   #detachedCluster: DetachedCluster | null;
+  /** Cached until the next update, because Compose takes half a second to resolve it. */
+  #config: ReturnType<ComposeRunner['config']> | null = null;
   /** Resolves when all Compose operations started so far have finished. Never rejects. */
   #pendingOperations: Promise<unknown> = Promise.resolve();
 
@@ -86,6 +88,7 @@ export class OpenProject {
     if (this.#location !== null)
       this.#location = { ...this.#location, profiles: [...new Set([...(this.#location.profiles ?? []), ...profiles])] };
     await this.session.refresh();
+    this.#config = null;
     const before = this.#services();
     let scan: MountScan = { restarted: [], unchecked: [] };
     await this.#runUp(async (target, closing) => {
@@ -101,7 +104,8 @@ export class OpenProject {
   /** Where the host may have the source files of a container. */
   async sourceRoots(node: string): Promise<SourceRoots> {
     const { id, service } = this.session.container(node);
-    const config = this.#location && (await this.#compose.config(this.#target(this.#location), this.#closing.signal));
+    this.#config ??= this.#location && this.#compose.config(this.#target(this.#location), this.#closing.signal);
+    const config = await this.#config?.catch(() => null);
     const context = config?.services.find((one) => one.service === service)?.context ?? null;
     return { mounts: await this.session.docker.bindMounts(node, id), context };
   }

@@ -1,5 +1,5 @@
 /** Finds the file on the host to which a log entry points, through a service's bind mounts and its build context. */
-import { readdir, stat } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isGeneratedFolder, isHostState } from '#core/compose/project/update.ts';
 import type { Entry } from '#core/compose/resilience/logs/entry.ts';
@@ -11,6 +11,8 @@ import { hostPathOf } from '../project/changed-mounts.ts';
 const [FOLDERS_MAX, FRAMES_MAX] = [1_000, 30];
 /** A compiled file has other lines than a source file of the same name. */
 const COMPILED = /^\/.+\/(?:dist|build|out|\.next)\//;
+const SOURCE = /\.(?:[cm]?[jt]s|py|rb|php|go|java|kt|cs|exs?|conf|cfg|ini|toml|ya?ml|properties)$/;
+const SOURCES = { count: 300, bytesEach: 100_000 };
 
 const isFile = (file: string): Promise<boolean> =>
   stat(file).then(
@@ -28,6 +30,17 @@ async function listFiles(root: string): Promise<string[]> {
       else if (child.isDirectory() && !isGeneratedFolder(child.name) && folders.length < FOLDERS_MAX)
         folders.push(path.join(folder, child.name));
   return files;
+}
+
+/** The source and configuration files of a service that lie in the project's folder, those near the top first. */
+export async function readSources({ mounts, context }: SourceRoots, folder: string): Promise<string[]> {
+  const roots = [context ?? [], mounts.map(({ source }) => hostPathOf(source))].flat();
+  const own = [...new Set(roots)].filter((root) => path.join(root, path.sep).startsWith(path.join(folder, path.sep)));
+  const files = (await Promise.all(own.map(listFiles))).flat().filter((file) => SOURCE.test(file));
+  const texts: string[] = [];
+  for (const file of files.slice(0, SOURCES.count))
+    if ((await stat(file)).size <= SOURCES.bytesEach) texts.push(await readFile(file, 'utf8'));
+  return texts;
 }
 
 export class SourceFiles {

@@ -30,7 +30,8 @@ export type CallerEvidence = ContainerPrograms & { protocol: string; image: stri
  * each framework that was found: `client ioredis, library node_modules/bullmq`. Stored in reports.
  */
 export type Identification = { program: string; evidence: string };
-export type IdentifiedCaller = ServiceEdge & Identification;
+/** `present` has the `code` of the settings that its source files have already. */
+export type IdentifiedCaller = ServiceEdge & Identification & { present?: string[] };
 
 /** Matches language runtimes and application servers, which can make calls of any protocol. */
 const RUNTIME =
@@ -104,7 +105,15 @@ const onlyOne = (matches: readonly Identification[]): Identification | null =>
   matches.length === 1 ? (matches[0] ?? null) : null;
 
 /** A setting for one weak spot. `program` is the program's display name. */
-export type SettingAdvice = { program: string; evidence: string; setting: string; note: Text | null; docs: string };
+export type SettingAdvice = {
+  program: string;
+  evidence: string;
+  setting: string;
+  note: Text | null;
+  docs: string;
+  /** Set if the service's source files have it already, perhaps for another client. */
+  isPresent?: true;
+};
 
 type Row = ServiceEdge & { protocol: string; longestBlockMs?: number; cells: readonly TimedCell[] };
 type Report = {
@@ -121,7 +130,7 @@ const BLOCKS: Text = [
 ];
 
 /** The caller's program or library, and then its frameworks. */
-function entriesOf({ program, evidence }: Identification): Omit<Framework, 'marker'>[] {
+export function entriesOf({ program, evidence }: Identification): Omit<Framework, 'marker'>[] {
   const names = evidence.split(', ').map((part) => part.slice(part.indexOf(' ') + 1));
   return [
     ...[...PROGRAMS, ...LIBRARIES].filter(({ id }) => id === program),
@@ -161,6 +170,7 @@ export function adviceFor({ rows, untested = [], callers = [] }: Report, finding
     const limitMs = kind === 'fails-when-slow' ? Infinity : timeoutLimitMs(rows, row);
     const used = [...rows, ...untested].filter(({ from }) => from === row.from).map(({ protocol }) => protocol);
     const floorMs = timeoutFloorMs(row.longestBlockMs);
+    const isAsListed = topic !== 'timeout' || (kind !== 'fails-when-slow' && limitMs === Infinity);
     const entries = entriesOf(caller);
     const hasOtherPool = entries.some(({ replacesPool }) => replacesPool);
     return entries.flatMap(({ name, settings }) =>
@@ -177,6 +187,7 @@ export function adviceFor({ rows, untested = [], callers = [] }: Report, finding
             .replaceAll('{port}', String(row.port)),
           note: floorMs > 0 && hasResponseTimeout(code) ? joinNotes(note, BLOCKS) : (note ?? null),
           docs,
+          ...(isAsListed && caller.present?.includes(code) && { isPresent: true as const }),
         })),
     );
   });

@@ -39,8 +39,10 @@ export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = 
   return [...new Set(log.flatMap(textOf))];
 }
 
-const settingText = ({ services, program, setting, note, docs }: ServiceSetting, hasLink: boolean): string =>
-  `${program} in ${services.join(', ')}: \`${setting}\`${note ? ` (${inEnglish(note)})` : ''}.${hasLink ? ` See ${docs}` : ''}`;
+function settingText({ services, program, setting, note, docs, isPresent }: ServiceSetting, hasLink: boolean): string {
+  const remark = isPresent ? 'the source has this already: check that it applies here' : note && inEnglish(note);
+  return `${program} in ${services.join(', ')}: \`${setting}\`${remark ? ` (${remark})` : ''}.${hasLink ? ` See ${docs}` : ''}`;
+}
 
 /** Only the user knows whether a place is a mere log. That is no option if all places are wrong. */
 function ignoreOffer({ weaknesses }: Finding): string[] {

@@ -45,6 +45,8 @@ export type Circumstances = {
   split?: { missing: string; kept: string; isOneStore: boolean };
   /** Set if the service logged that it was stopping. */
   beganToStop?: true;
+  /** Set if an init process passes the stop signal on to it. */
+  hasInit?: true;
 };
 
 /** One call of a write, and what cutting it did. */

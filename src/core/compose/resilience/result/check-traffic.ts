@@ -34,6 +34,7 @@ export type CheckTraffic = {
   /** The callee's unusual error codes: in the whole check, and at its end. */
   codes: { all: string[]; lately: string[] };
   isReconnected: boolean;
+  hasInit: boolean;
   worker: Circumstances['worker'];
 };
 
@@ -65,6 +66,7 @@ export function trafficOfCheck(facts: CheckFacts, writers: readonly number[]): C
     ),
     codes: { all: codesIn(whole), lately: codesIn(lately) },
     isReconnected: last.some(hasResponse) && !last.some((call) => hasFailed(call) && !hasResponse(call)),
+    hasInit: timeline.services.get(edge.from)?.hasInit === true,
     worker: workerRole(facts, writers),
   };
 }

@@ -74,6 +74,7 @@ export class Explainer {
       ...(kind === 'no-recovery' && check.isReconnected && { isReconnected: true }),
       ...(proof && worker && { worker }),
       ...(split && { split }),
+      ...(kind === 'ignores-stop' && check.hasInit && { hasInit: true }),
       ...(shutdown && { beganToStop: true }),
     };
   }

@@ -117,7 +117,10 @@ function settingsOf(
     weaknesses.flatMap((one) => adviceFor(report, one).map((advice) => ({ advice, service: one.edge.from }))),
     ({ advice, service }) => `${service} ${advice.setting}`,
   );
-  const first = distinct(all, ({ service }) => service);
+  const first = distinct(
+    all.filter(({ advice }) => !advice.isPresent),
+    ({ service }) => service,
+  );
   const merged = (some: typeof all): ServiceSetting[] =>
     [...Map.groupBy(some, ({ advice }) => advice.setting).values()].flatMap((group) =>
       group.slice(0, 1).map(({ advice }) => ({ ...advice, services: group.map(({ service }) => service) })),

@@ -50,20 +50,25 @@ const RULES: Partial<Record<WeaknessKind, Rule>> = {
     fault === 'restarted' ? null : message('resilience.fix.respond-last', { from }),
   'caller-ends': exit,
   crashes: exit,
-  'no-recovery': ({ topic, edge: { from, to }, circumstances }) => {
+  'no-recovery': ({ topic, circumstances }) => {
     if (topic === 'address') return message('resilience.fix.resolve-again');
     return topic === 'no-recovery' && circumstances?.isReconnected
-      ? message('resilience.fix.stale-state', { from, to })
+      ? message('resilience.remedy.no-recovery.answered')
       : null;
   },
-  'ignores-stop': ({ circumstances }) =>
-    circumstances?.beganToStop ? message('resilience.remedy.ignores-stop.lingers') : null,
+  'ignores-stop': ({ circumstances: { beganToStop, hasInit } = {} }) => {
+    if (beganToStop) return message('resilience.remedy.ignores-stop.unfinished');
+    return hasInit ? message('resilience.fix.exit-on-signal') : null;
+  },
 };
 
+/** The advice to reconnect, to subscribe or to keep the loop running, which the user of a job queue cannot follow. */
+const QUEUE_DUTIES = /no-recovery(?:\.(?:resubscribe|stalled))?$/;
+
 export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
-  const { kind, topic, remedy, edge } = weakness;
-  // The user of a job queue can neither reconnect nor subscribe in its place.
-  const library = topic === 'subscription' || topic === 'no-recovery' ? jobQueueOn(project, edge) : null;
+  const { kind, remedy, edge } = weakness;
+  const library =
+    kind === 'no-recovery' && QUEUE_DUTIES.test((remedy ?? remedyFor(kind)).text) ? jobQueueOn(project, edge) : null;
   if (library !== null) return message('resilience.fix.queue-release', { library });
   return remedy ?? RULES[kind]?.(weakness, project) ?? remedyFor(kind);
 }

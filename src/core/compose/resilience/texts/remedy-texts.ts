@@ -58,10 +58,10 @@ export const remedyTexts: Record<ResilienceMessage['text'], Text> = {
     'Résolvez de nouveau le nom d’hôte à chaque nouvelle connexion.',
     'Resuelva de nuevo el nombre del host en cada conexión nueva.',
   ],
-  'resilience.fix.stale-state': [
-    '{to} responds to its calls again, so look for what the error left behind in {from}: a dead connection in a pool, a flag, a lock, or a loop that has ended.',
-    '{to} répond de nouveau à ses appels : cherchez ce que l’erreur a laissé dans {from}, comme une connexion morte dans un pool, un indicateur, un verrou ou une boucle terminée.',
-    '{to} vuelve a responder a sus llamadas: busque lo que el error dejó en {from}, como una conexión muerta en un pool, un indicador, un bloqueo o un bucle terminado.',
+  'resilience.fix.exit-on-signal': [
+    'The init process passes the signal on, so the program catches or ignores it. Make its handler end with an exit, or name the signal that it expects in `stop_signal`.',
+    'Le processus init transmet le signal : le programme l’intercepte donc ou l’ignore. Terminez son gestionnaire par une sortie, ou indiquez le signal attendu dans `stop_signal`.',
+    'El proceso init transmite la señal, así que el programa la captura o la ignora. Haga que su manejador termine con una salida, o indique la señal que espera en `stop_signal`.',
   ],
   'resilience.fix.listener': [
     'Listen for the client’s `error` event, and replace the connection that failed.',

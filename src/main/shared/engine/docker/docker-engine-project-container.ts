@@ -83,6 +83,7 @@ function lifecycleOf({ Config, HostConfig: host, State }: Docker.ContainerInspec
     graceMs: (StopTimeout ?? 10) * 1_000,
     hasHealthCheck: !hasNoCheck(State.Health?.Status),
     cpuLimit: cores || null,
+    ...(host.Init && { hasInit: true }),
   };
 }
 
