@@ -75,6 +75,7 @@ const service = z.object({
   stopSignal: text,
   graceMs: ms,
   hasHealthCheck: z.boolean(),
+  hasInit: flag,
   /** Whether its own CPU limit is low enough to starve it. */
   isThrottled: z.boolean(),
   /** The dependencies whose health check Compose waits for before it starts the service. */
@@ -191,7 +192,9 @@ export const recordedEvent = z.discriminatedUnion('type', [
   }),
   event('logged', loggedFields),
   event('round', roundFields),
-  event('callers', { callers: z.array(z.object({ ...edge, program: text, evidence: text })) }),
+  event('callers', {
+    callers: z.array(z.object({ ...edge, program: text, evidence: text, present: z.array(text).exactOptional() })),
+  }),
   event('ended', { end: z.enum(['complete', 'stopped', 'aborted']), leftWorking: z.boolean().nullable() }),
 ]);
 export type RecordedEvent = z.infer<typeof recordedEvent>;
