@@ -92,10 +92,10 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
 
   await test.step('start and stop a resilience run', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
-    await page.getByText('Requests and checks').click();
+    await page.getByText('Paste a request instead').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
     const stop = page.getByRole('main').getByRole('button', { name: 'Stop the test' });
-    await page.getByRole('button', { name: 'Test all connections' }).click();
+    await page.getByRole('button', { name: 'Run the test' }).click();
     await expect(page.getByText('Observing the project’s traffic')).toBeVisible();
     await expect(page.getByRole('button', { name: 'Interrupt' })).toBeHidden();
     await stop.click();
@@ -108,12 +108,12 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
     await requests.blur();
     await expect(page.getByText('GTE is not an HTTP method')).toBeVisible();
     await requests.fill("curl 'web:8000/shop' \\\n  -b 'session=1'");
-    await page.getByRole('button', { name: 'Test all connections' }).click();
+    await page.getByRole('button', { name: 'Run the test' }).click();
     const preflight = page.getByRole('table', { name: 'Responses without a fault' });
     await expect(preflight.getByRole('cell')).toHaveText(['GET web:8000/shop', '200', 'web, store']);
     await expect(page.getByRole('rowheader', { name: 'web → store' })).toBeVisible();
     await stop.click();
-    await expect(page.getByRole('button', { name: 'Test all connections' })).toBeVisible();
+    await expect(page.getByRole('button', { name: /^(Run the|New) test$/ })).toBeVisible();
   });
 
   await test.step('close the project and take it down', async () => {

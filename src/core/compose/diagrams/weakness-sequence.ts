@@ -1,8 +1,9 @@
 /** Builds the sequence diagram of a weak spot: the calls that show it, and the fault around them. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
 import type { Proof, ProofWrite } from '../resilience/audit/proof.ts';
+import type { LogTexts, StripCall, WriteStrip } from '../resilience/logs/circumstances.ts';
 import { placeKey } from '../resilience/recording/reading.ts';
-import { edgeText, isService, type ServiceEdge } from '../resilience/edge.ts';
+import { edgeText, type ServiceEdge } from '../resilience/edge.ts';
 import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
 import type { EvidenceStep } from '../resilience/facts/evidence-step.ts';
 import type { ReportedWeakness } from '../resilience/result/report.ts';
@@ -22,6 +23,7 @@ import type { TranslateSequence } from '../../shared/sequence/texts.ts';
 type Call = Extract<EvidenceStep, { type: 'call' }>;
 
 const FAULT_STARTS: Record<ReportedWeakness['fault'], Text> = {
+  twice: ['A write is sent twice', 'Une écriture est envoyée deux fois', 'Una escritura se envía dos veces'],
   slow: ['Calls to {to} are delayed', 'Les appels vers {to} sont retardés', 'Las llamadas a {to} se retrasan'],
   hung: ['{to} stops responding', '{to} cesse de répondre', '{to} deja de responder'],
   refused: ['{to} refuses connections', '{to} refuse les connexions', '{to} rechaza las conexiones'],
@@ -75,6 +77,8 @@ const TEXTS = {
   exit: ['exit {code}', 'sortie {code}', 'salida {code}'],
   exited: ['{service} exited', '{service} s’est arrêté', '{service} terminó'],
   weak: ['weak spot', 'point faible', 'punto débil'],
+  log: ['log', 'journal', 'registro'],
+  result: ['result', 'résultat', 'resultado'],
   failure: ['failure', 'échec', 'error'],
 } satisfies Record<string, Text>;
 
@@ -106,10 +110,8 @@ export function weaknessSequence(
   const exchanges = calls.map((call) =>
     callSteps(isAborted(call) ? { ...call, outcome: 'sent' } : call, lastSeenMs(call), isCalleeView(call), t),
   );
-  // Within one millisecond, a call ends before the request that waits for it.
   const seen = [
-    ...exchanges.flatMap((steps) => steps.slice(0, 1)),
-    ...exchanges.toReversed().flatMap((steps) => steps.slice(1)),
+    ...inOrder(exchanges),
     ...events.flatMap((step) => (step.type === 'call' || step === kill ? [] : processStep(step, t))),
   ];
   const startMs = kill?.atMs ?? 0;
@@ -140,7 +142,7 @@ export function weaknessSequence(
   const spans: Span[] = [
     // The stores are counted after the fault.
     { kind: 'fault', lanes: [edge.to], fromMs: startMs, toMs: hasEnded ? faultMs : write ? verdictMs + 1 : null },
-    ...calls.map(({ from, atMs, endMs }): Span => ({ kind: 'busy', lanes: [from], fromMs: atMs, toMs: endMs })),
+    ...calls.map(busySpan),
   ];
   return {
     title: `${edgeText(edge)}: ${write ? `${proof?.request}, ${write.mark}` : translate(said)}`,
@@ -148,19 +150,85 @@ export function weaknessSequence(
     lanes: lanesFor(edge, calls, steps),
     steps,
     spans,
-    legend: {
-      success: t('sequence.operation.response'),
-      failure: t(TEXTS.failure),
-      unknown: t(TEXTS.dropped),
-      fault: t('sequence.legend.fault'),
-      busy: t('sequence.legend.busy'),
-    },
+    legend: legendOf(t),
   };
 }
 
+/**
+ * One write in which `call` was cut, with what the services logged, and its `outcome`. Times count from the write's start.
+ * Log texts can hold secrets, so a diagram with `texts` must not be written to a file.
+ */
+export function cutSequence(
+  strip: WriteStrip,
+  call: StripCall,
+  outcome: string,
+  texts: LogTexts,
+  t: TranslateSequence,
+): Sequence {
+  const calls = call.steps.filter((step) => step.type === 'call');
+  const seen = [
+    ...inOrder(
+      calls.map((one) =>
+        callSteps(
+          one,
+          one.endMs ?? Math.max(one.atMs, strip.faultMs),
+          one.from === strip.from && one.to === strip.to,
+          t,
+        ),
+      ),
+    ),
+    ...call.steps.flatMap((step) => (step.type === 'call' ? [] : processStep(step, t))),
+    ...call.log.flatMap(({ key, service, atMs, source, code }): Step[] => {
+      const [title, reason] = [source, texts[key] ?? code].filter((part) => part !== undefined);
+      if (title === undefined) return [];
+      return [
+        { kind: 'note', lane: service, tone: 'warning', atMs, label: t(TEXTS.log), title, ...(reason && { reason }) },
+      ];
+    }),
+  ];
+  const times = seen.map(({ atMs }) => atMs);
+  const tone = call.result === 'unsafe' ? 'error' : call.result === 'harmless' ? 'success' : 'plain';
+  const steps: Step[] = [
+    ...seen,
+    {
+      kind: 'note',
+      lane: strip.from,
+      tone,
+      atMs: Math.max(...times) + 1,
+      when: '',
+      label: t(TEXTS.result),
+      title: outcome,
+    },
+  ];
+  return {
+    title: `${edgeText(strip)}: ${strip.request}, ${call.name}`,
+    zeroMs: Math.min(...times),
+    lanes: lanesFor(strip, calls, steps),
+    steps,
+    spans: calls.map(busySpan),
+    legend: legendOf(t),
+  };
+}
+
+/** Within one millisecond, a call ends before the request that waits for it. */
+const inOrder = (exchanges: readonly Step[][]): Step[] => [
+  ...exchanges.flatMap((steps) => steps.slice(0, 1)),
+  ...exchanges.toReversed().flatMap((steps) => steps.slice(1)),
+];
+
+const busySpan = ({ from, atMs, endMs }: Call): Span => ({ kind: 'busy', lanes: [from], fromMs: atMs, toMs: endMs });
+
+const legendOf = (t: TranslateSequence): Sequence['legend'] => ({
+  success: t('sequence.operation.response'),
+  failure: t(TEXTS.failure),
+  unknown: t(TEXTS.dropped),
+  fault: t('sequence.legend.fault'),
+  busy: t('sequence.legend.busy'),
+});
+
 /** Upstream comes first. */
-function lanesFor(edge: ServiceEdge, calls: readonly Call[], steps: readonly Step[]): Lane[] {
-  const upstream = calls.filter(({ from, to }) => from !== edge.from && (to !== edge.to || isService(edge)));
+function lanesFor(edge: Pick<ServiceEdge, 'from' | 'to'>, calls: readonly Call[], steps: readonly Step[]): Lane[] {
+  const upstream = calls.filter(({ from, to }) => from !== edge.from && (to !== edge.to || edge.from === edge.to));
   const ids = new Set([
     ...upstream.map(({ from }) => from),
     ...upstream.flatMap(({ from, to }) => (from === OUTSIDE ? to : [])),

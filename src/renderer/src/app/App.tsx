@@ -23,6 +23,7 @@ import { fireAndForget } from '../shared/event-handlers.ts';
 import { Suspicion } from '../cluster/heartbeats/Suspicion.tsx';
 import { QuickActions } from '../cluster/parts/QuickActions.tsx';
 import { ProjectBar, ProjectGone } from '../compose/project/ProjectBar.tsx';
+import { OutsideDialog } from '../compose/resilience/OutsideDialog.tsx';
 import { WeakSpotBadge } from '../compose/resilience/WeakSpotBadge.tsx';
 import { Slots } from '../shared/parts/slots.ts';
 import { PlaybackBar } from '../shared/player/PlaybackBar.tsx';
@@ -80,6 +81,7 @@ function Frame() {
       </DeferredCluster>
       <StopDialog />
       <OpenProjectDialog />
+      <OutsideDialog />
       <KeysDialog />
       <WhatHappenedDialog />
       <Palette />

@@ -80,12 +80,12 @@ export async function stopCluster(keepAs: string | null): Promise<void> {
 }
 
 /** Opens a project and switches to the topology page to show its startup. */
-export async function openProject(request: OpenProjectInput): Promise<void> {
+export async function openProject(request: OpenProjectInput): Promise<boolean> {
   clearSelection();
   openPage('topology');
   // Remember the path, so that the start screen offers it again after the project is closed.
   if ('path' in request) navigationStore.setState({ offer: { path: request.path, from: 'person' } });
-  await startProject(request);
+  return (await startProject(request)) === true;
 }
 
 function showChanges(changes: ProjectChanges): void {
@@ -102,19 +102,21 @@ function showChanges(changes: ProjectChanges): void {
 
 /**
  * Opens or updates a project, or starts the open one if `request` is null. A failure is shown as a notification, unless
- * the topology page already displays it. A project that fails to start stays open.
+ * the topology page already displays it. A project that fails to start stays open. Resolves with true on success.
  */
-export const startProject = (request: OpenProjectInput | null): Promise<unknown> =>
+export const startProject = (request: OpenProjectInput | null): Promise<boolean | undefined> =>
   withErrorNotice(async () => {
     try {
       const client = getClient();
       const opened = await (request ? client.call('projects.open', request) : client.call('projects.up', undefined));
       if (opened?.changes !== undefined) showChanges(opened.changes);
+      return true;
     } catch (error) {
       const { project, startFailure } = await getClient().call('cluster.picture', undefined);
       const isFailureVisible =
         project !== null && startFailure !== null && navigationStore.getState().page === 'topology';
       if (!isFailureVisible && toOrreryError(error).code !== 'compose-cancelled') throw error;
+      return false;
     }
   });
 

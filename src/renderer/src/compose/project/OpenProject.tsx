@@ -8,6 +8,7 @@ import { getClient, hasDesktop } from '../../shared/bridge.ts';
 import { callPanel, openProject } from '../../shared/actions.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
+import { EXAMPLE, openExampleTest } from '../resilience/setup/example.ts';
 
 type OpenProjectProps = {
   /** Initial value of the path input. */
@@ -18,21 +19,33 @@ type OpenProjectProps = {
 /** Props of a button that looks like a link. */
 const LINK = { variant: 'subtle', px: 4 };
 
-function Examples({ isDisabled, onChoose }: { isDisabled: boolean; onChoose(folder: string): void }) {
+type ExamplesProps = { isDisabled: boolean; onChoose(folder: string): void; onTest(): void };
+
+function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
   const [names = [], setNames] = useState<string[]>();
   useEffect(() => fireAndForget(callPanel('projects.examples', undefined).then(setNames)), []);
   const choose = (name: string): void =>
     fireAndForget(callPanel('projects.example-folder', { name }).then((folder) => folder && onChoose(folder)));
   if (names.length === 0) return null;
   return (
-    <div className="row" role="group" aria-label={t('projects.examples')}>
-      <span className="dim">{t('projects.examples')}</span>
-      {names.map((name) => (
-        <Button key={name} {...LINK} disabled={isDisabled} onClick={() => choose(name)}>
-          {name}
-        </Button>
-      ))}
-    </div>
+    <>
+      {names.includes(EXAMPLE) && (
+        <div className="row">
+          <Button disabled={isDisabled} onClick={onTest}>
+            {t('resilience.example')}
+          </Button>
+          <span className="dim">{t('resilience.example-hint', { name: EXAMPLE })}</span>
+        </div>
+      )}
+      <div className="row" role="group" aria-label={t('projects.examples')}>
+        <span className="dim">{t('projects.examples')}</span>
+        {names.map((name) => (
+          <Button key={name} {...LINK} disabled={isDisabled} onClick={() => choose(name)}>
+            {name}
+          </Button>
+        ))}
+      </div>
+    </>
   );
 }
 
@@ -47,11 +60,12 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined }
     const none = (): DiscoveredProject[] => [];
     fireAndForget(getClient().call('projects.list', undefined).catch(none).then(setProjects));
   }, [phase]);
-  const open = (request: Parameters<typeof openProject>[0]): void => {
+  const begin = (opening: () => Promise<unknown>): void => {
     setBusy(true);
     onOpen();
-    fireAndForget(openProject(request).finally(() => setBusy(false)));
+    fireAndForget(opening().finally(() => setBusy(false)));
   };
+  const open = (request: Parameters<typeof openProject>[0]): void => begin(() => openProject(request));
   const folders = [...new Set(projects.map(({ folder }) => folder).filter((folder) => folder !== null))];
   return (
     <>
@@ -85,7 +99,7 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined }
           )}
         </div>
       </form>
-      <Examples isDisabled={busy} onChoose={(folder) => open({ path: folder })} />
+      <Examples isDisabled={busy} onChoose={(folder) => open({ path: folder })} onTest={() => begin(openExampleTest)} />
       <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
     </>
   );

@@ -3,10 +3,15 @@ import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconClockPlus, Ic
 import { useState } from 'react';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
-import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { SERVICE_FAULTS, type FaultName } from '#core/compose/resilience/recording/events.ts';
 import { describeCell, type Cell, type CellState } from '#core/compose/resilience/claims/cell.ts';
 import { edgeLabel } from '#core/compose/resilience/result/coverage.ts';
-import { describeOrigins, faultsOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import {
+  connectionFaultsOf,
+  describeOrigins,
+  faultsOf,
+  type ResilienceReport,
+} from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { t, type MessageKey } from '../messages/i18n.ts';
 import type { Icon } from '../../shared/ui/drawn-icon.tsx';
@@ -44,7 +49,12 @@ export function Matrix({ report, progress }: Props) {
   const run = { report, progress };
   return (
     <>
-      <Checks title={t('resilience.tab-connections')} faults={CONNECTION_FAULTS} subjects={connections} {...run} />
+      <Checks
+        title={t('resilience.tab-connections')}
+        faults={connectionFaultsOf(report.rows)}
+        subjects={connections}
+        {...run}
+      />
       <Checks title={t('resilience.services')} faults={serviceFaults} subjects={services} {...run} />
     </>
   );
@@ -121,7 +131,9 @@ function Row({ subject, faults, report, progress }: TableProps & { subject: Subj
 
 /** Whether a check is running, is queued, or is no part of the run in progress. */
 function pendingState(progress: ResilienceProgress | null, edge: ServiceEdge, fault: FaultName): MessageKey {
-  if (progress?.running?.some((check) => check.fault === fault && isOnEdge(check, edge))) return 'resilience.testing';
+  // A suspicion is a check that still waits for late writes.
+  const open = [...(progress?.running ?? []), ...(progress?.suspicions ?? [])];
+  if (open.some((check) => check.fault === fault && isOnEdge(check, edge))) return 'resilience.testing';
   const { faults = [], rows = [], services = [] } = progress?.report ?? {};
   const subjects = [...rows, ...services.map(({ service }) => serviceSubject(service))];
   const isQueued = faults.includes(fault) && subjects.some((subject) => isOnEdge(subject, edge));

@@ -1,6 +1,6 @@
 /** Marks a service in the graph that has weak spots, and leads to them. */
 import { useEffect, type MouseEvent } from 'react';
-import { weaknessesOf } from '#core/compose/resilience/result/report.ts';
+import { findingsOf } from '#core/compose/resilience/result/findings.ts';
 import { t } from '../messages/i18n.ts';
 import { openPage } from '../../shared/stores/navigation-store.ts';
 import { followResilience, setTab, useProjectState } from './resilience-store.ts';
@@ -17,13 +17,15 @@ function showFindings(event: MouseEvent): void {
 export function WeakSpotBadge({ service }: { service: string }) {
   useEffect(followResilience, []);
   const report = useProjectState()?.report;
-  const own = report ? weaknessesOf(report).filter(({ edge }) => edge.from === service) : [];
+  const own = (report ? findingsOf(report) : []).filter(
+    ({ isToReview, weaknesses }) => !isToReview && weaknesses.some(({ edge }) => edge.from === service),
+  );
   if (own.length === 0) return null;
   return (
     <button
       type="button"
       className={styles['badge']}
-      title={own.map(({ said }) => translate(said)).join('\n')}
+      title={own.map(({ title }) => translate(title)).join('\n')}
       onClick={showFindings}
     >
       <span className="visually-hidden">{service}: </span>

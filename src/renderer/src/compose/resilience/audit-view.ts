@@ -11,14 +11,16 @@ import { translate } from './resilience-view.ts';
 
 type Audited = Pick<ResilienceReport, 'audit'> | null;
 
-/** The requests of the input that write. Text that is still being typed may be invalid, and then has none. */
-export function writesIn(text: string): RequestSpec[] {
+/** The requests of the input. Text that is still being typed may be invalid, and then has none. */
+export function requestsIn(text: string): RequestSpec[] {
   try {
-    return parseRequests(text).filter(isWrite);
+    return parseRequests(text);
   } catch {
     return [];
   }
 }
+
+export const writesIn = (text: string): RequestSpec[] => requestsIn(text).filter(isWrite);
 
 export const markHints = (writes: readonly RequestSpec[]): string[] => [
   ...new Set(writes.flatMap((write) => markHint(write, t) ?? [])),

@@ -1,7 +1,7 @@
 /** The learned requests of the open project. The window gets their labels, and none of their secrets. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import type { LearningState } from '#contract/learning-schema.ts';
+import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import { callPanel, withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
@@ -35,8 +35,12 @@ export const endLearning = (): Promise<unknown> =>
 
 export const skipLogin = (): Promise<unknown> => callPanel('learning.renew', { hasLoggedIn: false });
 export const forgetLearned = (): Promise<unknown> => callPanel('learning.forget', undefined);
-export const chooseLearned = (label: string, isChosen: boolean): Promise<unknown> =>
-  callPanel('learning.choose', { label, isChosen });
 
-export const hasChosenLearned = (): boolean =>
-  store.getState().state?.requests.some(({ isChosen }) => isChosen) ?? false;
+/** A write is listed with its steps, so to choose it is to consent to them too. */
+export const toggleLearned = ({ label, isChosen, steps }: LearnedRequest): Promise<unknown> =>
+  callPanel('learning.choose', { label, isChosen: !isChosen, steps: steps.map((step) => step.label), outside: 'ask' });
+
+export const chosenIn = (state: LearningState | null): LearnedRequest[] =>
+  state?.requests.filter(({ isChosen }) => isChosen) ?? [];
+
+export const chosenLearned = (): LearnedRequest[] => chosenIn(store.getState().state);

@@ -2,12 +2,14 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { toOrreryError } from '#protocol/errors.ts';
-import type { ResilienceState } from '#contract/resilience-schema.ts';
+import type { InputOf } from '#contract/contract.ts';
+import type { ResilienceStart, ResilienceState } from '#contract/resilience-schema.ts';
 import { checkRequestFileSize, parseHar, type HarRequests } from '#core/compose/workload/har-requests.ts';
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
-import type { RequestSpec } from '#core/shared/input/request-spec.ts';
+import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
 import { checkBaselineSize, readBaseline, type Baseline } from '#core/compose/resilience/baseline/baseline.ts';
+import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { callPanel } from '../../shared/actions.ts';
@@ -16,9 +18,12 @@ import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
-import { hasChosenLearned } from './learning-store.ts';
+import { chosenLearned } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
 import { retestOf, type Checks } from './retest.ts';
+
+export type InputName = 'requests' | 'reads' | 'ignored' | 'expect' | 'rate';
+type ByInput = Partial<Record<InputName, string | undefined>>;
 
 type Resilience = {
   tab: 'connections' | 'failover';
@@ -28,39 +33,38 @@ type Resilience = {
    * warnings come from here.
    */
   lastProgress: ResilienceProgress | null;
-  /**
-   * Raw text of the requests input; null until the user edits it. This text and the HAR file below can hold secrets, so
-   * both are kept in memory only.
-   */
-  requests: string | null;
-  requestsError: string | null;
+  /** The raw text of the inputs that the user has edited. It and the HAR file can hold secrets, so both stay in memory. */
+  inputs: ByInput;
+  errors: ByInput;
   har: (HarRequests & { file: string }) | null;
-  /** Raw text of the audit's reads, which can hold secrets too. */
-  reads: string;
-  readsError: string | null;
-  /** Raw text of the destinations to leave out; null until the user edits it. */
-  ignored: string | null;
+  /** Whether the steps are shown although there is a report. */
+  isSetupOpen: boolean;
+  isPasting: boolean;
   areOptionsOpen: boolean;
-  /** The key of the weak spot that the last run retested. */
-  retested: string | null;
+  /** The keys of the weak spots that the last run retested. */
+  retested: readonly string[];
   /** A previously saved report that the current report is compared with. */
   baseline: { file: string; content: Baseline } | null;
 };
 
-const store = createStore<Resilience>(() => ({
-  tab: 'connections',
-  state: null,
-  lastProgress: null,
-  requests: null,
-  requestsError: null,
+const UNTOUCHED = {
+  inputs: {},
+  errors: {},
   har: null,
-  reads: '',
-  readsError: null,
-  ignored: null,
+  isSetupOpen: false,
+  isPasting: false,
   areOptionsOpen: false,
-  retested: null,
+  retested: [],
   baseline: null,
-}));
+};
+
+const store = createStore<Resilience>(() => ({ tab: 'connections', state: null, lastProgress: null, ...UNTOUCHED }));
+
+// Consent to a write holds for one project. The next may well have a service of the same name.
+clusterStore.subscribe(({ snapshot }, { snapshot: { project: before } }) => {
+  if (before !== null && before.name !== snapshot.project?.name) store.setState(UNTOUCHED);
+});
+
 export const useResilience = <T>(select: (state: Resilience) => T): T => useStore(store, select);
 
 let following = false;
@@ -70,11 +74,11 @@ export function followResilience(): void {
   if (following) return;
   following = true;
   const onState = (state: ResilienceState | null) =>
-    store.setState(({ lastProgress, areOptionsOpen, state: before }) => ({
+    store.setState(({ lastProgress, isSetupOpen, state: before }) => ({
       state,
       lastProgress: state?.progress ?? lastProgress,
-      // The remedy for this failure is to enter a request.
-      areOptionsOpen: areOptionsOpen || (state?.failure?.code === 'no-traffic' && !before?.failure),
+      // The remedy for this failure is to add a request.
+      isSetupOpen: isSetupOpen || (state?.failure?.code === 'no-traffic' && !before?.failure),
     }));
   addFeed((client, signal) => keepReading(client, 'resilience.follow', () => undefined, onState, signal));
 }
@@ -85,13 +89,14 @@ export function useProjectState(): ResilienceState | null {
   return useResilience(({ state }) => (state?.project === project ? state : null));
 }
 
-/** The text of the requests input. Until the user edits it, it holds the requests of the project's last run. */
-export const requestsText = ({ requests, har, state }: Resilience): string =>
-  requests ?? (isOfOpenProject(state) && har === null ? lastRequests(state) : null) ?? '';
+/** Until the user edits them, the requests and the ignored destinations are those of the project's last run. */
+export function inputText({ inputs, har, state }: Resilience, name: InputName): string {
+  if (inputs[name] !== undefined || !isOfOpenProject(state)) return inputs[name] ?? '';
+  if (name === 'ignored') return ignoredIn(state?.report ?? null);
+  return name === 'requests' && har === null && chosenLearned().length === 0 ? (lastRequests(state) ?? '') : '';
+}
 
-/** The text of the ignored destinations. Until the user edits it, it holds those of the project's last run. */
-export const ignoredText = ({ ignored, state }: Resilience): string =>
-  ignored ?? (isOfOpenProject(state) ? ignoredIn(state?.report ?? null) : '');
+export const requestsText = (resilience: Resilience): string => inputText(resilience, 'requests');
 
 const isOfOpenProject = (state: ResilienceState | null): boolean =>
   state?.project === clusterStore.getState().snapshot.project?.name;
@@ -109,42 +114,62 @@ export const linesOf = (text: string): string[] => text.split('\n').map((line) =
 export function toggleRequest(request: string): void {
   const text = requestsText(store.getState());
   const others = text.split('\n').filter((line) => line.trim() !== request);
-  setRequests(linesOf(text).includes(request) ? others.join('\n') : `${text.trimEnd()}\n${request}`.trimStart());
+  setInput(
+    'requests',
+    linesOf(text).includes(request) ? others.join('\n') : `${text.trimEnd()}\n${request}`.trimStart(),
+  );
 }
 
 export const setOptionsOpen = (areOptionsOpen: boolean): void => store.setState({ areOptionsOpen });
 
 export const setTab = (tab: Resilience['tab']): void => store.setState({ tab });
 
-export const setRequests = (requests: string): void =>
-  store.setState({ requests, requestsError: null, readsError: null });
+export const setSetupOpen = (isSetupOpen: boolean): void => store.setState({ isSetupOpen });
 
-export const setReads = (reads: string): void => store.setState({ reads, readsError: null });
+export const setPasting = (isPasting: boolean): void => store.setState({ isPasting });
 
-export const setIgnored = (ignored: string): void => store.setState({ ignored });
+/** The reads are checked against the requests, so their error goes too. */
+export const setInput = (name: InputName, text: string): void =>
+  store.setState(({ inputs, errors }) => ({
+    inputs: { ...inputs, [name]: text },
+    errors: { ...errors, reads: undefined, [name]: undefined },
+  }));
 
-/** Parses the requests input. If the text is invalid, shows the error below the input and returns null. */
-export const checkRequests = (): RequestSpec[] | null => parseInput(requestsText(store.getState()), 'requestsError');
+/** Shows the steps with these inputs, and no others. */
+export const prepareTest = (inputs: ByInput): void => store.setState({ ...UNTOUCHED, inputs, isSetupOpen: true });
 
-/** Does the same for the audit's reads. */
-export function checkReads(): RequestSpec[] | null {
-  const reads = parseInput(store.getState().reads, 'readsError');
-  const problem = reads && readsProblem(reads, writesIn(requestsText(store.getState())));
-  return problem === null ? reads : reject('readsError', problem);
-}
+/** What each input adds to a run. A parser throws if its text is invalid. */
+const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {
+  requests: (text) => ({ requests: [...parseRequests(text), ...(store.getState().har?.requests ?? [])] }),
+  reads(text) {
+    const reads = parseRequests(text);
+    const problem = readsProblem(reads, writesIn(requestsText(store.getState())));
+    return problem === null || hasLearnedWrite() ? { reads } : throwUsageError(problem);
+  },
+  ignored: (text) => ({ ignoredDestinations: linesOf(text).filter(Boolean) }),
+  expect: (text) => ({ expected: linesOf(text).filter(Boolean) }),
+  rate(text) {
+    const rate = text.trim();
+    if (rate === '') return {};
+    gapOfRate(rate);
+    return { rate };
+  },
+};
 
-type InputError = 'requestsError' | 'readsError';
+const hasLearnedWrite = (): boolean => chosenLearned().some(({ isWrite }) => isWrite);
 
-function parseInput(text: string, field: InputError): RequestSpec[] | null {
+/** Parses an input. If its text is invalid, shows the error below it and returns null. */
+export function checkInput(name: InputName): Partial<ResilienceStart> | null {
   try {
-    return parseRequests(text);
+    return PARSERS[name](inputText(store.getState(), name));
   } catch (error) {
-    return reject(field, describeFailure(toOrreryError(error, 'Orrery')).what);
+    return reject(name, describeFailure(toOrreryError(error, 'Orrery')).what);
   }
 }
 
-function reject(field: InputError, error: string): null {
-  store.setState({ [field]: error, areOptionsOpen: true });
+function reject(name: InputName, error: string): null {
+  const fold = name === 'requests' ? { isPasting: true } : { areOptionsOpen: true };
+  store.setState(({ errors }) => ({ errors: { ...errors, [name]: error }, isSetupOpen: true, ...fold }));
   return null;
 }
 
@@ -159,35 +184,40 @@ export async function openHar(file: File | null): Promise<void> {
 
 export const closeHar = (): void => store.setState({ har: null });
 
-/** Starts a run with the user's requests. `retested` is the key of the weak spot whose fix it is to confirm. */
-export async function startResilience(checks: Checks, retested: string | null = null): Promise<void> {
-  const typed = checkRequests();
-  const reads = typed && checkReads();
-  if (typed === null || reads === null) return;
-  const ignoredDestinations = linesOf(ignoredText(store.getState())).filter(Boolean);
-  const requests = [...typed, ...(store.getState().har?.requests ?? [])];
-  store.setState({ retested: null });
-  const started = await callPanel('resilience.start', {
+/** Starts a run with the user's requests. `retested` are the keys of the weak spots whose fix it is to confirm. */
+export async function startResilience(checks: Checks, retested: readonly string[] = []): Promise<void> {
+  const start: InputOf<'resilience.start'> = {
     ...checks,
-    requests,
-    reads,
-    ignoredDestinations,
     usesLearned: true,
-    update: retested !== null,
-  });
-  if (started !== undefined) store.setState({ retested });
+    outside: 'ask',
+    update: retested.length > 0,
+  };
+  for (const name of Object.keys(PARSERS) as InputName[]) {
+    const options = checkInput(name);
+    if (options === null) return;
+    Object.assign(start, options);
+  }
+  store.setState({ retested: [], errors: {} });
+  const started = await callPanel('resilience.start', start);
+  if (started !== undefined) store.setState({ retested, isSetupOpen: false });
 }
 
-/** Applies the user's changes, and repeats the checks that showed the weak spot. */
-export async function retest(report: ResilienceReport, weakness: ReportedWeakness): Promise<void> {
-  const { requests, reads, har, state } = store.getState();
+/** Applies the user's changes, and repeats the checks that showed the weak spots. */
+export async function retest(report: ResilienceReport, weaknesses: readonly ReportedWeakness[]): Promise<void> {
+  const {
+    inputs: { requests, reads },
+    har,
+    state,
+  } = store.getState();
   // Without the requests that showed the weak spot, other traffic could make it look fixed.
-  const lacksRequests = lastRequests(state) === null && !requests?.trim() && har === null && !hasChosenLearned();
-  // Without its reads, a run could not count the writes again.
-  const lacksReads = weakness.proof !== undefined && usedReads(report) && reads.trim() === '';
-  if (lacksRequests) reject('requestsError', t('resilience.requests-again'));
-  if (lacksReads) reject('readsError', t('resilience.reads-again'));
-  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weakness), weakSpotKey(weakness));
+  const lacksRequests =
+    lastRequests(state) === null && !requests?.trim() && har === null && chosenLearned().length === 0;
+  // Without its reads, a run could not count the writes again. A learned write brings its own.
+  const isAudited = weaknesses.some(({ proof, race }) => (proof ?? race) !== undefined);
+  const lacksReads = isAudited && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
+  if (lacksRequests) reject('requests', t('resilience.requests-again'));
+  if (lacksReads) reject('reads', t('resilience.reads-again'));
+  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weaknesses), weaknesses.map(weakSpotKey));
 }
 
 export async function compareWith(file: File | null): Promise<void> {

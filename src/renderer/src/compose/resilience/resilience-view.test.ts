@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Cell } from '#core/compose/resilience/claims/cell.ts';
-import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import type { RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
 import { message } from '#core/compose/resilience/message.ts';
-import { connectionsOf, callerBehaviourOf, repeatableIn, requestsOf, thirdPartiesOf } from './resilience-view.ts';
+import { connectionsOf, callerBehaviourOf, requestsOf, thirdPartiesOf } from './resilience-view.ts';
 
 const patience = { requests: 4, givesUpAfterMs: 5_000, longestWaitMs: 5_100, attempts: 3, pauseMs: 20, perS: 1 };
 const cell = (change: Partial<Cell>): Cell => ({
@@ -26,8 +25,8 @@ test('lists connections between services, excluding traffic to and from outside 
     { from: 'web-1', to: 'web-2' },
     { from: '(outside)', to: 'web-1' },
     { from: 'store', to: '(outside)' },
-  ];
-  expect(connectionsOf(edges, nodes)).toEqual(['web → store']);
+  ].map((pair) => ({ ...pair, port: 80 }));
+  expect(connectionsOf(edges, nodes)).toEqual([{ from: 'web', to: 'store', port: 80 }]);
 });
 
 const NODES = [{ node: 'web-1', service: { service: 'web' } }] as never[];
@@ -35,19 +34,6 @@ const NODES = [{ node: 'web-1', service: { service: 'web' } }] as never[];
 test('offers a third party by its port, but not the port of a client', () => {
   const leaving = [443, 51_000].map((port) => ({ from: 'web-1', to: '(outside)', port }));
   expect(thirdPartiesOf([...leaving, { from: 'web-1', to: 'db', port: 80 }], NODES)).toEqual(['web → (outside):443']);
-});
-
-test('offers only the successful GET requests from outside that can be repeated as they are', () => {
-  const page = { from: '(outside)', to: 'web-1', port: 80, protocol: 'http', command: 'GET /orders', status: 200 };
-  const others = [
-    { command: 'POST /orders' },
-    { command: 'GET /orders/:id' },
-    { command: 'GET /app.css' },
-    { status: 404 },
-    { from: 'proxy' },
-  ];
-  const requests = [page, ...others.map((change) => ({ ...page, ...change }))] as ObservedRequest[];
-  expect(repeatableIn(requests, NODES)).toEqual(['GET web:80/orders']);
 });
 
 test('restores the requests of a report only if it holds all of their parts', () => {

@@ -1,10 +1,9 @@
 /** Pure functions that derive the content of the Resilience page from a report and the running project. */
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
-import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Cell } from '#core/compose/resilience/claims/cell.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
-import { connectionKey, edgeText, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import { connectionKey, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { fixed, formatMs } from '#core/shared/format.ts';
 import { resilienceTexts } from '#core/compose/resilience/texts/texts.ts';
@@ -12,46 +11,26 @@ import { t, type MessageKey } from '../messages/i18n.ts';
 
 /** A port from here up is a client's: the capture missed the start of an inbound connection. */
 const FIRST_EPHEMERAL_PORT = 32_768;
-const STATIC_FILE = /\.(?:css|m?js|map|ico|png|jpe?g|gif|svg|webp|woff2?|ttf)$/i;
 
-/**
- * Returns the connections between services that a resilience run would test, such as `web → store`. All replicas of a
- * service count as one service.
- */
-export function connectionsOf(
-  edges: readonly Pick<ServiceEdge, 'from' | 'to'>[],
-  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
-): string[] {
-  const services = new Map(nodes.map(({ node, service }) => [node, service?.service || node]));
-  const pairs = edges.flatMap((edge) => {
-    const [from, to] = [services.get(edge.from) ?? edge.from, services.get(edge.to) ?? edge.to];
-    return from === OUTSIDE || to === OUTSIDE || from === to ? [] : edgeText({ from, to });
-  });
-  return [...new Set(pairs)].toSorted();
+type Node = Pick<NodeSnapshot, 'node' | 'service'>;
+
+/** The service of a container. Any other name is returned as it is. */
+export const serviceIn = (nodes: readonly Node[], name: string): string =>
+  nodes.find(({ node }) => node === name)?.service?.service || name;
+
+/** The connections between services that a run would test. All replicas of a service count as one. */
+export function connectionsOf<Edge extends ServiceEdge>(edges: readonly Edge[], nodes: readonly Node[]): Edge[] {
+  const internal = edges
+    .map((edge) => ({ ...edge, from: serviceIn(nodes, edge.from), to: serviceIn(nodes, edge.to) }))
+    .filter(({ from, to }) => from !== OUTSIDE && to !== OUTSIDE && from !== to)
+    .toSorted((a, b) => connectionKey(a).localeCompare(connectionKey(b), 'en'));
+  return [...new Map(internal.map((edge) => [connectionKey(edge), edge])).values()];
 }
 
 /** The connections that leave the project, such as `api → (outside):443`. A run tests only those that are named. */
-export function thirdPartiesOf(
-  connections: readonly ServiceEdge[],
-  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
-): string[] {
-  const serviceOf = (name: string): string => nodes.find(({ node }) => node === name)?.service?.service || name;
+export function thirdPartiesOf(connections: readonly ServiceEdge[], nodes: readonly Node[]): string[] {
   const leaving = connections.filter(({ to, port }) => to === OUTSIDE && port < FIRST_EPHEMERAL_PORT);
-  return [...new Set(leaving.map((edge) => connectionKey({ ...edge, from: serviceOf(edge.from) })))].toSorted();
-}
-
-/** The GET requests from outside that succeeded and can be repeated as they are, such as `GET web:8000/orders`. */
-export function repeatableIn(
-  requests: readonly ObservedRequest[],
-  nodes: readonly Pick<NodeSnapshot, 'node' | 'service'>[],
-): string[] {
-  return requests.flatMap(({ from, to, port, protocol, command, status = Infinity }) => {
-    // A path with a masked segment does not match.
-    const [, path] = /^GET (\/[\w\-./~]*)$/.exec(command ?? '') ?? [];
-    const service = nodes.find(({ node }) => node === to)?.service?.service;
-    const isPage = path !== undefined && protocol === 'http' && status < 300 && !STATIC_FILE.test(path);
-    return from === OUTSIDE && isPage && service ? `GET ${service}:${port}${path}` : [];
-  });
+  return [...new Set(leaving.map((edge) => connectionKey({ ...edge, from: serviceIn(nodes, edge.from) })))].toSorted();
 }
 
 /** The requests of a report as text for the input; null if one has parts that a report does not store. */

@@ -16,17 +16,17 @@ const timesOut = cellOf('hung', {
 function afterRetest(result: ResilienceReport): { fixed: string[]; outcome: string } {
   const run = { report: withFixes(BEFORE, result), recording: null, outputs: {} };
   const report = mergeReports(BEFORE, run.report);
-  return { fixed: fixedIn(report).map(({ sentence }) => sentence), outcome: describeRetest(report, run, WEAK_SPOT) };
+  return { fixed: fixedIn(report).map(({ sentence }) => sentence), outcome: describeRetest(report, run, [WEAK_SPOT]) };
 }
 
 test('a retest repeats the checks that showed the weak spot, and no other', () => {
-  expect(retestOf(BEFORE, WEAK_SPOT)).toEqual({ faults: ['hung', 'refused'], only: ['api → store:9000'] });
+  expect(retestOf(BEFORE, [WEAK_SPOT])).toEqual({ faults: ['hung', 'refused'], only: ['api → store:9000'] });
 });
 
 test('a retest of lasting damage also repeats the faults that led up to it', () => {
   const leak = { ...missingTimeout(), kind: 'pool-leak' as const, shownBy: { earlierFaults: ['hung' as const] } };
   const report = reportOf(cellOf('slow'), cellOf('hung'), cellOf('refused', { weaknesses: [leak] }));
-  expect(retestOf(report, { edge: EDGE, kind: 'pool-leak' }).faults).toEqual(['hung', 'refused']);
+  expect(retestOf(report, [{ edge: EDGE, kind: 'pool-leak' }]).faults).toEqual(['hung', 'refused']);
 });
 
 test('a weak spot that no check shows any more is fixed, once', () => {

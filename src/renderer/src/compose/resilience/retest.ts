@@ -10,9 +10,9 @@ import { translate } from './resilience-view.ts';
 
 export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
 
-/** Selects every check that showed the weak spot, because it is fixed only when none of them does, and what led to them. */
-export function retestOf(report: ResilienceReport, weakSpot: WeakSpot): Checks {
-  const { edges, faults } = checksToRepeat(report, [weakSpot]);
+/** Selects every check that showed a finding, because it is fixed only when none of them does, and what led to them. */
+export function retestOf(report: ResilienceReport, weakSpots: readonly WeakSpot[]): Checks {
+  const { edges, faults } = checksToRepeat(report, weakSpots);
   return { faults, only: [...new Set(edges.map((edge) => (isService(edge) ? edge.from : connectionKey(edge))))] };
 }
 
@@ -21,14 +21,19 @@ export const describeChanges = (changes: ProjectChanges | undefined): string =>
     .map(({ kind, ...values }) => t(`projects.updated.${kind}`, values))
     .join(' ');
 
-/** Why a weak spot is still in `report` after `run` has retested it. */
-export function describeRetest(report: ResilienceReport, run: ResilienceRun | undefined, weakSpot: WeakSpot): string {
+/** Why a finding is still in `report` after `run` has retested it. */
+export function describeRetest(
+  report: ResilienceReport,
+  run: ResilienceRun | undefined,
+  weakSpots: readonly WeakSpot[],
+): string {
   if (!run?.report) return t('resilience.retest.missed');
-  if (checksShowing(run.report, weakSpot).length > 0) return t('resilience.retest.fails');
-  const remaining = new Set(checksShowing(report, weakSpot).map(({ edge, cell }) => connectionKey(edge) + cell.fault));
+  const showing = (one: ResilienceReport) => weakSpots.flatMap((weakSpot) => checksShowing(one, weakSpot));
+  if (showing(run.report).length > 0) return t('resilience.retest.fails');
+  const remaining = new Set(showing(report).map(({ edge, cell }) => connectionKey(edge) + cell.fault));
   const doubt = checksOf(run.report)
     .flatMap(({ edge, cell }) => (remaining.has(connectionKey(edge) + cell.fault) ? (cell.unconfirmed ?? []) : []))
-    .find(({ kind }) => kind === weakSpot.kind);
+    .find(({ kind }) => weakSpots.some((weakSpot) => weakSpot.kind === kind));
   return doubt === undefined
     ? t('resilience.retest.missed')
     : t('resilience.retest.unclear', { reason: translate(doubt.reason) });

@@ -2,26 +2,30 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useSessionStorage } from '@mantine/hooks';
 import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
-import { t } from '../messages/i18n.ts';
-import { Section } from '../../shared/ui/layout.tsx';
-import type { Checks } from './retest.ts';
-import styles from './resilience.module.css';
+import { t } from '../../messages/i18n.ts';
+import type { Checks } from '../retest.ts';
+import styles from './setup.module.css';
 
 /** Faults and connections are selected by default, and third parties are not. */
-export type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
+type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
   /** The faults that are offered. */
   faults: readonly FaultName[];
   checks: Checks;
-  isDefault: boolean;
-  /** How many connections are selected, including third parties. */
-  count: number;
+  /** The selected connections, including third parties. */
+  selected: string[];
   isSelected(this: void, name: string): boolean;
   toggle(this: void, names: readonly string[]): void;
 };
 
 const NONE: string[] = [];
 
-/** `kill` is judged by the audit alone, so it is offered only if a request writes. */
+const storageKey = (project: string): string => `orrery.checks.${project}`;
+
+/** Takes effect when the choice is next shown. */
+export const chooseOnlyFault = (project: string, fault: FaultName): void =>
+  sessionStorage.setItem(storageKey(project), JSON.stringify(FAULT_NAMES.filter((other) => other !== fault)));
+
+/** `twice` and `kill` are judged by the audit alone, so they are offered only if a request writes. */
 export function useChoice(
   project: string,
   connections: readonly string[],
@@ -30,13 +34,13 @@ export function useChoice(
 ): Choice {
   // The names whose selection differs from the default.
   const [changed, setChanged] = useSessionStorage({
-    key: `orrery.checks.${project}`,
+    key: storageKey(project),
     defaultValue: NONE,
     getInitialValueInEffect: false,
   });
   const isSelected = (name: string): boolean => changed.includes(name) === thirdParties.includes(name);
   const edges = [...connections, ...thirdParties];
-  const faults = FAULT_NAMES.filter((fault) => fault !== 'kill' || hasWrites);
+  const faults = FAULT_NAMES.filter((fault) => (fault !== 'kill' && fault !== 'twice') || hasWrites);
   const [areFaultsDefault, selected] = [faults.every(isSelected), edges.filter(isSelected)];
   const areEdgesDefault = !edges.some((edge) => changed.includes(edge));
   return {
@@ -48,8 +52,7 @@ export function useChoice(
       faults: areFaultsDefault ? [...FAULT_NAMES] : faults.filter(isSelected),
       only: areEdgesDefault ? [] : selected,
     },
-    isDefault: areEdgesDefault && areFaultsDefault,
-    count: selected.length,
+    selected,
     isSelected,
     toggle: (names) => setChanged([...new Set(changed).symmetricDifference(new Set(names))]),
   };
@@ -64,13 +67,11 @@ export function ChoiceOfChecks({ choice }: { choice: Choice }) {
     hint: t(`resilience.hint.${name}`),
   }));
   return (
-    <Section title={t('resilience.choice')}>
-      <div className={styles['choice']}>
-        <Group title={t('resilience.faults')} items={faults} choice={choice} />
-        <Group title={t('resilience.tab-connections')} items={connections.map(asEdge)} choice={choice} />
-        <Group title={t('resilience.third-parties')} items={thirdParties.map(asEdge)} choice={choice} />
-      </div>
-    </Section>
+    <div className={styles['choice']}>
+      <Group title={t('resilience.faults')} items={faults} choice={choice} />
+      <Group title={t('resilience.tab-connections')} items={connections.map(asEdge)} choice={choice} />
+      <Group title={t('resilience.third-parties')} items={thirdParties.map(asEdge)} choice={choice} />
+    </div>
   );
 }
 

@@ -13,31 +13,42 @@ import {
 import { firstWrongWrite, layOutProof, totalsTable } from '#core/compose/diagrams/proof-layout.ts';
 import { proofTexts } from '#core/compose/diagrams/proof-texts.ts';
 import { weaknessSequence } from '#core/compose/diagrams/weakness-sequence.ts';
-import { t } from '../messages/i18n.ts';
-import { Table } from '../../shared/ui/Table.tsx';
-import { SequenceDiagram } from '../../shared/features/sequence/SequenceDiagram.tsx';
-import { moveFocus, palette, toReact } from '../../shared/features/sequence/svg-view.ts';
+import { t } from '../../messages/i18n.ts';
+import { Table } from '../../../shared/ui/Table.tsx';
+import { SequenceDiagram } from '../../../shared/features/sequence/SequenceDiagram.tsx';
+import { moveFocus, palette, toReact } from '../../../shared/features/sequence/svg-view.ts';
+import { RaceTable } from './RaceTable.tsx';
 import styles from './evidence.module.css';
-import { translate } from './resilience-view.ts';
+import { translate } from '../resilience-view.ts';
 
 /** Until the element has been measured. */
 const DEFAULT_WIDTH = 900;
 
-export const hasEvidence = ({ evidence, proof }: ReportedWeakness): boolean =>
-  evidence !== undefined || Boolean(proof?.totals.length);
+export const hasEvidence = ({ evidence, proof, race }: ReportedWeakness): boolean =>
+  evidence !== undefined || race !== undefined || Boolean(proof?.totals.length);
 
-export function Evidence({ weakness }: { weakness: ReportedWeakness }) {
+/** Of several weak spots with one cause, each is shown under its own sentence. */
+export function Evidence({ weaknesses }: { weaknesses: readonly ReportedWeakness[] }) {
+  return [...weaknesses.filter(hasEvidence).entries()].map(([index, weakness]) => (
+    <div key={index} className={styles['evidence']}>
+      {weaknesses.length > 1 && <strong>{translate(weakness.said)}</strong>}
+      {weakness.race ? <RaceTable race={weakness.race} /> : <Diagrams weakness={weakness} />}
+    </div>
+  ));
+}
+
+function Diagrams({ weakness }: { weakness: ReportedWeakness }) {
   const { proof } = weakness;
   // A mark outlasts the updates of a report, which replace its objects.
   const [mark, setMark] = useState<string | null>(null);
   const write = proof && (proof.writes.find((one) => mark !== null && one.mark === mark) ?? firstWrongWrite(proof));
   const sequence = useMemo(() => weaknessSequence(weakness, t, translate, write), [weakness, write]);
   return (
-    <div className={styles['evidence']}>
+    <>
       {proof && write && <Timeline proof={proof} selected={write} onSelect={setMark} />}
       {sequence !== null && <SequenceDiagram sequence={sequence} layoutWidthMax={2_000} />}
       {proof && proof.totals.length > 0 && <Totals proof={proof} />}
-    </div>
+    </>
   );
 }
 

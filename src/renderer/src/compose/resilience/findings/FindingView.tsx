@@ -1,0 +1,157 @@
+/** One finding: what happened, when, and what was logged; then its fix. */
+import { Button } from '@mantine/core';
+import { useState } from 'react';
+import type { ResilienceState } from '#contract/resilience-schema.ts';
+import { isOnEdge } from '#core/compose/resilience/edge.ts';
+import type { LogLine, LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
+import type { Finding, ServiceSetting } from '#core/compose/resilience/result/finding.ts';
+import { checksOf, weakSpotKey, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
+import { cutSequence } from '#core/compose/diagrams/weakness-sequence.ts';
+import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { SequenceDiagram } from '../../../shared/features/sequence/SequenceDiagram.tsx';
+import { t } from '../../messages/i18n.ts';
+import { Age } from '../Age.tsx';
+import { Field, Fields } from '../Field.tsx';
+import { retest, useResilience } from '../resilience-store.ts';
+import { translate } from '../resilience-view.ts';
+import { describeChanges, describeRetest } from '../retest.ts';
+import { CallStrip, describeCut } from './CallStrip.tsx';
+import { Evidence, hasEvidence } from './Evidence.tsx';
+import styles from './findings.module.css';
+
+/** A finding to review has no `number`, and is one line until it is opened. */
+type Props = { finding: Finding; report: ResilienceReport; state: ResilienceState; number?: number; isOpen?: boolean };
+/** A call in one of the finding's strips, by position, because each update of a report replaces its objects. */
+type Cut = { strip: number; call: number };
+
+export function FindingView({ finding, report, state: { progress, run }, number, isOpen = false }: Props) {
+  const { title, seen, weaknesses, strips, isToReview } = finding;
+  const [shown, setShown] = useState<Cut | 'evidence' | null>(isOpen ? 'evidence' : null);
+  const isRetested = useResilience(({ retested }) => weaknesses.some((one) => retested.includes(weakSpotKey(one))));
+  const check = checksOf(report).find(({ edge, cell }) =>
+    weaknesses.some((one) => isOnEdge(one.edge, edge) && one.fault === cell.fault),
+  );
+  const [cut, texts] = [shown === 'evidence' ? null : shown, run?.outputs ?? {}];
+  const strip = cut && strips[cut.strip];
+  const call = cut && strip?.calls[cut.call];
+  const isLine = isToReview && shown === null;
+  return (
+    <section className={styles['finding']} aria-label={translate(title)}>
+      <header>
+        {isLine ? (
+          <p>
+            <strong>{translate(title)}</strong> <span className="dim">{joinMessages(seen, translate)}.</span>
+          </p>
+        ) : (
+          <h3 className="outcome" data-tone={isToReview ? undefined : 'error'}>
+            {number && `${number}. `}
+            {translate(title)}
+          </h3>
+        )}
+        <span className="dim small">
+          <Age atMs={check?.cell.atMs ?? report.startedAtMs} />
+        </span>
+        {(isToReview || weaknesses.some(hasEvidence)) && (
+          <Button
+            variant="subtle"
+            aria-expanded={shown === 'evidence'}
+            onClick={() => setShown(shown === 'evidence' ? null : 'evidence')}
+          >
+            {t('resilience.evidence')}
+          </Button>
+        )}
+        <Button
+          title={t('resilience.retest-hint')}
+          disabled={progress !== null}
+          onClick={onSingleClick(() => retest(report, weaknesses))}
+        >
+          {t('resilience.retest')}
+        </Button>
+      </header>
+      {isRetested && (
+        <p role="status" className="dotted" data-tone={progress === null ? 'error' : 'asked'}>
+          <strong>
+            {progress === null ? describeRetest(report, run, weaknesses) : t('resilience.retest.running')}
+          </strong>{' '}
+          {describeChanges(run?.changes)}
+        </p>
+      )}
+      {!isLine && <Facts finding={finding} texts={texts} cut={cut} onCut={setShown} />}
+      {strip && call && (
+        <SequenceDiagram sequence={cutSequence(strip, call, describeCut(call), texts, t)} layoutWidthMax={2_000} />
+      )}
+      {shown === 'evidence' && <Evidence weaknesses={weaknesses} />}
+    </section>
+  );
+}
+
+type FactsProps = { finding: Finding; texts: LogTexts; cut: Cut | null; onCut: (cut: Cut | null) => void };
+
+function Facts({ finding, texts, cut, onCut }: FactsProps) {
+  const { seen, when, logNotes, strips, fix, settings, moreSettings } = finding;
+  // A stored report has no texts.
+  const log = finding.log.filter(({ key, source, code }) => (texts[key] ?? source ?? code) !== undefined);
+  return (
+    <Fields>
+      <Field name={t('resilience.field.seen')}>{sentences(seen)}</Field>
+      {when.length > 0 && <Field name={t('resilience.field.when')}>{joinMessages(when, translate)}.</Field>}
+      {log.length + logNotes.length > 0 && (
+        <Field name={t('resilience.field.log')}>
+          {log.map((line) => (
+            <Logged key={line.key} line={line} text={texts[line.key]} />
+          ))}
+          {sentences(logNotes)}
+        </Field>
+      )}
+      {[...strips.entries()].map(([index, strip]) => {
+        const selected = cut?.strip === index ? cut.call : null;
+        return (
+          <Field key={index} name={t('resilience.field.calls')}>
+            <CallStrip
+              strip={strip}
+              selected={selected}
+              onSelect={(call) => onCut(call === selected ? null : { strip: index, call })}
+            />
+          </Field>
+        );
+      })}
+      {fix.length + settings.length > 0 && (
+        <Field name={t('resilience.field.fix')}>
+          <p>{fix.map(translate).join(' ')}</p>
+          <Settings settings={settings} />
+          {moreSettings.length > 0 && (
+            <details>
+              <summary>{t('resilience.field.more')}</summary>
+              <Settings settings={moreSettings} />
+            </details>
+          )}
+        </Field>
+      )}
+    </Fields>
+  );
+}
+
+const sentences = (messages: readonly ResilienceMessage[]) =>
+  [...new Set(messages.map(translate))].map((sentence) => <p key={sentence}>{sentence}.</p>);
+
+const Logged = ({ line: { service, source, code }, text }: { line: LogLine; text: string | undefined }) => (
+  <p className={styles['setting']}>
+    <span className="mono dim">{service}</span>
+    {source !== undefined && <code>{source}</code>}
+    <bdi className="mono">{text ?? code}</bdi>
+  </p>
+);
+
+const Settings = ({ settings }: { settings: readonly ServiceSetting[] }) =>
+  settings.map(({ services, program, evidence, setting, note, docs }) => (
+    <p key={program + setting} className={styles['setting']}>
+      {services.join() !== program && <span className="mono dim">{services.join(', ')}</span>}
+      <a href={docs} target="_blank" rel="noreferrer" title={t('resilience.identified-by', { evidence })}>
+        {program}
+      </a>
+      <code>{setting}</code>
+      {note !== null && <span className="dim">{t(note)}</span>}
+    </p>
+  ));

@@ -1,0 +1,127 @@
+/** Learns the requests of the next run while the user uses the application, and lists them with checkboxes. */
+import { Button, Checkbox, Loader } from '@mantine/core';
+import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
+import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
+import { fireAndForget, onSingleClick } from '../../../shared/event-handlers.ts';
+import { t } from '../../messages/i18n.ts';
+import { endLearning, forgetLearned, skipLogin, startLearning, toggleLearned, useLearning } from '../learning-store.ts';
+import { translate } from '../resilience-view.ts';
+import styles from './setup.module.css';
+
+const text = (key: string): string => translate({ text: `resilience.learn.${key}` });
+
+/** Asks for a new login while a run waits for one. */
+export function LoginRequest() {
+  const state = useLearning();
+  if (!state?.needsLogin) return null;
+  return (
+    <div className="alert stack" role="alert">
+      {text('needs-login')}.
+      <LearningControls state={state} isNext />
+    </div>
+  );
+}
+
+export function LearnedRequests({ state, pastedWrites }: { state: LearningState; pastedWrites: readonly string[] }) {
+  const listed = state.requests.filter(({ isStep }) => !isStep);
+  const [writes, reads] = [listed.filter(({ isWrite }) => isWrite), listed.filter(({ isWrite }) => !isWrite)];
+  const row = (request: LearnedRequest) => (
+    <Request key={request.label} request={request} isDisabled={state.phase !== 'idle'} />
+  );
+  return (
+    <div className="stack" role="group" aria-label={text('list')}>
+      {writes.length > 0 && <p className="dim">{t('resilience.step.choose-text')}</p>}
+      {writes.length + pastedWrites.length === 0 && <p className="dim">{t('resilience.step.choose-none')}</p>}
+      {pastedWrites.map((label) => (
+        <p key={label}>
+          <span className="mono">{label}</span> <span className="dim">{t('resilience.pasted')}</span>
+        </p>
+      ))}
+      {writes.map(row)}
+      {reads.length > 0 && (
+        <details>
+          <summary>
+            {t('resilience.learned-reads', {
+              count: reads.length,
+              chosen: reads.filter(({ isChosen }) => isChosen).length,
+            })}
+          </summary>
+          <div className="stack">{reads.map(row)}</div>
+        </details>
+      )}
+      {state.notes.map(translate).map((note) => (
+        <p key={note} className="dim small">
+          {note}.
+        </p>
+      ))}
+    </div>
+  );
+}
+
+/** `isNext`: whether learning is the user's next step. */
+type ControlsProps = { state: LearningState; isNext: boolean };
+
+export function LearningControls({ state: { phase, addresses, requests, needsLogin }, isNext }: ControlsProps) {
+  if (phase === 'idle')
+    return (
+      <div className="row">
+        <Button variant={isNext ? 'filled' : 'default'} onClick={startLearning}>
+          {text(needsLogin ? 'log-in' : 'start')}
+        </Button>
+        {requests.length > 0 && (
+          <Button variant="subtle" onClick={onSingleClick(needsLogin ? skipLogin : forgetLearned)}>
+            {text(needsLogin ? 'skip' : 'forget')}
+          </Button>
+        )}
+      </div>
+    );
+  if (phase === 'trying' || addresses.length === 0)
+    return (
+      <span className="row dim" style={{ minHeight: 'var(--row)' }} role="status">
+        <Loader size="xs" /> {text(phase === 'trying' ? 'trying' : 'waiting')}
+      </span>
+    );
+  return (
+    <div className="row">
+      <Button variant="filled" onClick={onSingleClick(endLearning)}>
+        {text('done')}
+      </Button>
+      <span role="status">{text('use')}</span>
+      {addresses.map((address) => (
+        <a key={address} className="mono" href={address} target="_blank" rel="noreferrer">
+          {address}
+        </a>
+      ))}
+    </div>
+  );
+}
+
+function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled: boolean }) {
+  const { label, isChosen, isRejected, overwrites, said, steps } = request;
+  return (
+    <div>
+      <Checkbox
+        checked={isChosen}
+        disabled={isDisabled || isRejected}
+        onChange={() => fireAndForget(toggleLearned(request))}
+        label={<span className="mono">{label}</span>}
+        description={
+          <span className="outcome" data-tone={overwrites || isRejected ? 'retry' : 'dim'}>
+            {joinMessages(said, translate)}
+          </span>
+        }
+      />
+      {steps.length > 0 && (
+        <ol className={styles['preparation']} aria-label={t('resilience.preparation', { label })}>
+          {[...steps.entries()].map(([index, step]) => (
+            <li key={index}>
+              <span className="dim">{t('resilience.preparation.step', { number: index + 1 })}</span>{' '}
+              <span className="mono">{step.label}</span>{' '}
+              {step.isWrite && <span className="dim">{t('resilience.preparation.writes')}</span>}
+            </li>
+          ))}
+        </ol>
+      )}
+    </div>
+  );
+}
