@@ -56,10 +56,14 @@ export class NormalReads {
   }
 
   #isView(view: View, reads: readonly Read[]): boolean {
-    const due = reads.filter(({ startMs }) => this.lastWrite(view, startMs) !== undefined);
+    // A read that overlaps a write can put the old value back into a cache, until the next write.
+    const mayHaveRaced = (read: Read, write = this.missedBy(read, view)): boolean =>
+      write !== undefined && reads.some((one) => one.startMs < write.atMs && one.atMs > write.startMs);
+    const due = reads.filter((read) => this.lastWrite(view, read.startMs) !== undefined && !mayHaveRaced(read));
     // A write that is still in flight has no event yet.
     const showsPending = ({ shown = [] }: Read): boolean => shown.some((one) => !this.#responses.writes.has(one));
     return (
+      2 * due.length > reads.length &&
       new Set(due.flatMap((read) => this.shownBy(read, view) ?? [])).size >= MIN_READS &&
       due.every((read) => (this.shownBy(read, view) ? !this.missedBy(read, view) : showsPending(read)))
     );

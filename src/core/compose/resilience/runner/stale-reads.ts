@@ -1,6 +1,7 @@
-/** Stops the writes around the end of a fault, because the next one would hide a stale cache or a lost edit. Pure. */
+/** Stops the writes at the start and the end of a fault, because the next one would hide a stale cache or a lost edit. Pure. */
 import { ARRIVAL_MS } from '../audit/tally.ts';
 import { requestsOn, viewsOf } from '../claims/wrong-response.ts';
+import { isDatabase } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { View } from '../facts/normal-reads.ts';
 import type { Write } from '../recording/responses.ts';
@@ -15,6 +16,21 @@ const PROVOKING_MS = 12_000;
 const RECONNECT_MS = 35_000;
 /** Replicas with their own caches take turns, so one read is not enough. */
 const FRESH_READS = 3;
+
+/** Injects an outage after a read and not after a write, because a cache that a write has just emptied cannot go stale. */
+export function* withWarmCaches<Result>(run: Run, facts: CheckFacts, injecting: Procedure<Result>): Procedure<Result> {
+  const [{ responses }, views] = [run.timeline, viewsOf(facts)];
+  if (views.length === 0 || facts.fault === 'cut' || isDatabase(facts.usage.protocol)) return yield* injecting;
+  yield* run.perform({ type: 'send-writes', requests: [] });
+  const sinceMs = run.nowMs;
+  yield* run.until(
+    () => views.every(({ reader }) => responses.readsOf(reader, sinceMs).length > 0),
+    RESPONSE_MS + responses.roundMs,
+  );
+  const result = yield* injecting;
+  yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
+  return result;
+}
 
 /** Before the healing. Returns the views to watch after it: those whose writes were acknowledged during the fault. */
 export function* stopWrites(run: Run, facts: CheckFacts): Procedure<View[]> {
