@@ -183,7 +183,7 @@ function conditionsOf({ needsRestart }: Claim, { dependsOn = [] }: Violated, fac
   };
 }
 
-function weaknessOf(claim: Claim, violation: Violated, facts: CheckFacts): Weakness {
+export function weaknessOf(claim: Claim, violation: Violated, facts: CheckFacts): Weakness {
   const [{ kind }, { description, label, topic, remedy, counterexample }] = [claim, violation];
   const shownBy = conditionsOf(claim, violation, facts);
   const { during, trial, nowMs, timeline, edge } = facts;

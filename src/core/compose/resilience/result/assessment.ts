@@ -18,6 +18,7 @@ import type { EventOf, FaultName, RecordedEvent } from '../recording/events.ts';
 import { twiceCell } from '../claims/twice-cell.ts';
 import { Rounds } from '../races/rounds.ts';
 import { Timeline } from '../recording/timeline.ts';
+import { attributeRepair } from './repairs.ts';
 import type { Cell } from '../claims/cell.ts';
 
 /** `services` are those that its operations pass through, and `company` those of the trials that overlapped it. */
@@ -82,6 +83,7 @@ export class Assessment {
     } else if (event.type === 'learned' || event.type === 'settled') this.#followAudit();
     else if (event.type === 'trial') this.#begin(event);
     else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
+    else if (event.type === 'repair') this.#attributeRepair(event);
     else if (trial === undefined) return;
     else if (event.type === 'phase') trial.phases[event.phase] = event.atMs;
     else if (event.type === 'health') trial.health = event.results;
@@ -248,6 +250,12 @@ export class Assessment {
     const doubt = { is: 'inconclusive', reason, isContrary: true } as const;
     for (const checked of [...this.#checked.values()].flat())
       if (checked.trial === id) checked.attempt = addEvidence(checked.attempt, { doubt });
+    this.version += 1;
+  }
+
+  #attributeRepair(event: EventOf<'repair'>): void {
+    const checked = [...this.#checked.values()].flat();
+    attributeRepair(event, this.#trials, checked, ({ trial, subject }) => this.facts(trial, subject, event.atMs));
     this.version += 1;
   }
 
