@@ -1,5 +1,6 @@
 /** The model of a project. Its parameters are the truth that a verdict has to find; it shares no constant with the claims. */
 import type { Call } from '../recording/events.ts';
+import type { ResponseModel } from './responder.testing.ts';
 import type { Task } from './clock.testing.ts';
 
 /** The row that a call adds for its request. */
@@ -145,6 +146,7 @@ export type ProjectModel = {
   /** Requests from outside. */
   requests: { to: string; command: string; everyMs: number }[];
   overload?: Overload;
+  responses?: ResponseModel;
   /** Set if the user has named the POST requests, so that they are audited. */
   audit?: AuditModel;
 };

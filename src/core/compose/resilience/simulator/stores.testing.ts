@@ -97,10 +97,19 @@ export class Stores {
     const { clock, inbox } = this.#world;
     const startMs = clock.nowMs;
     this.#inFlight += 1;
-    const { outcome, status = null } = yield* send;
+    const { outcome, status = null, flags } = yield* send;
     this.#inFlight -= 1;
     if (outcome !== 'refused')
-      inbox.push({ type: 'write', atMs: clock.nowMs, serial: cause.id, own, startMs, status, location: null });
+      inbox.push({
+        type: 'write',
+        atMs: clock.nowMs,
+        serial: cause.id,
+        own,
+        startMs,
+        status,
+        location: null,
+        ...flags,
+      });
   }
 
   *drain(): Task {
