@@ -24,6 +24,8 @@ const EXHAUSTED: Reading = {
 export class AuditCounter {
   /** Few words begin with these two letters. The rest tells runs apart. */
   readonly prefix = `zq${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
+  /** Removes what the preparing steps of writes have stored. */
+  withoutSteps = (reading: Reading): Reading => reading;
   #lastSerial = 0;
   readonly #writes: SentWrite[] = [];
   readonly #client: Client;
@@ -73,7 +75,7 @@ export class AuditCounter {
       marks: [stored, ...read].flatMap(({ marks }) => marks),
       unread: [stored, ...read].flatMap(({ unread }) => unread),
     };
-    return this.#recorder.record(reading, scope === 'all', startMs, Date.now());
+    return this.#recorder.record(this.withoutSteps(reading), scope === 'all', startMs, Date.now());
   }
 
   async #readApplication(sinceMs: number): Promise<Pick<Reading, 'marks' | 'unread'>[]> {
