@@ -14,7 +14,7 @@ import { countOnce } from './count-writes.ts';
 import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
-import { stopWrites, watchViews } from './stale-reads.ts';
+import { stopWrites, watchViews, withWarmCaches } from './stale-reads.ts';
 import type { View } from '../facts/normal-reads.ts';
 import type { Job } from '../planning/schedule.ts';
 
@@ -79,7 +79,9 @@ export class TrialRun {
     // With one write at a time, the call that was cut and the lines that were logged belong to that write.
     const isSingly = fault === 'cut' && this.#job.writes === 'audited';
     if (isSingly) this.#run.start({ type: 'send-singly', gapMs: Math.min(MAX_GAP_MS, this.#lagMs) });
-    if (yield* this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
+    if (
+      yield* withWarmCaches(this.#run, this.#facts(), this.#inject([linkFault(usage, maxMs, effectOf(fault, usage))]))
+    )
       yield* this.#hold(maxMs, minimumMs(fault, usage));
     this.#views = yield* stopWrites(this.#run, this.#facts());
     yield* this.#heal();
