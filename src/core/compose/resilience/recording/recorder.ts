@@ -256,6 +256,7 @@ function describeService(service: string, replicas: readonly NodeSnapshot[]): Se
     stopSignal: lifecycle?.stopSignal ?? 'SIGTERM',
     graceMs: lifecycle?.graceMs ?? 10_000,
     hasHealthCheck: lifecycle?.hasHealthCheck ?? false,
+    ...(lifecycle?.hasInit && { hasInit: true }),
     isThrottled: (lifecycle?.cpuLimit ?? Infinity) < MIN_CORES,
     awaited: dependsOn.flatMap((dependency) => (dependency.until === 'healthy' ? dependency.service : [])),
     dependsOn: dependsOn.map((dependency) => dependency.service),
