@@ -10,9 +10,6 @@ const SCREENSHOTS = process.env['ORRERY_WRITE_SCREENSHOT'] ? [] : ['screenshot.s
 /** Startup and shutdown belong to the desktop shell, so these are not repeated in a browser. */
 const SHELL = ['past.spec.ts', 'stop.spec.ts'];
 
-/** Tests that download files: the desktop's native dialog cannot be automated. */
-const IN_A_BROWSER = ['record-files.spec.ts', 'scenarios.spec.ts'];
-
 /**
  * End-to-end tests. One at a time, because each runs a real cluster. No retries: a flaky test is a bug.
  */
@@ -50,7 +47,7 @@ export default defineConfig<object, { hostKind: HostKind }>({
     {
       name: 'electron',
       testMatch: '*.spec.ts',
-      testIgnore: [STAND_IN, ...IN_A_BROWSER, ...SCREENSHOTS],
+      testIgnore: [STAND_IN, ...SCREENSHOTS],
       use: { hostKind: 'electron' },
     },
   ],

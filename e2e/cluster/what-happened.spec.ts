@@ -1,8 +1,8 @@
 /** "What happened?": the sequence diagram of a dead node. */
-import { readFileSync } from 'node:fs';
 import { expect, test } from '../fixtures.ts';
 import { expectAccessible, PART } from '../support/accessible.ts';
 import { expectReadableLabels } from '../support/labels.ts';
+import { download } from '../support/download.ts';
 
 test('a killed datanode is explained from its last heartbeat to the transfer of the user’s record', async ({
   own,
@@ -44,11 +44,8 @@ test('a killed datanode is explained from its last heartbeat to the transfer of 
     await topology.expectState(node, 'ready');
     await timeline.open();
     await timeline.region.getByRole('button', { name: `What happened to ${node}?` }).click();
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      dialog.getByRole('button', { name: 'Save as SVG' }).click(),
-    ]);
-    expect(readFileSync(await download.path(), 'utf8')).toMatch(/^<svg .*rejoined as a new incarnation.*<\/svg>$/s);
+    const { content } = await download(dialog.getByRole('button', { name: 'Save as SVG' }));
+    expect(String(content)).toMatch(/^<svg .*rejoined as a new incarnation.*<\/svg>$/s);
   });
 });
 

@@ -1,6 +1,6 @@
 /** The Records page. */
-import { readFileSync } from 'node:fs';
 import { expect, test, type Locator, type Page } from '@playwright/test';
+import { download } from '../support/download.ts';
 
 export class RecordsPage {
   readonly table: Locator;
@@ -99,9 +99,7 @@ export class RecordsPage {
       const dialog = this.#page.getByRole('dialog', { name: 'Export records' });
       await dialog.getByRole('textbox', { name: 'Prefix' }).fill(prefix);
       await dialog.getByText(format, { exact: true }).click();
-      const saved = this.#page.waitForEvent('download');
-      await dialog.getByRole('button', { name: 'Export' }).click();
-      const text = readFileSync(await (await saved).path(), 'utf8');
+      const text = String((await download(dialog.getByRole('button', { name: 'Export' }))).content);
       await dialog.getByRole('button', { name: 'Close' }).click();
       return text;
     });

@@ -1,9 +1,10 @@
 /** Scenarios as lessons: predicting a failure's effect, running it, and reading the explanation. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { readRecording } from '#contract/recording.ts';
 import { expect, test } from '../fixtures.ts';
+import { download } from '../support/download.ts';
 
 const LESSON = `name: A worker goes
 open: { workers: 1, datanodes: 1 }
@@ -26,11 +27,8 @@ test('the running system is saved as a scenario; a scenario is predicted, run an
   await page.getByRole('button', { name: 'Save as scenario' }).click();
   const text = page.getByRole('textbox', { name: 'Text' });
   await expect(text).toHaveValue(/open:\n {2}workers: 2\n {2}datanodes: 1\n/);
-  const [download] = await Promise.all([
-    page.waitForEvent('download'),
-    page.getByRole('button', { name: 'Save as a file' }).click(),
-  ]);
-  expect(readFileSync(await download.path(), 'utf8')).toBe(await text.inputValue());
+  const { content } = await download(page.getByRole('button', { name: 'Save as a file' }));
+  expect(String(content)).toBe(await text.inputValue());
 
   await page.getByRole('button', { name: 'A partition with eventual consistency' }).click();
   await page.getByRole('radio', { name: 'Occasional stale reads' }).click();
@@ -91,11 +89,9 @@ test('a lesson recorded in the window contains the user’s request', async ({ w
   await bar.getByRole('textbox', { name: 'Name' }).fill('Six times seven');
   await window.open('Topology');
   await calculator.calculate('6 * 7', '42');
-  const download = page.waitForEvent('download');
-  await bar.getByRole('button', { name: 'Stop and save' }).click();
-  const file = await download;
-  expect(file.suggestedFilename()).toBe('Six-times-seven.orrery');
-  const { name, items } = readRecording(gunzipSync(readFileSync(await file.path())).toString('utf8'));
+  const file = await download(bar.getByRole('button', { name: 'Stop and save' }));
+  expect(file.name).toBe('Six-times-seven.orrery');
+  const { name, items } = readRecording(gunzipSync(file.content).toString('utf8'));
   expect(name).toBe('Six times seven');
   expect(JSON.stringify(items)).toContain('6 * 7');
   await expect(bar).toBeHidden();

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { _electron, type ElectronApplication, type Page } from '@playwright/test';
+import { _electron, type BrowserContext, type ElectronApplication, type Page } from '@playwright/test';
 
 /** The window's host: a browser, the Electron stub (electron-stub/), or Electron. */
 export type HostKind = 'web' | 'electron-stub' | 'electron';
@@ -20,6 +20,9 @@ export type Started = {
   ready: Promise<void>;
   application: ElectronApplication | null;
 };
+
+/** The desktop applications, by the context of their windows. */
+export const applications = new WeakMap<BrowserContext, ElectronApplication>();
 
 const ROOT = path.resolve(import.meta.dirname, '../..');
 export const COMMAND = path.join(ROOT, 'scripts/orrery.mjs');
@@ -63,6 +66,7 @@ export async function startElectron(
     args: [folder, ...args],
     env: { ...screen, ...(env as Record<string, string>) },
   });
+  applications.set(application.context(), application);
   // Without a GPU, animations cost CPU time, and Playwright's configuration does not apply to these windows.
   const still = (page: Page): void => void page.emulateMedia({ reducedMotion: 'reduce' }).catch(() => undefined);
   application.on('window', still);
