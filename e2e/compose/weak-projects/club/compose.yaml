@@ -1,4 +1,4 @@
-# A site behind a login. A restart of web ends its sessions, and one of its forms has a one-time token.
+# A site behind a login. A restart of web ends its sessions, and a vote needs a new draft and a one-time token.
 x-service: &service
   image: ${ORRERY_IMAGE:-node:24-slim}
   entrypoint: ['/usr/local/bin/node', '/club/club.mjs']

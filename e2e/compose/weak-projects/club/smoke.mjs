@@ -11,5 +11,6 @@ async function send(method, path, fields) {
 
 await send('GET', `/events/${Date.now()}?view=s3cret`);
 await send('POST', '/events', { title: 's3cret', agenda: ['s3cret'.repeat(20_000)] });
-await send('POST', '/votes', { token: await send('GET', '/form') });
+const { id } = JSON.parse(await send('POST', '/drafts', {}));
+await send('POST', '/votes', { draft: id, token: await send('GET', '/form') });
 await send('DELETE', '/events/1');

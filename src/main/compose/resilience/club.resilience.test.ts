@@ -47,15 +47,22 @@ const storedText = (): string =>
     )
     .join('\n');
 
-test('repeats the reads and the named write, and stores and prints none of their secrets', SLOW, async () => {
+test('repeats the reads and the named writes, and stores and prints none of their secrets', SLOW, async () => {
   const states: ResilienceState[] = [];
-  const { code, output } = await learn(await smokeTest(), ['POST /events'], async () => {
+  const { code, output } = await learn(await smokeTest(), ['POST /events', 'POST /drafts', 'POST /votes'], async () => {
     states.push(await runChecks());
     return EXIT.done;
   });
   const report = states[0]?.report ?? expect.unreachable(output);
   expect([code, statesOf(report, 'web')]).toEqual([EXIT.done, { refused: 'broken' }]);
-  expect(JSON.parse(baselineText(report)).requests).toEqual(['GET web:8000/events/*?view=…', 'POST web:8000/events']);
+  expect(JSON.parse(baselineText(report)).requests).toEqual([
+    'GET web:8000/events/*?view=…',
+    'POST web:8000/events',
+    'POST web:8000/votes',
+  ]);
+  expect(output).toMatch(/after POST web:8000\/drafts\n +after GET web:8000\/form\n/);
+  const failed = await (await fetch(`${await site()}/failed`)).text();
+  expect(['/drafts', '/votes'].filter((step) => failed.includes(step))).toEqual(['/votes']);
   expect(output).toContain('POST web:8000/events: reaches web → roster:8000; marked in title');
   expect(output).toContain('--write "DELETE web:8000/events/*"');
   expect(await (await fetch(`${await site()}/deletions`)).text()).toBe('1');
@@ -69,10 +76,11 @@ test('repeats the reads and the named write, and stores and prints none of their
   ]);
 });
 
-test('is inconclusive if a named write has a one-time token', SLOW, async () => {
+test('is inconclusive if a named write needs a step without consent', SLOW, async () => {
   const { code, output } = await learn(await smokeTest(), ['POST /votes']);
   expect(code).toBe(EXIT.inconclusive);
-  expect(output).toContain('POST web:8000/votes: a copy got 403, probably because its token works only once');
+  expect(output).toContain('step 2 of 2, POST web:8000/votes, was rejected; a copy got 409');
+  expect(output).toContain('Add --write "POST web:8000/drafts"');
 });
 
 test.for([
