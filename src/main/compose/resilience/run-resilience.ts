@@ -132,17 +132,14 @@ async function startWorkload(
   recorder: Recorder,
   record: (...events: Input[]) => void,
 ): Promise<Effects> {
-  const counter = new AuditCounter(
-    client,
-    readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes),
-    project.closed,
-    storeLogin,
-  );
+  const lookups = readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes);
+  const counter = new AuditCounter(client, lookups, project.closed, storeLogin);
   const traffic = await startTraffic(project, requests, recordingObserver(recorder, counter, record), {
     expected,
     rate,
   });
   recorder.targets = traffic.requests.map(({ target }) => target);
+  for (const lookup of lookups) lookup.pace = traffic.requests.find(({ target }) => target.service === lookup.service);
   const ended = AbortSignal.any([signal, project.closed]);
   const nodes = async () => (await project.snapshot()).nodes;
   const supplies = new LearnedSupplies(traffic.requests, learned?.chains, { nodes, signal: ended, record });
