@@ -1,6 +1,7 @@
 /** Counts marked writes through the application, with the requests of `--read`. */
 import { isMarked, withMark } from '#core/compose/workload/marked-request.ts';
 import { markOf, SERIAL_DIGITS, type Place, type Reading } from '#core/compose/resilience/recording/reading.ts';
+import { bodySaysFailure } from '#core/compose/resilience/recording/response-body.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { ProjectRequest } from './project-request.ts';
 
@@ -75,10 +76,14 @@ export class ApplicationRead {
     const headers = Object.entries(marked.headers).filter(([name]) => name.toLowerCase() !== 'accept-encoding');
     const chunks: Buffer[] = [];
     let bytes = 0;
+    const { pace } = this.#request;
+    if (pace && !(await pace.takeTurn(signal))) throw new Error('its quota is used up');
+    const sentMs = Date.now();
     const deadline = AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]);
     const { outcome, status } = await this.#request
       .send({ ...marked, headers: Object.fromEntries(headers) }, nodes, {
         signal: deadline,
+        onStatus: (status, headers = {}) => pace?.adaptPace({ status: status ?? 0, headers, body: null }, sentMs),
         onData(chunk) {
           bytes += chunk.length;
           if (bytes <= BODY_BYTES_MAX) chunks.push(chunk);
@@ -89,6 +94,8 @@ export class ApplicationRead {
     if (bytes > BODY_BYTES_MAX) throw new Error('its response is larger than 16 MiB');
     const isMissing = status === 404 && serial !== null;
     if (status >= 300 && !isMissing) throw new Error(`it got the status ${status}`);
-    return { isFound: !isMissing, text: Buffer.concat(chunks).toString('latin1') };
+    const text = Buffer.concat(chunks).toString('latin1');
+    if (serial === null && bodySaysFailure(text)) throw new Error('its body reports a failure');
+    return { isFound: !isMissing, text };
   }
 }
