@@ -50,7 +50,12 @@ export class DockerStoreClients {
     if (first === undefined)
       throw new OrreryError('store-client-failed', { reason: 'the server is in no Docker network' });
     const [network] = first;
-    const base = tapOptions(await image(), { ...labels, [STORE_CLIENT_LABEL]: project }, { arguments: [], rights: {} });
+    const base = tapOptions(
+      `store-client-${project}`,
+      await image(),
+      { ...labels, [STORE_CLIENT_LABEL]: project },
+      { arguments: [], rights: {} },
+    );
     const container = await call(
       docker.createContainer({
         ...base,

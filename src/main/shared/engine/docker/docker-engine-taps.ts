@@ -2,6 +2,7 @@
  * Starts taps: sidecar containers that capture the packets of a user's container and inject network faults. A tap
  * shares only that container's network namespace.
  */
+import { randomBytes } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { createInterface } from 'node:readline';
 import type Docker from 'dockerode';
@@ -49,8 +50,8 @@ export class DockerTaps implements TapHost {
     // containers.
     if (container === null && !(await hasControlGroups()))
       throw new OrreryError('tap-refused', { container: MACHINE, reason: 'this Docker has no cgroups' });
-    await this.#checkTappable(container);
     const options = tapOptions(
+      `tap-${await this.#checkTappable(container)}`,
       await image(),
       labels,
       container === null ? ON_LOOPBACK : inNetwork(`container:${container}`),
@@ -73,7 +74,7 @@ export class DockerTaps implements TapHost {
   /** Starts a tap that has no network. */
   async startIsolatedTap(): Promise<TapProcess> {
     const { client, image, labels } = this.#options;
-    const options = tapOptions(await image(), labels, inNetwork('none'));
+    const options = tapOptions('kernel-check', await image(), labels, inNetwork('none'));
     return startOrRemove(client, await client.call(client.docker.createContainer(options)));
   }
 
@@ -88,15 +89,18 @@ export class DockerTaps implements TapHost {
     const release = async (): Promise<void> => {
       await Promise.all(placeholders.map((placeholder) => placeholder.close()));
     };
-    const options = {
-      ...tapOptions(await image(), labels, { arguments: [], rights: { NetworkMode: network } }),
+    const options = async () => ({
+      ...tapOptions(`address-holder-${network}`, await image(), labels, {
+        arguments: [],
+        rights: { NetworkMode: network },
+      }),
       // A placeholder container just idles until stdin closes. It cannot run the tap program: without capabilities,
       // that program would exit at once and release the address.
       Cmd: [...LOW_MEMORY_FLAGS, '-e', 'process.stdin.resume()'],
-    };
+    });
     try {
       for (let tries = 0; tries < PLACEHOLDERS_MAX; tries += 1) {
-        const container = await call(docker.createContainer(options));
+        const container = await call(docker.createContainer(await options()));
         placeholders.push(await startOrRemove(client, container));
         const { NetworkSettings: settings } = await call(container.inspect());
         if (settings.Networks[network]?.IPAddress === address) break;
@@ -108,13 +112,14 @@ export class DockerTaps implements TapHost {
     }
   }
 
-  /** Checks that a container can be tapped: it must be running, and must not use the host's network. */
-  async #checkTappable(container: string | null): Promise<void> {
-    if (container === null) return;
+  /** Checks that a container can be tapped: it must be running, and must not use the host's network. Returns its name. */
+  async #checkTappable(container: string | null): Promise<string> {
+    if (container === null) return 'host-network';
     const { docker, call } = this.#options.client;
     const inspected = await call(docker.getContainer(container).inspect(), { node: container }).catch(nullIfUnknown);
     if (inspected?.State.Running !== true) throw new OrreryError('container-gone', { container });
     if (inspected.HostConfig.NetworkMode === 'host') throw new OrreryError('no-own-network', { container });
+    return inspected.Name.replace(/^\//, '');
   }
 }
 
@@ -195,11 +200,14 @@ const ON_LOOPBACK: TapPlacement = {
 
 /** Creation options for a helper container that runs until the panel closes the container's stdin. */
 export function tapOptions(
+  purpose: string,
   image: string,
   labels: Record<string, string>,
   placement: TapPlacement,
 ): Docker.ContainerCreateOptions {
   return {
+    // The suffix tells it from a predecessor that is still being removed, and from the helper of another Orrery.
+    name: `orrery-${purpose.replaceAll(/[^\w.-]/g, '-')}-${randomBytes(3).toString('hex')}`,
     Image: image,
     Cmd: [...LOW_MEMORY_FLAGS, 'tap', ...placement.arguments],
     User: '0:0',
