@@ -154,8 +154,8 @@ test('DNS: the queried name, and whether it resolved', () => {
   expect(whole(request, said('\x01\0', '\x01'))).toEqual({ count: 1, isTimed: true });
   expect(whole(request, said('\x81\x80', '\x01'))).toBeNull();
   expect(whole(response, said('\x81\x83', '\x01'))).toMatchObject({ errors: 1 });
-  expect(whole(lookupIn, said('\x81\x83', '\x01'))).toEqual({ host: 'web1.local', isFound: false });
-  expect(whole(lookupIn, said('\x81\x80', '\x1c'))).toEqual({ host: 'web1.local', isFound: true });
+  expect(whole(lookupIn, said('\x81\x83', '\x01'))).toEqual({ host: 'web1.local', isFound: false, addresses: [] });
+  expect(whole(lookupIn, said('\x81\x80', '\x1c'))).toEqual({ host: 'web1.local', isFound: true, addresses: [] });
   // Ignores queries and reverse lookups.
   for (const text of [said('\x01\0', '\x01'), said('\x81\x83', '\x0c')]) expect(whole(lookupIn, text)).toBeNull();
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { imagesToBuild, missingServiceError, neededFirst, portConflict, readConfig } from './images.ts';
+import { imagesToBuild, missingServiceError, portConflict, readConfig, startStages } from './images.ts';
 
 test('rebuilds locally built images, and leaves pulled, loaded or missing ones to `up`', () => {
   const services = {
@@ -31,6 +31,8 @@ test('the error for an unknown service lists the existing ones', () => {
   expect(missingServiceError(config, ['app', 'web'])).toBe('blog has no service web; it has nginx, app');
 });
 
+const stagesOf = (services: object) => startStages(readConfig([JSON.stringify({ name: 'shop', services })]).services);
+
 test('services that are called right after they start come first', () => {
   const services = {
     api: {
@@ -42,5 +44,20 @@ test('services that are called right after they start come first', () => {
     cache: {},
     page: { depends_on: { cache: { condition: 'service_healthy' } } },
   };
-  expect(neededFirst(readConfig([JSON.stringify({ name: 'shop', services })]).services)).toEqual(['api', 'db']);
+  expect(stagesOf(services)).toEqual([
+    ['api', 'db', 'migrate'],
+    ['web', 'cache', 'page'],
+  ]);
+});
+
+test('a service starts in the second stage only if the first has met its conditions', () => {
+  const [healthy, completed] = [{ condition: 'service_healthy' }, { condition: 'service_completed_successfully' }];
+  const services = {
+    db: {},
+    seed: {},
+    api: { depends_on: { seed: completed, db: {} } },
+    worker: { depends_on: { db: healthy } },
+    web: { depends_on: { api: {}, seed: completed } },
+  };
+  expect(stagesOf(services)).toEqual([['db', 'seed', 'api', 'worker'], ['web']]);
 });

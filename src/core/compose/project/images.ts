@@ -12,8 +12,8 @@ export type ServiceImage = {
   usesExistingImage: boolean;
   /** Published host ports, such as `8000/tcp`. */
   ports: string[];
-  /** The services that this one depends on with the condition `service_started`. */
-  needs: string[];
+  /** The services that this one depends on. */
+  needs: { service: string; condition: string }[];
 };
 
 export type ComposeConfig = { name: string; services: ServiceImage[] };
@@ -27,6 +27,8 @@ type ServiceConfig = {
   depends_on?: string[] | Record<string, Need>;
 };
 type Need = { condition?: string };
+
+const STARTED = 'service_started';
 
 /** Returns the services that conflict over host port `port`, or null if at most one service publishes it. */
 export function portConflict({ services }: ComposeConfig, port: number): string[] | null {
@@ -65,21 +67,27 @@ export function readConfig(output: readonly string[]): ComposeConfig {
   return { name, services: list };
 }
 
-/**
- * Returns the dependencies with the condition `service_started`. Orrery starts them first, so that packet capture is
- * attached before they are called. With the other conditions (healthy, completed), Compose already waits long enough.
- */
-function needsIn(needs: ServiceConfig['depends_on'] = []): string[] {
-  if (Array.isArray(needs)) return needs;
-  return Object.entries(needs).flatMap(([service, { condition }]) =>
-    condition === 'service_healthy' || condition === 'service_completed_successfully' ? [] : service,
-  );
+function needsIn(needs: ServiceConfig['depends_on'] = []): ServiceImage['needs'] {
+  if (Array.isArray(needs)) return needs.map((service) => ({ service, condition: STARTED }));
+  return Object.entries(needs).map(([service, { condition = STARTED }]) => ({ service, condition }));
 }
 
-/** Returns the dependencies to start first, so that packet capture is attached before other services call them. */
-export function neededFirst(services: readonly ServiceImage[]): string[] {
-  const needed = new Set(services.flatMap(({ needs }) => needs));
-  return services.flatMap(({ service }) => (needed.has(service) ? service : []));
+/**
+ * Splits a start in two, so that taps are attached to the services that are called as soon as they have started. With
+ * other conditions, Compose already waits long enough. The second stage need not wait for anything of the first.
+ */
+export function startStages(services: readonly ServiceImage[]): [first: string[], second: string[]] {
+  const all = services.flatMap(({ service: by, needs }) => needs.map((need) => ({ by, ...need })));
+  const first = new Set(all.flatMap(({ service, condition }) => (condition === STARTED ? service : [])));
+  const isMet = ({ service, condition }: (typeof all)[number]): boolean =>
+    condition === STARTED ||
+    all.some((one) => first.has(one.by) && one.service === service && one.condition === condition);
+  for (const member of first)
+    for (const need of all)
+      if (need.by === member) first.add(need.service);
+      else if (need.service === member && !isMet(need)) first.add(need.by);
+  const names = services.map(({ service }) => service);
+  return [names.filter((name) => first.has(name)), names.filter((name) => !first.has(name))];
 }
 
 /**

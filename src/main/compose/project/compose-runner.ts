@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
-import { imagesToBuild, neededFirst, portConflict, type ComposeConfig } from '#core/compose/project/images.ts';
+import { imagesToBuild, portConflict, startStages, type ComposeConfig } from '#core/compose/project/images.ts';
 import type { DockerProjects } from '../../shared/engine/docker/docker-engine-projects.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import {
@@ -58,10 +58,9 @@ export class ComposeRunner {
     if (config === null) return this.run(target, ['up', '-d', '--build'], signal);
     const build = imagesToBuild(config.services, await target.docker.builtImages());
     if (build.length > 0) await this.run(target, ['build', ...serviceArguments(build)], signal);
-    // An empty list starts all services.
-    const start = async (services: readonly string[]): Promise<void> => {
+    const up = async (...args: string[]): Promise<void> => {
       try {
-        await this.run(target, ['up', '-d', ...serviceArguments(services)], signal);
+        await this.run(target, ['up', ...args], signal);
       } catch (error) {
         const { code, details } = toOrreryError(error);
         // If two of the project's own services publish the port, name them instead of reporting it as taken.
@@ -71,12 +70,14 @@ export class ComposeRunner {
         throw new OrreryError('compose-failed', { reason, output: '' });
       }
     };
-    const dependencies = onDependenciesUp === undefined ? [] : neededFirst(config.services);
-    if (dependencies.length > 0) {
-      await start(dependencies);
-      await onDependenciesUp?.();
-    }
-    await start([]);
+    const [first, second] = startStages(config.services);
+    if (onDependenciesUp === undefined || first.length === 0 || second.length === 0) return up('-d');
+    // `up` runs a finished job again, so the second stage leaves out its dependencies. A container that was created in
+    // that way would lack them in its labels, so all are created beforehand.
+    await up('--no-start');
+    await up('-d', '--no-recreate', ...serviceArguments(first));
+    await onDependenciesUp();
+    await up('-d', '--no-recreate', '--no-deps', ...serviceArguments(second));
   }
 
   /**

@@ -87,13 +87,14 @@ test('a partly started project stays open for inspection until an update fixes i
   expect(await containers()).toBe('');
 });
 
-test('captures the calls of a job that exits within a second', async () => {
+test('captures the calls of a job that exits within a second, and runs a seed job once', async () => {
   const run = (code: string) =>
     `image: "\${ORRERY_IMAGE}", init: true, entrypoint: [/usr/local/bin/node, -e, "${code}"]`;
   const store = "require('http').createServer((_, answer) => answer.end()).listen(80)";
   // The store may need a moment to listen.
   const job = "const ask = () => fetch('http://store').then(() => process.exit(), () => setTimeout(ask, 20)); ask()";
-  const services = `  store: { ${run(store)} }\n  job: { ${run(job)}, depends_on: [store] }\n`;
+  const seeded = 'depends_on: { seed: { condition: service_completed_successfully } }';
+  const services = `  seed: { ${run("console.log('seeded')")} }\n  store: { ${run(store)}, ${seeded} }\n  job: { ${run(job)}, depends_on: [store] }\n`;
   writeFileSync(path.join(folder, 'compose.yaml'), `services:\n${services}`);
   await open();
   // Attempts that the store refused before it listened count as failed requests.
@@ -105,5 +106,9 @@ test('captures the calls of a job that exits within a second', async () => {
       succeeded: requests - failed,
     }));
   await expect.poll(connections).toEqual([{ from: 'job', to: 'store', port: 80, succeeded: 1 }]);
+  expect(await docker('logs', `${name}-seed-1`)).toBe('seeded');
+  const { nodes } = await snapshotOf(panel);
+  expect(nodes.find(({ node }) => node === 'job')?.service?.dependsOn).toMatchObject([{ service: 'store' }]);
+  expect(await docker('ps', '--format', '{{.Names}}')).toContain(`orrery-tap-${name}-store-1-`);
   await panel.handlers['projects.close']({ then: 'as-before' });
 });

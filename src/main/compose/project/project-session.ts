@@ -123,7 +123,8 @@ export class ProjectSession {
   /** Attaches taps to the dependencies that are already running, before their dependents start. */
   async measureDependencies(signal: AbortSignal): Promise<void> {
     await this.refresh();
-    for (const { container } of this.containers) this.#dependencies.add(container.service);
+    for (const { container } of this.containers)
+      if (container.state !== 'created') this.#dependencies.add(container.service);
     await this.refresh();
     await this.taps.waitUntilStarted(signal);
   }
