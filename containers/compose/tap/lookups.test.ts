@@ -69,3 +69,14 @@ test.each<[string, readonly Answer[], string[]]>([
   expect(failedAfter(responses)).toEqual(failed);
   expect(failedAfter(responses, { peer: '10.0.0.53', peerPort: 53, localPort: 40_000 })).toEqual(failed);
 });
+
+test.each([
+  ['mail', 'mail.test'],
+  ['\x1b[2J', undefined],
+])('an address behind an alias has the name that was looked up, if that is a host name: %j', (label, name) => {
+  const wire = new Wire();
+  const alias = '\xc0\x0c\0\x05\0\x01\0\0\0\x3c\0\x04\x02lb\0';
+  const address = '\x02lb\0\0\x01\0\x01\0\0\0\x3c\0\x04\x0a\0\0\x09';
+  wire.datagram(DOCKER, `id\x81\x80\0\x01\0\x02\0\0\0\0\x04${label}\x04test\0\0\x01\0\x01${alias}${address}`);
+  expect(wire.traffic.lookups.nameOf('10.0.0.9')).toBe(name);
+});

@@ -36,12 +36,13 @@ test('MongoDB: commands are named with their collections, and failures are detec
     commands: ['find orders', 'ping', 'insert logs'],
   });
   const found = mongo(1, 7, `\x03cursor\0${document(`\x04firstBatch\0${document(ok(0))}`)}${ok(1)}`);
-  const failed = mongo(2, 8, ok(0) + text('errmsg', 'no'));
-  const rejected = mongo(3, 9, `${int('n', 0)}\x04writeErrors\0${document(`\x030\0${document('')}`)}${ok(1)}`);
+  const failed = mongo(2, 8, ok(0) + text('errmsg', 'no') + int('code', 112));
+  const duplicate = document(int('index', 0) + int('code', 11_000));
+  const rejected = mongo(3, 9, `${int('n', 0)}\x04writeErrors\0${document(`\x030\0${duplicate}`)}${ok(1)}`);
   expect(hear(found + failed + rejected)?.streams).toEqual([
     { stream: 7, isError: false },
-    { stream: 8, isError: true },
-    { stream: 9, isError: true },
+    { stream: 8, isError: true, errorCode: '112' },
+    { stream: 9, isError: true, errorCode: '11000' },
   ]);
 });
 

@@ -10,11 +10,11 @@ const DNS_PORT = 53;
 const OPAQUE: readonly TapProtocol[] = ['tcp', 'tls'];
 
 export class OutsideCalls {
-  readonly #isInside: (address: string) => boolean;
+  readonly #insideAddresses: () => readonly string[];
   readonly #counts = new Map<string, Count>();
 
-  constructor(isInside: (address: string) => boolean) {
-    this.#isInside = isInside;
+  constructor(insideAddresses: () => readonly string[]) {
+    this.#insideAddresses = insideAddresses;
   }
 
   add(service: string, flows: readonly TapFlow[]): void {
@@ -37,7 +37,8 @@ export class OutsideCalls {
 
   /** Addresses are looked up only now, because a container can be called before Orrery knows its address. */
   get list(): OutsideCall[] {
-    const outside = [...this.#counts.values()].filter(({ peer }) => !this.#isInside(peer));
+    const inside = this.#insideAddresses();
+    const outside = [...this.#counts.values()].filter(({ peer }) => !inside.includes(peer));
     return [...Map.groupBy(outside, ({ service, host }) => `${service} ${host}`).values()].map((counts) => {
       const [{ service, host }] = counts as [Count];
       return { service, host, calls: counts.reduce((sum, count) => sum + callsOf(count), 0) };

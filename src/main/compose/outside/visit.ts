@@ -43,6 +43,9 @@ export class Visit implements AsyncDisposable {
   readonly #noted = new Set<string>();
   readonly #ofReads = new Set<string>();
   #activeMs = 0;
+  /** When the first write was sent, and how much later the first call to the outside followed. */
+  #firstWriteMs = Infinity;
+  #lagMs = 0;
 
   static async begin(context: Context): Promise<Visit> {
     await using undo = new AsyncDisposableStack();
@@ -57,17 +60,26 @@ export class Visit implements AsyncDisposable {
   private constructor(context: Context) {
     const { taps } = context.session;
     this.#context = context;
-    this.#calls = new OutsideCalls((address) => taps.insideAddresses.includes(address));
+    this.#calls = new OutsideCalls(() => taps.insideAddresses);
     this.#undo.defer(
       taps.watchFlows((node, flows) => {
         this.#calls.add(this.#serviceOf(node), flows);
+        if (this.#lagMs === 0 && this.#calls.list.length > 0)
+          this.#lagMs = Math.min(Math.max(0, Date.now() - this.#firstWriteMs), JOBS_MS.asking);
         if (flows.some(({ requests, opened, waiting }) => requests + opened + waiting > 0)) this.#activeMs = Date.now();
       }),
     );
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#undo.disposeAsync();
+  /** A block outlasts the jobs of the last writes, until none has tried to call the outside for a while. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const attempts = (): number => this.#calls.list.reduce((sum, { calls }) => sum + calls, 0);
+    const deadlineMs = Date.now() + JOBS_MS.asking + this.#lagMs;
+    for (let seen = 0; this.blockFailed?.aborted === false && attempts() > seen && Date.now() < deadlineMs;) {
+      seen = attempts();
+      await delay(QUIET_MS + this.#lagMs);
+    }
+    await this.#undo.disposeAsync();
   }
 
   /** The calls to hosts that neither a read nor the first copy of a write has called. */
@@ -100,6 +112,7 @@ export class Visit implements AsyncDisposable {
       return send();
     }
     this.#calls.clear();
+    this.#firstWriteMs = Math.min(this.#firstWriteMs, Date.now());
     const result = await send();
     await this.#awaitJobs(isAccepted(result));
     const calls = this.#calls.list;

@@ -156,6 +156,22 @@ test('refuses connections from the targeted caller until the fault is healed', a
 });
 
 test.each([
+  ['data', "setInterval(() => socket.write('.'), 200)"],
+  ['a keepalive', 'socket.setKeepAlive(true, 1000)'],
+])('a refusal that meets %s also ends the session at the callee', async (_, send) => {
+  const serve = "(socket) => socket.resume().on('error', () => console.log('reset'))";
+  const server = await project.run([], ['-e', `net.createServer(${serve}).listen(8080, () => console.log('up'))`]);
+  await project.firstLine(server);
+  const connect = `const socket = net.connect(8080, '${server}', () => console.log('open'))`;
+  const client = await project.run([], ['-e', `${connect}; ${send}`]);
+  await project.firstLine(client);
+  const tap = await attachTap({ host: host(), container: server });
+  onTestFinished(() => tap.close());
+  await tap.apply(fault({ peers: [await project.addressOf(client)], effects: [{ kind: 'refusal', share: 1 }] }));
+  await expect.poll(() => docker('logs', server)).toContain('reset');
+});
+
+test.each([
   ['callee', 'answered'],
   ['caller', 'reset'],
 ])('a cut at the %s resets the caller after its call was served, and is logged as %s', async (end, outcome) => {

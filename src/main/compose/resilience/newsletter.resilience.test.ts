@@ -1,0 +1,95 @@
+/** A write whose job calls a container outside the project. That container's log is the ground truth. */
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import type { OutsidePolicy, OutsideQuestion } from '#contract/outside-schema.ts';
+import type { ResilienceState } from '#contract/resilience-schema.ts';
+import { docker } from '../tap/tapped-project.testing.ts';
+import { openWeakProject, RUN_LIMIT_MS, type WeakProject } from './weak-project.testing.ts';
+
+const { signal } = new AbortController();
+const SLOW = { tags: ['slow'], timeout: RUN_LIMIT_MS };
+const PROVIDER = `require('http').createServer((_, response) => (console.log('mail'), response.end()))
+  .listen(8000, () => console.log('listening'))`;
+const CALLS = { text: 'resilience.outside.calls', values: { service: 'worker', host: 'provider:8000' } };
+let project: WeakProject;
+
+const logged = async (container: string, word: string): Promise<number> =>
+  (await docker('logs', `${project.name}-${container}`)).split(word).length - 1;
+
+beforeAll(async () => {
+  const { name } = (project = await openWeakProject('newsletter'));
+  const image = await docker('inspect', '--format', '{{.Image}}', `${name}-web-1`);
+  const network = ['--network', `${name}_default`, '--network-alias', 'provider'];
+  await docker(
+    'run',
+    '-d',
+    '--name',
+    `${name}-provider`,
+    ...network,
+    '--entrypoint',
+    '/usr/local/bin/node',
+    image,
+    '-e',
+    PROVIDER,
+  );
+  await expect.poll(() => logged('provider', 'listening')).toBe(1);
+}, RUN_LIMIT_MS);
+afterEach(() => project.client.call('resilience.stop', undefined), RUN_LIMIT_MS);
+afterAll(async () => {
+  await docker('rm', '--force', `${project.name}-provider`);
+  await project.close();
+}, RUN_LIMIT_MS);
+
+const start = (path: string, outside?: OutsidePolicy) =>
+  project.client.call('resilience.start', {
+    faults: ['stop'],
+    only: ['worker'],
+    requests: [`POST web:8000${path}`],
+    outside,
+  });
+
+async function until(isReached: (state: ResilienceState) => unknown): Promise<ResilienceState> {
+  for await (const state of project.client.stream('resilience.follow', undefined, signal))
+    if (state !== null && (state.progress === null || isReached(state))) return state;
+  throw new Error('the stream ended');
+}
+
+async function question(): Promise<OutsideQuestion> {
+  for await (const one of project.client.stream('outside.follow', undefined, signal)) if (one !== null) return one;
+  throw new Error('the stream ended');
+}
+
+test('a write that stays in the project gets no warning', SLOW, async () => {
+  await start('/likes');
+  expect(await until(({ progress }) => progress?.step === 'watching')).toMatchObject({ progress: { warnings: [] } });
+});
+
+test('waits for the job of one copy and asks; without consent, no other is sent', SLOW, async () => {
+  await start('/signups?after=1500', 'ask');
+  const { id, messages } = await question();
+  expect(messages).toMatchObject([CALLS]);
+  await project.client.call('outside.answer', { id, answer: 'cancel' });
+  expect(await until(() => false)).toMatchObject({ failure: null, report: null });
+  expect(await logged('provider', 'mail')).toBe(1);
+});
+
+test('the block holds through a restart, and ends with the run', SLOW, async () => {
+  const [mails, worker] = [await logged('provider', 'mail'), `${project.name}-worker-1`];
+  await start('/signups', 'block');
+  await until(({ progress }) => progress?.step === 'watching');
+  await docker('restart', worker);
+  const failures = await logged('worker-1', 'failed');
+  await expect.poll(() => logged('worker-1', 'failed')).toBeGreaterThan(failures + 5);
+  expect(await logged('provider', 'mail')).toBe(mails);
+  await project.client.call('resilience.stop', undefined);
+  expect(await logged('provider', 'mail')).toBe(mails);
+  expect(await project.client.call('faults.heal', { fault: 'all' })).toMatchObject({ clean: true });
+});
+
+test('a script is warned before the first fault', SLOW, async () => {
+  await start('/signups');
+  const { progress } = await until((state) => state.progress?.warnings?.length);
+  expect(progress).toMatchObject({
+    trial: null,
+    warnings: [{ values: CALLS.values }, { text: 'resilience.outside.options' }],
+  });
+});
