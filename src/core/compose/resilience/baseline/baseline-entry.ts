@@ -4,6 +4,7 @@
  */
 import { z } from 'zod';
 import { exceeds, TOLERANCES } from '../../../shared/statistics.ts';
+import { pinnedDestination } from '../audit/pinned.ts';
 import { OVERDUE_MS } from '../claims/exposure.ts';
 import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
@@ -11,7 +12,7 @@ import { isFailing, type OperationResult } from '../facts/operations.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
-import type { Cell, CellState } from '../claims/cell.ts';
+import type { Cell, CellState, Weakness } from '../claims/cell.ts';
 import { requestsOf } from '../result/comparison.ts';
 import { FIRST_FAULTS } from '../result/coverage.ts';
 import type { ConnectionRow, ResilienceReport } from '../result/report.ts';
@@ -20,6 +21,8 @@ const STATES = ['fine', 'slower', 'broken', 'weak', 'unclear'] as const satisfie
 export const entrySchema = z.object({
   state: z.enum(STATES),
   weaknesses: z.array(z.string()).default([]),
+  /** Each write that has a race, with its effect. */
+  races: z.array(z.string()).optional(),
   /** The kinds of weak spots that the check could not see. */
   unseen: z.array(z.string()).optional(),
   /** Latency that the fault added to the slowest operation, ms. */
@@ -45,6 +48,8 @@ export const entrySchema = z.object({
         connections: z.number().exactOptional(),
         outageMs: z.number().exactOptional(),
         earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
+        storedOnce: z.array(z.string()).exactOptional(),
+        destinations: z.array(pinnedDestination).exactOptional(),
       }),
     )
     .optional(),
@@ -54,10 +59,23 @@ export type BaselineEntry = z.infer<typeof entrySchema>;
 /** Entries without `recoveredUpToMs` are of releases whose outages were shorter than this. */
 const EARLIER_OUTAGE_MS = 20_000;
 
-/** Describes the first way, other than a new weak spot, in which the check is worse than `before`; null if there is none. */
-export function findRegression(before: BaselineEntry, cell: Cell, after: BaselineEntry): ResilienceMessage | null {
+export const raceOf = ({ race }: Weakness): string[] => (race ? [`${race.request}: ${race.effect}`] : []);
+
+/**
+ * Describes the first way, other than a new weak spot, in which the check is worse than `before`; null if there is none.
+ * @param readBodies whether the baseline's run saw the failures that only a body shows
+ */
+export function findRegression(
+  before: BaselineEntry,
+  cell: Cell,
+  after: BaselineEntry,
+  readBodies: boolean,
+): ResilienceMessage | null {
+  const isHidden = ({ failsByBody }: OperationResult): boolean => !readBodies && failsByBody === true;
+  const failing = operationsIn(cell, (operation) => isFailing(operation) && !isHidden(operation));
+  if (failing.length === 0 && cell.operations.some(isHidden)) return null;
   const wasWorking = before.state === 'fine' || before.state === 'slower';
-  const hasNewFailure = operationsIn(cell, isFailing).some((operation) => before.unaffected?.includes(operation));
+  const hasNewFailure = failing.some((operation) => before.unaffected?.includes(operation));
   if (hasNewFailure || (wasWorking && after.state === 'broken' && cell.fault !== 'cut'))
     return message('resilience.worse.fails');
   // A backoff grows with the outage.
@@ -81,12 +99,17 @@ export function findRegression(before: BaselineEntry, cell: Cell, after: Baselin
 export function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cell): BaselineEntry {
   const row = rows.find((one) => isOnEdge(one, edge));
   const { state, weaknesses, unseen } = cell;
-  const shownBy = weaknesses.flatMap((one) => (one.shownBy ? [[one.kind, one.shownBy] as const] : []));
+  const races = weaknesses.flatMap(raceOf).toSorted();
+  const shownBy = weaknesses.flatMap(({ kind, shownBy: own }) => {
+    const storedOnce = [...new Set(weaknesses.flatMap((one) => (one.kind === kind && one.shownBy?.storedOnce) || []))];
+    return own ? [[kind, { ...own, ...(storedOnce.length > 0 && { storedOnce }) }] as const] : [];
+  });
   const unaffected =
     FIRST_FAULTS.includes(cell.fault) && (state === 'broken' || state === 'weak') ? operationsIn(cell, copes) : [];
   return {
     state,
-    weaknesses: weaknesses.map(({ kind }) => kind).toSorted(),
+    weaknesses: [...new Set(weaknesses.map(({ kind }) => kind))].toSorted(),
+    ...(races.length > 0 && { races }),
     ...(unseen && { unseen: unseen.map(({ kind }) => kind).toSorted() }),
     ...addedLatencyOf(row, cell),
     ...timeoutOf(cell),

@@ -6,7 +6,6 @@
 import { z } from 'zod';
 import { OrreryError } from '#protocol/errors.ts';
 import { decodeText, detectEncoding } from '../../../shared/input/file-encoding.ts';
-import type { WeaknessKind } from '../weakness-kind.ts';
 import { CLAIMS, isWeaknessKind, WEAKNESS_KINDS } from '../claims/claims.ts';
 import {
   connectionKey,
@@ -19,16 +18,14 @@ import {
 } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
-import { entrySchema, findRegression, toEntry, type BaselineEntry } from './baseline-entry.ts';
+import { entrySchema, findRegression, raceOf, toEntry, type BaselineEntry } from './baseline-entry.ts';
 import type { Cell, Weakness } from '../claims/cell.ts';
 import { cellsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from '../result/comparison.ts';
-import { FIRST_FAULTS, isStoreLink } from '../result/coverage.ts';
+import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
-
-/** Raised when faults become harsher. 1 added the long outage and responses that stop halfway. */
-const REVISION = 1;
-/** The outage of `refused` before revision 1. */
-const SHORT_OUTAGE_MS = 6_000;
+import { changedDestinations, pinnedDestination } from '../audit/pinned.ts';
+import { destinationsOf, destinationsToPin } from '../audit/summary.ts';
+import { READS_BODIES, REVISION, revisionOf, unknownTo } from './revisions.ts';
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
@@ -39,31 +36,12 @@ const baselineFile = z.object({
   services: entries.optional(),
   /** The requests that Orrery sent, masked. Missing in the baselines of earlier releases. */
   requests: z.array(z.string()).optional(),
+  /** Where the audited writes landed. */
+  destinations: z.array(pinnedDestination).optional(),
 });
 export type Baseline = z.infer<typeof baselineFile>;
 
-const LATER_KINDS: readonly WeaknessKind[] = ['crashes', 'false-success', 'repeated-write', 'pool-leak'];
-
-/** The weak spots that earlier releases found, each with the faults under which they did. */
-const isFirstKind = (kind: WeaknessKind, fault: FaultName): boolean =>
-  FIRST_FAULTS.includes(fault) && (kind === 'no-timeout' ? fault === 'hung' : !LATER_KINDS.includes(kind));
-
-/** Whether it takes the faults of revision 1 to show this weak spot. */
-function needsHarsherFault({ said, evidence }: Weakness, fault: FaultName): boolean {
-  if (/no-timeout\.(?:body|login|stranded)$/.test(said.text)) return true;
-  const { steps = [], faultMs = 0 } = evidence ?? {};
-  const end = said.text.endsWith('no-recovery.gives-up') ? steps.at(-1) : steps.find(({ type }) => type === 'exit');
-  return fault === 'refused' && end !== undefined && end.atMs > SHORT_OUTAGE_MS && end.atMs < faultMs;
-}
-
-/** Whether the release that wrote the baseline could have found this weak spot. The audit came with `requests`. */
-function knows({ revision, services, requests }: Baseline, weakness: Weakness, fault: FaultName): boolean {
-  const { kind } = weakness;
-  if (revision === undefined && needsHarsherFault(weakness, fault)) return false;
-  if (services === undefined) return isFirstKind(kind, fault);
-  return requests !== undefined || !(fault === 'kill' || kind === 'lost-work' || kind === 'partial-write');
-}
-
+const kindsOf = (some: readonly Weakness[]): string => [...new Set(some.map(({ kind }) => kind))].toSorted().join(', ');
 const isConclusive = ({ state }: Cell): boolean => state !== 'unclear';
 const keyOf = (edge: ServiceEdge): string => (isService(edge) ? edge.from : connectionKey(edge));
 
@@ -85,6 +63,7 @@ function baselineOf(report: ResilienceReport): Baseline {
     connections: sectionOf(false),
     ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
+    ...(report.audit && { destinations: destinationsToPin(report.audit) }),
   };
 }
 
@@ -156,7 +135,8 @@ function entriesOf({
 }
 
 /** Whether the baseline already has this weak spot. */
-function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, kind: WeaknessKind): boolean {
+function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakness: Weakness): boolean {
+  const { kind } = weakness;
   // A write that is not atomic is torn by whichever fault happens to fall between its steps.
   if (kind === 'partial-write')
     return Object.entries({ ...baseline.connections, ...baseline.services })
@@ -167,6 +147,8 @@ function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, kind:
   const kinds = [kind, ...hiding.map((claim) => claim.kind)];
   const entryOf = entriesOf(baseline);
   const own = entryOf(edge, fault);
+  // One check holds the races of all of a service's writes.
+  if (own?.races !== undefined && raceOf(weakness).some((race) => !own.races?.includes(race))) return false;
   // A check that could not decide the claim leaves it to the other faults on the connection.
   const deciding = own === undefined || own.unseen?.includes(kind) ? FAULT_NAMES : [fault];
   return deciding.some((name) => kinds.some((one) => entryOf(edge, name)?.weaknesses.includes(one)));
@@ -181,8 +163,10 @@ function subjectOf(key: string): ServiceEdge {
 function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   const entryOf = entriesOf(baseline);
   const retested = checksOf(report).flatMap(({ edge, cell }) => {
-    const { requests, weaknesses = [], shownBy } = entryOf(edge, cell.fault) ?? {};
-    if (requests === undefined) return [];
+    const before = entryOf(edge, cell.fault);
+    const { requests, weaknesses = [], shownBy } = before ?? {};
+    // A weak spot that the baseline's release could not tell apart may be an old one under another name.
+    if (requests === undefined || unknownTo(revisionOf(baseline), cell, before).length > 0) return [];
     return weaknesses.filter(isWeaknessKind).map((kind) => {
       const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
       return { edge, cell, kind, reason };
@@ -191,11 +175,37 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
   return sortRetested(report, retested);
 }
 
+/** A destination that has gone or changed is reported at the first check that counted writes. */
+function compareDestinations(
+  { destinations = [] }: Baseline,
+  report: ResilienceReport,
+): Pick<BaselineComparison, 'worse' | 'notCompared'> {
+  const [{ audit }, checks] = [report, checksOf(report)];
+  const check = checks.find(({ cell }) => cell.counted !== undefined) ?? checks[0];
+  if (audit === undefined || check === undefined) return { worse: [], notCompared: [] };
+  const expected = destinations.filter(({ request, name }) =>
+    audit.requests.some(
+      (sent) =>
+        sent.request === request && !sent.rejected.some(({ key, reason }) => key === name && reason === 'ignored'),
+    ),
+  );
+  const { read = [], unread = [] } = Object.groupBy(expected, ({ name }) =>
+    audit.unread.some((one) => name.startsWith(`${one.store}: ${one.name ?? ''}`)) ? 'unread' : 'read',
+  );
+  const differences = (pinned: typeof expected): BaselineDifference[] =>
+    changedDestinations(pinned, destinationsOf(audit)).map((said) => ({
+      edge: keyOf(check.edge),
+      fault: check.cell.fault,
+      said,
+    }));
+  return { worse: differences(read), notCompared: differences(unread) };
+}
+
 export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
+  const revision = revisionOf(baseline);
   const result: BaselineComparison = {
     compared: 0,
-    worse: [],
-    notCompared: [],
+    ...compareDestinations(baseline, report),
     excluded: 0,
     added: [],
     ...retestBaseline(baseline, report),
@@ -207,23 +217,21 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const check = { edge: keyOf(edge), fault: cell.fault };
     const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
-    const unknown = cell.weaknesses.filter((weakness) => !knows(baseline, weakness, cell.fault));
-    const newKinds = cell.weaknesses
-      .filter((weakness) => !unknown.includes(weakness) && !isListed(baseline, edge, cell.fault, weakness.kind))
-      .map(({ kind }) => kind);
+    const unknown = unknownTo(revision, cell, before);
+    const fresh = cell.weaknesses.filter((one) => !unknown.includes(one) && !isListed(baseline, edge, cell.fault, one));
     const said =
-      newKinds.length > 0
-        ? message('resilience.worse.weak', { kinds: newKinds.toSorted().join(', ') })
+      fresh.length > 0
+        ? message('resilience.worse.weak', { kinds: kindsOf(fresh) })
         : before === undefined
           ? null
-          : findRegression(before, cell, toEntry(report, edge, cell));
-    result.isOutdated ||= unknown.length > 0 || (baseline.services === undefined && !FIRST_FAULTS.includes(cell.fault));
+          : findRegression(before, cell, toEntry(report, edge, cell), revision >= READS_BODIES);
+    result.isOutdated ||= unknown.length > 0 || (revision < REVISION && before === undefined);
     if (hasVerdict) result.compared += 1;
     if (said !== null) result.worse.push({ ...check, said });
     else if (unknown.length > 0)
       result.added.push({
         ...check,
-        said: message('resilience.baseline.new-kind', { kinds: unknown.map(({ kind }) => kind).join(', ') }),
+        said: message('resilience.baseline.new-kind', { kinds: kindsOf(unknown) }),
       });
     else if (!hasVerdict) result.added.push({ ...check, said: message('resilience.baseline.added') });
   }
