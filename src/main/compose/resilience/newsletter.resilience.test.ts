@@ -1,5 +1,5 @@
 /** A write whose job calls a container outside the project. That container's log is the ground truth. */
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import type { OutsidePolicy, OutsideQuestion } from '#contract/outside-schema.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
@@ -31,8 +31,8 @@ beforeAll(async () => {
     '-e',
     PROVIDER,
   );
-  await expect.poll(() => logged('provider', 'listening')).toBe(1);
 }, RUN_LIMIT_MS);
+beforeEach(() => expect.poll(() => logged('provider', 'listening')).toBe(1));
 afterEach(() => project.client.call('resilience.stop', undefined), RUN_LIMIT_MS);
 afterAll(async () => {
   await docker('rm', '--force', `${project.name}-provider`);
