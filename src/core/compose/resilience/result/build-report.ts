@@ -71,6 +71,7 @@ export function buildReport(assessment: Assessment, nowMs: number): ResilienceRe
       failure !== undefined && atMs <= (normal?.range.endMs ?? 0) && atMs >= (normal?.range.endMs ?? 0) - 3_000,
   );
   const audit = auditSummaryOf(assessment.audit);
+  if (audit) audit.writes += assessment.rounds.writeCount;
   const report: ResilienceReport = {
     version: REPORT_VERSION,
     project,
