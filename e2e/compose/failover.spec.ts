@@ -1,10 +1,10 @@
 /** The Failover tab on a real Redis Sentinel cluster: consent, progress, the result, its diagram and its report. */
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeStoreProject } from '#main/compose/failover/store-project.testing.ts';
 import { expect, test } from '../fixtures.ts';
 import { expectAccessible, PART } from '../support/accessible.ts';
 import { docker } from '../support/docker.ts';
+import { download } from '../support/download.ts';
 import { expectReadableLabels } from '../support/labels.ts';
 
 test('an isolated Redis primary loses writes, which the diagram shows @docker @redis', async ({ own, openWindow }) => {
@@ -35,11 +35,8 @@ test('an isolated Redis primary loses writes, which the diagram shows @docker @r
     const row = page.getByRole('row', { name: /^Partition redis-a → redis-[bc]/ });
     await expect(row).toContainText('Lost writes');
     await expect(page.getByRole('region', { name: 'Findings' })).toContainText('min-replicas-to-write');
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByRole('button', { name: 'Save report' }).click(),
-    ]);
-    expect(readFileSync(await download.path(), 'utf8')).toMatch(/<svg .*acknowledged writes lost/s);
+    const { content } = await download(page.getByRole('button', { name: 'Save report' }));
+    expect(String(content)).toMatch(/<svg .*acknowledged writes lost/s);
     await expectAccessible(page, 'the failover report');
 
     await row.getByRole('button', { name: 'Diagram' }).click();
