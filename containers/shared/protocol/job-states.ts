@@ -8,6 +8,3 @@ export const JOB_STATES: Readonly<Record<string, readonly string[]>> = {
   [IN_PROGRESS]: ['active', 'running', 'processing', 'executing', 'doing', 'started', 'in_progress'],
   [WAITING]: ['created', 'queued', 'pending', 'waiting', 'available', 'todo', 'new', 'retry'],
 };
-
-export const isQueueName = (name: string): boolean =>
-  /(?:^|[^a-z])(?:jobs?|queues?|outbox|bull|rq|celery|pgboss)(?:[^a-z]|$)/i.test(name);

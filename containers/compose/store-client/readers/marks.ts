@@ -5,6 +5,9 @@ const BITS_PER_BASE64_CHARACTER = 6;
 /** Characters that a mark can become in either base64 alphabet. */
 const BASE64_CHARACTER = '[A-Za-z0-9+/_-]';
 
+/** A row with fewer different marks may hold an old and a new value. */
+const COLLECTION_MARKS = 3;
+
 /** How the prefix looks in base64 when `offset` bytes precede it in its group of three. */
 type Encoding = { offset: number; start: number; needle: string; serialLength: number };
 
@@ -38,10 +41,20 @@ export class MarkSearch {
     this.#expression = new RegExp(this.pattern, 'g');
   }
 
-  /** The serial numbers of the marks in the text, each once. Bytes are passed as Latin-1. */
+  /**
+   * The serial numbers of the marks in one row's text. A row of one write may quote its mark anywhere, so that counts once.
+   * In a row that collects writes, as in an array, each append counts. Bytes are passed as Latin-1.
+   */
   serialsIn(text: string): number[] {
     const matches = text.match(this.#expression);
-    return matches === null ? [] : [...new Set(matches.flatMap((match) => this.#serialOf(match) ?? []))];
+    if (matches === null) return [];
+    const copies = Map.groupBy(
+      matches.flatMap((match) => this.#serialOf(match) ?? []),
+      (serial) => serial,
+    );
+    if (copies.size < COLLECTION_MARKS) return [...copies.keys()];
+    const perAppend = [...copies.values()].reduce((least, { length }) => Math.min(least, length), Infinity);
+    return [...copies.values()].flatMap((group) => group.slice(0, group.length / perAppend));
   }
 
   /** Where in the text a mark may begin. */

@@ -3,10 +3,11 @@
  * no read-only sessions: this file sends only commands that read.
  */
 import { setImmediate } from 'node:timers/promises';
-import { MongoClient, MongoServerError, ObjectId, type CollectionInfo, type Db, type Document } from 'mongodb';
+import { BSON, MongoClient, MongoServerError, ObjectId, type CollectionInfo, type Db, type Document } from 'mongodb';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf } from '../connections.ts';
 import { BsonSums, forEachField, nameAt } from './bson-numbers.ts';
+import { MarkedRows } from './marked-rows.ts';
 import type { MarkSearch } from './marks.ts';
 import {
   CONNECTION_LOST,
@@ -29,6 +30,7 @@ const SYSTEM_DATABASES = new Set(['admin', 'config', 'local']);
 const BATCH_DOCUMENTS = 5_000;
 const LIMITED = { maxTimeMS: STATEMENT_TIMEOUT_MS };
 
+const TOO_OLD = new Unreadable('server', 'its version is too old for the MongoDB driver');
 const UNKNOWN_COLLECTION = 26;
 /** By the server's error code. */
 const PROBLEMS: [Unreadable, unknown[]][] = [
@@ -45,6 +47,7 @@ type Hello = Partial<Record<'ismaster' | 'arbiterOnly' | 'isreplicaset', boolean
 };
 
 function translate(error: unknown): Unreadable | null {
+  if (error instanceof Error && error.message.includes('maximum wire version')) return TOO_OLD;
   if (!(error instanceof MongoServerError)) return null;
   return PROBLEMS.find(([, codes]) => codes.includes(error.code))?.[0] ?? serverError(Number(error.code));
 }
@@ -97,15 +100,25 @@ const ifForbidden =
 
 type Listed = Pick<CollectionInfo, 'name' | 'type'> & { options?: Document };
 
-/** Whether the server removes documents by itself. */
-async function expires(db: Db, { name, options = {} }: Listed): Promise<boolean> {
-  if (options['capped'] === true || typeof options['expireAfterSeconds'] === 'number') return true;
+const expiresAsWhole = ({ options = {} }: Listed): boolean =>
+  options['capped'] === true || typeof options['expireAfterSeconds'] === 'number';
+
+/** The fields whose date makes a document expire. A partial index may spare the document, so it does not count. */
+async function expiryFields(db: Db, { name }: Listed): Promise<string[]> {
   const indexes = await db
     .collection(name)
     .indexes(LIMITED)
     .catch(ifForbidden(() => []));
-  return indexes.some((index) => index.expireAfterSeconds !== undefined);
+  return indexes.flatMap(({ key, expireAfterSeconds, partialFilterExpression }) =>
+    expireAfterSeconds === undefined || partialFilterExpression ? [] : Object.keys(key),
+  );
 }
+
+/** By path, such as `payment.status`. */
+const fieldsOf = (document: Document, path = ''): [string, unknown][] =>
+  Object.entries(document).flatMap(([name, value]): [string, unknown][] =>
+    value?.constructor === Object ? fieldsOf(value as Document, `${path}${name}.`) : [[path + name, value]],
+  );
 
 /** A reply's `cursor`, and where each of its documents begins. */
 type Batch = { bytes: Buffer; id: bigint; starts: number[] };
@@ -141,12 +154,12 @@ async function scan(db: Db, collection: string, filter: Document, visit: (batch:
   }
 }
 
-function serialsIn({ bytes, starts }: Batch, search: MarkSearch): number[] {
+function markedDocuments({ bytes, starts }: Batch, search: MarkSearch): Buffer[] {
   const text = bytes.toString('latin1');
   const marked = new Set(
     search.positionsIn(text).flatMap((position) => starts.findLast((start) => start <= position) ?? []),
   );
-  return [...marked].flatMap((start) => search.serialsIn(text.slice(start, start + bytes.readInt32LE(start))));
+  return [...marked].map((start) => bytes.subarray(start, start + bytes.readInt32LE(start)));
 }
 
 async function readCollection(
@@ -155,21 +168,29 @@ async function readCollection(
   { search, fields, prefix, after }: Wanted,
 ): Promise<TableContent> {
   const collection = db.collection(listed.name);
-  const content: TableContent = { serials: [], numbers: new Map(), expires: await expires(db, listed) };
+  const content: TableContent = { serials: [], numbers: new Map(), expires: expiresAsWhole(listed) };
   const needsSums = fields === 'all' || fields.some((field) => field !== null);
   if (search === null && !needsSums) {
     content.numbers.set(null, await collection.countDocuments({}, LIMITED));
     return content;
   }
   const sums = new BsonSums(prefix);
-  let count = 0;
+  const [marked, dated] = [new MarkedRows(), await expiryFields(db, listed)];
+  let [count, lasting] = [0, 0];
   await scan(db, listed.name, after === undefined ? {} : { _id: { $gt: after } }, (batch) => {
     count += batch.starts.length;
-    if (search !== null) content.serials = content.serials.concat(serialsIn(batch, search));
+    if (search !== null)
+      for (const bytes of markedDocuments(batch, search)) {
+        const values = fieldsOf(BSON.deserialize(bytes, { validation: { utf8: false }, bsonRegExp: true }));
+        marked.add(search.serialsIn(bytes.toString('latin1')), () => values);
+        if (!values.some(([path, value]) => dated.includes(path) && value instanceof Date)) lasting += 1;
+      }
     if (needsSums) for (const start of batch.starts) sums.add(batch.bytes, start);
   });
   content.numbers = new Map<string | null, number>([[null, count], ...sums.sums()]);
-  return content;
+  // Without a marked document to tell, its numbers are taken to expire.
+  const mayExpire = dated.length > 0 && lasting === 0 && (fields === 'all' || marked.serials.length > 0);
+  return { ...content, ...marked.found, expires: content.expires || mayExpire };
 }
 
 async function lastKeyIn(db: Db, { name, type }: Listed): Promise<ObjectId | number | null> {

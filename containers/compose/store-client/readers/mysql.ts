@@ -1,7 +1,9 @@
 /** Reads MySQL and MariaDB. The server selects the values that may hold a mark. */
 import { createConnection, escape, type Connection } from 'mysql2';
+import { DATA, isStateName, TIME } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { ConnectionPool, hostOf } from '../connections.ts';
+import { MarkedRows, mayHoldState } from './marked-rows.ts';
 import {
   CONNECTION_LOST,
   FORBIDDEN,
@@ -20,7 +22,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
-import { readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
+import { jobCounts, readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
 
 const SYSTEM_DATABASES = new Set(['information_schema', 'performance_schema', 'mysql', 'sys']);
 const TEXT_TYPE = /char|text|blob|binary|json/;
@@ -144,9 +146,19 @@ async function isSmall(server: StoreServer, { from, bytes }: Source): Promise<bo
   return small;
 }
 
-async function serialsIn(server: StoreServer, source: Source, { search, after }: Wanted) {
+/** The expression for a column's label. `BOOLEAN` is an alias of `TINYINT`. */
+function labelOf([, name, type]: Column): string {
+  const column = quote(name);
+  const isFlag = /^(tinyint|bit)$/.test(type) && !isStateName(name);
+  const isShort = /char|text|enum/.test(type) || (INTEGER_TYPE.test(type) && isStateName(name));
+  const flag = isFlag ? `WHEN ${column} = 0 THEN 'false' WHEN ${column} = 1 THEN 'true'` : '';
+  const label = isShort ? `WHEN CHAR_LENGTH(${column}) <= 32 THEN CONVERT(${column} USING utf8mb4)` : '';
+  return `CASE WHEN ${column} IS NULL THEN NULL ${flag} ${label} ELSE '${/date|time/.test(type) ? TIME : DATA}' END`;
+}
+
+async function marksIn(server: StoreServer, source: Source, { search, after }: Wanted) {
   const { from, columns } = source;
-  const serials: number[] = [];
+  const marked = new MarkedRows();
   const texts = columns
     .filter(([, , type]) => TEXT_TYPE.test(type))
     .map(([, name, , charset]) =>
@@ -154,17 +166,22 @@ async function serialsIn(server: StoreServer, source: Source, { search, after }:
     )
     // Read as Latin-1, any bytes are valid and are compared without regard to case, whatever the column's collation.
     .map((text) => `CONVERT(CAST(${text} AS BINARY) USING latin1)`);
-  if (search === null || texts.length === 0) return serials;
+  if (search === null || texts.length === 0) return marked.found;
   const needles = [search.prefix, ...((await isSmall(server, source)) ? search.encodedPrefixes : [])];
   const conditions = texts.map((text) => needles.map((needle) => `LOCATE('${needle}', ${text})`).join(' OR '));
   const values = texts.map((text, index) => `IF(${conditions[index]}, ${text}, '')`);
   const key = keyOf(columns);
   const isInRange = key !== null && typeof after === 'bigint' ? `${key} > ${after}` : 'TRUE';
-  const sql = `SELECT ${values.join(', ')} FROM ${from} WHERE ${isInRange} AND (${conditions.join(' OR ')})`;
+  const labelled = columns.filter(([, name]) => mayHoldState(name));
+  const sql = `SELECT ${[...labelled.map(labelOf), ...values].join(', ')} FROM ${from} WHERE ${isInRange} AND (${conditions.join(' OR ')})`;
   await pool.use(server, RESPONSE_TIMEOUT_MS, (connection) =>
-    run(connection, sql, (row) => serials.push(...search.serialsIn(row.join(' ')))),
+    run(connection, sql, (row) =>
+      marked.add(search.serialsIn(row.slice(labelled.length).join(' ')), () =>
+        labelled.map(([, name], index) => [name, row[index]]),
+      ),
+    ),
   );
-  return serials;
+  return marked.found;
 }
 
 /** The tables of a database, or the one with the given name. Separate queries are far quicker than a join here. */
@@ -194,7 +211,12 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
 
 function contentReader(server: StoreServer, source: Source, summable: Column[]): Table['read'] {
   const { from } = source;
-  const sums = new Map<string, string>();
+  const sums = new Map(
+    jobCounts(
+      source.columns.map(([, name]) => name),
+      (name) => `CONVERT(${quote(name)} USING utf8mb4)`,
+    ),
+  );
   for (const [, name, type] of summable) {
     if (INTEGER_TYPE.test(type) || type === 'decimal') sums.set(name, `sum(${quote(name)})`);
     // A sum of floating-point numbers would depend on the order of the rows.
@@ -206,11 +228,11 @@ function contentReader(server: StoreServer, source: Source, summable: Column[]):
       // Fails if the user may read only some columns. The others would not even be listed.
       await select(server, `SELECT * FROM ${from} LIMIT 0`);
       // A statement uses only one core, so the two scans run side by side.
-      const [serials, numbers] = await Promise.all([
-        serialsIn(server, source, wanted),
+      const [found, numbers] = await Promise.all([
+        marksIn(server, source, wanted),
         sqlNumbers(wanted, sums, selectRow),
       ]);
-      return { serials, numbers, expires: false };
+      return { ...found, numbers, expires: false };
     } catch (error) {
       if (numberOf(error) === UNKNOWN_TABLE) return null;
       throw error;

@@ -1,9 +1,10 @@
-/** Reads PostgreSQL. The search runs in the server, which returns only the marks. */
+/** Reads PostgreSQL. The search runs in the server, which returns only the marks and their rows' states. */
 import pg from 'pg';
 import { messageOf } from '../../../shared/protocol/errors.ts';
-import { isQueueName, JOB_STATES } from '../../../shared/protocol/job-states.ts';
+import { DATA, isStateName, TIME } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf, NotSent } from '../connections.ts';
+import { CODE, LABEL, MarkedRows, mayHoldState } from './marked-rows.ts';
 import type { MarkSearch } from './marks.ts';
 import {
   CONNECTION_LOST,
@@ -23,7 +24,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
-import { readTables, sqlNumbers, type Catalog, type Table } from './tables.ts';
+import { jobCounts, readTables, sqlNumbers, type Catalog, type Table } from './tables.ts';
 
 const SESSION = [
   'default_transaction_read_only = on',
@@ -46,7 +47,7 @@ const XID_RANGE = 2 ** 32;
 
 /** `kind` tells how a column is read. Types that cannot hold letters, and arrays of them, have none. */
 const COLUMNS = `
-  SELECT json_agg(json_build_object('name', a.attname, 'kind', CASE
+  SELECT json_agg(json_build_object('name', a.attname, 'category', t.typcategory, 'kind', CASE
     WHEN t.typoutput::text ~ '^(int[248]out|numeric_out|float[48]out|cash_out)$' THEN CASE
       WHEN EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype IN ('p', 'f') AND a.attnum = ANY (conkey)) THEN NULL
       WHEN t.typoutput::text ~ '^int' THEN 'integer' ELSE 'decimal' END
@@ -78,7 +79,7 @@ const TABLES = `
     AND (NOT EXISTS (SELECT FROM pg_inherits WHERE inhrelid = c.oid)
       OR EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND attinhcount = 0 AND NOT attisdropped))`;
 
-type Column = { name: string; kind: 'text' | 'integer' | 'decimal' | null };
+type Column = { name: string; category: string; kind: 'text' | 'integer' | 'decimal' | null };
 /** `incarnation` changes with a restart of the server, and when the table or a partition is replaced. */
 type Storage = { bytes: number; hasVersions: boolean; incarnation: string; oldestRunning: number };
 type TableRow = [schema: string, table: string, columns: Column[] | null, storage: Storage];
@@ -163,8 +164,21 @@ const inDatabase = (server: StoreServer, database: string): StoreServer => ({
  */
 const horizons = new Map<string, { incarnation: string; xid: number }>();
 
+/** The expression for a column's label, by its type's category: date, boolean, enum, string or number. */
+function labelOf({ name, category }: Column): string {
+  const column = pg.escapeIdentifier(name);
+  const pattern = isStateName(name) ? `${LABEL}|${CODE}` : LABEL;
+  const label = 'BESN'.includes(category)
+    ? `WHEN left(${column}::text, 64) COLLATE "C" ~ ${pg.escapeLiteral(pattern)} THEN ${column}::text COLLATE "C"`
+    : '';
+  return `CASE WHEN ${column} IS NULL THEN NULL ${label} ELSE '${category === 'D' ? TIME : DATA}' END`;
+}
+
 /** `LIKE` picks the rows, because it is much quicker than a regular expression. */
-async function serialsIn(server: StoreServer, from: string, columns: Column[], storage: Storage, search: MarkSearch) {
+async function marksIn(server: StoreServer, from: string, all: Column[], storage: Storage, search: MarkSearch) {
+  const columns = all.filter(({ kind }) => kind === 'text');
+  if (columns.length === 0) return { serials: [] };
+  const labelled = all.filter(({ name }) => mayHoldState(name));
   const { hasVersions, incarnation, oldestRunning } = storage;
   const key = JSON.stringify([server.node, server.port, server.login.database, from, search.prefix]);
   const horizon = horizons.get(key);
@@ -174,9 +188,10 @@ async function serialsIn(server: StoreServer, from: string, columns: Column[], s
   const needles = [search.prefix, ...search.encodedPrefixes].map((needle) => `'%${needle.toLowerCase()}%'`);
   const mayMatch = texts.map((text) => `lower(${text}) LIKE ANY (ARRAY[${needles.join(', ')}])`).join(' OR ');
   const matches = `regexp_matches(array_to_string(ARRAY[${texts.join(', ')}], ' '), '${search.pattern}', 'g')`;
-  const rows = await select<[string[], string]>(
+  const rows = await select<[string[], string, (string | null)[]]>(
     server,
-    `SELECT ARRAY(SELECT (${matches})[1]), ${hasVersions ? 'xmin' : '0'}::text FROM ${from} WHERE ${isRecent} AND (${mayMatch})`,
+    `SELECT ARRAY(SELECT (${matches})[1]), ${hasVersions ? 'xmin' : '0'}::text, ARRAY[${labelled.map(labelOf).join(', ')}]::text[]
+      FROM ${from} WHERE ${isRecent} AND (${mayMatch})`,
   );
   // The subtraction is modulo the range, as PostgreSQL compares transaction ids.
   const xid = rows.reduce(
@@ -184,28 +199,27 @@ async function serialsIn(server: StoreServer, from: string, columns: Column[], s
     oldestRunning,
   );
   horizons.set(key, { incarnation, xid });
-  return rows.flatMap(([found]) => search.serialsIn(found.join(' ')));
+  const marked = new MarkedRows();
+  for (const [found, , labels] of rows)
+    marked.add(search.serialsIn(found.join(' ')), () => labelled.map(({ name }, index) => [name, labels[index]]));
+  return marked.found;
 }
 
 function tableOf(server: StoreServer, database: string, [schema, table, all, storage]: TableRow): Table {
   const from = `${pg.escapeIdentifier(schema)}.${pg.escapeIdentifier(table)}`;
-  const texts = (all ?? []).filter(({ kind }) => kind === 'text');
   const summed = (all ?? []).filter(({ name, kind }) => kind !== null && kind !== 'text' && !isKeyName(name));
   // A sum of floating-point numbers would depend on the order of the rows.
   const sumOf = ({ name, kind }: Column) => `sum(${pg.escapeIdentifier(name)}${kind === 'decimal' ? '::numeric' : ''})`;
-  const sums = new Map(summed.map((column) => [column.name, sumOf(column)]));
-  const state = isQueueName(from) ? all?.find(({ name }) => /^(?:state|status)$/i.test(name)) : undefined;
-  if (state !== undefined)
-    for (const [field, states] of Object.entries(JOB_STATES))
-      sums.set(
-        field,
-        `count(*) FILTER (WHERE lower(${pg.escapeIdentifier(state.name)}::text) IN ('${states.join("', '")}'))`,
-      );
+  const jobs = jobCounts(
+    (all ?? []).map(({ name }) => name),
+    (name) => `${pg.escapeIdentifier(name)}::text`,
+  );
+  const sums = new Map([...summed.map((column) => [column.name, sumOf(column)] as const), ...jobs]);
   const read: Table['read'] = async (wanted) => {
     const { search } = wanted;
-    const serials = search && texts.length > 0 ? await serialsIn(server, from, texts, storage, search) : [];
+    const found = search ? await marksIn(server, from, all ?? [], storage, search) : { serials: [] };
     const selectRow = async (expressions: string) => (await select(server, `SELECT ${expressions} FROM ${from}`))[0];
-    return { serials, numbers: await sqlNumbers(wanted, sums, selectRow), expires: false };
+    return { ...found, numbers: await sqlNumbers(wanted, sums, selectRow), expires: false };
   };
   return {
     database,

@@ -84,5 +84,6 @@ const READERS: Record<string, ValueReader> = {
 };
 
 export async function readValue(send: Send, { key, type, bytes }: StoredKey, visitor: ValueVisitor): Promise<void> {
+  if (type === 'array') throw new Unreadable('place', 'Redis arrays are not supported');
   await READERS[type]?.(send, key, bytes > SMALL_VALUE_BYTES ? SMALL_PAGE_ELEMENTS : PAGE_ELEMENTS, visitor);
 }

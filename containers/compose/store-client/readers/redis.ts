@@ -222,8 +222,8 @@ async function wantedIn(send: Send, { scope }: ReadRequest): Promise<[number, st
 }
 
 function record(result: ServerReading, { scope }: ReadRequest, name: string, tally: PatternTally): void {
-  const { serials, expires, numbers } = tally;
-  if (scope === 'all' ? serials.length > 0 : scope.marks.includes(name)) result.marks.push({ name, serials, expires });
+  const { serials, found, numbers } = tally;
+  if (scope === 'all' ? serials.length > 0 : scope.marks.includes(name)) result.marks.push({ name, ...found });
   const fields =
     scope === 'all'
       ? [...numbers].flatMap(([field, value]) => (isExact(value) ? [field] : []))

@@ -1,6 +1,7 @@
 /** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
+import { JOB_STATES } from '../../../shared/protocol/job-states.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
-import type { ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
+import type { FoundMarks, ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
 import { LargePlaces } from './large-places.ts';
 import { MarkSearch } from './marks.ts';
 import {
@@ -42,7 +43,7 @@ export type Wanted = {
   after?: RowKey | undefined;
 };
 
-export type TableContent = { serials: number[]; numbers: Map<string | null, number>; expires: boolean };
+export type TableContent = FoundMarks & { numbers: Map<string | null, number> };
 
 export type Table = TablePath & {
   bytes: number;
@@ -116,12 +117,13 @@ class TableReading {
           },
         );
         if (content === null) return;
-        const { serials, numbers, expires } = content;
+        const { numbers, ...found } = content;
+        const { serials, expires } = found;
         if ((numbers.get(null) ?? 0) >= LARGE_TABLE_ROWS) {
           const lastKey = (await table.lastKey?.()) ?? null;
           if (lastKey !== null) largeTables.add(key, lastKey, serials);
         }
-        if (serials.length > 0) this.result.marks.push({ name, serials, expires });
+        if (serials.length > 0) this.result.marks.push({ name, ...found });
         for (const [field, value] of expires ? [] : numbers)
           if (isExact(value)) this.result.numbers.push({ name, field, value });
       });
@@ -138,10 +140,10 @@ class TableReading {
         const table = path && (await this.#catalog.table(server, path));
         const content =
           table && (await this.#read(name, table, { prefix, search, fields }, scope.isInterim && fields.length === 0));
-        const { serials = [], numbers, expires = false } = content ?? {};
+        const { numbers, ...found } = content ?? { numbers: null, serials: [], expires: false };
         const values = fields.map((field) => ({ name, field, value: numbers?.get(field) ?? 0 }));
         if (values.some(({ value }) => !Number.isFinite(value))) throw new Unreadable('place', 'a sum is not finite');
-        if (search !== null) this.result.marks.push({ name, serials, expires });
+        if (search !== null) this.result.marks.push({ name, ...found });
         this.result.numbers.push(...values);
       });
   }
@@ -187,4 +189,14 @@ export async function sqlNumbers(
   const wanted = [[null, 'count(*)'] as const, ...sums].filter(([field]) => fields === 'all' || fields.includes(field));
   const row = wanted.length === 0 ? [] : await select(wanted.map(([, expression]) => expression).join(', '));
   return new Map(wanted.map(([field], index) => [field, Number(row?.[index] ?? 0)]));
+}
+
+/** The expressions that count a table's waiting and running jobs. `textOf` gives a column as text. */
+export function jobCounts(columns: readonly string[], textOf: (column: string) => string): [string, string][] {
+  const column = columns.find((name) => /^(?:state|status)$/i.test(name));
+  if (column === undefined) return [];
+  return Object.entries(JOB_STATES).map(([field, states]) => [
+    field,
+    `count(CASE WHEN lower(${textOf(column)}) IN ('${states.join("', '")}') THEN 1 END)`,
+  ]);
 }

@@ -1,24 +1,33 @@
-/** The state of the audit: what it has learned, and which destinations still hold. Pure. */
+/** The state of the audit: what it has learned, and what later readings have shown about the destinations. Pure. */
 import type { RecordedEvent } from '../recording/events.ts';
 import { learnDestinations, type AuditedRequest, type Destination } from './destinations.ts';
+import type { Loss } from './holdings.ts';
 import { drainedAmong, jobPlacesOf, type JobTable } from './job-tables.ts';
 import { Ledger, type Period } from './ledger.ts';
+import { MIN_WRITES } from './places.ts';
 
 export class Audit {
   readonly ledger = new Ledger();
   jobTables: JobTable[] = [];
-  /** Null until it has learned, and in a run without write requests. */
-  #learned: AuditedRequest[] | null = null;
-  /** The periods in which a container exited. */
-  readonly #restarts = new Set<number>();
+  /** The Redis services that hand out jobs. */
+  brokers: ReadonlySet<string> = new Set();
+  /** All writes before the first fault, as one period. Null until it has learned. */
+  reference: Period | null = null;
+  #learned: AuditedRequest[] = [];
+  readonly #services = new Set<string>();
+  readonly #exits: { service: string; period: number }[] = [];
 
   add(event: RecordedEvent): void {
     const { ledger } = this;
     ledger.add(event);
     if (event.type === 'learned') {
-      this.#learned = learnDestinations(ledger, ledger.periods);
-      this.jobTables = drainedAmong(jobPlacesOf(this.#learned), ledger);
-    } else if (event.type === 'exited') this.#restarts.add(ledger.periods.length);
+      const last = ledger.periods.at(-1);
+      this.reference = last ? { ...last, writes: ledger.periods.flatMap(({ writes }) => writes) } : null;
+      this.#learned = learnDestinations(ledger, this.brokers);
+      this.jobTables = drainedAmong(jobPlacesOf(this.#learned, ledger), ledger);
+    } else if (event.type === 'counted') for (const { states } of this.#all) states?.update();
+    else if (event.type === 'service') this.#services.add(event.service.service);
+    else if (event.type === 'exited') this.#exits.push({ service: event.service, period: ledger.periods.length });
   }
 
   /** The indexes of the user's requests that write. */
@@ -26,21 +35,27 @@ export class Audit {
     return this.ledger.setup?.requests.map(({ own }) => own) ?? [];
   }
 
-  /** The write requests, without the destinations that turned out to be no promise. */
+  /** The write requests, with the destinations that further writes are counted in. */
   get requests(): AuditedRequest[] {
-    return (this.#learned ?? []).map((request) => {
-      const kept = request.destinations.filter((destination) => !this.#isPruned(destination));
-      // A place that a restart empties is a cache, unless the write is nowhere else.
-      const lasting = kept.filter((destination) => this.#lossesOf(destination).length === 0);
-      const destinations = lasting.some(({ isQueue }) => !isQueue) ? lasting : kept;
-      const dropped = request.destinations.filter((destination) => !destinations.includes(destination));
-      const rejected = dropped.map(({ key }) => ({ key, reason: 'temporary' as const }));
-      return { ...request, destinations, rejected: [...request.rejected, ...rejected] };
-    });
+    return this.requestsIn({ index: Infinity });
   }
 
   get destinations(): Destination[] {
     return this.requests.flatMap(({ destinations }) => destinations);
+  }
+
+  /** A place whose entries turn out to expire is no destination from then on. What it showed before stands. */
+  requestsIn({ index }: Pick<Period, 'index'>): AuditedRequest[] {
+    return this.#learned.map((request) => {
+      const expired = request.destinations.filter(
+        (destination) => (this.expiryOf(destination)?.period ?? NaN) <= index,
+      );
+      return {
+        ...request,
+        destinations: request.destinations.filter((destination) => !expired.includes(destination)),
+        rejected: [...request.rejected, ...expired.map(({ key }) => ({ key, reason: 'temporary' as const }))],
+      };
+    });
   }
 
   periodOf(trial: number): Period | undefined {
@@ -49,27 +64,45 @@ export class Audit {
 
   /** How many earlier writes a restart in this period removed from the destination. */
   wipedIn(destination: Destination, { index }: Period): number {
-    return this.#lossesOf(destination).reduce((sum, { period, count }) => sum + (period === index ? count : 0), 0);
+    return this.#lossesOf(destination)
+      .filter((loss) => loss.period === index && this.#isWipe(destination, loss))
+      .reduce((sum, { count }) => sum + count, 0);
+  }
+
+  /** The reading which showed that the application removes the oldest writes, as from a list of the latest entries. */
+  expiryOf(destination: Destination): Loss | undefined {
+    let removed = 0;
+    return this.#lossesOf(destination).find(
+      (loss) => !this.#isWipe(destination, loss) && (removed += loss.oldest) >= MIN_WRITES,
+    );
   }
 
   /** Whether one request raises the number and another lowers it, as an order and its cancellation do. */
   movesBothWays(key: string): boolean {
-    const all = (this.#learned ?? []).flatMap(({ destinations }) => destinations.filter((one) => one.key === key));
+    const all = this.#all.filter((one) => one.key === key);
     return all.some(({ amount }) => amount > 0) && all.some(({ amount }) => amount < 0);
   }
 
-  /** Whether the application itself removes what it has stored, as from a queue or a list of the latest entries. */
-  #isPruned(destination: Destination): boolean {
-    return this.#lossesOf(destination).some(({ period, isNewest }) => !isNewest || !this.#restarts.has(period));
+  get #all(): Destination[] {
+    return this.#learned.flatMap(({ destinations }) => destinations);
   }
 
-  #lossesOf({ key, counter, amount }: Destination): { period: number; count: number; isNewest: boolean }[] {
+  #isWipe({ place, shards = [place] }: Destination, { isNewest, period }: Loss): boolean {
+    // Any service may hold the data of a `--read`, or of a replicated store.
+    const mayHold = (service: string): boolean =>
+      shards.some(({ store, kind }) => store === service || kind === 'request' || !this.#services.has(store));
+    return (
+      (isNewest || shards.length > 1) && this.#exits.some((exit) => exit.period === period && mayHold(exit.service))
+    );
+  }
+
+  #lossesOf({ key, counter, amount }: Destination): Loss[] {
     const { ledger } = this;
     if (counter === null) return ledger.holdings.get(key)?.losses ?? [];
     if (this.movesBothWays(key)) return [];
     return ledger.periods.flatMap((period) => {
       const count = -Math.round((ledger.movement(key, period) ?? 0) / amount);
-      return count > 0 ? { period: period.index, count, isNewest: true } : [];
+      return count > 0 ? { period: period.index, count, oldest: Infinity, isNewest: true, keptMs: Infinity } : [];
     });
   }
 }

@@ -92,14 +92,14 @@ export class AuditedCheck {
 
   /**
    * One restart tests all callers of a service, and they share its writes. A discrepancy belongs to the caller that
-   * fills the destination, or else to one for which the request waits.
+   * fills the destination or finishes its rows, or else to one for which the request waits.
    */
-  isBlamedFor(destinations: readonly Destination[]): boolean {
+  isBlamedFor(destinations: readonly Destination[], isStuck: boolean): boolean {
     const fills = ({ usage, isBackground }: { usage: Usage; isBackground: boolean }): boolean =>
       destinations.every(
         ({ place, lagMs, counter }) =>
           place.store === usage.to &&
-          (counter?.field === IN_PROGRESS
+          (isStuck || counter?.field === IN_PROGRESS
             ? isBackground
             : usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
               (isBackground && lagMs > 0)),

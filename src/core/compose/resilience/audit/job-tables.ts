@@ -1,8 +1,8 @@
 /**
- * A write that is stored only as a job has its row whether or not the job is ever finished. Its state tells: once the
+ * A job has its row whether or not it is ever finished. Where the rows have no marks, only their number tells: once the
  * writes pause, no job may stay in progress. Pure.
  */
-import { IN_PROGRESS, isQueueName, WAITING } from '#protocol/job-states.ts';
+import { IN_PROGRESS, WAITING } from '#protocol/job-states.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { Gauge, Ledger, Period } from './ledger.ts';
 import { numberKey, type Place } from '../recording/reading.ts';
@@ -13,15 +13,24 @@ export type JobTable = { place: Place; idle: Gauge };
 /** `stillMs`: for how long no job had been taken or finished when the table was read, at `readMs`. */
 export type StuckJobs = { destination: Destination } & Record<'count' | 'stillMs' | 'readMs', number>;
 
-/** The tables of the requests that land in nothing but queues. */
-export const jobPlacesOf = (requests: readonly AuditedRequest[]): Place[] =>
+/** The tables among the destinations whose rows' states are not known write by write. */
+export const jobPlacesOf = (requests: readonly AuditedRequest[], { holdings, gauges }: Ledger): Place[] =>
   requests
-    .map(({ destinations }) => destinations.map(({ place }) => place))
-    .filter((places) => places.every(({ kind, name }) => kind === 'table' && isQueueName(name)))
-    .flat();
+    .flatMap(({ destinations }) => destinations)
+    .filter(({ key, place, counter }) =>
+      counter === null
+        ? // Earlier recordings have the number for marked rows too.
+          gauges.has(numberKey({ ...place, field: IN_PROGRESS })) && holdings.get(key)?.states.size === 0
+        : place.kind === 'table' && counter.field === null,
+    )
+    .map(({ place }) => place);
 
 export const jobNumbersOf = (place: Place): (Place & { field: string })[] =>
   [IN_PROGRESS, WAITING].map((field) => ({ ...place, field }));
+
+/** Whether rows of the table were seen to stop waiting or running. */
+export const finishesJobs = (place: Place, { gauges }: Ledger): boolean =>
+  jobNumbersOf(place).some((number) => gauges.get(numberKey(number))?.hasFallen);
 
 /** The control: the tables that have no more jobs in progress than before the run. Elsewhere, "active" may be for good. */
 export const drainedAmong = (places: readonly Place[], { gauges }: Ledger): JobTable[] =>

@@ -1,26 +1,23 @@
 /** Indexes the audit's events: the writes that were sent, and where the stores held them. Pure. */
 import { HOST } from '../edge.ts';
+import { maxOf } from '../facts/calls.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import { numberKey, placeKey, type Place, type Unread } from '../recording/reading.ts';
+import { changesOfShards, Holdings } from './holdings.ts';
 
 export type Write = EventOf<'write'>;
 
-/** The marks in one place. */
-export type Holdings = {
+/** By default, a write that has not arrived this long after the recovery is missing. Until then it is late. */
+export const ARRIVAL_MS = 60_000;
+
+export type Gauge = {
   place: Place;
-  expires: boolean;
-  /** By serial number, at the last reading. */
-  counts: Map<number, number>;
-  /** By serial number: the most copies that it ever had, and when it got them. */
-  peaks: Map<number, { count: number; atMs: number }>;
-  /** The readings at which marks had disappeared. `isNewest`: the latest of all was among them, and the place shrank. */
-  losses: { period: number; count: number; isNewest: boolean }[];
+  field: string | null;
+  offset: number;
+  hasFallen: boolean;
   changedMs: number;
-  /** When its last reading began. */
   readMs: number;
 };
-
-export type Gauge = { place: Place; field: string | null; offset: number; changedMs: number; readMs: number };
 
 /** The writes between two moments at which none was in flight, and each number as it was at the end. */
 export type Period = {
@@ -32,6 +29,9 @@ export type Period = {
   /** Each change of a number that a reading in the period saw. */
   samples: { key: string; offset: number; atMs: number }[];
 };
+
+/** The writes of a period go on until the project has recovered. */
+export const recoveredMs = ({ writes }: Period): number => maxOf(writes.map(({ atMs }) => atMs));
 
 export class Ledger {
   setup: EventOf<'audit'> | null = null;
@@ -47,6 +47,7 @@ export class Ledger {
   /** When the last search began. */
   searchedMs = -Infinity;
   readonly #readings: { startMs: number; atMs: number }[] = [];
+  readonly #shards = new Map<Holdings, readonly Holdings[]>();
   #pending: Write[] = [];
   #samples: Period['samples'] = [];
   #labels: string[] = [];
@@ -62,6 +63,30 @@ export class Ledger {
       this.periods.push(this.openPeriod(event.trial, event.atMs));
       [this.#pending, this.#samples] = [[], []];
     }
+  }
+
+  get arrivalMs(): number {
+    return this.setup?.arrivalMs ?? ARRIVAL_MS;
+  }
+
+  /** The holdings of single places, without those that join shards. */
+  get places(): Holdings[] {
+    return [...this.holdings.values()].filter((holdings) => !this.#shards.has(holdings));
+  }
+
+  /** Counts shards as one place from now on, and returns it with its key in `holdings`. A single place stays as it is. */
+  join(shards: readonly Holdings[]): { key: string; holdings: Holdings } {
+    const places = shards.map(({ place }) => place);
+    const [first] = places as [Place];
+    const name = places.map((place) => (place.store === first.store ? place.name : placeKey(place))).join(' + ');
+    const key = placeKey({ ...first, name });
+    const holdings = this.holdings.get(key) ?? new Holdings({ ...first, name });
+    if (!this.holdings.has(key)) {
+      this.holdings.set(key, holdings);
+      this.#shards.set(holdings, shards);
+      this.#followShards(maxOf(shards.map(({ changedMs }) => changedMs)));
+    }
+    return { key, holdings };
   }
 
   /** The method and path of the user's request with this index. */
@@ -110,38 +135,21 @@ export class Ledger {
       const before = this.gauges.get(key);
       const changedMs = before?.offset === offset ? before.changedMs : atMs;
       if (changedMs === atMs) this.#samples.push({ key, offset, atMs });
-      this.gauges.set(key, { place, field, offset, changedMs, readMs: startMs });
+      const hasFallen = before?.hasFallen === true || offset < (before?.offset ?? 0);
+      this.gauges.set(key, { place, field, offset, hasFallen, changedMs, readMs: startMs });
     }
-    for (const { expires = false, changes, ...place } of marks) {
-      const holdings = this.holdings.get(placeKey(place)) ?? emptyHoldings(place);
-      this.holdings.set(placeKey(place), holdings);
-      holdings.expires ||= expires;
-      holdings.readMs = startMs;
-      if (changes.length > 0) this.#change(holdings, changes, atMs);
+    for (const { store, name, kind, ...changes } of marks) {
+      const holdings = this.holdings.get(placeKey({ store, name })) ?? new Holdings({ store, name, kind });
+      this.holdings.set(placeKey({ store, name }), holdings);
+      holdings.add(changes, { startMs, atMs }, this.periods.length);
     }
+    this.#followShards(atMs);
   }
 
-  #change(holdings: Holdings, changes: readonly (readonly [number, number])[], atMs: number): void {
-    const { counts, peaks } = holdings;
-    const [size, newest] = [counts.size, [...counts.keys()].reduce((a, b) => Math.max(a, b), 0)];
-    for (const [serial, count] of changes) {
-      if (count === 0) counts.delete(serial);
-      else counts.set(serial, count);
-      if (count > (peaks.get(serial)?.count ?? 0)) peaks.set(serial, { count, atMs });
+  #followShards(atMs: number): void {
+    for (const [whole, shards] of this.#shards) {
+      const startMs = Math.min(...shards.map(({ readMs }) => readMs));
+      whole.add(changesOfShards(whole, shards), { startMs, atMs }, this.periods.length);
     }
-    holdings.changedMs = atMs;
-    const count = changes.filter(([, now]) => now === 0).length;
-    const isNewest = !counts.has(newest) && counts.size < size;
-    if (count > 0) holdings.losses.push({ period: this.periods.length, count, isNewest });
   }
 }
-
-const emptyHoldings = (place: Place): Holdings => ({
-  place,
-  expires: false,
-  counts: new Map(),
-  peaks: new Map(),
-  losses: [],
-  changedMs: -Infinity,
-  readMs: -Infinity,
-});

@@ -15,6 +15,8 @@ export type ProofWrite = {
   isAcknowledged: boolean;
   /** How often each destination holds it, in their order. Empty if the request has no mark. */
   stored: number[];
+  /** In the same order, the state in which it stays, or null if that is normal. Missing if all are. */
+  states?: (string | null)[];
   /** The calls around it. Set for the first of the writes that violate the claim. */
   steps?: EvidenceStep[];
 };

@@ -4,6 +4,7 @@ import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts'
 import type { Audit } from './audit.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { PinnedDestination } from './pinned.ts';
+import { referenceTallies, unfaultedIn } from './unfaulted.ts';
 import type { Unread } from '../recording/reading.ts';
 
 /** Stored, and printed as JSON. */
@@ -23,14 +24,24 @@ export type AuditSummary = {
   unread: Unread[];
 };
 
-export function auditSummaryOf({ ledger, requests }: Audit): AuditSummary | null {
+export function auditSummaryOf(audit: Audit): AuditSummary | null {
+  const { ledger, requests } = audit;
   if (ledger.setup === null || requests.length === 0) return null;
-  const describe = ({ key, amount, lagMs, counter }: Destination) => ({
-    name: key,
-    amount,
-    lagMs: Math.round(lagMs),
-    isCounter: counter !== null,
-  });
+  const uneven = referenceTallies(audit).flatMap((tally) =>
+    unfaultedIn(tally).flatMap(({ how, places }) => places.filter((one) => how === 'repeated' || tally.isOverdue(one))),
+  );
+  const describe = (destination: Destination) => {
+    const { key, amount, lagMs, counter, isQueue, states: { labels: states = [] } = {} } = destination;
+    return {
+      name: key,
+      amount,
+      lagMs: Math.round(lagMs),
+      isCounter: counter !== null,
+      ...(isQueue && { isQueue }),
+      ...(states.length > 0 && { states }),
+      ...(uneven.includes(destination) && { isUneven: true as const }),
+    };
+  };
   const unread = new Map([...ledger.unsearched, ...ledger.unread].map((one) => [JSON.stringify(one), one]));
   return {
     prefix: ledger.setup.prefix,
@@ -44,6 +55,8 @@ export function auditSummaryOf({ ledger, requests }: Audit): AuditSummary | null
     unread: [...unread.values()],
   };
 }
+
+const isOfStateField = (state: string): boolean => isStateName(state.slice(0, state.lastIndexOf('=')));
 
 /** Every destination of a run, to compare with those that were pinned. */
 export const destinationsOf = (summary: AuditSummary | null | undefined): PinnedDestination[] =>
@@ -69,18 +82,23 @@ export function destinationsToPin(summary: AuditSummary | null | undefined): Pin
   });
   return destinationsOf(summary && { ...summary, requests })
     .map(({ states: all = [], ...destination }) => {
-      const states = all.filter((state) => isStateName(state.slice(0, state.lastIndexOf('='))));
+      const states = all.filter(isOfStateField);
       return { ...destination, ...(states.length > 0 && { states }) };
     })
     .toSorted((a, b) => (a.request + a.name < b.request + b.name ? -1 : 1));
 }
 
-/** Whether a marked request could not be audited, perhaps only because a store could not be read. */
+/** Whether a marked request could not be audited, because its mark was found nowhere or a store could not be read. */
 export const isAuditBlocked = ({ requests, unread }: AuditSummary): boolean =>
-  unread.length > 0 && requests.some(({ isMarked, destinations }) => isMarked && destinations.length === 0);
+  requests.some(
+    ({ isMarked, destinations, rejected }) =>
+      isMarked &&
+      destinations.length === 0 &&
+      (unread.length > 0 || rejected.every(({ reason }) => reason === 'bookkeeping' || reason === 'coalesced')),
+  );
 
 const NAMES_MAX = 5;
-const listOf = (names: readonly string[]): string =>
+export const listOf = (names: readonly string[]): string =>
   [...names.slice(0, NAMES_MAX), ...(names.length > NAMES_MAX ? [`+${names.length - NAMES_MAX}`] : [])].join(', ');
 
 /** The number of writes is given only once it is final. */
@@ -102,19 +120,24 @@ function describeRequest({
   destinations,
   rejected,
 }: AuditSummary['requests'][number]): ResilienceMessage[] {
-  const places = destinations.map(({ name, amount, lagMs, isCounter }) => {
+  const places = destinations.map(({ name, amount, lagMs, isCounter, states = [] }) => {
     const size = isCounter ? `${amount > 0 ? '+' : ''}${Number(amount.toFixed(6))}` : `×${amount}`;
-    return `${name} (${size}${lagMs === 0 ? '' : `, ${formatRoundedMs(lagMs)}`})`;
+    const details = [size, ...states.filter(isOfStateField), ...(lagMs === 0 ? [] : [formatRoundedMs(lagMs)])];
+    return `${name} (${details.join(', ')})`;
   });
   const left = [...Map.groupBy(rejected, ({ reason }) => reason)].map(([reason, group]) =>
     message(`resilience.audit.${reason}`, { request, names: listOf(group.map(({ key }) => key)) }),
   );
   if (places.length > 0)
     return [message('resilience.audit.destinations', { request, places: places.join(', ') }), ...left];
-  const cause = rejected.length > 0 ? 'no-destination' : isMarked ? 'not-found' : 'unmarked';
+  const cause = rejected.some(({ reason }) => reason !== 'bookkeeping')
+    ? 'no-destination'
+    : isMarked
+      ? 'not-found'
+      : 'unmarked';
   return [message(`resilience.audit.${cause}`, { request, mark: '{value}' }), ...left];
 }
 
 /** Whether a note only says what the audit covers, and so is no warning. */
 export const isAuditScope = ({ text }: ResilienceMessage): boolean =>
-  /^resilience\.audit\.(?:destinations|ignored|temporary)$/.test(text);
+  /^resilience\.audit\.(?:destinations|ignored|temporary|coalesced|bookkeeping)$/.test(text);

@@ -1,27 +1,21 @@
 /** Sets the writes of one period against what the destinations hold. The audit's claims read only this. Pure. */
 import { maxOf } from '../facts/calls.ts';
+import { placeKey } from '../recording/reading.ts';
 import type { Audit } from './audit.ts';
-import type { AuditedRequest, Destination } from './destinations.ts';
+import { arrivedIn, type AuditedRequest, type Destination } from './destinations.ts';
 import { stuckJobsIn, type StuckJobs } from './job-tables.ts';
-import type { Ledger, Period, Write } from './ledger.ts';
+import { recoveredMs, type Ledger, type Period } from './ledger.ts';
+import { isIncomplete, outcomesOf, type TalliedWrite } from './outcome.ts';
 import { totalOf, type Total } from './total.ts';
 
-/** A write that has not arrived this long after the recovery is missing. Until then it is late. */
-export const ARRIVAL_MS = 60_000;
+export { ARRIVAL_MS, recoveredMs } from './ledger.ts';
+export { isNowhere, type TalliedWrite } from './outcome.ts';
+
 /** A destination that has changed within this time may still be working through a backlog. */
 export const BACKLOG_MS = 10_000;
 
 /** An older reading says nothing about a moment. */
 const READING_AGE_MS = 1_500;
-
-export type TalliedWrite = Write & {
-  isAcknowledged: boolean;
-  /** Its copies in each of the `marked` destinations. */
-  stored: number[];
-  /** The destinations that lack it, and those that have it too often. */
-  missing: Destination[];
-  surplus: Destination[];
-};
 
 export class Tally {
   readonly request: AuditedRequest;
@@ -34,11 +28,11 @@ export class Tally {
   readonly unread: Destination[];
   readonly stuck: StuckJobs[];
   readonly #ledger: Ledger;
-  readonly #period: Period;
+  readonly period: Period;
 
   constructor(audit: Audit, request: AuditedRequest, period: Period) {
     const { ledger } = audit;
-    [this.request, this.#ledger, this.#period] = [request, ledger, period];
+    [this.request, this.#ledger, this.period] = [request, ledger, period];
     const own = period.writes.filter((write) => write.own === request.own);
     const wasRead = ({ key, counter }: Destination): boolean =>
       counter === null
@@ -46,13 +40,12 @@ export class Tally {
         : ledger.movement(key, period) !== null;
     const read = request.destinations.filter(wasRead);
     this.unread = request.destinations.filter((destination) => !read.includes(destination));
-    this.wiped = read.flatMap((destination) => {
-      const count = audit.wipedIn(destination, period);
-      return count === 0 ? [] : { destination, count };
-    });
-    const intact = read.filter((destination) => !this.wiped.some((one) => one.destination === destination));
+    const wiped = read.map((destination) => ({ destination, count: audit.wipedIn(destination, period) }));
+    // What a queue loses shows further on, unless it was finished.
+    this.wiped = wiped.filter(({ destination, count }) => count > 0 && !destination.isQueue);
+    const intact = wiped.flatMap(({ destination, count }) => (count === 0 ? destination : []));
     this.marked = intact.filter(({ counter }) => counter === null);
-    this.writes = own.map((write) => this.#tallied(write));
+    this.writes = outcomesOf(audit, request, period, this.marked);
     this.stuck = audit.jobTables.flatMap((table) => stuckJobsIn(table, period, ledger) ?? []);
     this.totals = intact.flatMap((destination) => (destination.counter ? totalOf(audit, destination, period) : []));
   }
@@ -60,6 +53,11 @@ export class Tally {
   /** Such as `POST /orders`. */
   get name(): string {
     return this.#ledger.nameOf(this.request.own);
+  }
+
+  /** How long after the recovery a write may still arrive. */
+  get arrivalMs(): number {
+    return this.#ledger.arrivalMs;
   }
 
   get acknowledged(): TalliedWrite[] {
@@ -73,11 +71,9 @@ export class Tally {
 
   /** Whether nothing more is expected to arrive. */
   get isComplete(): boolean {
-    const isWhole = (write: TalliedWrite): boolean =>
-      write.missing.length === 0 || (!write.isAcknowledged && isNowhere(write));
     return (
       this.unread.length === 0 &&
-      this.writes.every(isWhole) &&
+      !this.writes.some(isIncomplete) &&
       this.totals.every(({ deficit }) => deficit === 0) &&
       this.unevenTotals.length === 0
     );
@@ -85,20 +81,35 @@ export class Tally {
 
   /** The row counts, if they differ from each other. Other numbers are left out: a sequence may have gaps. */
   get unevenTotals(): Total[] {
-    const rows = this.totals.filter(({ destination }) => destination.counter?.field === null && !destination.isQueue);
+    const rows = this.totals.filter(({ destination }) => destination.counter?.field === null);
     const comparable = rows.filter(({ acknowledged }) => acknowledged === rows[0]?.acknowledged);
-    return comparable.some(({ stored }) => stored !== rows[0]?.stored) ? comparable : [];
+    const counts = comparable.map(({ stored }) => stored);
+    // Each write that its marks show to be unfinished explains a difference of one.
+    const explained = this.writes.filter(({ stuck }) => stuck.length > 0).length;
+    return Math.max(...counts) - Math.min(...counts) > explained ? comparable : [];
   }
 
   /** Whether what the destination lacks has had its time since the recovery, and is not just behind a backlog. */
-  isOverdue({ key, counter }: Destination): boolean {
+  isOverdue(lacking: Destination): boolean {
+    const { key, counter } = lacking;
     const jobs = this.stuck.find(({ destination }) => destination.key === key);
-    if (jobs) return jobs.readMs - recoveredMs(this.#period) >= ARRIVAL_MS && jobs.stillMs >= BACKLOG_MS;
-    const state = counter === null ? this.#ledger.holdings.get(key) : this.#period.gauges.get(key);
-    if (state === undefined || state.readMs - recoveredMs(this.#period) < ARRIVAL_MS) return false;
-    const lastSerial = this.#period.writes.at(-1)?.serial ?? Infinity;
-    const isOvertaken = 'peaks' in state && [...state.peaks.keys()].some((serial) => serial > lastSerial);
-    return isOvertaken || state.readMs - state.changedMs >= BACKLOG_MS;
+    if (jobs) return jobs.readMs - recoveredMs(this.period) >= this.arrivalMs && jobs.stillMs >= BACKLOG_MS;
+    const state = counter === null ? this.#ledger.holdings.get(key) : this.period.gauges.get(key);
+    if (state === undefined || state.readMs - recoveredMs(this.period) < this.arrivalMs) return false;
+    const lastSerial = this.period.writes.at(-1)?.serial ?? Infinity;
+    const isOvertaken =
+      'peaks' in state &&
+      [...state.peaks.keys()].some(
+        (serial) => serial > lastSerial && arrivedIn(this.#ledger, lacking, serial) < Infinity,
+      );
+    // New rows that stay unfinished are no progress.
+    const progressMs =
+      'peaks' in state
+        ? maxOf(
+            [...state.peaks.keys()].map((serial) => arrivedIn(this.#ledger, lacking, serial)).filter(Number.isFinite),
+          )
+        : state.changedMs;
+    return isOvertaken || state.readMs - progressMs >= BACKLOG_MS;
   }
 
   /** Whether a reading just before this time lacked writes that would normally have arrived by then. */
@@ -107,48 +118,36 @@ export class Tally {
     const readMs = ledger.readingBefore(atMs);
     return (
       atMs - readMs < READING_AGE_MS &&
-      this.request.destinations.some(({ key, counter, amount, lagMs, place }) => {
+      this.request.destinations.some((destination) => {
+        const { key, counter, amount, lagMs, place } = destination;
         const due = this.acknowledged.filter((write) => write.atMs + lagMs < readMs);
         // The application is not read while it is under a fault.
         if (place.kind === 'request') return false;
-        if (counter === null)
-          return due.some(({ serial }) => (ledger.holdings.get(key)?.peaks.get(serial)?.atMs ?? Infinity) > atMs);
-        const start = ledger.periods[this.#period.index - 1]?.gauges.get(key)?.offset ?? 0;
-        const { offset = start } = this.#period.samples.findLast((one) => one.key === key && one.atMs <= atMs) ?? {};
+        if (counter === null) return due.some(({ serial }) => arrivedIn(ledger, destination, serial) > atMs);
+        const start = ledger.periods[this.period.index - 1]?.gauges.get(key)?.offset ?? 0;
+        const { offset = start } = this.period.samples.findLast((one) => one.key === key && one.atMs <= atMs) ?? {};
         return (offset - start) / amount < due.length;
       })
     );
   }
 
-  /** The queues, outboxes and lists of failed jobs that hold the write. A place that keeps every write is none of these. */
-  waitingIn({ serial }: Write): string[] {
+  /** The places that hold the write unfinished, or only for a while: queues, outboxes and lists of failed jobs. */
+  waitingIn({ serial, stuck }: TalliedWrite): string[] {
     const { destinations, rejected } = this.request;
-    const keepsAll = (key: string): boolean =>
-      destinations.some((one) => one.key === key && !one.isQueue) ||
-      rejected.some((one) => one.key === key && one.reason !== 'uneven');
-    return [...this.#ledger.holdings].flatMap(([key, { counts }]) => (counts.has(serial) && !keepsAll(key) ? key : []));
-  }
-
-  #tallied(write: Write): TalliedWrite {
-    const stored = this.marked.map(({ key }) => {
-      const holdings = this.#ledger.holdings.get(key);
-      // A write that a later restart removed had arrived. That loss belongs to the restart.
-      return holdings?.counts.get(write.serial) ?? holdings?.peaks.get(write.serial)?.count ?? 0;
-    });
-    return {
-      ...write,
-      isAcknowledged: this.request.isAcknowledged(write),
-      stored,
-      missing: this.marked.filter(({ amount }, index) => (stored[index] ?? 0) < amount),
-      surplus: this.marked.filter(({ amount, isQueue }, index) => (stored[index] ?? 0) > amount && !isQueue),
-    };
+    const settled = new Set([
+      ...destinations.flatMap(({ place, shards = [place] }) => shards.map(placeKey)),
+      ...rejected.flatMap(({ key, reason }) =>
+        reason === 'ignored' || this.#ledger.holdings.get(key)?.expires ? key : [],
+      ),
+    ]);
+    const others = this.#ledger.places.filter(
+      ({ place, counts }) => counts.has(serial) && !settled.has(placeKey(place)),
+    );
+    return [...stuck.map(({ destination }) => destination.key), ...others.map(({ place }) => placeKey(place))];
   }
 }
 
-/** The writes of a period go on until the project has recovered. */
-export const recoveredMs = ({ writes }: Period): number => maxOf(writes.map(({ atMs }) => atMs));
-
-export const isNowhere = ({ stored }: TalliedWrite): boolean => stored.every((count) => count === 0);
-
 export const talliesOf = (audit: Audit, period: Period): Tally[] =>
-  audit.requests.flatMap((request) => (request.destinations.length === 0 ? [] : new Tally(audit, request, period)));
+  audit
+    .requestsIn(period)
+    .flatMap((request) => (request.destinations.length === 0 ? [] : new Tally(audit, request, period)));

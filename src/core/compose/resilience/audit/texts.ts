@@ -28,14 +28,24 @@ export const auditTexts = {
     'Excluido de la auditoría de {request}, según lo indicado: {names}',
   ],
   'resilience.audit.temporary': [
-    'Left out of the audit of {request}, as a cache, a log or data that expires: {names}',
-    'Exclu de l’audit de {request}, en tant que cache, journal ou données qui expirent : {names}',
-    'Excluido de la auditoría de {request}, por ser caché, registro o datos que caducan: {names}',
+    'Left out of the audit of {request}, as data that expires: {names}',
+    'Exclu de l’audit de {request}, en tant que données qui expirent : {names}',
+    'Excluido de la auditoría de {request}, por ser datos que caducan: {names}',
   ],
   'resilience.audit.uneven': [
     'Left out of the audit of {request}, because only some writes stay there, as when each overwrites the last: {names}',
     'Exclu de l’audit de {request}, car seules certaines écritures y restent, comme lorsque chacune écrase la précédente : {names}',
     'Excluido de la auditoría de {request}, porque solo quedan algunas escrituras, como cuando cada una sobrescribe la anterior: {names}',
+  ],
+  'resilience.audit.coalesced': [
+    'Left out of the audit of {request}, because simultaneous writes share a row there, as with a debounced job: {names}',
+    'Exclu de l’audit de {request}, car des écritures simultanées y partagent une ligne, comme pour une tâche regroupée : {names}',
+    'Excluido de la auditoría de {request}, porque las escrituras simultáneas comparten allí una fila, como en una tarea agrupada: {names}',
+  ],
+  'resilience.audit.bookkeeping': [
+    'Left out of the audit of {request}, as counters in a job broker: {names}',
+    'Exclu de l’audit de {request}, en tant que compteurs d’un broker de tâches : {names}',
+    'Excluido de la auditoría de {request}, por ser contadores de un bróker de tareas: {names}',
   ],
   'resilience.audit.gone': [
     '{request} was counted in {name} before, and is not now',
@@ -67,15 +77,60 @@ export const auditTexts = {
     'Orrery a envoyé {writes} écritures, et n’en supprime aucune',
     'Orrery envió {writes} escrituras, y no borra ninguna',
   ],
-  'resilience.audit.stored-once': [
-    '{count} of {count} acknowledged writes stored exactly once',
-    '{count} écritures acquittées sur {count} stockées exactement une fois',
-    '{count} de {count} escrituras confirmadas guardadas exactamente una vez',
+  'resilience.audit.stored-once-in': [
+    '{count} of {count} acknowledged writes stored exactly once in {places}',
+    '{count} écritures acquittées sur {count} stockées exactement une fois dans {places}',
+    '{count} de {count} escrituras confirmadas guardadas exactamente una vez en {places}',
   ],
-  'resilience.audit.stored-in-total': [
-    'the totals match {count} acknowledged writes',
-    'les totaux correspondent à {count} écritures acquittées',
-    'los totales coinciden con {count} escrituras confirmadas',
+  'resilience.audit.stored-as-normal': [
+    '{count} of {count} acknowledged writes stored as often as without a fault in {places}',
+    '{count} écritures acquittées sur {count} stockées autant de fois que sans panne dans {places}',
+    '{count} de {count} escrituras confirmadas guardadas tantas veces como sin fallo en {places}',
+  ],
+  'resilience.audit.totals-match': [
+    'the totals match {count} acknowledged writes in {places}',
+    'les totaux correspondent à {count} écritures acquittées dans {places}',
+    'los totales coinciden con {count} escrituras confirmadas en {places}',
+  ],
+  'resilience.audit.failed-recorded': [
+    '{count} of {failed} failed writes {count, plural, one {stays} other {stay}} in {places} as {states}',
+    '{count} écritures en échec sur {failed} restent dans {places} à l’état {states}',
+    '{count} de {failed} escrituras fallidas quedan en {places} como {states}',
+  ],
+  'resilience.audit.further-rows': [
+    '{count, plural, one {# write has} other {# writes have}} further jobs or unfinished rows in {places}',
+    '{count, plural, one {# écriture a} other {# écritures ont}} d’autres tâches ou des lignes inachevées dans {places}',
+    '{count, plural, one {# escritura tiene} other {# escrituras tienen}} más tareas o filas sin terminar en {places}',
+  ],
+  'resilience.audit.elsewhere': [
+    'some writes went wrong, which another check reports',
+    'certaines écritures sont incorrectes, ce que signale une autre vérification',
+    'algunas escrituras salieron mal, de lo que informa otra comprobación',
+  ],
+  'resilience.audit.unusual': [
+    '{count} of these writes got an unusual response; if that means failure, name a success with --expect',
+    '{count} de ces écritures ont reçu une réponse inhabituelle ; si c’est un échec, décrivez un succès avec --expect',
+    '{count} de estas escrituras recibieron una respuesta inusual; si indica un fallo, describa un éxito con --expect',
+  ],
+  'resilience.weak.unfaulted.missing': [
+    'Without any fault, {count} of {total} acknowledged {request} never reached {places}',
+    'Sans aucune panne, {count} {request} acquittés sur {total} n’ont jamais atteint {places}',
+    'Sin ningún fallo, {count} de {total} {request} confirmados nunca llegaron a {places}',
+  ],
+  'resilience.weak.unfaulted.stuck': [
+    'Without any fault, {count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states}',
+    'Sans aucune panne, {count} {request} acquittés sur {total} restent dans {places} à l’état {states}',
+    'Sin ningún fallo, {count} de {total} {request} confirmados quedan en {places} como {states}',
+  ],
+  'resilience.weak.unfaulted.repeated': [
+    'Without any fault, {count} of {total} acknowledged {request} {count, plural, one {was} other {were}} stored more often than the others in {places}',
+    'Sans aucune panne, {count} {request} acquittés sur {total} ont été stockés plus souvent que les autres dans {places}',
+    'Sin ningún fallo, {count} de {total} {request} confirmados se guardaron más veces que los demás en {places}',
+  ],
+  'resilience.remedy.unfaulted': [
+    'These writes differed only in their mark. Find the condition or the ignored error that treats some of them differently.',
+    'Ces écritures ne différaient que par leur marque. Cherchez la condition ou l’erreur ignorée qui en traite certaines autrement.',
+    'Estas escrituras solo diferían en su marca. Busque la condición o el error ignorado que trata algunas de otra forma.',
   ],
   'resilience.audit.not-among': [
     'none of {count} counted writes shows it',
@@ -91,11 +146,6 @@ export const auditTexts = {
     'some writes have not arrived yet',
     'certaines écritures ne sont pas encore arrivées',
     'algunas escrituras aún no han llegado',
-  ],
-  'resilience.audit.repaired': [
-    'some writes are missing, but a service had to be restarted before they were counted',
-    'des écritures manquent, mais un service a dû être redémarré avant leur comptage',
-    'faltan escrituras, pero hubo que reiniciar un servicio antes de contarlas',
   ],
   'resilience.audit.uncounted': [
     'the writes have not been counted',
@@ -122,5 +172,21 @@ export const auditTexts = {
     '{name} succeeds although its call was cut, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',
     '{name} réussit bien que son appel ait été coupé, et son écriture n’a pas été vue ; l’audit a besoin de cette --request avec une marque, et de son résultat dans un stockage ou un --read',
     '{name} tiene éxito aunque su llamada se cortó, y no se vio su escritura; la auditoría la necesita como --request con una marca, y su resultado en un almacén o un --read',
+  ],
+  // Only stored reports have the rest.
+  'resilience.audit.stored-once': [
+    '{count} of {count} acknowledged writes stored exactly once',
+    '{count} écritures acquittées sur {count} stockées exactement une fois',
+    '{count} de {count} escrituras confirmadas guardadas exactamente una vez',
+  ],
+  'resilience.audit.stored-in-total': [
+    'the totals match {count} acknowledged writes',
+    'les totaux correspondent à {count} écritures acquittées',
+    'los totales coinciden con {count} escrituras confirmadas',
+  ],
+  'resilience.audit.repaired': [
+    'some writes are missing, but a service had to be restarted before they were counted',
+    'des écritures manquent, mais un service a dû être redémarré avant leur comptage',
+    'faltan escrituras, pero hubo que reiniciar un servicio antes de contarlas',
   ],
 } satisfies Record<string, Text>;

@@ -2,31 +2,32 @@
  * Judges a counter over one period. It must grow by at least the acknowledged writes, and by at most all writes. Several
  * requests may share it. Pure.
  */
-import { isQueueName } from '#protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { Audit } from './audit.ts';
-import type { AuditedRequest, Destination } from './destinations.ts';
+import { arrivedIn, type AuditedRequest, type Destination } from './destinations.ts';
+import { finishesJobs } from './job-tables.ts';
 import type { Ledger, Period, Write } from './ledger.ts';
 
 /** A write that got no response for this long may still be in progress. One that was reset sooner is over. */
 const HANGING_MS = 5_000;
 
 /** A counter's movement, in writes. `deficit` and `surplus` are what lies outside of the possible range. */
-export type Total = { destination: Destination } & Record<
-  'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus',
-  number
->;
+export type Total = {
+  destination: Destination;
+  /** Set for a table of jobs, to which their library also adds rows of its own. */
+  isOfJobs: boolean;
+} & Record<'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus', number>;
 
 /** When a write got its last copy; Infinity if it lacks one. Null if its request has no marked destination. */
 function arrivalMs(ledger: Ledger, { destinations }: AuditedRequest, { serial }: Write): number | null {
   const marked = destinations.filter(({ counter }) => counter === null);
-  const timesMs = marked.map(({ key }) => ledger.holdings.get(key)?.peaks.get(serial)?.atMs ?? Infinity);
+  const timesMs = marked.map((destination) => arrivedIn(ledger, destination, serial));
   return marked.length === 0 ? null : maxOf(timesMs);
 }
 
 export function totalOf(audit: Audit, destination: Destination, period: Period): Total {
-  const { key, amount, isQueue, place } = destination;
-  const { requests, ledger } = audit;
+  const { key, amount } = destination;
+  const [{ ledger }, requests] = [audit, audit.requestsIn(period)];
   const weigh = (writes: readonly Write[]) =>
     writes.flatMap((write) => {
       const request = requests.find(({ own }) => own === write.own);
@@ -62,14 +63,11 @@ export function totalOf(audit: Audit, destination: Destination, period: Period):
   const excess = samples.map(({ offset, atMs }) => (offset - startOffset) / amount - limitAt(atMs));
   return {
     destination,
+    isOfJobs: finishesJobs(destination.place, ledger),
     stored: Math.round(stored),
     acknowledged: Math.round(sum(writes) - sum(failed)),
     failed: failed.length,
     deficit: Math.max(0, Math.round(sum(punctual) + sum(failed.filter(({ share }) => share < 0)) - stored)),
-    // A job library also adds rows of its own, for its maintenance.
-    surplus:
-      isQueue || (place.kind === 'table' && isQueueName(place.name))
-        ? 0
-        : Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
+    surplus: Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
   };
 }

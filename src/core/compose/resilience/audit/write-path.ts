@@ -1,10 +1,11 @@
 /** Which connections the user's writes travel on, and on which of them the audit can see what becomes of a write. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { isBroker, isDatabase } from '../facts/calls.ts';
+import { isBroker, isDatabase, nameOf } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import { operationKey, takesJobs, type Origin, type Usage } from '../facts/usage.ts';
 import { mayWrite } from '../facts/writes.ts';
+import type { Timeline } from '../recording/timeline.ts';
 import type { Audit } from './audit.ts';
 
 /** The indexes of the user's requests that this operation stands for. */
@@ -39,17 +40,45 @@ export function writePath(normal: Normal, writers: readonly number[]): Set<Usage
   return path;
 }
 
+/** The Redis services from which a worker takes jobs. */
+export const brokersOn = (path: ReadonlySet<Usage>): Set<string> =>
+  new Set(
+    [...path].flatMap((usage) => (usage.protocol === 'redis' && mayConsume(usage) && takesJobs(usage) ? usage.to : [])),
+  );
+
+/** The services that respond to a `--read`, their databases, and the services that they called for each one in the learning. */
+export function servicesRead(timeline: Timeline, normal: Normal, { destinations, reference }: Audit): Set<string> {
+  const learning = { startMs: normal.range.endMs, endMs: reference?.endMs ?? 0 };
+  const behind = (entry: string): string[] => {
+    const reads = timeline
+      .inbound(entry, learning)
+      .filter(({ from, own, endMs }) => from === OUTSIDE && own === undefined && endMs !== null);
+    const servesReads = (usage: Usage): boolean => {
+      // Encrypted calls have no names to tell a read from a write.
+      const writes = new Set(usage.calls.filter((call) => call.command !== null && mayWrite(call)).map(nameOf));
+      const served = reads.filter(({ startMs, endMs }) =>
+        timeline.calls(usage, { startMs, endMs: endMs ?? startMs }).some((call) => !writes.has(nameOf(call))),
+      );
+      return served.length > reads.length / 2;
+    };
+    const services = new Set([entry]);
+    for (const service of services)
+      for (const usage of normal.usages)
+        if (usage.from === service && (isDatabase(usage.protocol) || servesReads(usage))) services.add(usage.to);
+    return [...services];
+  };
+  return new Set(destinations.flatMap(({ place }) => (place.kind === 'request' ? behind(place.store) : [])));
+}
+
 /**
  * Whether a write that is lost or repeated on this connection would show in a destination. It would not if the callee
  * keeps it to itself, as a third party does, or hands it to a worker that stores nothing.
  */
-export function isAudited(normal: Normal, audit: Audit, usage: Usage): boolean {
+export function isAudited(normal: Normal, audit: Audit, usage: Usage, read: ReadonlySet<string>): boolean {
   const path = [...writePath(normal, audit.writers)];
   const unaudited = audit.requests.flatMap(({ own, destinations }) => (destinations.length === 0 ? own : []));
-  const places = audit.destinations.map(({ place }) => place);
+  const places = audit.destinations.flatMap(({ place, shards }) => shards ?? place);
   if (places.length === 0 || !path.includes(usage) || writersOn(normal, usage, unaudited).length > 0) return false;
-  // Whoever names a read has chosen what counts as stored.
-  if (places.some(({ kind }) => kind === 'request')) return true;
   const consumersOf = (service: string): Usage[] => path.filter((one) => one.to === service && mayConsume(one));
   const reached = new Set([usage.to]);
   for (const service of reached) {
@@ -60,7 +89,10 @@ export function isAudited(normal: Normal, audit: Audit, usage: Usage): boolean {
     }
   }
   const handsOver = consumersOf(usage.to).some(takesJobs) && usage.calls.some(mayWrite);
-  return places.some(({ store }) => reached.has(store)) || (audit.ledger.stores.has(usage.to) && !handsOver);
+  return (
+    [...places.map(({ store }) => store), ...read].some((store) => reached.has(store)) ||
+    (audit.ledger.stores.has(usage.to) && !handsOver)
+  );
 }
 
 /** The connections on which a service delivers its results, as opposed to that on which it waits for work. */

@@ -3,7 +3,8 @@
  * arrived, but not that it did.
  */
 import { hasFailed } from '../../project/requests.ts';
-import { isNowhere, type Tally } from '../audit/tally.ts';
+import { isNowhere } from '../audit/outcome.ts';
+import type { Tally } from '../audit/tally.ts';
 import { edgeOf } from '../edge.ts';
 import { isDatabase, isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';

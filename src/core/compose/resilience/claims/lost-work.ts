@@ -1,7 +1,8 @@
-/** Claim: a write that is acknowledged reaches every destination, and stays there. Only the audit can decide that. */
+/** Claim: a write that is acknowledged reaches every destination, and its final state there. Only the audit can decide that. */
 import type { AuditedCheck } from '../audit/audited-check.ts';
 import { placeKey } from '../recording/reading.ts';
-import { ARRIVAL_MS, isNowhere, type TalliedWrite, type Tally } from '../audit/tally.ts';
+import { isNowhere, keysOf, statesOf, stuckPlacesOf, type TalliedWrite } from '../audit/outcome.ts';
+import type { Tally } from '../audit/tally.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
@@ -9,7 +10,11 @@ import { FAULT_NAMES } from '../recording/events.ts';
 import { awaitsRecovery, notApplicable, type Claim, type Discrepancy, type Result } from './claim.ts';
 
 const missingWork = (tally: Tally, { isWorker }: AuditedCheck): Discrepancy | null =>
-  removedByRestart(tally) ?? missingMarks(tally, isWorker) ?? missingInTotal(tally, isWorker) ?? stuckJobs(tally);
+  removedByRestart(tally) ??
+  missingMarks(tally, isWorker) ??
+  stuckRows(tally) ??
+  missingInTotal(tally, isWorker) ??
+  stuckJobs(tally, isWorker);
 
 function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
   if (first === undefined) return null;
@@ -37,7 +42,7 @@ function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
     queues: [...new Set(waiting.flatMap((write) => tally.waitingIn(write)))].slice(0, 2).join(', '),
   };
   return {
-    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, ARRIVAL_MS, values),
+    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, tally.arrivalMs, values),
     ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
     writes,
     lacking,
@@ -45,10 +50,27 @@ function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
   };
 }
 
-function stuckJobs({ stuck: [first] }: Tally): Discrepancy | null {
+function stuckRows({ acknowledged, arrivalMs, name: request }: Tally): Discrepancy | null {
+  const writes = acknowledged.filter(({ stuck }) => stuck.length > 0);
+  if (writes.length === 0) return null;
+  const lacking = stuckPlacesOf(writes);
+  const values = {
+    count: writes.length,
+    total: acknowledged.length,
+    request,
+    places: keysOf(lacking),
+    states: statesOf(writes),
+  };
+  const description = timed('resilience.weak.lost-work.state', arrivalMs, values);
+  return { description, label: message('resilience.kind.lost-work.state'), writes, lacking, wrong: [] };
+}
+
+function stuckJobs(tally: Tally, isWorker: boolean): Discrepancy | null {
+  // A request that fails halfway may leave its own row in progress.
+  const first = tally.stuck.find(({ count }) => isWorker || count > tally.writes.length - tally.acknowledged.length);
   if (first === undefined) return null;
   const { destination, count } = first;
-  const description = timed('resilience.weak.lost-work.stuck', ARRIVAL_MS, {
+  const description = timed('resilience.weak.lost-work.stuck', tally.arrivalMs, {
     count,
     places: placeKey(destination.place),
   });
@@ -69,7 +91,7 @@ function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
   const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
   if (total === undefined) return null;
   const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };
-  const description = timed('resilience.weak.lost-work.total', ARRIVAL_MS, values);
+  const description = timed('resilience.weak.lost-work.total', tally.arrivalMs, values);
   return { description, writes: [], lacking: [total.destination], wrong: [] };
 }
 
@@ -95,14 +117,24 @@ export const lostWork: Claim = {
       'queda trabajo en espera',
     ],
     'resilience.weak.lost-work': [
-      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, that work is not there, and waits in no store that was read',
-      '{count} {request} acquittés sur {total} n’ont jamais atteint {places} : {time} après la reprise, ils n’y sont pas, et n’attendent dans aucun stockage lu',
-      '{count} de {total} {request} confirmados nunca llegaron a {places}: {time} después de la recuperación no están allí, ni esperan en ningún almacén leído',
+      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, that work is not there',
+      '{count} {request} acquittés sur {total} n’ont jamais atteint {places} : {time} après la reprise, ils n’y sont pas',
+      '{count} de {total} {request} confirmados nunca llegaron a {places}: {time} después de la recuperación no están allí',
     ],
     'resilience.weak.lost-work.waiting': [
       '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places} {time} after the recovery; {waiting} of them {waiting, plural, one {is} other {are}} still in {queues}',
       '{count} {request} acquittés sur {total} n’ont pas atteint {places} {time} après la reprise ; {waiting} d’entre eux sont encore dans {queues}',
       '{count} de {total} {request} confirmados no han llegado a {places} {time} después de la recuperación; {waiting} de ellos siguen en {queues}',
+    ],
+    'resilience.kind.lost-work.state': [
+      'leaves work unfinished',
+      'laisse du travail inachevé',
+      'deja trabajo sin terminar',
+    ],
+    'resilience.weak.lost-work.state': [
+      '{count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states}, {time} after the recovery',
+      '{count} {request} acquittés sur {total} restent dans {places} à l’état {states}, {time} après la reprise',
+      '{count} de {total} {request} confirmados quedan en {places} como {states}, {time} después de la recuperación',
     ],
     'resilience.kind.lost-work.stuck': [
       'leaves jobs unfinished',

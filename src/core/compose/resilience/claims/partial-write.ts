@@ -1,12 +1,13 @@
-/** Claim: a write that fails is stored everywhere or nowhere. Only the audit can decide that. */
-import { isNowhere, type Tally } from '../audit/tally.ts';
+/** Claim: a write that fails is stored everywhere, nowhere, or in a state that says so. Only the audit can decide that. */
+import { isPartial } from '../audit/outcome.ts';
+import type { Tally } from '../audit/tally.ts';
 import { message } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
 import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
 
 function partialMarks({ writes: all, marked, name: request }: Tally): Discrepancy | null {
   const failed = all.filter(({ isAcknowledged }) => !isAcknowledged);
-  const writes = failed.filter((write) => write.missing.length > 0 && !isNowhere(write));
+  const writes = failed.filter(isPartial);
   const [first] = writes;
   if (first === undefined) return null;
   const names = (some: typeof marked): string => some.map(({ key }) => key).join(', ');

@@ -3,6 +3,7 @@
  * sent and accepted twice, but not that it took effect only once.
  */
 import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { TalliedWrite } from '../audit/outcome.ts';
 import type { Tally } from '../audit/tally.ts';
 import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isDatabase, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
@@ -35,11 +36,16 @@ function noWriteIsRepeated(facts: CheckFacts): Result {
   return sentTwice(facts) ?? withoutAudit(facts);
 }
 
-function storedTwice(tally: Tally, { hasSurvivor }: AuditedCheck): Discrepancy | null {
-  const writes = tally.writes.filter(({ surplus }) => surplus.length > 0);
+function storedTwice(tally: Tally, { hasSurvivor, edge }: AuditedCheck): Discrepancy | null {
+  // An unfinished row beside a finished one records an attempt, unless the call that stored it was itself repeated.
+  const repeatedIn = ({ surplus, abandoned }: TalliedWrite) => [
+    ...surplus,
+    ...abandoned.filter(({ place }) => hasSurvivor && place.store === edge.to),
+  ];
+  const writes = tally.writes.filter((write) => repeatedIn(write).length > 0);
   // Unless a retry was seen, a single step of a counter may be the work of a rare job.
-  const totals = tally.totals.filter(({ surplus }) => surplus > (hasSurvivor ? 0 : 1));
-  const wrong = [...new Set([...writes.flatMap(({ surplus }) => surplus), ...totals.map((one) => one.destination)])];
+  const totals = tally.totals.filter(({ surplus, isOfJobs }) => (hasSurvivor ? surplus > 0 : surplus > 1 && !isOfJobs));
+  const wrong = [...new Set([...writes.flatMap(repeatedIn), ...totals.map((one) => one.destination)])];
   const [total] = totals;
   if (wrong.length === 0) return null;
   const [request, places] = [tally.name, wrong.map(({ key }) => key).join(', ')];
@@ -109,18 +115,23 @@ const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceE
 
 /**
  * A store that accepts a plain write twice has it twice. A service may recognise the second copy by a key in its body,
- * unless other writes have the very same content.
+ * unless other writes have the very same content, apart from their marks.
  */
 function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
   const last = calls.at(-1) as Call;
   const values = { ...edgeOf(edge), name: nameOf(last) };
   const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
-  const hasNoKey =
-    last.hash !== undefined && usage.calls.some(({ hash, command }) => hash === last.hash && command === last.command);
-  return isStore || hasNoKey
-    ? violated(message('resilience.weak.repeated-write', values), 'connection', calls, { topic: 'repeated-write' })
+  const hashes = usage.calls.flatMap(({ hash, command }) => (command === last.command ? (hash ?? []) : []));
+  const isPlain = isStore || hashes.some((hash) => hash === last.hash);
+  const hasNoKey = hashes.some((hash) => withoutMarks(hash) === withoutMarks(last.hash));
+  return isPlain || hasNoKey
+    ? violated(message(`resilience.weak.repeated-write${isPlain ? '' : '.unkeyed'}`, values), 'connection', calls, {
+        topic: 'repeated-write',
+      })
     : inconclusive(message('resilience.said.sent-twice', values), { isContrary: true, isFinal: true });
 }
+
+const withoutMarks = (hash: string | undefined): string | undefined => hash?.split('.').at(-1);
 
 function repeatedForRequest(facts: CheckFacts, writes: readonly Call[], cut: ReadonlySet<Call>): Result | null {
   const { usage, timeline, edge, during, nowMs } = facts;
@@ -205,6 +216,11 @@ export const repeatedWrite: Claim = {
       'When the response is lost, {from} sends {name} twice, and {to} accepts it twice. Audit the request to see whether it is stored twice',
       'Quand la réponse se perd, {from} envoie {name} deux fois, et {to} l’accepte deux fois. Auditez la requête pour voir si elle est stockée deux fois',
       'Cuando se pierde la respuesta, {from} envía {name} dos veces, y {to} lo acepta dos veces. Audite la petición para ver si se guarda dos veces',
+    ],
+    'resilience.weak.repeated-write.unkeyed': [
+      'When the response is lost, {from} sends {name} twice without an idempotency key, and {to} accepts it twice. A --read of {to} would show whether it is stored twice',
+      'Quand la réponse se perd, {from} envoie {name} deux fois sans clé d’idempotence, et {to} l’accepte deux fois. Un --read de {to} montrerait s’il est stocké deux fois',
+      'Cuando se pierde la respuesta, {from} envía {name} dos veces sin clave de idempotencia, y {to} lo acepta dos veces. Un --read de {to} mostraría si se guarda dos veces',
     ],
     'resilience.remedy.repeated-write': [
       'Give the write an idempotency key before its first attempt, and let a unique constraint reject the second copy. A message or a job may always arrive twice, so keep resending those, and make the consumer idempotent.',

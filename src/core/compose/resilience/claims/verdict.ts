@@ -28,12 +28,14 @@ export type Attempt = {
 };
 
 /** What one source says about a check: its traffic, the counts of its writes, or what happened after it. */
-export type Evidence = Partial<Pick<Cell, 'weaknesses' | 'said' | 'held' | 'ruledOut'> & Pick<Attempt, 'doubt'>>;
+export type Evidence = Partial<
+  Pick<Cell, 'weaknesses' | 'said' | 'held' | 'ruledOut' | 'counted'> & Pick<Attempt, 'doubt'>
+>;
 
 /** The rule of every verdict. Evidence only adds up: a weak spot outweighs any doubt, and a doubt any pass. */
 export function addEvidence(attempt: Attempt, evidence: Evidence): Attempt {
   const { cell: before } = attempt;
-  const { weaknesses: found = [], said = [], held = [], ruledOut } = evidence;
+  const { weaknesses: found = [], said = [], held = [], ruledOut, counted } = evidence;
   const weaknesses = [...found, ...before.weaknesses.filter(({ kind }) => !found.some((one) => one.kind === kind))];
   const cell: Cell = {
     ...before,
@@ -41,6 +43,7 @@ export function addEvidence(attempt: Attempt, evidence: Evidence): Attempt {
     weaknesses,
     held: [...(before.held ?? []), ...held].filter((kind) => !weaknesses.some((one) => one.kind === kind)),
     ruledOut: { ...before.ruledOut, ...ruledOut },
+    ...(counted && { counted }),
   };
   if (weaknesses.length > 0)
     return { ...attempt, cell: { ...cell, state: 'weak' }, ...(found.length > 0 && { doubt: null }) };

@@ -1,6 +1,7 @@
 /** Turns the readings of the stores into events, which hold only what has changed. Pure. */
 import { numberKey, placeKey, type Place, type Reading } from './reading.ts';
 import type { EventOf } from './events.ts';
+import { StateRecorder } from './state-recorder.ts';
 
 type Counted = EventOf<'counted'>;
 
@@ -9,7 +10,7 @@ const covers = (unread: string | null, name: string): boolean =>
   unread === null || unread === name || (/(?:^|\.)\*$/.test(unread) && name.startsWith(unread.slice(0, -1)));
 
 export class CountRecorder {
-  readonly #marks = new Map<string, { place: Place; counts: Map<number, number> }>();
+  readonly #marks = new Map<string, { place: Place; counts: Map<number, number>; recorder: StateRecorder }>();
   readonly #firstValues = new Map<string, number>();
   readonly #searchedStores = new Set<string>();
 
@@ -37,16 +38,25 @@ export class CountRecorder {
     return { type: 'counted', atMs, startMs, ...(isSearch && { isSearch }), stores, marks, numbers, unread };
   }
 
-  #changesIn({ store, name, kind, serials, expires }: Reading['marks'][number]): Counted['marks'][number] {
+  #changesIn({
+    store,
+    name,
+    kind,
+    serials,
+    expires,
+    isQueue,
+    states,
+  }: Reading['marks'][number]): Counted['marks'][number] {
     const place = { store, name, kind };
-    const before = this.#marks.get(placeKey(place))?.counts ?? new Map<number, number>();
+    const { counts: before = new Map<number, number>(), recorder = new StateRecorder() } =
+      this.#marks.get(placeKey(place)) ?? {};
     const counts = new Map(
       [...Map.groupBy(serials, (serial) => serial)].map(([serial, { length }]) => [serial, length]),
     );
-    this.#marks.set(placeKey(place), { place, counts });
+    this.#marks.set(placeKey(place), { place, counts, recorder });
     const changes = [...new Set([...before.keys(), ...counts.keys()])]
       .filter((serial) => before.get(serial) !== counts.get(serial))
       .map((serial): [number, number] => [serial, counts.get(serial) ?? 0]);
-    return { ...place, ...(expires && { expires }), changes };
+    return { ...place, ...(expires && { expires }), ...(isQueue && { isQueue }), changes, ...recorder.record(states) };
   }
 }

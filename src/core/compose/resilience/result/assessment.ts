@@ -2,8 +2,8 @@
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { Audit } from '../audit/audit.ts';
 import { AuditedCheck } from '../audit/audited-check.ts';
-import { isAudited, writePath } from '../audit/write-path.ts';
-import { withAudit } from '../claims/audit-verdict.ts';
+import { brokersOn, isAudited, servicesRead, writePath } from '../audit/write-path.ts';
+import { auditEvidence } from '../claims/audit-evidence.ts';
 import { isWeaknessKind } from '../claims/claims.ts';
 import { addEvidence, combine, verdictOf, type Attempt } from '../claims/verdict.ts';
 import { connectionKey, edgeText, isService, type ServiceEdge } from '../edge.ts';
@@ -52,6 +52,8 @@ export class Assessment {
   /** By check, a claim that the runner had no means to test. */
   readonly #unseen = new Map<string, NonNullable<Cell['unseen']>[number]>();
 
+  /** The services whose data the `--read` requests show. */
+  #read: ReadonlySet<string> | null = null;
   #audited: ReadonlySet<Usage> = new Set();
 
   get trials(): ReadonlyMap<number, TrackedTrial> {
@@ -80,6 +82,7 @@ export class Assessment {
       this.normal = new Normal(this.timeline, { startMs: event.startMs, endMs: event.atMs });
       this.plan = planOf(this.timeline, this.normal, this.only);
       this.writePath = writePath(this.normal, this.audit.writers);
+      this.audit.brokers = brokersOn(this.writePath);
     } else if (event.type === 'learned' || event.type === 'settled') this.#followAudit();
     else if (event.type === 'trial') this.#begin(event);
     else if (event.type === 'exited' && !event.isRequested) this.#attributeExit(event);
@@ -174,20 +177,19 @@ export class Assessment {
   }
 
   #completed({ trial, attempt, check }: Checked): Attempt {
-    const { audit, timeline } = this;
+    const { audit } = this;
     const period = audit.periodOf(trial);
     // The second restart of a service is counted together with the first.
     if (check === null || (period === undefined && (attempt.isFollowUp || !check.isAudited))) return attempt;
-    const sinceMs = audit.ledger.periods[(period?.index ?? 0) - 1]?.endMs ?? 0;
-    const wasRepaired = timeline.repairs.some(({ atMs }) => atMs >= sinceMs && atMs <= (period?.endMs ?? 0));
-    return withAudit(attempt, { audit, check, trial, wasRepaired });
+    return addEvidence(attempt, auditEvidence(audit, check, trial, attempt.cell.weaknesses));
   }
 
   /** A count can show that a destination is none, which changes what later checks may rely on. */
   #followAudit(): void {
     const { normal, plan, audit } = this;
     if (normal === null || plan === null) return;
-    const audited = [...this.writePath].filter((usage) => isAudited(normal, audit, usage));
+    if (audit.reference !== null) this.#read ??= servicesRead(this.timeline, normal, audit);
+    const audited = [...this.writePath].filter((usage) => isAudited(normal, audit, usage, this.#read ?? new Set()));
     this.#audited = new Set(audited);
     if (audit.requests.length > 0)
       plan.killed ??= plan.services.filter((service) => audited.some(({ from }) => from === service));

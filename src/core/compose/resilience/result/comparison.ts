@@ -1,5 +1,7 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import { changedDestinations } from '../audit/pinned.ts';
+import { placeKey } from '../recording/reading.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
@@ -22,7 +24,15 @@ const [MIN_OUTAGE_RATIO, OUTAGE_MARGIN_MS] = [2 / 3, 3_000];
 export const requestsOf = ({ operations }: Cell): string[] =>
   operations.flatMap((one) => (one.from === OUTSIDE ? `${one.to} ${one.name}` : [])).toSorted();
 
-const conditionsOf = (cell: Cell, { shownBy }: Weakness): Conditions => ({ requests: requestsOf(cell), ...shownBy });
+function conditionsOf(cell: Cell, { shownBy, proof }: Weakness): Conditions {
+  // Reports of earlier releases have the destinations only in the proof.
+  const destinations = proof?.destinations.map((one) => ({
+    request: proof.request,
+    name: placeKey(one),
+    amount: one.copies,
+  }));
+  return { requests: requestsOf(cell), ...(destinations && { destinations }), ...shownBy };
+}
 
 export const cellsOf = (report: ResilienceReport, edge: ServiceEdge): Cell[] =>
   checksOf(report).flatMap((check) => (isOnEdge(check.edge, edge) ? check.cell : []));
@@ -53,7 +63,12 @@ export function whyNotFixed(
       now: formatRoundedMs(outageMs),
       before: formatRoundedMs(beforeMs),
     });
-  if (cell.held?.includes(kind)) return null;
+  const { counted } = cell;
+  const { destinations } = shownBy;
+  const [changed] = changedDestinations(destinations ?? [], counted?.destinations ?? []);
+  if (counted && changed) return changed;
+  // The places that showed a weak spot can show its fix, even if the audit cannot clear the whole connection.
+  if (destinations?.length ? counted?.cleared.includes(kind) : cell.held?.includes(kind)) return null;
   const unseen = cell.unseen?.find((one) => one.kind === kind);
   return unseen?.reason ?? message(`resilience.unconfirmed.${cell.weaknesses.length > 0 ? 'hidden' : 'untested'}`);
 }

@@ -1,29 +1,40 @@
 /** The procedures of the audit: they learn the destinations, and count the writes of each trial. Pure. */
-import { counterCandidates, countersOf, learnDestinations, type Destination } from '../audit/destinations.ts';
+import { counterCandidates } from '../audit/counters.ts';
+import { isSuccess, learnDestinations, type Destination } from '../audit/destinations.ts';
+import type { Holdings } from '../audit/holdings.ts';
+import { isIncomplete } from '../audit/outcome.ts';
+import { outcomeIn } from '../audit/places.ts';
+import { referenceTallies } from '../audit/unfaulted.ts';
 import { drainedAmong, jobNumbersOf, jobPlacesOf, type JobTable } from '../audit/job-tables.ts';
-import type { Gauge, Period } from '../audit/ledger.ts';
-import type { ReadingScope } from '../recording/reading.ts';
-import { ARRIVAL_MS, BACKLOG_MS, recoveredMs, talliesOf } from '../audit/tally.ts';
+import type { Audit } from '../audit/audit.ts';
+import { recoveredMs, type Gauge } from '../audit/ledger.ts';
+import { placeKey, type ReadingScope } from '../recording/reading.ts';
+import { BACKLOG_MS, talliesOf, type Tally } from '../audit/tally.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { Procedure, Run } from './run.ts';
 
 /** Two bursts of coprime sizes tell a number that follows the writes from one that follows the clock. */
-const BURSTS = [3, 7];
+const BURSTS = [2, 5];
+/** A last burst of simultaneous writes shows work that is coalesced, and updates that are lost. */
+const AT_ONCE = 8;
 /** Learning takes a place for settled once it has not changed for this long. */
 const QUIET_MS = 1_200;
 /** A number that still moves this long after the last write moves by itself. */
 const RESTLESS_MS = 4_000;
 /** How long a count waits for marks that have stopped arriving. They can be told apart later, so the run goes on. */
 const STALLED_MS = 8_000;
-/** No backlog is waited for any longer. */
-const PATIENCE_MS = 3 * ARRIVAL_MS;
+/** No backlog is waited for longer than this, beyond the time that late writes get. */
+const PATIENCE_MS = 120_000;
 /** How long writes are sent between two readings of the counters under `cut`. */
 const SAMPLE_MS = 1_250;
 /** The pause between readings grows with the wait, within these limits. */
 const [MIN_POLL_MS, POLL_MS] = [100, 2_000];
 
-const scopeOf = (destinations: readonly Destination[], jobTables: readonly JobTable[] = []): ReadingScope => ({
-  marks: destinations.flatMap(({ place, counter }) => (counter ? [] : place)),
+const scopeOf = (
+  destinations: readonly Destination[],
+  jobTables: readonly JobTable[] = [],
+): Exclude<ReadingScope, 'all'> => ({
+  marks: destinations.flatMap(({ place, counter, shards }) => (counter ? [] : (shards ?? place))),
   numbers: [
     ...destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
     ...jobTables.flatMap(({ place }) => jobNumbersOf(place)),
@@ -41,19 +52,26 @@ function* poll(
   for (;;) {
     const readMs = run.nowMs;
     yield* run.perform({ type: 'count', scope: scope(), sinceMs });
-    if (run.isInterrupted || isDone(readMs - startMs) || readMs - startMs >= PATIENCE_MS) return;
+    if (
+      run.isInterrupted ||
+      isDone(readMs - startMs) ||
+      readMs - startMs >= run.assessment.audit.ledger.arrivalMs + PATIENCE_MS
+    )
+      return;
     yield* run.wait(Math.min(POLL_MS, Math.max(MIN_POLL_MS, (readMs - startMs) / 10)));
   }
 }
 
 /** Follows the observation, whose writes are the first to be looked for. */
 export function* learn(run: Run): Procedure {
-  const { ledger, writers } = run.assessment.audit;
+  const { ledger, writers, brokers } = run.assessment.audit;
   yield* run.perform({ type: 'send-writes', requests: [] });
   yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
   let gauges: Gauge[] = counterCandidates(ledger);
+  /** The places that stayed behind are waited for only once. */
+  let uneven: Holdings[] = [];
   const scope = (): ReadingScope => ({
-    marks: [...ledger.holdings.values()].map(({ place }) => place),
+    marks: ledger.places.map(({ place }) => place),
     numbers: gauges.map(({ place, field }) => ({ ...place, field })),
   });
   const restless = (): Gauge[] =>
@@ -62,33 +80,36 @@ export function* learn(run: Run): Procedure {
     );
   function* settle(): Procedure {
     const isSettled = (waitedMs: number): boolean =>
-      !awaitsMarks(run) &&
+      placesBehind(run).every((one) => uneven.includes(one) || run.nowMs - one.changedMs >= STALLED_MS) &&
       (gauges.length === 0 || (waitedMs >= QUIET_MS && restless().length === 0) || waitedMs >= RESTLESS_MS);
     if (gauges.length + ledger.holdings.size > 0) yield* poll(run, scope, isSettled, 0);
+    uneven = placesBehind(run);
     const moving = restless();
     gauges = gauges.filter((gauge) => !moving.some((one) => isSame(one, gauge)));
     run.record({ type: 'settled', trial: null });
   }
   yield* settle();
-  for (const own of writers)
-    for (const [index, count] of BURSTS.entries()) {
-      if (
-        run.isInterrupted ||
-        gauges.length === 0 ||
-        (index > 0 && countersOf(ledger, ledger.periods, own).length === 0)
-      )
-        break;
-      yield* run.perform({ type: 'send-burst', request: own, count });
+  const hasCounters = (own: number): boolean =>
+    learnDestinations(ledger, brokers).some(
+      (one) => one.own === own && one.destinations.some(({ counter }) => counter),
+    );
+  for (const own of writers) {
+    const burst = (count: number) => ({ type: 'send-burst', request: own, count }) as const;
+    const bursts = [...BURSTS.map((count) => [burst(count)]), Array.from({ length: AT_ONCE }, () => burst(1))];
+    for (const [index, actions] of bursts.entries()) {
+      if (run.isInterrupted || gauges.length === 0 || (index > 0 && !hasCounters(own))) break;
+      yield* run.perform(...actions);
       yield* settle();
     }
+  }
   yield* drainJobs(run);
   run.record({ type: 'learned' });
 }
 
 /** Gives the jobs of the learning their time to end. */
 function* drainJobs(run: Run): Procedure {
-  const { ledger } = run.assessment.audit;
-  const places = jobPlacesOf(learnDestinations(ledger, ledger.periods));
+  const { ledger, brokers } = run.assessment.audit;
+  const places = jobPlacesOf(learnDestinations(ledger, brokers), ledger);
   if (places.length === 0) return;
   const isDone = (waitedMs: number): boolean =>
     drainedAmong(places, ledger).length === places.length || waitedMs >= STALLED_MS;
@@ -98,16 +119,22 @@ function* drainJobs(run: Run): Procedure {
 const isSame = (a: Gauge, b: Gauge): boolean =>
   a.place.store === b.place.store && a.place.name === b.place.name && a.field === b.field;
 
-/** Whether a place that holds a request's first writes is still receiving its last. */
-function awaitsMarks({ assessment: { audit }, nowMs }: Run): boolean {
-  const sent = [...audit.ledger.writes.values()].filter(({ status }) => status !== null && status < 400);
-  return [...Map.groupBy(sent, ({ own }) => own).values()].some((writes) =>
-    [...audit.ledger.holdings.values()].some(({ counts, expires, losses, changedMs }) => {
-      const copies = writes.map(({ serial }) => counts.get(serial) ?? 0);
-      const [first = 0] = copies;
-      const isBehind = first > 0 && copies.some((count) => count < first);
-      return isBehind && !expires && losses.length === 0 && nowMs - changedMs < STALLED_MS;
-    }),
+/** The places that hold a request's first writes, and may still be receiving or finishing its last. */
+function placesBehind({
+  assessment: {
+    audit: { ledger },
+  },
+}: Run): Holdings[] {
+  const requests = [...Map.groupBy([...ledger.writes.values()].filter(isSuccess), ({ own }) => own).values()];
+  return ledger.places.filter(
+    (holdings) =>
+      !holdings.expires &&
+      holdings.losses.length === 0 &&
+      requests.some(
+        (writes) =>
+          writes.slice(0, writes.length / 2).some(({ serial }) => holdings.counts.has(serial)) &&
+          new Set(writes.map((write) => outcomeIn(holdings, write))).size > 1,
+      ),
   );
 }
 
@@ -161,11 +188,9 @@ export function* countWrites(run: Run, trial: number | null): Procedure {
     const isCounted = audit.destinations.some(({ counter }) => counter !== null);
     const quietMs = run.nowMs - Math.max(stoppedMs, changedMs(run));
     if (incomplete.length === 0) return !(isCounted && hasFailures) || lagMs === 0 || quietMs > lagMs;
-    const lacksTotals = incomplete.some(
-      (tally) => tally.writes.every(({ missing }) => missing.length === 0) && tally.unread.length === 0,
-    );
+    const lacksTotals = incomplete.some((tally) => !tally.writes.some(isIncomplete) && tally.unread.length === 0);
     return lacksTotals
-      ? waitedMs >= ARRIVAL_MS && quietMs >= BACKLOG_MS + POLL_MS
+      ? waitedMs >= ledger.arrivalMs && quietMs >= BACKLOG_MS + POLL_MS
       : quietMs >= Math.max(STALLED_MS, 3 * lagMs);
   };
   yield* poll(run, () => scopeOf(audit.destinations, audit.jobTables), isSettled, ledger.periods.at(-1)?.endMs);
@@ -185,21 +210,41 @@ export function* recount(run: Run): Procedure {
   yield* run.perform({ type: 'send-writes', requests: [] });
   const marked = audit.destinations.filter(({ counter }) => counter === null);
   if (marked.length === 0) return;
-  const lacking = (): Period[] =>
-    audit.ledger.periods.filter(
-      (period) =>
-        period.trial !== null &&
-        talliesOf(audit, period).some(
-          (tally) =>
-            !tally.isComplete && (tally.unread.length > 0 || tally.writes.some(({ missing }) => missing.length > 0)),
-        ),
-    );
+  const { ledger } = audit;
+  const periods = ledger.periods.filter(({ trial }) => trial !== null);
+  // A job that waits for its retry may yet repeat a write, and only a search finds where it waits.
+  const hasJobs = audit.brokers.size > 0 || audit.destinations.some(({ lagMs }) => lagMs > 0);
+  const isSearch = hasJobs && !run.isInterrupted && periods.some(({ writes }) => writes.length > 0);
+  yield* run.perform({ type: 'count', scope: isSearch ? 'all' : scopeOf(marked), sinceMs: 0 });
+  const queues = retryQueues(audit);
+  const isOpen = ({ unread, writes, acknowledged }: Tally): boolean =>
+    unread.length > 0 ||
+    writes.some(isIncomplete) ||
+    acknowledged.some(({ serial }) => queues.some(({ counts }) => counts.has(serial)));
+  const open = (): Tally[] =>
+    [...referenceTallies(audit), ...periods.flatMap((period) => talliesOf(audit, period))].filter(isOpen);
+  if (open().length === 0) return;
   const isSettled = (): boolean => {
-    const readMs = Math.min(...marked.map(({ key }) => audit.ledger.holdings.get(key)?.readMs ?? 0));
-    const last = lacking().at(-1);
-    return last === undefined || (readMs - recoveredMs(last) >= ARRIVAL_MS && readMs - changedMs(run) >= BACKLOG_MS);
+    const readMs = Math.min(...marked.map(({ key }) => ledger.holdings.get(key)?.readMs ?? 0));
+    const last = open().at(-1)?.period;
+    return (
+      last === undefined || (readMs - recoveredMs(last) >= ledger.arrivalMs && readMs - changedMs(run) >= BACKLOG_MS)
+    );
   };
-  yield* run.perform({ type: 'count', scope: scopeOf(marked), sinceMs: 0 });
-  if (!isSettled()) yield* poll(run, () => scopeOf(marked), isSettled, lacking()[0]?.writes[0]?.startMs);
-  if (lacking().length > 0 && !run.isInterrupted) yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
+  const scope = { marks: [...scopeOf(marked).marks, ...queues.map(({ place }) => place)], numbers: [] };
+  if (!isSettled()) yield* poll(run, () => scope, isSettled, open()[0]?.writes[0]?.startMs);
+  // A job that has left its queue is still at work.
+  if (queues.length > 0) yield* run.until(() => run.isInterrupted, POLL_MS);
+  if (!run.isInterrupted) yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
+}
+
+/** The places that hold marks now, although every write of the learning had left them or never came. */
+function retryQueues({ ledger, requests }: Audit): Holdings[] {
+  const known = requests.flatMap(({ destinations, rejected }) => [
+    ...scopeOf(destinations).marks.map(placeKey),
+    ...rejected.map(({ key }) => key),
+  ]);
+  return ledger.places.filter(
+    ({ place, counts, expires }) => counts.size > 0 && !expires && !known.includes(placeKey(place)),
+  );
 }

@@ -4,15 +4,15 @@ import { AuditedCheck } from '../audit/audited-check.ts';
 import { every, factsOf, FRONT, POLLS, usually, visit, type Check } from '../facts/traffic.testing.ts';
 import { message } from '../message.ts';
 import type { Cell } from './cell.ts';
-import { withAudit } from './audit-verdict.ts';
+import { auditEvidence } from './audit-evidence.ts';
 import { auditOf, type Counts, type Order } from './audit.testing.ts';
 import { inconclusive } from './claim.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { lostWork } from './lost-work.ts';
 import { keyOf, summaryOf } from './result.testing.ts';
-import type { Attempt } from './verdict.ts';
+import { addEvidence, type Attempt } from './verdict.ts';
 
-type Setting = Counts & { check?: Check; before?: Attempt; trial?: number; wasRepaired?: boolean };
+type Setting = Counts & { check?: Check; before?: Attempt; trial?: number };
 
 const POST = { command: 'POST /orders', own: 0 };
 const WRITE = { command: 'INSERT orders', write: 'once' } as const;
@@ -31,10 +31,10 @@ function attempt(cell: Partial<Cell> = {}, doubt: Attempt['doubt'] = null): Atte
   };
 }
 
-function completed({ check, before = attempt(), trial = 1, wasRepaired = false, ...counts }: Setting): Attempt {
+function completed({ check, before = attempt(), trial = 1, ...counts }: Setting): Attempt {
   const facts = factsOf({ normal: ORDERS, afterMs: 0, isAudited: true, ...check });
   const audit = auditOf(counts);
-  return withAudit(before, { audit, check: new AuditedCheck(facts, audit), trial, wasRepaired });
+  return addEvidence(before, auditEvidence(audit, new AuditedCheck(facts, audit), trial, before.cell.weaknesses));
 }
 
 function summary(setting: Setting): string {
@@ -60,11 +60,11 @@ const counted = (counters: Record<string, number>): Counts => ({
 });
 
 test.each<[string, Setting, string]>([
-  ['each is stored once', one(ok('orders'), ok('orders'), failed()), 'fine: audit.stored-once(2)'],
+  ['each is stored once', one(ok('orders'), ok('orders'), failed()), 'fine: audit.stored-once-in(2, db: orders)'],
   [
     'one that failed is stored too',
     two(WHOLE, failed('orders', 'items'), failed(), failed()),
-    'fine: audit.stored-once(1); audit.failed-stored(1, 3)',
+    'fine: audit.stored-once-in(1, db: orders, db: items); audit.failed-stored(1, 3)',
   ],
   [
     'two are nowhere',
@@ -136,16 +136,6 @@ test.each<[string, Setting, string]>([
     'unclear: audit.late; in doubt; contrary; final',
   ],
   [
-    'one is missing after a repair',
-    { ...one(ok()), wasRepaired: true },
-    'unclear: audit.repaired; in doubt; contrary; final',
-  ],
-  [
-    'one is stored twice after a repair',
-    { ...one(ok('orders', 'orders')), wasRepaired: true, readMs: 30_000 },
-    'weak: weak.repeated-write.audit(1, 1, POST /orders, db: orders); topic repeated-write',
-  ],
-  [
     'one is stored twice, and one may yet arrive',
     { ...one(ok('orders', 'orders'), ok()), readMs: 30_000 },
     'weak: weak.repeated-write.audit(1, 2, POST /orders, db: orders); topic repeated-write',
@@ -153,25 +143,29 @@ test.each<[string, Setting, string]>([
   ['none was counted', { ...one(), trial: 2 }, 'unclear: audit.uncounted; in doubt; final'],
   ['the last was not read', { ...one(ok()), readMs: 1 }, 'unclear: audit.unread(db: orders); in doubt'],
   ['none met the fault', one({ ...ok('orders'), startMs: 5_001 }), 'unclear: said.no-write-cut; in doubt'],
-  ['only one did', one(ok('orders'), { ...ok('orders'), startMs: 5_001 }), 'fine: audit.stored-once(2)'],
+  ['only one did', one(ok('orders'), { ...ok('orders'), startMs: 5_001 }), 'fine: audit.stored-once-in(2, db: orders)'],
   ['they do not travel on the connection', { ...one(), trial: 2, check: { isAudited: false } }, 'fine: '],
 ])('marked writes: %s', (_, setting, expected) => {
   expect(summary(setting)).toBe(expected);
 });
 
 test.each<[string, Setting, string]>([
-  ['has the acknowledged writes', counted({ rows: 3 }), 'fine: audit.stored-in-total(3)'],
-  ['has a failed one too', counted({ rows: 4 }), 'fine: audit.stored-in-total(3); audit.failed-stored(1, 2)'],
+  ['has the acknowledged writes', counted({ rows: 3 }), 'fine: audit.totals-match(3, db: rows)'],
+  ['has a failed one too', counted({ rows: 4 }), 'fine: audit.totals-match(3, db: rows); audit.failed-stored(1, 2)'],
   [
     'may have a retry among them',
     { ...counted({ rows: 4 }), check: RETRIED },
     'unclear: audit.ahead(db: rows, 4, 3, 2); in doubt',
   ],
-  ['has none more, despite a retry', { ...counted({ rows: 3 }), check: RETRIED }, 'fine: audit.stored-in-total(3)'],
+  [
+    'has none more, despite a retry',
+    { ...counted({ rows: 3 }), check: RETRIED },
+    'fine: audit.totals-match(3, db: rows)',
+  ],
   [
     'has a failed one, whose mark shows it',
     { ...one(ok('orders'), failed('orders')), counters: { 'stock.units': 2 }, check: RETRIED },
-    'fine: audit.stored-once(1); audit.failed-stored(1, 1)',
+    'fine: audit.stored-once-in(1, db: orders, db: stock.units); audit.failed-stored(1, 1)',
   ],
   ['is one above all writes', counted({ rows: 6 }), 'unclear: audit.ahead(db: rows, 6, 3, 2); in doubt'],
   [

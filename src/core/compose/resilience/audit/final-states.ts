@@ -1,0 +1,137 @@
+/**
+ * The states in which a request's rows normally end in one place. The *reference* is its writes before the first fault.
+ * They are followed through the run, because slow work on them may end after the learning. Pure.
+ */
+import { JOB_STATES } from '#protocol/job-states.ts';
+import { DATA, isMilestone, isStateName, NULL, type RowState } from '#protocol/row-state.ts';
+import type { Holdings } from './holdings.ts';
+import type { Write } from './ledger.ts';
+import { MOST } from './places.ts';
+
+/** A field with more final values than this holds data. */
+const ENDS_MAX = 4;
+/** One of several final states is too frequent if it exceeds its normal ratio by this many standard deviations. */
+const DEVIATIONS = 4;
+
+const OPEN_STATES = new Set(Object.values(JOB_STATES).flat());
+/** A hint for work that is too quick to be seen in progress. It never makes a state final. */
+const soundsOpen = (label: string): boolean => OPEN_STATES.has(label.toLowerCase());
+const isWord = (label: string): boolean => !/^(?:\(.*\)|true|false)$/.test(label);
+const labelsOf = (rows: readonly RowState[], field: string): string[] => rows.map((row) => row[field] ?? NULL);
+
+/** A row that is not in a final state. `isDecisive` is false for a flag beside a state field that says otherwise. */
+export type Unfinished = { state: string; isDecisive: boolean };
+
+export class FinalStates {
+  readonly #holdings: Holdings;
+  readonly #reference: readonly Write[];
+  /** A reference row that changes after this time is ageing, as from `done` to `archived`. Both are final. */
+  readonly #agedMs: number;
+  /** By field. */
+  #ends = new Map<string, Set<string>>();
+  readonly #pinned = new Map<string, string>();
+  readonly #finishedMs = new Map<number, number>();
+  /** Writes with equal states share their rows. */
+  #cache = new Map<readonly RowState[], Unfinished[]>();
+
+  constructor(holdings: Holdings, reference: readonly Write[], arrivalMs: number) {
+    [this.#holdings, this.#reference, this.#agedMs] = [holdings, reference, (reference[0]?.atMs ?? 0) + arrivalMs];
+    this.update();
+  }
+
+  /** The fields with one final label, such as `status=done`. */
+  get labels(): string[] {
+    return [...this.#pinned].map(([field, label]) => `${field}=${label}`).toSorted();
+  }
+
+  /** Follows each reading. */
+  update(): void {
+    const { states, transitions, readMs } = this.#holdings;
+    const rows = this.#rowsOf(this.#reference);
+    const fields = [...new Set([...rows.flatMap((row) => Object.keys(row)), ...transitions.map(({ field }) => field)])];
+    const before = this.#ends;
+    [this.#ends, this.#cache] = [new Map(), new Map()];
+    // State fields come first, because they make the best description.
+    for (const field of fields.toSorted((a, b) => Number(isStateName(b)) - Number(isStateName(a)))) {
+      const labels = labelsOf(rows, field);
+      // Such as `approved_at`, where the state is `approved` or `rejected`.
+      const isDetail = !isStateName(field) && fields.some(isStateName) && new Set(labels).size > 1;
+      const aged = readMs < this.#agedMs ? [] : [...(before.get(field) ?? [])].filter((label) => !soundsOpen(label));
+      const ends = new Set([...aged, ...(isDetail ? labels : this.#endsAmong(labels, field))]);
+      const [only = NULL] = ends;
+      if (ends.size > 0 && ends.size <= ENDS_MAX) this.#ends.set(field, ends);
+      if (ends.size === 1 && only !== NULL && only !== DATA && only !== 'false') this.#pinned.set(field, only);
+    }
+    for (const [serial, { atMs }] of states)
+      if (this.unfinished(serial).length >= (states.get(serial)?.rows.length ?? 0)) this.#finishedMs.delete(serial);
+      else if (!this.#finishedMs.has(serial)) this.#finishedMs.set(serial, atMs);
+  }
+
+  unfinished(serial: number): Unfinished[] {
+    const rows = this.#holdings.states.get(serial)?.rows;
+    if (rows === undefined) return [];
+    const found = this.#cache.get(rows) ?? rows.flatMap((row) => this.#judge(row) ?? []);
+    this.#cache.set(rows, found);
+    return found;
+  }
+
+  /** When a row of the write was first read in a final state; Infinity if none is in one, and 0 without states. */
+  finishedMs(serial: number): number {
+    return this.#finishedMs.get(serial) ?? (this.#holdings.states.has(serial) ? Infinity : 0);
+  }
+
+  /**
+   * Where writes normally end in several states, no single one is wrong. This has, by serial number, those in a state
+   * that is far more frequent among them than in the reference.
+   */
+  excessAmong(writes: readonly Write[]): Map<number, string> {
+    const excess = new Map<number, string>();
+    for (const [field, ends] of this.#ends) {
+      if (ends.size === 1 || !isStateName(field)) continue;
+      const having = (some: readonly Write[], label: string): Write[] =>
+        some.filter((write) => labelsOf(this.#rowsOf([write]), field).includes(label));
+      for (const label of ends) {
+        const [normal, { length: total }] = [having(this.#reference, label).length, this.#reference];
+        const ratio = (normal + 1) / (total + 2);
+        const variance = writes.length * ratio * (1 - ratio) * (1 + writes.length / total);
+        const found = having(writes, label);
+        const isAgeing = this.#pinned.has(field);
+        if (!isAgeing && found.length > writes.length * ratio + DEVIATIONS * Math.sqrt(variance))
+          for (const { serial } of found) excess.set(serial, label);
+      }
+    }
+    return excess;
+  }
+
+  #rowsOf(writes: readonly Write[]): RowState[] {
+    return writes.flatMap(({ serial }) => this.#holdings.states.get(serial)?.rows ?? []);
+  }
+
+  /** A state that other reference rows have passed through is not final, unless most writes still have it. */
+  #endsAmong(labels: readonly string[], field: string): string[] {
+    const last = this.#reference.at(-1)?.serial ?? 0;
+    const isPassed = (label: string): boolean =>
+      this.#holdings.transitions.some((one) => one.field === field && one.from === label && one.serial <= last);
+    const isRare = (label: string): boolean =>
+      labels.filter((one) => one === label).length <= (1 - MOST) * this.#reference.length;
+    const all = [...new Set(labels)];
+    const ends = all.filter((label) => !((isPassed(label) || soundsOpen(label)) && isRare(label)));
+    return ends.length > 0 ? ends : all;
+  }
+
+  #judge(row: RowState): Unfinished | null {
+    for (const [field, ends] of this.#ends) {
+      const label = row[field] ?? NULL;
+      if (ends.has(label)) continue;
+      // Other fields may differ for no bad reason: another worker's name, or the error of a first attempt.
+      const isProgress = this.#holdings.transitions.some(
+        ({ field: changed, from, to }) =>
+          changed === field && ends.has(to) && (from === label || [from, to, label].every(isWord)),
+      );
+      if (!(isStateName(field) || isProgress || [...ends].every(isMilestone))) continue;
+      const state = isWord(label) && !/^-?\d/.test(label) ? label : `${field}=${label}`;
+      return { state, isDecisive: isStateName(field) || isWord(label) || ![...this.#ends.keys()].some(isStateName) };
+    }
+    return null;
+  }
+}

@@ -1,0 +1,192 @@
+/**
+ * What the audit's counts say about a check. They follow the check, and a later one can show that a write was late. Pure.
+ */
+import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import type { Audit } from '../audit/audit.ts';
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { Proof } from '../audit/proof.ts';
+import { markOf } from '../recording/reading.ts';
+import { describeCounts } from '../audit/basis.ts';
+import { keysOf, statesOf } from '../audit/outcome.ts';
+import { auditSummaryOf, destinationsOf, destinationsToPin, type AuditSummary } from '../audit/summary.ts';
+import { talliesOf, type Tally } from '../audit/tally.ts';
+import { referenceTallies, unfaultedIn } from '../audit/unfaulted.ts';
+import { maxOf } from '../facts/calls.ts';
+import { message } from '../message.ts';
+import type { Weakness } from './cell.ts';
+import { inconclusive, type Discrepancy, type Inconclusive } from './claim.ts';
+import { CLAIMS } from './claims.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import type { Evidence } from './verdict.ts';
+
+/** A proof shows at most this many writes, and the calls around this many of the wrong ones. */
+const [PROOF_WRITES_MAX, PROOF_DIAGRAMS_MAX] = [400, 200];
+
+type Finding = { kind: WeaknessKind; tally: Tally; discrepancy: Discrepancy };
+
+/** `seen` has the weak spots that the traffic showed. */
+export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, seen: readonly Weakness[]): Evidence {
+  const period = audit.periodOf(trial);
+  const tallies = period === undefined ? [] : talliesOf(audit, period);
+  const all = findingsIn(tallies, check, audit);
+  const findings = all.filter(({ discrepancy: { lacking, wrong, writes } }) =>
+    check.isBlamedFor(
+      [...lacking, ...wrong],
+      writes.some(({ stuck }) => stuck.length > 0),
+    ),
+  );
+  // A write is missing only when it has had its time.
+  const proven = findings.filter(
+    ({ tally, discrepancy: { lacking } }) => lacking.length === 0 || lacking.some((one) => tally.isOverdue(one)),
+  );
+  const summary = auditSummaryOf(audit);
+  const shown = [...Map.groupBy(proven, ({ kind }) => kind).values()].flatMap((group) => group.slice(0, 1));
+  const weaknesses = shown.map((finding) => ({
+    ...weaknessOf(finding, audit, check),
+    shownBy: { destinations: pinnedBy(finding, summary) },
+    ...(!seen.some(({ kind }) => kind === finding.kind) && { isCountedOnly: true as const }),
+  }));
+  const unusual = shown
+    .flatMap(({ discrepancy }) => discrepancy.writes)
+    .filter((write) => write.isAcknowledged && write.isUnusual).length;
+  const remarks = unusual === 0 ? [] : [message('resilience.audit.unusual', { count: unusual })];
+  if (findings.length > proven.length) return { weaknesses, said: remarks, doubt: LATE };
+  const gap = gapIn(tallies, check);
+  if (gap !== null) return { weaknesses, said: remarks, doubt: check.isAudited ? gap : null };
+
+  const cleared = CLAIMS.flatMap(({ kind, audit: isCounted }) =>
+    isCounted && !all.some((one) => one.kind === kind) ? kind : [],
+  );
+  const count = tallies.reduce((sum, { writes }) => sum + writes.length, 0);
+  // Beside any finding, "stored exactly once" would be false.
+  const basis = all.length === 0 ? describeCounts(tallies) : [];
+  const elsewhere = all.length > 0 && findings.length === 0 ? [message('resilience.audit.elsewhere')] : [];
+  const ruledOut = basis[0] ?? message('resilience.audit.not-among', { count });
+  return {
+    weaknesses,
+    said: [...remarks, ...(check.isAudited ? [...basis, ...elsewhere] : [])],
+    held: check.isAudited ? cleared : [],
+    ruledOut: Object.fromEntries(check.isAudited ? cleared.map((kind) => [kind, ruledOut]) : []),
+    counted: { destinations: destinationsOf(summary), cleared },
+  };
+}
+
+const LATE = inconclusive(message('resilience.audit.late'), { isContrary: true, isFinal: true });
+
+const placesOf = ({ discrepancy: { lacking, wrong } }: Finding) => [...lacking, ...wrong];
+
+/** Of each kind, the most telling first. What also happens without a fault says more than the same under one. */
+function findingsIn(tallies: readonly Tally[], check: AuditedCheck, audit: Audit): Finding[] {
+  const unfaulted = tallies.length === 0 ? [] : referenceTallies(audit).flatMap(unfaultedFindings);
+  const faulted = CLAIMS.flatMap((claim) =>
+    tallies
+      .flatMap((tally): Finding[] => {
+        const discrepancy = claim.audit?.(tally, check) ?? null;
+        return discrepancy === null ? [] : [{ kind: claim.kind, tally, discrepancy }];
+      })
+      .toSorted((a, b) => b.discrepancy.writes.length - a.discrepancy.writes.length),
+  );
+  const uneven = new Set(unfaulted.flatMap(placesOf));
+  const isKnown = (finding: Finding): boolean => placesOf(finding).every((place) => uneven.has(place));
+  return [...faulted.filter((one) => !isKnown(one)), ...unfaulted, ...faulted.filter(isKnown)];
+}
+
+const unfaultedFindings = (tally: Tally): Finding[] =>
+  unfaultedIn(tally).map(({ how, writes, places }) => {
+    const values = {
+      count: writes.length,
+      total: tally.acknowledged.length,
+      request: tally.name,
+      places: keysOf(places),
+    };
+    const description = message(`resilience.weak.unfaulted.${how}`, {
+      ...values,
+      ...(how === 'stuck' && { states: statesOf(writes) }),
+    });
+    const [lacking, wrong] = how === 'repeated' ? [[], places] : [places, []];
+    const discrepancy = { description, remedy: message('resilience.remedy.unfaulted'), writes, lacking, wrong };
+    return { kind: how === 'repeated' ? 'repeated-write' : 'lost-work', tally, discrepancy };
+  });
+
+/** What a retest must count again: the request's destinations, and above all those that showed the weak spot. */
+function pinnedBy(finding: Finding, summary: AuditSummary | null) {
+  const { tally, discrepancy } = finding;
+  const usual = destinationsToPin(summary);
+  const isStuck = discrepancy.writes.some(({ stuck }) => stuck.length > 0);
+  const involved = destinationsOf(summary).filter(({ name }) => placesOf(finding).some(({ key }) => key === name));
+  const pinned = (isStuck ? [...usual, ...involved] : [...involved, ...usual]).filter(
+    ({ request }) => request === tally.name,
+  );
+  return [...new Map(pinned.map((one) => [one.name, one])).values()];
+}
+
+/** Why the counts do not clear the check, although they show nothing wrong. */
+function gapIn(tallies: readonly Tally[], check: AuditedCheck): Inconclusive | null {
+  if (tallies.length === 0) return inconclusive(message('resilience.audit.uncounted'), { isFinal: true });
+  const [unread] = tallies.flatMap((tally) => tally.unread);
+  if (unread !== undefined) return inconclusive(message('resilience.audit.unread', { name: unread.key }));
+  // Without marks, a write that a retry doubled looks like a failed one that was stored.
+  const ahead = tallies.flatMap(({ totals, marked }) =>
+    totals.filter(
+      ({ surplus, stored, acknowledged, isOfJobs }) =>
+        (surplus > 0 && !isOfJobs) || (check.hasSurvivor && marked.length === 0 && stored > acknowledged),
+    ),
+  )[0];
+  if (ahead !== undefined) {
+    const { destination, stored, acknowledged, failed } = ahead;
+    return inconclusive(message('resilience.audit.ahead', { name: destination.key, stored, acknowledged, failed }));
+  }
+  return tallies.some((tally) => check.isMetBy(tally)) ? null : inconclusive(message('resilience.said.no-write-cut'));
+}
+
+function weaknessOf({ kind, tally, discrepancy }: Finding, audit: Audit, check: AuditedCheck): Weakness {
+  const { description: said, label, remedy, writes } = discrepancy;
+  const proof = proofOf(tally, discrepancy, audit, check);
+  // The diagram is of the write around which the most was seen.
+  const steps = proof.writes.map((write) => write.steps ?? []).reduce((a, b) => (b.length > a.length ? b : a), []);
+  const watchedMs = check.since(maxOf(tally.writes.map(({ atMs }) => atMs)));
+  const topic = kind === 'repeated-write' ? kind : check.isWorker && kind === 'lost-work' ? kind : undefined;
+  const evidence = writes.length > 0 &&
+    watchedMs >= 0 && { evidence: { steps, faultMs: check.since(check.during.endMs), watchedMs } };
+  return {
+    kind,
+    said,
+    ...(label && { label }),
+    ...(topic && { topic }),
+    ...(remedy && { remedy }),
+    ...evidence,
+    proof,
+  };
+}
+
+function proofOf(tally: Tally, { writes: wrong }: Discrepancy, { ledger }: Audit, check: AuditedCheck): Proof {
+  const { name, marked, totals, request } = tally;
+  const ends = { from: OUTSIDE, to: ledger.serviceOf(request.own), name };
+  // Of a long period, every wrong write and an even sample of the others.
+  const stride = Math.ceil(tally.writes.length / PROOF_WRITES_MAX);
+  const shown = tally.writes.filter((write, index) => index % stride === 0 || wrong.includes(write));
+  return {
+    request: name,
+    faultMs: check.since(check.during.endMs),
+    destinations: marked.map(({ place: { store, name: place }, amount }) => ({ store, name: place, copies: amount })),
+    writes: shown.map((write) => ({
+      mark: request.isMarked ? markOf(ledger.setup?.prefix ?? '', write.serial) : null,
+      atMs: check.since(write.startMs),
+      endMs: check.since(write.atMs),
+      status: write.status,
+      isAcknowledged: write.isAcknowledged,
+      stored: write.stored,
+      ...(write.stuck.length > 0 && {
+        states: marked.map((place) => write.stuck.find(({ destination }) => destination === place)?.state ?? null),
+      }),
+      ...(wrong.slice(0, PROOF_DIAGRAMS_MAX).includes(write) && { steps: check.stepsOf(write, ends) }),
+    })),
+    totals: totals.map(({ destination: { key, place }, stored, acknowledged, failed }) => ({
+      store: place.store,
+      name: key.slice(place.store.length + 2),
+      stored,
+      acknowledged,
+      failed,
+    })),
+  };
+}
