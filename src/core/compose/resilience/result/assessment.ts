@@ -17,6 +17,7 @@ import { jobOf } from '../planning/schedule.ts';
 import type { EventOf, FaultName, RecordedEvent } from '../recording/events.ts';
 import { twiceCell } from '../claims/twice-cell.ts';
 import { Rounds } from '../races/rounds.ts';
+import { Explainer, type Explain } from './explainer.ts';
 import { Timeline } from '../recording/timeline.ts';
 import { attributeRepair } from './repairs.ts';
 import type { Cell } from '../claims/cell.ts';
@@ -24,7 +25,14 @@ import type { Cell } from '../claims/cell.ts';
 /** `services` are those that its operations pass through, and `company` those of the trials that overlapped it. */
 type TrackedTrial = Trial & { open: Set<string>; services: ReadonlySet<string>; company: Set<string> };
 /** `attempt` is the verdict on the traffic. The counts of the audit complete it, if it has a `check`. */
-type Checked = { trial: number; subject: ServiceEdge; atMs: number; attempt: Attempt; check: AuditedCheck | null };
+type Checked = {
+  trial: number;
+  subject: ServiceEdge;
+  atMs: number;
+  attempt: Attempt;
+  check: AuditedCheck | null;
+  explain: Explain;
+};
 
 /** Traffic is kept for this long after the start of the oldest trial that still needs it. */
 const RETENTION_MS = 60_000;
@@ -47,6 +55,7 @@ export class Assessment {
   readonly notes: ResilienceMessage[] = [];
   /** Counts the changes of the verdicts. */
   version = 0;
+  readonly #explainer = new Explainer();
   readonly #trials = new Map<number, TrackedTrial>();
   readonly #checked = new Map<string, Checked[]>();
   /** By check, a claim that the runner had no means to test. */
@@ -67,6 +76,7 @@ export class Assessment {
   add(event: RecordedEvent): void {
     this.timeline.add(event);
     if (!this.rounds.owns(event)) this.audit.add(event);
+    this.#explainer.add(event);
     this.rounds.add(event, this.normal);
     if (event.type === 'learned')
       for (const { usage, faults } of this.plan?.rows ?? []) if (this.rounds.appliesTo(usage)) faults.push('twice');
@@ -172,7 +182,7 @@ export class Assessment {
 
   #attemptsAt(subject: ServiceEdge, fault: FaultName): Attempt[] {
     return (this.#checked.get(connectionKey(subject)) ?? []).flatMap((checked) =>
-      checked.attempt.cell.fault === fault ? this.#completed(checked) : [],
+      checked.attempt.cell.fault === fault ? checked.explain(this.#completed(checked)) : [],
     );
   }
 
@@ -240,8 +250,8 @@ export class Assessment {
     if (!trial.open.delete(key) || this.#usagesOf(subject).length === 0) return;
     const facts = this.facts(id, subject, atMs);
     const check = this.audit.destinations.length === 0 ? null : new AuditedCheck(facts, this.audit);
-    const attempt = verdictOf(facts);
-    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check }]);
+    const [attempt, explain] = [verdictOf(facts), this.#explainer.forCheck(facts)];
+    this.#checked.set(key, [...(this.#checked.get(key) ?? []), { trial: id, subject, atMs, attempt, check, explain }]);
     this.timeline.forgetBefore(Math.min(trial.atMs, ...this.#active.map((other) => other.atMs)) - RETENTION_MS);
     this.version += 1;
   }
