@@ -12,6 +12,7 @@ async function callApi(method, path) {
   const attempt = () => fetch(`http://api:8000${path}`, { method, signal });
   const response = await attempt().catch(async (error) => {
     if (signal.aborted) throw error;
+    console.trace(`${method} ${path}: ${error.message}, retrying`);
     await delay(100);
     return attempt();
   });
