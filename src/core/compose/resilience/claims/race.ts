@@ -1,10 +1,42 @@
 /** Claim: two simultaneous writes leave what they leave in turn. `twice-cell.ts` decides it under `twice`. */
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { Tally } from '../audit/tally.ts';
+import type { Total } from '../audit/total.ts';
+import { message } from '../message.ts';
+import { lostUpdateRemedy } from '../races/explain.ts';
 import { raceTexts } from '../races/texts.ts';
-import { notApplicable, type Claim } from './claim.ts';
+import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
+
+/**
+ * Whether writes that overlapped explain what a number lacks. If calls failed, an update may as well have been dropped, so
+ * simultaneous writes must have moved the number too little without any fault.
+ */
+export function isLostUpdate({ destination, deficit }: Total, { writes }: Tally, check: AuditedCheck): boolean {
+  if (deficit === 0 || !destination.counter?.field) return false;
+  const isHarmless = check.fault === 'slow' && !check.hasFailedCalls;
+  // Jobs also overlap if their requests did not.
+  if (isHarmless && check.isWorker) return true;
+  const overlapping = writes.filter(({ startMs }, index) => startMs < (writes[index - 1]?.atMs ?? -Infinity));
+  return (isHarmless || destination.isContended === true) && deficit <= overlapping.length;
+}
+
+function lostUpdates(tally: Tally, check: AuditedCheck): Discrepancy | null {
+  const found = tally.totals.find((total) => isLostUpdate(total, tally, check));
+  if (found === undefined) return null;
+  const { destination, deficit: count, acknowledged: total } = found;
+  return {
+    description: message('resilience.weak.race.total', { request: tally.name, places: destination.key, count, total }),
+    remedy: lostUpdateRemedy(destination),
+    writes: [],
+    lacking: [destination],
+    wrong: [],
+  };
+}
 
 export const race: Claim = {
   kind: 'race',
   faults: ['twice'],
   evaluate: () => notApplicable('the counts decide'),
+  audit: lostUpdates,
   texts: raceTexts,
 };
