@@ -3,7 +3,7 @@
  * so only reads are judged that always did so without a fault.
  */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { ARRIVAL_MS } from '../audit/tally.ts';
+import { ARRIVAL_MS } from '../audit/ledger.ts';
 import { ownsOf } from '../audit/write-path.ts';
 import { edgeOf } from '../edge.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
@@ -75,7 +75,8 @@ function stale(facts: CheckFacts, view: View): Result | null {
     const write = normal.reads.missedBy(read, view);
     return write === undefined ? [] : { read, write };
   });
-  const overdue = outdated.find(({ read, write }) => read.startMs - Math.max(after.startMs, write.atMs) >= ARRIVAL_MS);
+  const { arrivalMs = ARRIVAL_MS } = timeline.responses;
+  const overdue = outdated.find(({ read, write }) => read.startMs - Math.max(after.startMs, write.atMs) >= arrivalMs);
   const { read, write } = overdue ?? outdated.at(-1) ?? {};
   if (read === undefined || write === undefined) return null;
   const values = { ...edgeOf(edge), name: normal.nameOf(read.own), write: normal.nameOf(write.own) };

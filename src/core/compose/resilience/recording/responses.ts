@@ -19,10 +19,13 @@ export class Responses {
   gapMs = 0;
   /** The last rejection by a rate limit. */
   limit: RateLimit | null = null;
+  /** The time that the user allows for a write to arrive, if not the default. */
+  arrivalMs: number | undefined;
   readonly #byTrace = new Map<number | undefined, Read | Write>();
   readonly #requests = new Set<number>();
 
   add(event: RecordedEvent): void {
+    if (event.type === 'audit') this.arrivalMs = event.arrivalMs;
     if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
     if (event.type !== 'read' && event.type !== 'write') return;
     this.#requests.add(event.own);

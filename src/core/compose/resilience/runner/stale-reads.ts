@@ -1,5 +1,4 @@
 /** Stops the writes at the start and the end of a fault, because the next one would hide a stale cache or a lost edit. Pure. */
-import { ARRIVAL_MS } from '../audit/tally.ts';
 import { requestsOn, viewsOf } from '../claims/wrong-response.ts';
 import { isDatabase } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
@@ -68,9 +67,10 @@ export function* watchViews(run: Run, views: readonly View[], facts: () => Check
   if (views.some(({ reader }) => requestsOn(facts()).includes(reader)))
     yield* run.until(() => facts().recovery?.missing.length === 0 || missed().length > 0, RECONNECT_MS);
   yield* awaitReads(run.nowMs);
+  const dueMs = healedMs + run.assessment.audit.ledger.arrivalMs + readsMs;
   const wasStale = missed().length > 0;
   if (wasStale && run.assessment.audit.destinations.length > 0) yield* countOnce(run);
-  yield* run.until(() => missed().every((write) => isMissing(run, write)), healedMs + ARRIVAL_MS + readsMs - run.nowMs);
+  yield* run.until(() => missed().every((write) => isMissing(run, write)), dueMs - run.nowMs);
   yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
   // The pause must not count against the recovery of the writes.
   yield* run.until(() => facts().recovery?.isSteady === true, Math.min(RECONNECT_MS, run.nowMs - healedMs));
