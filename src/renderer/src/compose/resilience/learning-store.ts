@@ -1,6 +1,7 @@
 /** The learned requests of the open project. The window gets their labels, and none of their secrets. */
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
+import type { InputOf } from '#contract/contract.ts';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import { callPanel, withErrorNotice } from '../../shared/actions.ts';
 import { getClient } from '../../shared/bridge.ts';
@@ -28,17 +29,26 @@ export function startLearning(): void {
   fireAndForget(withErrorNotice(capture));
 }
 
-export const endLearning = (): Promise<unknown> =>
+/** The options of a run that also apply to the trials of its requests. */
+export type TrialOptions = Pick<InputOf<'learning.choose'>, 'rate'>;
+
+export const endLearning = ({ rate }: TrialOptions = {}): Promise<unknown> =>
   store.getState().state?.needsLogin
     ? callPanel('learning.renew', { hasLoggedIn: true })
-    : callPanel('learning.propose', { preferred: [] });
+    : callPanel('learning.propose', { preferred: [], rate });
 
 export const skipLogin = (): Promise<unknown> => callPanel('learning.renew', { hasLoggedIn: false });
 export const forgetLearned = (): Promise<unknown> => callPanel('learning.forget', undefined);
 
 /** A write is listed with its steps, so to choose it is to consent to them too. */
-export const toggleLearned = ({ label, isChosen, steps }: LearnedRequest): Promise<unknown> =>
-  callPanel('learning.choose', { label, isChosen: !isChosen, steps: steps.map((step) => step.label), outside: 'ask' });
+export const toggleLearned = ({ label, isChosen, steps }: LearnedRequest, options: TrialOptions): Promise<unknown> =>
+  callPanel('learning.choose', {
+    ...options,
+    label,
+    isChosen: !isChosen,
+    steps: steps.map((step) => step.label),
+    outside: 'ask',
+  });
 
 export const chosenIn = (state: LearningState | null): LearnedRequest[] =>
   state?.requests.filter(({ isChosen }) => isChosen) ?? [];

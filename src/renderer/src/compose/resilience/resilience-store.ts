@@ -18,7 +18,7 @@ import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
-import { chosenLearned } from './learning-store.ts';
+import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
 import { retestOf, type Checks } from './retest.ts';
 
@@ -165,6 +165,12 @@ export function checkInput(name: InputName): Partial<ResilienceStart> | null {
   } catch (error) {
     return reject(name, describeFailure(toOrreryError(error, 'Orrery')).what);
   }
+}
+
+/** Runs `trial` with the user's options, unless they are invalid. */
+export async function withTrialOptions(trial: (options: TrialOptions) => Promise<unknown>): Promise<void> {
+  const options = checkInput('rate');
+  if (options !== null) await trial(options);
 }
 
 function reject(name: InputName, error: string): null {

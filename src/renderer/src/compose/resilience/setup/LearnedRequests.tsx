@@ -5,6 +5,7 @@ import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { fireAndForget, onSingleClick } from '../../../shared/event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { endLearning, forgetLearned, skipLogin, startLearning, toggleLearned, useLearning } from '../learning-store.ts';
+import { withTrialOptions } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
 import styles from './setup.module.css';
 
@@ -83,7 +84,7 @@ export function LearningControls({ state: { phase, addresses, requests, needsLog
     );
   return (
     <div className="row">
-      <Button variant="filled" onClick={onSingleClick(endLearning)}>
+      <Button variant="filled" onClick={onSingleClick(() => withTrialOptions(endLearning))}>
         {text('done')}
       </Button>
       <span role="status">{text('use')}</span>
@@ -103,7 +104,7 @@ function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled:
       <Checkbox
         checked={isChosen}
         disabled={isDisabled || isRejected}
-        onChange={() => fireAndForget(toggleLearned(request))}
+        onChange={() => fireAndForget(withTrialOptions((options) => toggleLearned(request, options)))}
         label={<span className="mono">{label}</span>}
         description={
           <span className="outcome" data-tone={overwrites || isRejected ? 'retry' : 'dim'}>
