@@ -22,9 +22,8 @@ export type CheckTraffic = {
   during: TimeRange;
   endMs: number;
   signalMs: number | undefined;
-  /** The caller's first exit, and the first that Orrery had not requested. */
+  /** The caller's first exit. */
   exitMs: number | undefined;
-  crashMs: number | undefined;
   /** Under `cut`, the connection's calls as the callee saw them. */
   calls: Call[];
   requests: Call[];
@@ -57,7 +56,6 @@ export function trafficOfCheck(facts: CheckFacts, writers: readonly number[]): C
     endMs,
     signalMs: trial.phases.signalled,
     exitMs: timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= trial.atMs)?.atMs,
-    crashMs: facts.exits[0]?.atMs,
     calls: fault === 'cut' ? servedCalls(timeline, edge, whole).slice(0, CALLS_MAX) : [],
     requests: facts.requests.slice(0, REQUESTS_MAX),
     usages: normal.usages,

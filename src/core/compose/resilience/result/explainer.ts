@@ -10,6 +10,7 @@ import type { RecordedEvent } from '../recording/events.ts';
 import { startedIn } from '../recording/timeline.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
+import { serviceOf } from './report.ts';
 import { copiesOf, LOG_LAG_MS, stripOf, wrongAmong, type Copy } from './write-strip.ts';
 
 export type Explain = (attempt: Attempt) => Attempt;
@@ -55,7 +56,8 @@ export class Explainer {
   #circumstances(check: CheckTraffic, weakness: Weakness): Circumstances {
     const [{ kind, proof }, { edge, worker, downstream }] = [weakness, check];
     const sample = proof ? this.#writesOf(check, proof) : requestsOf(check, weakness);
-    const query = { services: [edge.from], ...periodsOf(check, weakness, sample) };
+    const service = serviceOf({ ...weakness, edge });
+    const query = { services: [service], ...periodsOf(check, weakness, sample) };
     const shutdown =
       kind === 'ignores-stop'
         ? this.#logs.during(edge.from, query.range).find(({ pattern }) => pattern.isShutdown)
@@ -68,7 +70,7 @@ export class Explainer {
     const codes = LASTING.has(kind) ? check.codes.lately : check.codes.all;
     const split = proof && splitOf(check, proof);
     return {
-      ...((lines.length > 0 || this.#logs.wasRead(edge.from, query.range)) && { log: this.#lines(check, lines) }),
+      ...((lines.length > 0 || this.#logs.wasRead(service, query.range)) && { log: this.#lines(check, lines) }),
       ...(codes.length > 0 && { codes }),
       ...(cuts.length > 0 && { cuts: cuts.map(({ point }) => point) }),
       ...(kind === 'no-recovery' && check.isReconnected && { isReconnected: true }),
@@ -110,8 +112,12 @@ function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind
 }
 
 /** Where in time the lines that explain the weak spot are. */
-function periodsOf(check: CheckTraffic, { kind, proof }: Weakness, sample: Sample): Omit<LogQuery, 'services'> {
-  const { fault, during, endMs, signalMs, exitMs, crashMs, worker } = check;
+function periodsOf(check: CheckTraffic, { kind, proof, evidence }: Weakness, sample: Sample): Omit<LogQuery, 'services'> {
+  const { fault, during, signalMs, exitMs, worker } = check;
+  // An exit or a repair may follow the end of the check. Under `start`, the first exit is the requested one.
+  const endMs = Math.max(check.endMs, during.startMs + (evidence?.watchedMs ?? 0));
+  const crash = evidence?.steps.filter(({ type }) => type === 'exit')[fault === 'start' ? 1 : 0];
+  const crashMs = crash && during.startMs + crash.atMs;
   const only = (startMs: number, untilMs: number) => {
     const range = { startMs, endMs: untilMs };
     return { range, wrong: [range] };

@@ -7,7 +7,7 @@ import { causesOf, countOf, needsNoFault } from './causes.ts';
 import { edgeLabel } from './coverage.ts';
 import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint } from './remedy.ts';
-import { checksOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
 /** A finding describes this many of its weak spots. Its `when` names all. */
 const DESCRIBED_MAX = 3;
@@ -87,7 +87,7 @@ function logOf(weaknesses: readonly ReportedWeakness[]): Pick<Finding, 'log' | '
     lines.map(({ line }) => line),
     ({ source, key }) => source ?? key,
   ).slice(0, LOG_LINES_MAX);
-  const names = distinct(weaknesses.map(({ edge }) => edge.from)).join(', ');
+  const names = distinct(weaknesses.map(serviceOf)).join(', ');
   const codes = weaknesses.flatMap(({ edge, circumstances }) =>
     circumstances?.codes && !isService(edge)
       ? message('resilience.log.codes', { names: edge.to, codes: circumstances.codes.join(', ') })

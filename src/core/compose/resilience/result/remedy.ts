@@ -12,7 +12,7 @@ type Shown = Weakness & { edge: ServiceEdge; fault: FaultName };
 type Project = { rows: readonly (ServiceEdge & { protocol: string })[]; callers?: readonly IdentifiedCaller[] };
 type Rule = (weakness: Shown, project: Project) => ResilienceMessage | null;
 
-export const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
+const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
 
 const missingWork: Rule = ({ said, edge: { from, to }, fault, circumstances: { worker, split } = {} }, { rows }) => {
   if (said.text === 'resilience.weak.lost-work.restart') return message('resilience.fix.persistence', { to });

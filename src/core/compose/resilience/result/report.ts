@@ -13,7 +13,7 @@ import { message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
 import type { Cell, Weakness } from '../claims/cell.ts';
 import type { Untested } from '../planning/plan.ts';
-import { remedyFor, remedyOf } from './remedy.ts';
+import { remedyOf } from './remedy.ts';
 
 export const REPORT_VERSION = 1;
 
@@ -130,6 +130,10 @@ export function describeOrigins({ origins, cells }: Pick<ConnectionRow, 'origins
 
 export type ReportedWeakness = Weakness & { edge: ServiceEdge; fault: FaultName; remedy: ResilienceMessage };
 
+/** The service that has the weak spot. That is the caller, unless the fault left another one broken. */
+export const serviceOf = ({ said, edge }: Pick<ReportedWeakness, 'said' | 'edge'>): string =>
+  String(said.values?.['from'] ?? edge.from);
+
 /** Identifies a weak spot across checks and runs. A health check belongs to its service, not to one connection. */
 export const weakSpotKey = ({ edge, kind }: { edge: ServiceEdge; kind: WeaknessKind }): string =>
   `${kind === 'health-check-lies' ? edge.from : connectionKey(edge)} ${kind}`;
@@ -149,26 +153,6 @@ export const weaknessesOf = (report: Checked): ReportedWeakness[] =>
     // A request that a mere reset strands is worse than one that waits for a hung service.
     (all) => all.find(({ kind, fault }) => kind === 'no-timeout' && fault === 'cut') ?? all.slice(0, 1),
   );
-
-/** The weak spots of one kind. They share a title and a remedy. */
-export type FindingGroup = {
-  kind: WeaknessKind;
-  title: ResilienceMessage;
-  remedy: ResilienceMessage;
-  weaknesses: ReportedWeakness[];
-};
-
-const sharedRemedy = ([first, ...others]: readonly ReportedWeakness[]): ResilienceMessage | undefined =>
-  others.every(({ remedy }) => remedy.text === first?.remedy.text) ? first?.remedy : undefined;
-
-/** Groups the weak spots by kind, the most harmful first. */
-export const findingsOf = (report: Checked): FindingGroup[] =>
-  [...Map.groupBy(weaknessesOf(report), ({ kind }) => kind)].map(([kind, weaknesses]) => ({
-    kind,
-    title: message(`resilience.title.${kind}`),
-    remedy: sharedRemedy(weaknesses) ?? remedyFor(kind),
-    weaknesses,
-  }));
 
 /** Reads a report that any release stored. Earlier ones kept the topic of a weak spot's setting in its message key. */
 export function upgradeReport(report: ResilienceReport): ResilienceReport {
