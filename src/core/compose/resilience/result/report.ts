@@ -144,7 +144,12 @@ export function sightingsOf(report: Checked): ReportedWeakness[][] {
     .flatMap(({ edge, cell }) => cell.weaknesses.map((weakness) => ({ edge, fault: cell.fault, ...weakness })))
     .map((weakness) => ({ ...weakness, remedy: remedyOf(report, weakness) }))
     .toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
-  return [...Map.groupBy(all, (one) => [weakSpotKey(one), one.race?.request, one.race?.effect].join(' ')).values()];
+  // A race belongs to its request. Any fault that makes requests overlap can show a lost update.
+  const keyOf = (one: ReportedWeakness): string =>
+    one.kind === 'race' ? `${(one.race ?? one.proof)?.request} ${one.race?.effect ?? 'lost-update'}` : weakSpotKey(one);
+  return [...Map.groupBy(all, keyOf).values()].map((group) =>
+    group.toSorted((a, b) => Number(!a.race) - Number(!b.race)),
+  );
 }
 
 /** Lists each weak spot once, although several faults can reveal it. */
