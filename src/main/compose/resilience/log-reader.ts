@@ -70,10 +70,10 @@ class ServiceLog {
       context.client.call('projects.sources', { node: nodes[0] ?? service }),
     );
     for (const node of nodes)
-      void this.#follow(node)
+      this.#follow(node)
+        .finally(() => this.#closed.add(node))
         // Some logging drivers cannot be read.
-        .catch(() => undefined)
-        .finally(() => this.#closed.add(node));
+        .catch(() => undefined);
   }
 
   take(nowMs: number): EventOf<'logged'> | null {
@@ -148,7 +148,7 @@ class ServiceLog {
       ...(isShutdown && { isShutdown }),
       ...(frames.length > 0 && { hasTrace: true as const }),
     };
-    void this.#files.originOf(entry).then((origin) => (tracked.pattern = { id, level, ...traits, ...origin }));
+    this.#files.originOf(entry).then((origin) => (tracked.pattern = { id, level, ...traits, ...origin })).catch(() => this.#pending.delete(tracked));
     return tracked;
   }
 }

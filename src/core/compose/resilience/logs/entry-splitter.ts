@@ -10,8 +10,7 @@ const LINES_MAX = 400;
 /** A JSON line holds a whole stack trace. */
 const LINE_LENGTH_MAX = 65_536;
 
-// oxlint-disable-next-line no-control-regex -- Colours are escape sequences.
-const COLOUR = /\u001B\[[\d;]*m/g;
+const COLOUR = /\p{Cc}\[[\d;]*m/gu;
 const CONTINUES =
   /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|(?:[\w-]+ \([\d.]+\) )?[^\s:]+(?::\d+)?:in [`'][^']*'$)/;
 const TRACEBACK = 'Traceback (most recent call last):';

@@ -17,9 +17,9 @@ const MAY_BE_INTENDED = new Set<WeaknessKind>(['crashes', 'health-check-lies', '
 export const countOf = ({ said }: ReportedWeakness): number => Number(said.values?.['count'] ?? 0);
 export const needsNoFault = ({ said }: ReportedWeakness): boolean => said.text.startsWith('resilience.weak.unfaulted.');
 
-/** A single call that was cut shows most. Next comes a place in the code. */
-function precisionOf({ circumstances: { cuts, log = [] } = {} }: ReportedWeakness): number {
-  return 4 * Number(cuts !== undefined) + 2 * Number(log[0]?.source !== undefined) + Number(log.length > 0);
+/** Two requests side by side show most, then a single call that was cut, then a place in the code. */
+function precisionOf({ race, circumstances: { cuts, log = [] } = {} }: ReportedWeakness): number {
+  return 8 * Number(race !== undefined) + 4 * Number(cuts !== undefined) + 2 * Number(log[0]?.source !== undefined) + Number(log.length > 0);
 }
 
 /** Equal for weak spots that one change fixes. */

@@ -118,17 +118,17 @@ function periodsOf(check: CheckTraffic, { kind, proof, evidence }: Weakness, sam
   const endMs = Math.max(check.endMs, during.startMs + (evidence?.watchedMs ?? 0));
   const crash = evidence?.steps.filter(({ type }) => type === 'exit')[fault === 'start' ? 1 : 0];
   const crashMs = crash && during.startMs + crash.atMs;
-  const only = (startMs: number, untilMs: number) => {
+  const between = (startMs: number, untilMs: number) => {
     const range = { startMs, endMs: untilMs };
     return { range, wrong: [range] };
   };
   if (EXITS.has(kind) && crashMs !== undefined)
-    return { ...only(crashMs - BEFORE_EXIT_MS, crashMs + LOG_LAG_MS), prefersLast: true };
+    return { ...between(crashMs - BEFORE_EXIT_MS, crashMs + LOG_LAG_MS), prefersLast: true };
   const range = { startMs: during.startMs, endMs };
   if (LASTING.has(kind)) return { range, wrong: [{ startMs: endMs - LATELY_MS, endMs }], prefersLast: true };
   // What follows the exit is the next start.
-  if (fault === 'stop' || fault === 'kill') return only(signalMs ?? during.startMs, exitMs ?? endMs);
-  if (sample.wrong.length === 0) return only(during.startMs, proof ? endMs : during.endMs);
+  if (fault === 'stop' || fault === 'kill') return between(signalMs ?? during.startMs, exitMs ?? endMs);
+  if (sample.wrong.length === 0) return between(during.startMs, proof ? endMs : during.endMs);
   return {
     range,
     wrong: sample.wrong.map((copy) => copy.range),
