@@ -33,7 +33,7 @@ import { outsideMethods } from './outside-schema.ts';
 import { call, nothing, stream } from './methods.ts';
 import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
-import { resilienceStart, type ResilienceState } from './resilience-schema.ts';
+import { resilienceMethods } from './resilience-schema.ts';
 import { keptScenario, type KeptScenario, scenarioStart, type ScenarioState } from './scenarios-schema.ts';
 import { storeMethods } from './stores-schema.ts';
 
@@ -257,6 +257,7 @@ export const contract = {
   'terminal.resize': call<null>()(inputs.terminalResize),
 
   ...clusterMethods,
+  ...resilienceMethods,
   ...learningMethods,
   ...outsideMethods,
 
@@ -331,16 +332,6 @@ export const contract = {
   'scenarios.follow': stream<ScenarioState | null>()(nothing),
   /** The actions taken on the running system so far, as scenario text. */
   'scenarios.record': call<string>()(nothing),
-
-  /**
-   * Starts a resilience run, which injects faults on the open project's connections. Throws `conflict` if a run is
-   * already in progress. May also throw `no-project` or `project-unwell`.
-   */
-  'resilience.start': call<null>()(resilienceStart),
-  /** Stops the resilience run. Resolves once its faults have been healed. */
-  'resilience.stop': call<null>()(nothing),
-  /** Streams the state of the current or most recent resilience run, with its report; null if none has run yet. */
-  'resilience.follow': stream<ResilienceState | null>()(nothing),
 
   /**
    * Starts a failover test of the open project's replicated store. Errors are reported in the `failure` field of the

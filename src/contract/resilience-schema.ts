@@ -7,6 +7,7 @@ import type { ResilienceProgress } from '#core/compose/resilience/runner/progres
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
+import { call, nothing, stream } from './methods.ts';
 import { outsidePolicy } from './outside-schema.ts';
 
 export const resilienceStart = z.strictObject({
@@ -74,4 +75,16 @@ export type ResilienceState = {
   mayHaveFollowedLinks?: boolean | undefined;
   /** Why the last run ended early; null if it completed or the user stopped it. */
   failure: ErrorBody | null;
+};
+
+export const resilienceMethods = {
+  /**
+   * Starts a resilience run, which injects faults on the open project's connections. Throws `conflict` if a run is
+   * already in progress. May also throw `no-project` or `project-unwell`.
+   */
+  'resilience.start': call<null>()(resilienceStart),
+  /** Stops the resilience run. Resolves once its faults have been healed. */
+  'resilience.stop': call<null>()(nothing),
+  /** Streams the state of the current or most recent resilience run, with its report; null if none has run yet. */
+  'resilience.follow': stream<ResilienceState | null>()(nothing),
 };

@@ -122,6 +122,8 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     );
 }
 
+const REPLAYS_ALL = '--replay judges the whole recording, so it takes no option that changes a run';
+
 async function runOrReplay(
   ports: CommandPorts,
   project: string | undefined,
@@ -148,7 +150,6 @@ async function runOrReplay(
     );
   if (
     options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
-    options.faults.length < FAULT_NAMES.length ||
     learns(options) ||
     options.expect.length > 0 ||
     options.rate !== undefined ||
@@ -158,15 +159,11 @@ async function runOrReplay(
     options.save ||
     options.update
   )
-    throwUsageError('--replay judges the whole recording, so it takes no option that changes a run');
-  return print(
-    replay(
-      readRecording(
-        withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1)),
-        file,
-      ),
-    ),
-  );
+    throwUsageError(REPLAYS_ALL);
+  const bytes = withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1));
+  const report = replay(readRecording(bytes, file));
+  if (report.faults.some((fault) => !options.faults.includes(fault))) throwUsageError(REPLAYS_ALL);
+  return print(report);
 }
 
 function parseArrivalTimeout(text: string | undefined): number | undefined {
@@ -183,6 +180,27 @@ function parseFaults(text: string): FaultName[] {
   });
 }
 
+/** Reads the options that configure a run. Throws `bad-usage`. */
+function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
+  const { requests, notes } = readRequestOptions(options.request, options.header);
+  for (const note of notes) ports.stderr(`${note}\n`);
+  return {
+    faults: options.faults,
+    only: options.only,
+    requests,
+    reads: readAuditOptions(options.read, options.header, requests, options.write.length > 0),
+    storeLogin: {
+      user: options.user || process.env['ORRERY_STORE_USER'],
+      password: options.password || process.env['ORRERY_STORE_PASSWORD'],
+    },
+    ignoredDestinations: options.ignoreDestination,
+    expected: options.expect,
+    rate: options.rate,
+    arrivalMs: parseArrivalTimeout(options.arrivalTimeout),
+    outside: outsidePolicyOf(ports, options),
+  } satisfies ResilienceStart;
+}
+
 const NO_REQUEST_REACHES = 'None of the requests made one service call another, so there is nothing to test.';
 
 async function resilience(
@@ -194,32 +212,16 @@ async function resilience(
   },
   print: PrintReport,
 ): Promise<ExitCode> {
-  const { faults, only, search, save, update = false } = options;
+  const { search, save, update = false } = options;
   checkOutput(save);
-  const outside = outsidePolicyOf(ports, options);
-  const arrivalMs = parseArrivalTimeout(options.arrivalTimeout);
-  const { requests, notes } = readRequestOptions(options.request, options.header);
-  const reads = readAuditOptions(options.read, options.header, requests, options.write.length > 0);
-  for (const note of notes) ports.stderr(`${note}\n`);
-  const storeLogin = {
-    user: options.user || process.env['ORRERY_STORE_USER'],
-    password: options.password || process.env['ORRERY_STORE_PASSWORD'],
-  };
+  const settings = settingsOf(ports, options);
+  const { requests, storeLogin, outside } = settings;
   let hasReport = false;
   const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
     const isTemporary = isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running';
     const { run, failure } = await follow(ports, client, signal, {
       ...(learns(options) && { usesLearned: true }),
-      faults,
-      only,
-      requests,
-      reads,
-      storeLogin,
-      ignoredDestinations: options.ignoreDestination,
-      expected: options.expect,
-      rate: options.rate,
-      arrivalMs,
-      outside,
+      ...settings,
       ...search,
       isTemporary,
       update: update && !isTemporary && !learns(options),
