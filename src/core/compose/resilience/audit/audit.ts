@@ -58,6 +58,14 @@ export class Audit {
     });
   }
 
+  /** Leaves out a number that one call moves for several writes. Only the traffic can show that. */
+  rejectAsCoalesced(key: string): void {
+    for (const request of this.#learned.filter(({ destinations }) => destinations.some((one) => one.key === key))) {
+      request.destinations = request.destinations.filter((one) => one.key !== key);
+      request.rejected.push({ key, reason: 'coalesced' });
+    }
+  }
+
   periodOf(trial: number): Period | undefined {
     return this.ledger.periods.find((period) => period.trial === trial);
   }

@@ -75,6 +75,10 @@ export class AuditedCheck {
     ];
   }
 
+  get hasFailedCalls(): boolean {
+    return this.#calls.some(hasFailed);
+  }
+
   since(atMs: number): number {
     return Math.round(atMs - this.during.startMs);
   }

@@ -54,8 +54,10 @@ export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, 
   const gap = gapIn(tallies, check);
   if (gap !== null) return { weaknesses, said: remarks, doubt: check.isAudited ? gap : null };
 
+  // These counts can show a race only in a number.
+  const hasNumber = tallies.some(({ totals }) => totals.some(({ destination }) => destination.counter?.field));
   const cleared = CLAIMS.flatMap(({ kind, audit: isCounted }) =>
-    isCounted && !all.some((one) => one.kind === kind) ? kind : [],
+    isCounted && (kind !== 'race' || hasNumber) && !all.some((one) => one.kind === kind) ? kind : [],
   );
   const count = tallies.reduce((sum, { writes }) => sum + writes.length, 0);
   // Beside any finding, "stored exactly once" would be false.

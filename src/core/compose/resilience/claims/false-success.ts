@@ -22,6 +22,7 @@ import {
   type Discrepancy,
   type Result,
 } from './claim.ts';
+import { isLostUpdate } from './race.ts';
 import { withoutAudit } from './cut-writes.ts';
 import { RECOVERY_MS } from './no-recovery.ts';
 
@@ -192,7 +193,10 @@ export const falseSuccess: Claim = {
   faults: FAULT_NAMES,
   neverWaits: FAULT_NAMES.filter((fault) => fault !== 'refused'),
   evaluate: acknowledgedWritesArrive,
-  audit: (tally, { isWorker }) => (isWorker ? null : storedNowhere(tally)),
+  audit(tally, check) {
+    const isRace = tally.marked.length === 0 && tally.totals.every((total) => isLostUpdate(total, tally, check));
+    return check.isWorker || isRace ? null : storedNowhere(tally);
+  },
   texts: {
     'resilience.title.false-success': ['False success', 'Faux succès', 'Éxito falso'],
     'resilience.kind.false-success': [

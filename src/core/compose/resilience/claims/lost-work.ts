@@ -8,13 +8,14 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { message, timed } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
 import { awaitsRecovery, notApplicable, type Claim, type Discrepancy, type Result } from './claim.ts';
+import { isLostUpdate } from './race.ts';
 
-const missingWork = (tally: Tally, { isWorker }: AuditedCheck): Discrepancy | null =>
+const missingWork = (tally: Tally, check: AuditedCheck): Discrepancy | null =>
   removedByRestart(tally) ??
-  missingMarks(tally, isWorker) ??
+  missingMarks(tally, check.isWorker) ??
   stuckRows(tally) ??
-  missingInTotal(tally, isWorker) ??
-  stuckJobs(tally, isWorker);
+  missingInTotal(tally, check) ??
+  stuckJobs(tally, check.isWorker);
 
 function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
   if (first === undefined) return null;
@@ -85,10 +86,10 @@ function stuckJobs(tally: Tally, isWorker: boolean): Discrepancy | null {
 }
 
 /** What a counter lacks beyond the writes that are missing everywhere. */
-function missingInTotal(tally: Tally, isWorker: boolean): Discrepancy | null {
+function missingInTotal(tally: Tally, check: AuditedCheck): Discrepancy | null {
   const { marked, totals, name: request } = tally;
   const nowhere = marked.length > 0 ? 0 : tally.absentFromAllTotals;
-  const total = totals.find(({ deficit }) => deficit > (isWorker ? 0 : nowhere));
+  const total = totals.find((one) => one.deficit > (check.isWorker ? 0 : nowhere) && !isLostUpdate(one, tally, check));
   if (total === undefined) return null;
   const values = { request, places: total.destination.key, count: total.deficit, total: total.acknowledged };
   const description = timed('resilience.weak.lost-work.total', tally.arrivalMs, values);

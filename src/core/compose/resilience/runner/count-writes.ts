@@ -30,7 +30,7 @@ const SAMPLE_MS = 1_250;
 /** The pause between readings grows with the wait, within these limits. */
 const [MIN_POLL_MS, POLL_MS] = [100, 2_000];
 
-const scopeOf = (
+export const scopeOf = (
   destinations: readonly Destination[],
   jobTables: readonly JobTable[] = [],
 ): Exclude<ReadingScope, 'all'> => ({
