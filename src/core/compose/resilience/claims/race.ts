@@ -5,6 +5,7 @@ import type { Total } from '../audit/total.ts';
 import { message } from '../message.ts';
 import { lostUpdateRemedy } from '../races/explain.ts';
 import { raceTexts } from '../races/texts.ts';
+import type { Weakness } from './cell.ts';
 import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
 
 /**
@@ -31,6 +32,12 @@ function lostUpdates(tally: Tally, check: AuditedCheck): Discrepancy | null {
     lacking: [destination],
     wrong: [],
   };
+}
+
+/** Identifies a race across checks and runs; null for other weak spots. Outside of `twice`, only a lost update shows. */
+export function raceKey({ kind, said, race: proof }: Weakness): string | null {
+  if (kind !== 'race') return null;
+  return proof?.effect === 'duplicate' ? `${proof.request} ${proof.place}` : `${said.values?.['request']} lost-update`;
 }
 
 export const race: Claim = {
