@@ -196,10 +196,17 @@ export class RepeatedRequest {
   }
 
   /** Sends these copies at the same moment, also while paused. A copy can be sent any number of times. Never rejects. */
-  async sendAtOnce(copies: readonly Copy[], nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<Exchange[]> {
+  async sendAtOnce(
+    copies: readonly Copy[],
+    nodes: readonly NodeSnapshot[],
+    signal: AbortSignal,
+    nodesByCopy: (readonly NodeSnapshot[])[] = [],
+  ): Promise<Exchange[]> {
     if (!(await this.takeTurn(signal, copies.length))) return [];
     return Promise.all(
-      copies.map((copy) => this.#track((disconnect) => this.#exchange(copy, nodes, signal, disconnect))),
+      copies.map((copy, index) =>
+        this.#track((disconnect) => this.#exchange(copy, nodesByCopy[index] ?? nodes, signal, disconnect)),
+      ),
     );
   }
 
