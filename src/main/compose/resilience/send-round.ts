@@ -2,6 +2,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
+import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { Action } from '#core/compose/resilience/runner/run.ts';
 import type { SyntheticTraffic } from './synthetic-traffic.ts';
 
@@ -40,8 +42,19 @@ async function sendCopies({ request: own, kind, gapMs }: SendRound, context: Con
   // A session that has only one cart cannot have two copies ready.
   record({ type: 'round', atMs: Date.now(), own, kind: first && !second ? 'single' : kind, ...(hasKey && { hasKey }) });
   if (first === null) return;
-  await request.sendAtOnce(second === null || kind === 'in-turn' ? [first] : [first, second], nodes, signal);
-  if (kind !== 'in-turn') return;
-  await delay(gapMs, undefined, { signal });
+  const views = [nodes, rotateReplicas(nodes, request.target.service)];
+  if (kind !== 'in-turn')
+    return void (await request.sendAtOnce(second ? [first, second] : [first], nodes, signal, views));
   await request.sendAtOnce([first], nodes, signal);
+  await delay(gapMs, undefined, { signal });
+  await request.sendAtOnce([first], nodes, signal, views.slice(1));
+}
+
+/** Gives each replica of the service the published ports of the next, so that a second copy goes to another process. */
+function rotateReplicas(nodes: readonly NodeSnapshot[], service: string): NodeSnapshot[] {
+  const replicas = nodes.filter((node) => serviceOf(node) === service && !isDown(node));
+  return nodes.map((node) => {
+    const next = replicas.includes(node) ? replicas[(replicas.indexOf(node) + 1) % replicas.length] : undefined;
+    return next === undefined ? node : { ...next, node: node.node };
+  });
 }

@@ -1,5 +1,6 @@
 /** Turns the rounds of `twice` into the evidence of a check. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
+import type { PinnedDestination } from '../audit/pinned.ts';
 import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { OperationResult } from '../facts/operations.ts';
@@ -33,6 +34,8 @@ export function twiceCell({ series: all }: Rounds, edge: ServiceEdge): Cell | nu
     patience: null,
     recoveredMs: null,
     storedOnce: results.flatMap(({ storedOnce }) => storedOnce),
+    // One write's race can be fixed while another's remains, so this lists only the destinations that passed.
+    counted: { destinations: results.flatMap(({ destinations }) => destinations), cleared: tested },
     ...(unseen.length > 0 && { unseen }),
     atMs: maxOf(planned.map(({ endMs }) => endMs ?? 0)),
   };
@@ -64,6 +67,7 @@ function resultOf(series: Series, edge: ServiceEdge) {
     basis: weaknesses.length > 0 || reason ? [] : basisOf(series, cleared),
     unseen: weaknesses.length > 0 ? [] : unseen.map((one) => ({ kind: 'race' as const, reason: one })),
     storedOnce: all.filter((one) => one.inTurn < 2 && !serial.includes(one)).map(onceKey),
+    destinations: (weaknesses.length > 0 || reason ? cleared : all.filter((one) => !serial.includes(one))).map(pinned),
     operation: operationOf(series),
   };
 }
@@ -72,6 +76,11 @@ const isCovered = ({ target, inTurn }: Comparison, cleared: readonly Comparison[
   !target.destination.counter?.field && cleared.some((other) => inTurn >= 2 || other.inTurn < 2);
 
 const onceKey = ({ series, target }: Comparison): string => `${series.name} → ${target.destination.key}`;
+const pinned = ({ series, target: { destination } }: Comparison): PinnedDestination => ({
+  request: series.name,
+  name: destination.key,
+  amount: Number(destination.amount.toFixed(6)),
+});
 const requestsOf = (series: Series): string[] => [`${operationOf(series).to} ${series.name}`];
 
 function valuesOf({ name }: Series, some: readonly Pick<Comparison, 'target'>[]): { request: string; places: string } {
@@ -95,9 +104,14 @@ function racesIn(series: Series, all: readonly Comparison[]): Weakness[] {
       return {
         kind: 'race',
         said: message(`resilience.weak.race.${effect}`, values),
+        label: message(`resilience.kind.race.${effect}`, { request: series.name }),
         remedy: first.remedy,
         race: first.race,
-        shownBy: { requests: requestsOf(series), ...(effect === 'duplicate' && { storedOnce: [onceKey(first)] }) },
+        shownBy: {
+          requests: requestsOf(series),
+          destinations: [pinned(first)],
+          ...(effect === 'duplicate' && { storedOnce: [onceKey(first)] }),
+        },
       };
     }),
   );
@@ -114,7 +128,7 @@ function ignoredKey(series: Series, all: readonly Comparison[]): Weakness[] {
       kind: 'repeated-write',
       said: message('resilience.weak.repeated-write.key', valuesOf(series, doubled)),
       remedy: message('resilience.remedy.repeated-write.key', { table: doubled[0].target.destination.place.name }),
-      shownBy: { requests: requestsOf(series) },
+      shownBy: { requests: requestsOf(series), storedOnce: [onceKey(doubled[0])] },
     },
   ];
 }

@@ -1,5 +1,5 @@
 /** Compares what simultaneous writes left in a destination with what the same writes leave in turn. Pure. */
-import { overlapOf } from './overlap.ts';
+import { haveMet, overlapOf } from './overlap.ts';
 import type { RaceProof } from './proof.ts';
 import type { Round, RoundKind, Series } from './rounds.ts';
 import type { Target } from './targets.ts';
@@ -47,8 +47,11 @@ export function compare(series: Series, target: Target): Comparison | null {
   ];
   const served = [...same, ...different].filter(isServed);
   const read = served.filter((round) => !Number.isNaN(stored(round)));
-  const witnesses = read.filter((round) => overlapOf(series, round, target).isOverlapping);
+  const witnesses = read.filter((round) => haveMet(series, round, target));
   if (races.length > 0) return { ...nothing, races, witnesses, doubt: null };
+  // A replica that does not know the session would look like one that rejects a duplicate.
+  if (different.some(({ writes }) => writes.some(({ status }) => status === 401 || status === 403)))
+    return { ...nothing, doubt: 'rejected' };
   if (lost[0] !== undefined) return { ...nothing, witnesses, wanted: [lost[0].kind], doubt: 'lost-once' };
 
   const deciding = (['same', 'different'] as const).filter((kind) =>

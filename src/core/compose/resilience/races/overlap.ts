@@ -92,3 +92,17 @@ export function overlapOf(series: Series, round: Round, target: Target): Overlap
     position: leading.length,
   };
 }
+
+/** Whether the writes of a round met where the application decides about them. */
+export function haveMet(series: Series, round: Round, target: Target): boolean {
+  if (overlapOf(series, round, target).isOverlapping) return true;
+  const [inTurn] = series.of('in-turn');
+  if (!target.isBackground || round.kind !== 'same' || inTurn === undefined) return false;
+  // If a repeated request starts no job, the check is in the request.
+  const ofJobs = callsIn(series, inTurn, target).filter((call) => isOnPlace(call, target.destination.place));
+  return (
+    ofJobs.length > 0 &&
+    ofJobs.every(({ startMs }) => startMs < (inTurn.writes[1]?.startMs ?? 0)) &&
+    series.awaited.some((usage) => overlapOf(series, round, { ...target, usage, isBackground: false }).isOverlapping)
+  );
+}

@@ -7,7 +7,8 @@ import type { Usage } from '../facts/usage.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, RecordedEvent } from '../recording/events.ts';
 import type { Timeline } from '../recording/timeline.ts';
-import { delayedFor, targetsOf, type Target } from './targets.ts';
+import { isCoalesced } from './coalesced.ts';
+import { awaitedBy, delayedFor, targetsOf, type Target } from './targets.ts';
 
 export type RoundKind = EventOf<'round'>['kind'];
 
@@ -24,6 +25,8 @@ export class Series {
   readonly request: AuditedRequest;
   readonly targets: Target[];
   readonly delayed: Usage[];
+  /** Those of them for which the request waits. */
+  readonly awaited: Usage[];
   readonly rounds: Round[] = [];
   readonly ledger: Ledger;
   failure: ResilienceMessage | null = null;
@@ -31,11 +34,14 @@ export class Series {
   readonly #timeline: Timeline;
   /** Kept at its end, because the timeline forgets. */
   #calls: Call[] | null = null;
+  /** By serial number and destination, at its end. A later reading can only add a write that was late. */
+  readonly #rows = new Map<string, number>();
 
   constructor(request: AuditedRequest, normal: Normal, timeline: Timeline, ledger: Ledger) {
     [this.request, this.#timeline, this.ledger] = [request, timeline, ledger];
     this.targets = targetsOf(normal, request);
     this.delayed = delayedFor(normal, request.own, this.targets);
+    this.awaited = this.delayed.filter(awaitedBy(normal, request.own));
   }
 
   /** Such as `POST /orders`. */
@@ -66,13 +72,13 @@ export class Series {
   }
 
   /** How much of a round the destination holds, in writes; NaN if it was not read after the round. */
-  storedIn({ writes, before, after }: Round, { key, counter, amount }: Destination): number {
+  storedIn(round: Round, destination: Destination): number {
+    const [{ writes, before, after }, { key, counter, amount }] = [round, destination];
     // Sums of decimal columns are inexact.
     if (counter !== null) return Number((((after.get(key) ?? NaN) - (before.get(key) ?? NaN)) / amount).toFixed(4));
-    const holdings = this.ledger.holdings.get(key);
-    if (holdings === undefined || writes.some(({ atMs }) => atMs > holdings.readMs)) return NaN;
+    if (writes.some(({ atMs }) => atMs > (this.ledger.holdings.get(key)?.readMs ?? 0))) return NaN;
     const serials = [...new Set(writes.map(({ serial }) => serial))];
-    return serials.reduce((sum, serial) => sum + (holdings.peaks.get(serial)?.count ?? 0), 0) / amount;
+    return serials.reduce((sum, serial) => sum + this.#rowsOf(serial, round, destination), 0) / amount;
   }
 
   /** The numbers that have been read since this time. */
@@ -86,7 +92,22 @@ export class Series {
   }
 
   end(atMs: number): void {
+    for (const { destination } of this.targets)
+      for (const round of this.rounds)
+        for (const { serial } of round.writes)
+          this.#rows.set(`${serial} ${destination.key}`, this.#rowsOf(serial, round, destination));
     [this.#calls, this.endMs] = [this.calls, atMs];
+  }
+
+  #rowsOf(serial: number, { writes }: Round, { key, amount, states }: Destination): number {
+    const holdings = this.ledger.holdings.get(key);
+    const [peak, kept] = [holdings?.peaks.get(serial), this.#rows.get(`${serial} ${key}`)];
+    const late = peak !== undefined && peak.atMs > (this.endMs ?? Infinity) ? peak.count : undefined;
+    if (kept !== undefined && late === undefined) return kept;
+    const rows = late ?? holdings?.counts.get(serial) ?? 0;
+    // A failed write may leave an honest record in a state of its own, such as `declined`.
+    const failed = writes.filter((write) => write.serial === serial && !this.request.isAcknowledged(write)).length;
+    return rows - Math.min(failed * amount, states?.unfinished(serial).length ?? 0, Math.max(0, rows - amount));
   }
 }
 
@@ -118,8 +139,11 @@ export class Rounds {
   add(event: RecordedEvent, normal: Normal | null): void {
     const [open, round] = [this.#open, this.#open?.rounds.at(-1)];
     if (event.type === 'learned' && normal !== null) {
-      const { requests, ledger } = this.#audit;
-      this.series = requests.map((request) => new Series(request, normal, this.#timeline, ledger));
+      const [audit, timeline] = [this.#audit, this.#timeline];
+      for (const request of audit.requests)
+        for (const target of targetsOf(normal, request))
+          if (isCoalesced(target, request.own, audit.ledger, timeline)) audit.rejectAsCoalesced(target.destination.key);
+      this.series = audit.requests.map((request) => new Series(request, normal, timeline, audit.ledger));
     } else if (event.type === 'round') {
       this.#open = this.series.find(({ request }) => request.own === event.own);
       // A series that a rate limit interrupted begins again.

@@ -23,14 +23,21 @@ const pathOf = (normal: Normal, own: number): Usage[] =>
 
 const isToStore = ({ protocol }: Usage): boolean => isDatabase(protocol) || ['redis', 'memcached'].includes(protocol);
 
+export const awaitedBy =
+  (normal: Normal, own: number) =>
+  (usage: Usage): boolean =>
+    writersOn(normal, usage, [own]).length > 0;
+
 export function targetsOf(normal: Normal, { own, destinations }: AuditedRequest): Target[] {
   const path = pathOf(normal, own);
-  const isAwaited = (usage: Usage): boolean => writersOn(normal, usage, [own]).length > 0;
+  const isAwaited = awaitedBy(normal, own);
   // A `--read` does not say which service stores the write, so the end of the path stands for it.
   const ends = path.filter(({ to }) => !path.some(({ from }) => from === to));
   return destinations.flatMap((destination) => {
-    const { place, lagMs } = destination;
-    const direct = path.filter(({ to }) => to === place.store && place.kind !== 'request');
+    const { place, lagMs, isQueue, awaitsNext, shards = [place] } = destination;
+    // A queue may hold a job twice, and a place that is always one write behind says nothing about a round.
+    if (isQueue || awaitsNext) return [];
+    const direct = path.filter(({ to }) => shards.some(({ store }) => store === to) && place.kind !== 'request');
     const writeOn = (usage: Usage): Call | undefined =>
       usage.calls.find((call) => mayWrite(call) && isOnPlace(call, place));
     const candidates = (direct.length > 0 ? direct : ends).toSorted(
@@ -47,6 +54,8 @@ export function targetsOf(normal: Normal, { own, destinations }: AuditedRequest)
 
 /** The check that guards a write may be in another store than the write, as a key in Redis is. */
 export const delayedFor = (normal: Normal, own: number, targets: readonly Target[]): Usage[] =>
-  pathOf(normal, own).filter((usage) =>
-    targets.some((target) => target.usage === usage || (target.usage.from === usage.from && isToStore(usage))),
+  pathOf(normal, own).filter(
+    (usage) =>
+      (isToStore(usage) && awaitedBy(normal, own)(usage)) ||
+      targets.some((target) => target.usage === usage || (target.usage.from === usage.from && isToStore(usage))),
   );

@@ -4,6 +4,16 @@ import type { Text } from '../../../shared/texts.ts';
 export const raceTexts: Record<string, Text> = {
   'resilience.title.race': ['Race condition', 'Situation de concurrence', 'Condición de carrera'],
   'resilience.kind.race': ['has a race', 'a une situation de concurrence', 'tiene una condición de carrera'],
+  'resilience.kind.race.duplicate': [
+    'stores {request} twice',
+    'stocke {request} deux fois',
+    'guarda {request} dos veces',
+  ],
+  'resilience.kind.race.lost-update': [
+    'loses an update of {request}',
+    'perd une mise à jour de {request}',
+    'pierde una actualización de {request}',
+  ],
   'resilience.weak.race.duplicate': [
     'Two equal {request} take effect once in {places} when sent in turn, but twice when sent at once ({count} of {total} pairs)',
     'Deux {request} identiques prennent effet une fois dans {places} s’ils se suivent, mais deux fois s’ils sont simultanés ({count} paires sur {total})',

@@ -7,6 +7,7 @@ import { linkFault } from '../planning/faults.ts';
 import { compare, deficitIn } from '../races/compare.ts';
 import type { RoundKind, Series } from '../races/rounds.ts';
 import type { Target } from '../races/targets.ts';
+import { scopeOf } from './count-writes.ts';
 import type { Procedure, Run } from './run.ts';
 
 const OBSERVED_COPIES = 4;
@@ -79,7 +80,12 @@ class SeriesRun {
       [kinds, delayMs] = [this.#wanted(), DELAY_FACTOR * delayMs];
     }
     // Other writes may share a number with this one, and their next check begins from this reading.
-    yield* this.#count(run.assessment.audit.destinations, series.rounds[0]?.atMs);
+    const { destinations, jobTables } = run.assessment.audit;
+    yield* run.perform({
+      type: 'count',
+      scope: scopeOf(destinations, jobTables),
+      sinceMs: series.rounds[0]?.atMs ?? 0,
+    });
     run.record({ type: 'settled', trial: run.assessment.trialCount });
   }
 
@@ -138,7 +144,7 @@ class SeriesRun {
     const [run, series] = [this.#run, this.#series];
     const sinceMs = run.nowMs;
     yield* run.perform({ type: 'send-round', request: series.request.own, kind, gapMs: this.#lagMs });
-    yield* this.#count(undefined, sinceMs);
+    yield* this.#count(sinceMs);
     const round = series.rounds.at(-1);
     const hasArrived = ({ destination }: Target): boolean =>
       round === undefined || series.storedIn(round, destination) >= series.acknowledgedIn(round).length;
@@ -148,15 +154,11 @@ class SeriesRun {
   *#poll(isDone: () => boolean, limitMs: number, sinceMs?: number): Procedure {
     for (const endMs = this.#run.nowMs + limitMs; !isDone() && this.#run.nowMs < endMs;) {
       yield* this.#run.wait(Math.max(POLL_MS, limitMs / 8));
-      yield* this.#count(undefined, sinceMs);
+      yield* this.#count(sinceMs);
     }
   }
 
-  *#count(destinations = this.#series.request.destinations, sinceMs = this.#run.nowMs): Procedure {
-    const scope = {
-      marks: destinations.flatMap(({ place, counter }) => (counter ? [] : place)),
-      numbers: destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
-    };
-    yield* this.#run.perform({ type: 'count', scope, sinceMs });
+  *#count(sinceMs = this.#run.nowMs): Procedure {
+    yield* this.#run.perform({ type: 'count', scope: scopeOf(this.#series.request.destinations), sinceMs });
   }
 }
