@@ -27,6 +27,7 @@ const LOOKS: Record<Sign, { colour: ColourName; stroke?: number; path(half: numb
   absent: { colour: 'dim', path: () => box(1, -1, 2) },
   missing: { colour: 'error', stroke: 1.75, path: (half) => `M${-half} -5L${half} 5M${half} -5L${-half} 5` },
   doubled: { colour: 'error', path: (half) => box(half, -7, 6) + box(half, 1, 6) },
+  stuck: { colour: 'error', stroke: 1.5, path: (half) => box(half - 0.5, -4, 8) },
 };
 
 const isError = (sign: Sign): boolean => LOOKS[sign].colour === 'error';

@@ -16,8 +16,17 @@ const PITCH = { min: 7, max: 16 };
 const LABEL_WIDTH_MAX = 240;
 const GAP = 12;
 
-/** `absent`: a failed write that is stored nowhere, which is correct. */
-export const SIGNS = ['acknowledged', 'failed', 'unanswered', 'stored', 'absent', 'missing', 'doubled'] as const;
+/** `absent`: a failed write that is stored nowhere, which is correct. `stuck`: acknowledged, but in an unusual state. */
+export const SIGNS = [
+  'acknowledged',
+  'failed',
+  'unanswered',
+  'stored',
+  'absent',
+  'missing',
+  'doubled',
+  'stuck',
+] as const;
 export type Sign = (typeof SIGNS)[number];
 
 /** `signs` has the response, then each destination. `isWrong`: the write is one of those that the weak spot counts. */
@@ -45,11 +54,11 @@ export type ProofLayout = {
   strips: Strip[];
 };
 
-export function signsOf({ status, isAcknowledged, stored }: ProofWrite, { destinations }: Proof): Sign[] {
+export function signsOf({ status, isAcknowledged, stored, states }: ProofWrite, { destinations }: Proof): Sign[] {
   const isAbsent = !isAcknowledged && stored.every((count) => count === 0);
   const held = destinations.map(({ copies }, index): Sign => {
     const count = stored[index] ?? 0;
-    if (count === copies) return 'stored';
+    if (count === copies) return isAcknowledged && typeof states?.[index] === 'string' ? 'stuck' : 'stored';
     return count > copies ? 'doubled' : isAbsent ? 'absent' : 'missing';
   });
   return [isAcknowledged ? 'acknowledged' : status === null ? 'unanswered' : 'failed', ...held];
@@ -115,7 +124,7 @@ export function layOutProof(proof: Proof, width: number, t: TranslateSequence): 
 }
 
 function summaryOf(columns: readonly Column[], row: number, t: TranslateSequence): string {
-  return (['missing', 'doubled'] as const)
+  return (['missing', 'doubled', 'stuck'] as const)
     .flatMap((sign) => {
       const count = columns.filter(({ signs, isWrong }) => isWrong && signs[row] === sign).length;
       return count === 0 ? [] : t(proofTexts[`${sign}Count`], { count });

@@ -20,6 +20,7 @@ export const proofTexts = {
   absent: ['not stored', 'non stockée', 'no guardada'],
   missing: ['missing', 'manquante', 'falta'],
   doubled: ['duplicated', 'en double', 'duplicada'],
+  stuck: ['stuck', 'bloquée', 'atascada'],
   other: ['{sign}, outside this weak spot', '{sign}, hors de ce point faible', '{sign}, fuera de este punto débil'],
   missingCount: [
     '{count} missing',
@@ -27,6 +28,11 @@ export const proofTexts = {
     '{count, plural, one {falta #} other {faltan #}}',
   ],
   doubledCount: ['{count} duplicated', '{count} en double', '{count, plural, one {# duplicada} other {# duplicadas}}'],
+  stuckCount: [
+    '{count} stuck',
+    '{count, plural, one {# bloquée} other {# bloquées}}',
+    '{count, plural, one {# atascada} other {# atascadas}}',
+  ],
   fault: ['fault, {time}', 'panne, {time}', 'fallo, {time}'],
   exit: ['{service} exits', '{service} s’arrête', '{service} termina'],
   counted: ['last count', 'au comptage', 'al contar'],
@@ -34,6 +40,11 @@ export const proofTexts = {
     '{place} holds {mark} {count, plural, one {once} =2 {twice} other {# times}}',
     '{place} contient {mark} {count} fois',
     '{place} contiene {mark} {count, plural, one {una vez} other {# veces}}',
+  ],
+  stays: [
+    '{mark} stays in {place} as {state}',
+    '{mark} reste dans {place} à l’état {state}',
+    '{mark} queda en {place} como {state}',
   ],
   lacks: ['{place} does not hold {mark}', '{place} ne contient pas {mark}', '{place} no contiene {mark}'],
   expected: [

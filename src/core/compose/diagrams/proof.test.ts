@@ -9,7 +9,7 @@ import { weaknessesOf } from '../resilience/result/report.ts';
 import { englishText } from '../resilience/texts/texts.ts';
 import { columnsOf, layOutProof, totalsTable } from './proof-layout.ts';
 import { sequenceInEnglish as t } from '../../shared/sequence/texts.ts';
-import { weaknessSequence } from './weakness-sequence.ts';
+import { cutSequence, weaknessSequence } from './weakness-sequence.ts';
 
 const call = (change: Partial<Extract<EvidenceStep, { type: 'call' }>> = {}): EvidenceStep => ({
   type: 'call',
@@ -145,4 +145,36 @@ describe('the HTML report', () => {
     expect(html).toContain('<td>db: stock.units</td>');
     expect(html).not.toContain('<svg');
   });
+});
+
+test('a write in an unusual state is stuck only if it was acknowledged', () => {
+  const states = ['unpaid', null];
+  const proof = proofOf([{ states, steps: [REQUEST] }, {}, { ...FAILED, states }, { states }]);
+  expect(columnsOf(proof).map(({ isWrong }) => isWrong)).toEqual([true, false, false, true]);
+  expect(layOutProof(proof, 900, t).rows.map(({ summary }) => summary)).toEqual(['', '2 stuck', '']);
+  expect(sequenceOf(proof, 'cut').titles).toContain('zq0 stays in store: orders as unpaid');
+});
+
+test('the diagram of a cut has the log lines at their time, and only their sources once the texts are gone', () => {
+  const log = [
+    { key: 'a', service: 'api', atMs: 120, source: 'orders.py:7' },
+    { key: 'b', service: 'api', atMs: 130 },
+  ];
+  const cut = {
+    name: 'INSERT orders',
+    result: 'unsafe' as const,
+    count: 1,
+    total: 1,
+    steps: [REQUEST, call({ isCut: true })],
+    log,
+  };
+  const strip = { request: 'POST /orders', from: 'api', to: 'store', faultMs: 2_000, calls: [cut] };
+  const afterCut = (texts: Record<string, string>) =>
+    cutSequence(strip, cut, 'Lost work', texts, t)
+      .steps.toSorted((a, b) => a.atMs - b.atMs)
+      .slice(3)
+      .flatMap(({ title, reason = [] }) => [title, reason].flat());
+  const end = ['web responded after 50 ms', 'Lost work'];
+  expect(afterCut({ a: 'reset', b: 'ignored' })).toEqual(['orders.py:7', 'reset', 'ignored', ...end]);
+  expect(afterCut({})).toEqual(['orders.py:7', ...end]);
 });

@@ -6,6 +6,7 @@ import { placeKey } from '../resilience/recording/reading.ts';
 import { edgeText, type ServiceEdge } from '../resilience/edge.ts';
 import { formatRoundedMs, type ResilienceMessage } from '../resilience/message.ts';
 import type { EvidenceStep } from '../resilience/facts/evidence-step.ts';
+import { needsNoFault } from '../resilience/result/causes.ts';
 import type { ReportedWeakness } from '../resilience/result/report.ts';
 import type { Text } from '../../shared/texts.ts';
 import { firstWrongWrite, signsOf } from './proof-layout.ts';
@@ -148,8 +149,8 @@ export function weaknessSequence(
     title: `${edgeText(edge)}: ${write ? `${proof?.request}, ${write.mark}` : translate(said)}`,
     zeroMs: 0,
     lanes: lanesFor(edge, calls, steps),
-    steps,
-    spans,
+    steps: needsNoFault(weakness) ? [...seen, ...verdict] : steps,
+    spans: spans.filter(({ kind }) => kind !== 'fault' || !needsNoFault(weakness)),
     legend: legendOf(t),
   };
 }
@@ -255,7 +256,8 @@ function storedSteps(write: ProofWrite, proof: Proof, atMs: number, t: Translate
   const [, ...signs] = signsOf(write, proof);
   return proof.destinations.map((destination, index): Step => {
     const [sign = 'missing', count = 0] = [signs[index], write.stored[index]];
-    const values = { place: placeKey(destination), mark: write.mark ?? '', count };
+    const state = sign === 'doubled' ? null : (write.states?.[index] ?? null);
+    const values = { place: placeKey(destination), mark: write.mark ?? '', count, state: state ?? '' };
     return {
       kind: 'note',
       lane: destination.store,
@@ -263,8 +265,8 @@ function storedSteps(write: ProofWrite, proof: Proof, atMs: number, t: Translate
       atMs,
       when: t(proofTexts.counted),
       label: t(proofTexts[sign]),
-      title: t(count === 0 ? proofTexts.lacks : proofTexts.holds, values),
-      ...(sign !== 'stored' && { reason: t(proofTexts.expected, { count: destination.copies }) }),
+      title: t(count === 0 ? proofTexts.lacks : state === null ? proofTexts.holds : proofTexts.stays, values),
+      ...(count !== destination.copies && { reason: t(proofTexts.expected, { count: destination.copies }) }),
     };
   });
 }
