@@ -103,7 +103,7 @@ function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled:
     <div>
       <Checkbox
         checked={isChosen}
-        disabled={isDisabled || isRejected}
+        disabled={isDisabled}
         onChange={() => fireAndForget(withTrialOptions((options) => toggleLearned(request, options)))}
         label={<span className="mono">{label}</span>}
         description={
