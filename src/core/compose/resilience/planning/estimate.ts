@@ -1,6 +1,5 @@
 /** Estimates how long the rest of a run takes. Pure. */
 import type { Destination } from '../audit/destinations.ts';
-import { ARRIVAL_MS } from '../audit/tally.ts';
 import { OVERDUE_MS } from '../claims/exposure.ts';
 import { isDatabase, maxOf } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
@@ -22,11 +21,13 @@ const LOSS_RATIO = { jobs: 0.6, requests: 0.2 };
 /** The time that a worker needs for the jobs that a fault has left, relative to the check. */
 const BACKLOG_RATIO = 0.3;
 
-export type Knowledge = {
+type Knowledge = {
   /** `tookMs` is without the count of the writes. */
   finished: readonly { job: Job; tookMs: number }[];
   memoryBytes: ReadonlyMap<string, number>;
   destinations: readonly Destination[];
+  /** The time that late writes get. */
+  arrivalMs: number;
 };
 
 /** Nothing tells how long a running service took to start. It mostly loads code, so its memory is a rough measure. */
@@ -82,7 +83,7 @@ function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number
 const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
-export function expectedMs(job: Job, { finished, memoryBytes, destinations }: Knowledge): number {
+export function expectedMs(job: Job, { finished, memoryBytes, destinations, arrivalMs }: Knowledge): number {
   if (job.fault === 'twice')
     return FAULTS.twice.typicalMs * [...job.operations].filter((key) => key.startsWith('write ')).length;
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
@@ -92,7 +93,9 @@ export function expectedMs(job: Job, { finished, memoryBytes, destinations }: Kn
       : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
   const checkMs = Math.max(typicalMs, floorMs(job));
   if (job.writes !== 'audited') return checkMs;
-  const missingMs = destinations.some(({ counter }) => counter !== null) ? ARRIVAL_MS : MISSING_MARKS_MS;
+  const needsCounters =
+    destinations.some(({ counter }) => counter !== null) && !destinations.some(({ states }) => states?.labels.length);
+  const missingMs = needsCounters ? arrivalMs : MISSING_MARKS_MS;
   return checkMs * (isOfWorker(job) ? 1 + BACKLOG_RATIO : 1) + COUNT_MS + lossRatio(job) * missingMs;
 }
 
@@ -110,7 +113,7 @@ export function remainingMs(
   waiting: readonly Job[],
   running: ReadonlyMap<Job, number>,
   durationOf: (job: Job) => number,
-  dueMs: number,
+  { arrivalMs, dueMs }: { arrivalMs: number; dueMs: number },
 ): number {
   const ended: [Job, number][] = [];
   const [left, endsMs] = [new Set(waiting), new Map(running)];
@@ -130,7 +133,7 @@ export function remainingMs(
   }
   // The last job that loses a write decides the end of the run.
   const expectedEndMs = ended.reduce(
-    (soFarMs, [job, endMs]) => soFarMs + lossRatio(job) * Math.max(0, endMs + ARRIVAL_MS - MISSING_MARKS_MS - soFarMs),
+    (soFarMs, [job, endMs]) => soFarMs + lossRatio(job) * Math.max(0, endMs + arrivalMs - MISSING_MARKS_MS - soFarMs),
     Math.max(nowMs, dueMs),
   );
   return Math.round(expectedEndMs);

@@ -1,6 +1,6 @@
 /** What a run would restart and roughly how long it would take, before it has observed any traffic. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import { ARRIVAL_MS } from '../audit/tally.ts';
+import { ARRIVAL_MS } from '../audit/ledger.ts';
 import { OVERDUE_MS } from '../claims/exposure.ts';
 import { HOST, type ServiceEdge } from '../edge.ts';
 import { SERVICE_FAULTS, type FaultName } from '../recording/events.ts';
@@ -27,6 +27,7 @@ export function previewRun({ connections, faults, writes }: Choice): { restarted
     [...new Set(tested.flatMap((one) => (one.to === OUTSIDE ? [] : one[end])))].filter((name) => name !== HOST);
   const checks = faults.flatMap((fault): { ms: number; restarts?: string }[] => {
     const ms = FAULTS[fault].typicalMs;
+    if (fault === 'twice') return Array.from({ length: writes }, () => ({ ms }));
     if (fault === 'kill' && writes === 0) return [];
     if (fault === 'restarted' || SERVICE_FAULTS.some((one) => one === fault))
       return servicesAt(fault === 'restarted' ? 'to' : 'from').map((restarts) => ({ ms, restarts }));

@@ -6,15 +6,18 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { jobOf, type Job } from '../planning/schedule.ts';
-import { countWrites, sampling } from './count-writes.ts';
+import { countOnce, countWrites, sampling } from './count-writes.ts';
 import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut } from './renew-login.ts';
-import { abnormalIn, awaitBacklog, downIn, hasMoved, restore, settle, type Addresses } from './repair.ts';
+import { abnormalIn, awaitBacklog, downIn, hasMoved, needsTime, restore, settle, type Addresses } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
 import { startWithoutNames } from './start-order.ts';
 import type { Suspicions } from './suspicions.ts';
 import { TrialRun } from './trial.ts';
 import { sendTwice } from './twice.ts';
+
+/** A recovery that takes longer than the first time is slow. The writes are then counted at the second interval. */
+const [SLOW_RECOVERY_MS, RECOUNT_MS] = [15_000, 5_000];
 
 /** What a job needs from the runner. */
 export type JobContext = {
@@ -48,7 +51,7 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
   }
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));
   if (job.fault === 'refused') yield* awaitBacklog(run, job);
-  const injecting = inject(run, job, context.addresses);
+  const injecting = inject(run, job, context);
   const trials =
     abnormal.length > 0 ? [] : yield* job.fault === 'cut' && job.writes ? sampling(run, injecting) : injecting;
   if (run.restarter === job) run.restarter = null;
@@ -56,7 +59,7 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
   if (trials.length > 0) abnormal = yield* recover(run, job, context, { trials, healedMs });
   if (abnormal.length > 0) context.giveUp(abnormal);
   const tookMs = run.nowMs - startMs;
-  if (job.writes === 'audited' && trials[0] !== undefined) context.suspicions.watch(trials[0], job, run.nowMs);
+  if (job.writes === 'audited' && trials[0] !== undefined) context.suspicions.watch(run, trials[0], job);
   if (job.writes === 'audited') yield* countWrites(run, trials[0] ?? null);
   else if (job.writes && !context.sharesWrites()) run.start({ type: 'send-writes', requests: [] });
   const repairMs = run.timeline.repairs.findLast(({ service }) => job.services.has(service))?.atMs ?? 0;
@@ -79,12 +82,12 @@ export function* sequelsOf(run: Run, normal: Normal, job: Job): Procedure<Job[]>
 }
 
 /** Runs the job's trial, and returns its id. A service that has moved is then restarted again, which is a trial too. */
-function* inject(run: Run, job: Job, addresses: Addresses): Procedure<number[]> {
+function* inject(run: Run, job: Job, { addresses, suspicions }: JobContext): Procedure<number[]> {
   const trial = new TrialRun(run, job);
   const releases = job.subjects.some(isService);
   if (releases) run.restarter = null;
   yield* trial.applyFault();
-  yield* trial.watchRecovery();
+  yield* countingMeanwhile(run, job, trial, suspicions);
   if (job.fault !== 'restarted' || !hasMoved(run, addresses, job.restarts ?? '')) return [trial.id];
   // Docker assigns the lowest free address, which is the original one. Otherwise the next service to restart would
   // take it, and receive calls that are meant for this one.
@@ -96,6 +99,25 @@ function* inject(run: Run, job: Job, addresses: Addresses): Procedure<number[]> 
   run.restarter = null;
   yield* followUp.watchRecovery();
   return [trial.id, followUp.id];
+}
+
+/** Watches the recovery. If that drags on, the writes of the fault are counted already, for a suspicion. */
+function* countingMeanwhile(run: Run, job: Job, trial: TrialRun, suspicions: Suspicions): Procedure {
+  const healedMs = run.nowMs;
+  let isOver = job.writes !== 'audited';
+  const counter = (function* (): Procedure {
+    for (let pauseMs = SLOW_RECOVERY_MS; !(yield* run.until(() => isOver, pauseMs)); pauseMs = RECOUNT_MS) {
+      if (job.subjects.some(({ from }) => needsTime(run, from))) continue;
+      suspicions.watch(run, trial.id, job, healedMs);
+      yield* countOnce(run);
+    }
+  })();
+  for (const _ of trial.watchRecovery()) {
+    counter.next();
+    yield;
+  }
+  isOver = true;
+  yield* counter;
 }
 
 /** Repairs what the trial broke, and returns the connections that stay abnormal. */

@@ -126,7 +126,7 @@ function ailing(run: Run, services: Iterable<string>): Map<string, RepairReason>
 }
 
 /** Whether the service is starting, or working through a batch. A restart would only set it back. */
-function needsTime(run: Run, service: string): boolean {
+export function needsTime(run: Run, service: string): boolean {
   const { timeline, nowMs } = run;
   const { normal } = run.assessment;
   return (

@@ -111,8 +111,9 @@ test('a start that is not repeated without names, because the program is unknown
       );
     return run({}, ['start'], { intercept }).report.services?.[0]?.cells[0];
   };
-  expect(startOf([])).toMatchObject({ state: 'fine', held: [], unseen: [{ kind: 'fails-at-start' }] });
-  expect(startOf(['db'])).toMatchObject({ state: 'fine', held: ['fails-at-start'] });
+  const others = ['no-recovery', 'misleading-status'];
+  expect(startOf([])).toMatchObject({ state: 'fine', held: others, unseen: [{ kind: 'fails-at-start' }] });
+  expect(startOf(['db'])).toMatchObject({ state: 'fine', held: others.toSpliced(1, 0, 'fails-at-start') });
 });
 
 test('only a connection that is kept open meets the long outage, and the report gives its length', () => {

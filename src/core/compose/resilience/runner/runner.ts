@@ -91,7 +91,7 @@ export class Runner {
         run.outbox.events.push(input);
       }
     }
-    if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run.assessment, nowMs);
+    if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run);
     run.isInterrupted = this.#interrupt !== null;
     this.isDone ||= this.#main.next().done === true;
     return run.outbox;
@@ -109,6 +109,7 @@ export class Runner {
       finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
       memoryBytes: this.#memoryBytes,
       destinations: assessment.audit.destinations,
+      arrivalMs: assessment.audit.ledger.arrivalMs,
     };
     const durationOf = (job: Job): number => expectedMs(job, knowledge);
     const rest = new Map(
@@ -120,7 +121,7 @@ export class Runner {
       step,
       trial: last === undefined ? null : { fault: last.fault, edge: last.subjects.map(edgeText).join(', ') },
       ...this.#checks,
-      leftMs: remainingMs(this.#waiting, rest, durationOf, this.#suspicions.dueMs - nowMs),
+      leftMs: remainingMs(this.#waiting, rest, durationOf, { ...knowledge, dueMs: this.#suspicions.dueMs - nowMs }),
       suspicions: this.#suspicions.all,
       running: [...this.#running.keys()].flatMap(({ fault, subjects }) =>
         subjects.map((subject) => ({ ...subject, fault })),
@@ -197,7 +198,9 @@ export class Runner {
     while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
       const hasOthers = [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
-      const due = this.#waiting.filter((one) => !(hasOthers && this.#risksLogin(normal, one)));
+      const due = this.#waiting
+        .filter((one) => !(hasOthers && this.#risksLogin(normal, one)))
+        .filter(({ restarts, writes }) => !(restarts !== null && writes && this.#suspicions.forbidRestarts(run.nowMs)));
       const job = nextJob(due, running, run.restarter !== null);
       if (job === undefined) return;
       this.#waiting = this.#waiting.filter((other) => other !== job);

@@ -1,18 +1,27 @@
 /** Writes that are missing, but may still be late. They are shown while their time passes, and decide nothing. Pure. */
-import { ARRIVAL_MS, talliesOf, type Tally } from '../audit/tally.ts';
+import { isIncomplete, keysOf, stuckPlacesOf } from '../audit/outcome.ts';
+import { talliesOf, type Tally } from '../audit/tally.ts';
 import type { ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import { timed, type ResilienceMessage } from '../message.ts';
 import type { Job } from '../planning/schedule.ts';
 import type { FaultName } from '../recording/events.ts';
-import type { Assessment } from '../result/assessment.ts';
+import type { Run } from './run.ts';
 
 export type Suspicion = ServiceEdge & { fault: FaultName; said: ResilienceMessage };
 
 /** A backlog shrinks from count to count. What is missing has stayed the same for this long, beyond the normal lag. */
 const UNCHANGED_MS = 2_000;
 
-type Watched = { job: Job; said?: ResilienceMessage; endMs: number; changedMs: number; isShown: boolean };
+/** While the trial's writes go on, only those that ended by `endMs` count. They are late until `dueMs`. */
+type Watched = {
+  job: Job;
+  said?: ResilienceMessage;
+  endMs: number;
+  dueMs: number;
+  changedMs: number;
+  isShown: boolean;
+};
 
 export class Suspicions {
   readonly #byTrial = new Map<number, Watched>();
@@ -25,20 +34,34 @@ export class Suspicions {
 
   /** When the time of the last missing write is up. */
   get dueMs(): number {
-    return maxOf([...this.#byTrial.values()].flatMap(({ endMs, isShown }) => (isShown ? endMs + ARRIVAL_MS : [])));
+    return maxOf([...this.#byTrial.values()].flatMap(({ dueMs, isShown }) => (isShown ? dueMs : [])));
   }
 
-  /** Follows a trial whose writes have ended. */
-  watch(trial: number, job: Job, nowMs: number): void {
-    this.#byTrial.set(trial, { job, endMs: nowMs, changedMs: nowMs, isShown: false });
+  /**
+   * Whether a restart would decide the fate of writes that a network fault has left late: it may drop a retry that waits
+   * in memory, or pick up work that would have stayed stuck.
+   */
+  forbidRestarts(nowMs: number): boolean {
+    return [...this.#byTrial.values()].some(
+      ({ job, isShown, dueMs }) => isShown && job.restarts === null && nowMs < dueMs,
+    );
+  }
+
+  /** Follows the trial's writes up to `endMs`, or all of them once they have been paused. */
+  watch({ assessment, nowMs }: Run, trial: number, job: Job, endMs = Infinity): void {
+    const dueMs = nowMs + assessment.audit.ledger.arrivalMs;
+    this.#byTrial.set(trial, { job, changedMs: nowMs, isShown: false, ...this.#byTrial.get(trial), endMs, dueMs });
   }
 
   /** After each count. A suspicion ends when its writes arrive, or when their time is up and the check has its verdict. */
-  update({ audit }: Assessment, nowMs: number): void {
+  update({ assessment: { audit }, nowMs }: Run): void {
     const lagMs = maxOf(audit.destinations.map((destination) => destination.lagMs));
     for (const [trial, watched] of this.#byTrial) {
       const period = audit.periodOf(trial);
-      const [said] = talliesOf(audit, period ?? audit.ledger.openPeriod(trial, nowMs)).flatMap(missingIn);
+      const open = audit.ledger.openPeriod(trial, nowMs);
+      const writes = open.writes.filter(({ atMs }) => atMs <= watched.endMs);
+      const tallies = talliesOf(audit, period ?? { ...open, writes });
+      const [said] = tallies.flatMap((tally) => missingIn(tally, period !== undefined));
       if (said === undefined) {
         watched.isShown = false;
         if (period !== undefined) this.#byTrial.delete(trial);
@@ -49,14 +72,20 @@ export class Suspicions {
   }
 }
 
-function missingIn(tally: Tally): ResilienceMessage[] {
+function missingIn(tally: Tally, isCounted: boolean): ResilienceMessage[] {
   const { acknowledged, totals, name: request } = tally;
-  const writes = acknowledged.filter(({ missing }) => missing.length > 0);
-  const short = totals.filter(({ deficit }) => deficit > 0);
-  const lacking = [...writes.flatMap(({ missing }) => missing), ...short.map(({ destination }) => destination)];
-  const destinations = [...new Set(lacking)];
-  if (destinations.every((destination) => tally.isOverdue(destination))) return [];
+  const writes = acknowledged.filter(isIncomplete);
+  // A counter says nothing more about a period once the next has begun.
+  const short = totals.filter(({ deficit }) => deficit > 0 && !isCounted);
+  const absent = [...writes.flatMap(({ missing }) => missing), ...short.map(({ destination }) => destination)];
+  const destinations = [...new Set([...absent, ...stuckPlacesOf(writes)])];
+  if (destinations.every((destination) => isCounted && tally.isOverdue(destination))) return [];
   const count = Math.max(writes.length, ...short.map(({ deficit }) => deficit));
-  const places = destinations.map(({ key }) => key).join(', ');
-  return [timed('resilience.suspicion.missing', ARRIVAL_MS, { count, total: acknowledged.length, request, places })];
+  const values = {
+    count,
+    total: acknowledged.length,
+    request,
+    places: keysOf(absent.length > 0 ? absent : destinations),
+  };
+  return [timed(`resilience.suspicion.${absent.length > 0 ? 'missing' : 'stuck'}`, tally.arrivalMs, values)];
 }

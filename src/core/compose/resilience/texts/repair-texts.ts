@@ -42,4 +42,9 @@ export const repairTexts = {
     '{count} {request} acquittés sur {total} n’ont pas atteint {places} ; les écritures en retard disposent de {time}',
     '{count} de {total} {request} confirmados no han llegado a {places}; las escrituras tardías disponen de {time}',
   ],
+  'resilience.suspicion.stuck': [
+    '{count} of {total} acknowledged {request} {count, plural, one {is} other {are}} unfinished in {places}; late writes get {time}',
+    '{count} {request} acquittés sur {total} restent inachevés dans {places} ; les écritures en retard disposent de {time}',
+    '{count} de {total} {request} confirmados siguen sin terminar en {places}; las escrituras tardías disponen de {time}',
+  ],
 } satisfies Record<string, Text>;
