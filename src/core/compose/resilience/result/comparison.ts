@@ -5,6 +5,7 @@ import { placeKey } from '../recording/reading.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
+import { raceKey } from '../claims/race.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Conditions, type Weakness } from '../claims/cell.ts';
 import { checksOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './report.ts';
@@ -121,18 +122,32 @@ const retestedIn = (report: ResilienceReport) =>
   sortRetested(
     report,
     checksOf(report).flatMap(({ edge, cell }) => [
-      ...(cell.fixed ?? []).map(({ kind }) => ({ edge, cell, kind, reason: null })),
+      ...(cell.fixed ?? []).flatMap(({ kind, race }) => (race ? [] : { edge, cell, kind, reason: null })),
       ...(cell.unconfirmed ?? []).map((one) => ({ edge, cell, ...one })),
     ]),
   );
 
-export const fixesOf = (report: ResilienceReport): Fix[] => retestedIn(report).fixed;
+/** One check of `twice` holds the races of several writes, so each has a fix of its own. */
+const fixedRacesIn = (report: ResilienceReport): Fix[] =>
+  checksOf(report).flatMap(({ edge, cell }) =>
+    (cell.fixed ?? [])
+      .filter((fixed) => fixed.race && !weaknessesOf(report).some((one) => raceKey(one) === raceKey(fixed)))
+      .map(({ race, label }) => {
+        const fix = fixOf(edge, cell, 'race');
+        const now = cell.said.find(({ values }) => values?.['request'] === race?.request);
+        return { ...fix, was: label ?? fix.was, now: now ?? fix.now };
+      }),
+  );
+
+export const fixesOf = (report: ResilienceReport): Fix[] => [...fixedRacesIn(report), ...retestedIn(report).fixed];
 export const unconfirmedIn = (report: ResilienceReport): Unconfirmed[] => retestedIn(report).unconfirmed;
 
 /** The weak spots of `before` that `now` lacks, each with the reason why it is not fixed, or null. */
 const retest = (before: Cell, now: Cell, siblings: readonly Cell[]) =>
   before.weaknesses
-    .filter(({ kind }) => !now.weaknesses.some((one) => one.kind === kind))
+    .filter(
+      (weakness) => !now.weaknesses.some((one) => one.kind === weakness.kind && raceKey(one) === raceKey(weakness)),
+    )
     .map((weakness) => ({
       weakness,
       reason: whyNotFixed(now, siblings, weakness.kind, conditionsOf(before, weakness)),
