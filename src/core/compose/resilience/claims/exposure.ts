@@ -9,7 +9,7 @@ import { operationKey } from '../facts/usage.ts';
 import { servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import type { Call } from '../recording/events.ts';
-import { holds, inconclusive, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
+import { holds, inconclusive, notApplicable, NETWORK_FAULTS, type Result, type Witness } from './claim.ts';
 
 /** A call that has waited this long has no timeout. The value is just above 30 s, the longest common one. */
 export const OVERDUE_MS = 33_000;
@@ -99,6 +99,7 @@ export function exposure(facts: CheckFacts): Result {
       ? holds(faultWitnesses(facts))
       : inconclusive(message('resilience.said.not-restarted'), isService(edge) ? { awaits: 'fault' } : {});
   }
+  if (fault === 'twice') return notApplicable('its rounds show whether calls overlapped');
   if (facts.exits.length > 0 && facts.faultMs >= MIN_FAULT_MS) return holds(facts.exits);
   return hasCalls(usage.traffic) ? callExposure(facts, SAMPLES[fault]) : messageExposure(facts);
 }

@@ -131,7 +131,8 @@ class SeriesRun {
     const rounds = (): Series['rounds'] => series.rounds.slice(earlier);
     const lacks = (target: Target): boolean =>
       compare(series, target) !== null && rounds().some((round) => deficitIn(series, round, target) >= 1);
-    if (!this.#targets.some(lacks)) return;
+    // A number that each write computes anew must be right again before the next check counts from it.
+    if (!this.#targets.some(lacks) && !series.targets.some(({ destination }) => destination.counter?.field)) return;
     yield* this.#round('single');
     const hasLoss = (target: Target): boolean => {
       const { doubt, races = [] } = compare(series, target) ?? {};

@@ -55,8 +55,11 @@ describe.each([
       expect(weaknessesOf(report), textOf(report)).toMatchObject([{ kind: 'race', race: { effect, place } }]);
   });
 
-  test('fixes its twin', () => {
-    expect(fixesOf(withFixes(reportOf(design, false), reportOf(design, true)))).toHaveLength(1);
+  // The number of a debounced job is no destination, so a retest cannot count it again.
+  test('fixes its twin, unless it stops counting each write', () => {
+    expect(fixesOf(withFixes(reportOf(design, false), reportOf(design, true)))).toHaveLength(
+      design === debouncedJob ? 0 : 1,
+    );
   });
 
   test('is not accused under slow', () => {
