@@ -3,6 +3,7 @@ import type { TapProtocol } from '#protocol/tap.ts';
 import type { IdentifiedCaller } from '../advice/settings.ts';
 import type { AuditSummary } from '../audit/summary.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
+import { raceKey } from '../claims/race.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
 import { isEvaluated, isFailing, namesOf, type OperationResult } from '../facts/operations.ts';
@@ -145,8 +146,7 @@ export function sightingsOf(report: Checked): ReportedWeakness[][] {
     .map((weakness) => ({ ...weakness, remedy: remedyOf(report, weakness) }))
     .toSorted((a, b) => WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind));
   // A race belongs to its request. Any fault that makes requests overlap can show a lost update.
-  const keyOf = (one: ReportedWeakness): string =>
-    one.kind === 'race' ? `${(one.race ?? one.proof)?.request} ${one.race?.effect ?? 'lost-update'}` : weakSpotKey(one);
+  const keyOf = (one: ReportedWeakness): string => raceKey(one) ?? weakSpotKey(one);
   return [...Map.groupBy(all, keyOf).values()].map((group) =>
     group.toSorted((a, b) => Number(!a.race) - Number(!b.race)),
   );
