@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
 import type { Cell } from '#core/compose/resilience/claims/cell.ts';
+import { fixesOf, withFixes } from '#core/compose/resilience/result/comparison.ts';
 import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { eventsOf, recordingsIn, reportOf } from './recordings.testing.ts';
 
@@ -46,12 +47,13 @@ const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = 
   'celery-default': [['shelf: loaves'], 'worker kill: lost-work 2'],
   'celery-acks-late': [['shelf: loaves'], 'worker kill: repeated-write 3'],
   'celery-idempotent': [['shelf: loaves'], 'worker kill: cleared'],
-  'pg-boss-9': [laundry(9), 'worker stop: lost-work 50 in db: pgboss_9.job'],
+  'pg-boss-9': [laundry(9), 'worker stop: lost-work 50'],
   'pg-boss-10': [laundry(10), 'worker stop: cleared'],
   'enqueue-after-commit': [laundry(10), 'api kill: partial-write 3'],
   'enqueue-in-transaction': [laundry(10), 'api kill: cleared'],
   'sends-twice': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: repeated-write 31'],
-  'sends-once': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: cleared'],
+  // The read shows what `mailer` got, and not what `courier` did.
+  'sends-once': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: not audited'],
   'host-tls-swallowed': [['db: orders'], '(host) → db refused: false-success 28'],
   'host-tls-none': [['db: orders'], '(host) → db refused: cleared'],
 };
@@ -85,4 +87,11 @@ test('a control is not cleared without the counts after its fault', () => {
   const fault = events.findIndex(({ type }) => type === 'trial');
   const uncounted = events.filter(({ type }, index) => index < fault || type !== 'counted');
   expect(resultsOf(replay(uncounted))).toEqual(['worker kill: inconclusive']);
+});
+
+test('the places that showed a weak spot confirm its fix, also on a connection that they cannot clear', () => {
+  const [before, now] = [reportOf('audit/sends-twice'), reportOf('audit/sends-once')];
+  expect(fixesOf(withFixes({ ...before, project: now.project }, now))).toMatchObject([
+    { was: { text: 'resilience.kind.repeated-write' } },
+  ]);
 });

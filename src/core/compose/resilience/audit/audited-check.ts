@@ -85,6 +85,8 @@ export class AuditedCheck {
 
   /** Whether writes, or the jobs that follow them, were in progress under the fault. */
   isMetBy(tally: Tally): boolean {
+    // A service that waits for its dependencies takes its first writes only after the fault.
+    if (this.fault === 'start') return tally.writes.length > 0;
     const isMoment = this.fault === 'stop' || this.fault === 'kill';
     const [startMs, endMs] = isMoment
       ? [this.#signalMs ?? Infinity, this.during.endMs]

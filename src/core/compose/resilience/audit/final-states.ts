@@ -10,8 +10,8 @@ import { MOST } from './places.ts';
 
 /** A field with more final values than this holds data. */
 const ENDS_MAX = 4;
-/** One of several final states is too frequent if it exceeds its normal ratio by this many standard deviations. */
-const DEVIATIONS = 4;
+/** A streak of writes in one of several final states is no coincidence if it is less probable than this. */
+const CHANCE = 1e-5;
 
 const OPEN_STATES = new Set(Object.values(JOB_STATES).flat());
 /** A hint for work that is too quick to be seen in progress. It never makes a state final. */
@@ -81,26 +81,29 @@ export class FinalStates {
   }
 
   /**
-   * Where writes normally end in several states, no single one is wrong. This has, by serial number, those in a state
-   * that is far more frequent among them than in the reference.
+   * Where writes normally end in several states, no single one is wrong. This has, by serial number, the state of those
+   * in an improbable streak. One that lasts is left out: the application may have run out of stock.
    */
-  excessAmong(writes: readonly Write[]): Map<number, string> {
-    const excess = new Map<number, string>();
+  streaksAmong(writes: readonly Write[]): Map<number, string> {
+    const found = new Map<number, string>();
     for (const [field, ends] of this.#ends) {
-      if (ends.size === 1 || !isStateName(field)) continue;
-      const having = (some: readonly Write[], label: string): Write[] =>
-        some.filter((write) => labelsOf(this.#rowsOf([write]), field).includes(label));
-      for (const label of ends) {
-        const [normal, { length: total }] = [having(this.#reference, label).length, this.#reference];
-        const ratio = (normal + 1) / (total + 2);
-        const variance = writes.length * ratio * (1 - ratio) * (1 + writes.length / total);
-        const found = having(writes, label);
-        const isAgeing = this.#pinned.has(field);
-        if (!isAgeing && found.length > writes.length * ratio + DEVIATIONS * Math.sqrt(variance))
-          for (const { serial } of found) excess.set(serial, label);
+      if (ends.size === 1 || !isStateName(field) || this.#pinned.has(field)) continue;
+      const labelOf = (write: Write): string => labelsOf(this.#rowsOf([write]), field).join(', ');
+      const normal = Map.groupBy(this.#reference, labelOf);
+      let streak = { label: '', serials: [] as number[], chance: 1 };
+      for (const write of writes) {
+        const label = labelOf(write);
+        if (label !== streak.label) {
+          if (streak.chance < CHANCE && ends.has(streak.label))
+            for (const serial of streak.serials) found.set(serial, streak.label);
+          streak = { label, serials: [], chance: 1 };
+        }
+        // Laplace's rule of succession allows for a small reference.
+        const length = streak.serials.push(write.serial);
+        streak.chance *= ((normal.get(label)?.length ?? 0) + length) / (this.#reference.length + length + 1);
       }
     }
-    return excess;
+    return found;
   }
 
   #rowsOf(writes: readonly Write[]): RowState[] {

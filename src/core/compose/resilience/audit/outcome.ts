@@ -46,7 +46,7 @@ export function outcomesOf(
   const places = marked.map((destination) => ({
     destination,
     holdings: ledger.holdings.get(destination.key),
-    excess: destination.states?.excessAmong(writes.filter(request.isAcknowledged)),
+    streaks: destination.states?.streaksAmong(writes.filter(request.isAcknowledged)),
     // A late write may have come and gone between two readings.
     mayHaveExpired: (audit.expiryOf(destination)?.keptMs ?? Infinity) < dueMs,
   }));
@@ -67,7 +67,7 @@ export function outcomesOf(
       places.every(
         ({ holdings }) => !holdings?.counts.has(serial) && (holdings?.peaks.get(serial)?.keptMs ?? 0) < dueMs,
       );
-    for (const { destination, holdings, excess, mayHaveExpired } of places) {
+    for (const { destination, holdings, streaks, mayHaveExpired } of places) {
       const { amount, awaitsNext, isQueue, states } = destination;
       const { count: peak = 0, keptMs = Infinity } = holdings?.peaks.get(serial) ?? {};
       // A write that was removed had arrived. Further copies count if they outlasted the period.
@@ -75,7 +75,7 @@ export function outcomesOf(
       const copies = isCompensated && kept <= amount ? 0 : Math.max(kept, holdings?.counts.get(serial) ?? 0);
       outcome.stored.push(copies);
       if (awaitsNext && isLatest(write, last)) continue;
-      const state = excess?.get(serial);
+      const state = streaks?.get(serial);
       const unfinished = state === undefined ? (states?.unfinished(serial) ?? []) : [{ state, isDecisive: true }];
       const finished = copies - unfinished.length;
       if (copies > amount && !isQueue) (finished > amount ? outcome.surplus : outcome.abandoned).push(destination);

@@ -132,6 +132,11 @@ export const auditTexts = {
     'Ces écritures ne différaient que par leur marque. Cherchez la condition ou l’erreur ignorée qui en traite certaines autrement.',
     'Estas escrituras solo diferían en su marca. Busque la condición o el error ignorado que trata algunas de otra forma.',
   ],
+  'resilience.audit.not-in': [
+    'no write shows it in {places}',
+    'aucune écriture ne le montre dans {places}',
+    'ninguna escritura lo muestra en {places}',
+  ],
   'resilience.audit.not-among': [
     'none of {count} counted writes shows it',
     'aucune des {count} écritures comptées ne le montre',

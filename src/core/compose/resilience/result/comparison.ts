@@ -74,11 +74,18 @@ export function whyNotFixed(
   return unseen?.reason ?? message(`resilience.unconfirmed.${cell.weaknesses.length > 0 ? 'hidden' : 'untested'}`);
 }
 
+const countedIn = ({ counted }: Cell, kind: WeaknessKind): ResilienceMessage | undefined =>
+  counted?.cleared.includes(kind)
+    ? message('resilience.audit.not-in', {
+        places: [...new Set(counted.destinations.map(({ name }) => name))].join(', '),
+      })
+    : undefined;
+
 export const fixOf = (edge: ServiceEdge, cell: Cell, kind: WeaknessKind): Fix => ({
   edge,
   fault: cell.fault,
   was: message(`resilience.kind.${kind}`),
-  now: cell.ruledOut?.[kind] ?? cell.said[0] ?? message('resilience.said.copes'),
+  now: cell.ruledOut?.[kind] ?? countedIn(cell, kind) ?? cell.said[0] ?? message('resilience.said.copes'),
 });
 
 /** Whether any fault shows this kind of weak spot on the connection or service. */

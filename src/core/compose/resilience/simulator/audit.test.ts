@@ -134,12 +134,16 @@ const CONTROLS: [string, string, (changes: Changes) => ProjectModel][] = [
   [
     'drops writes to its cache',
     'refused',
-    (one) => orders([insert('orders'), { ...cache, stores: { table: 'cache:*' } }], one),
+    (one) => orders([insert('orders'), { ...cache, stores: { table: 'order:*', expires: true } }], one),
   ],
   [
     'has a cache that a restart empties',
     'refused restarted',
-    (one) => orders([insert('orders'), cache], { ...one, redis: { forgets: true } }),
+    (one) =>
+      orders([insert('orders'), { ...cache, stores: { table: 'order:*', expires: true } }], {
+        ...one,
+        redis: { forgets: true },
+      }),
   ],
   [
     'keeps the latest 60 in a list',

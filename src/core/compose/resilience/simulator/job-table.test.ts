@@ -5,11 +5,11 @@ import { englishText } from '../texts/texts.ts';
 import type { ProjectModel } from './model.testing.ts';
 import { simulate } from './simulate.testing.ts';
 
-const STUCK = expect.stringMatching(/^\d+ jobs? \w+ still marked as in progress in db: jobs, 60 s after/);
+const STUCK = expect.stringMatching(/^\d+ jobs? \w+ still marked as in progress in db: exports, 60 s after/);
 
 test.each([
   ['dies', 900_000, false, [STUCK]],
-  ['dies', 900_000, true, [STUCK]],
+  ['dies', 900_000, true, [expect.stringMatching(/^\d+ of \d+ .* stay in db: exports as active, 60 s after/)]],
   ['dies', 30_000, false, []],
   ['drains', 900_000, false, []],
 ] as const)(
@@ -18,10 +18,10 @@ test.each([
     const call = { to: 'db', timeoutMs: 2_000 };
     const model: ProjectModel = {
       services: {
-        api: { routes: { 'POST /reports': [{ ...call, command: 'INSERT jobs', stores: { table: 'jobs' } }] } },
+        api: { routes: { 'POST /reports': [{ ...call, command: 'INSERT exports', stores: { table: 'exports' } }] } },
         worker: {
           onStop,
-          consumer: { to: 'db', queue: 'jobs', expiresMs, steps: [{ ...call, command: 'UPDATE jobs' }] },
+          consumer: { to: 'db', queue: 'exports', expiresMs, steps: [{ ...call, command: 'UPDATE exports' }] },
         },
         db: { protocol: 'postgres' },
       },

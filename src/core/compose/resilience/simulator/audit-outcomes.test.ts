@@ -1,0 +1,174 @@
+/**
+ * Places, states and counters: correct designs, each beside its broken twin.
+ * @module-tag slow
+ */
+import { expect, test } from 'vitest';
+import { outcomeOf } from '../baseline/outcome.ts';
+import type { FaultName } from '../recording/events.ts';
+import { checksOf } from '../result/report.ts';
+import { joinMessages } from '../texts/texts.ts';
+import type { AuditModel, ProjectModel, QueueConsumer, Step } from './model.testing.ts';
+import { simulate } from './simulate.testing.ts';
+
+const DB = { to: 'db', timeoutMs: 1_000 };
+const RETRIES = { attempts: 3, backoffMs: 100, retriesResets: true };
+const IGNORES = { onError: 'ignore' } as const;
+const insert = (table: string, row: Partial<Step['stores']> = {}, more: Partial<Step> = {}): Step => ({
+  ...DB,
+  command: `INSERT ${table}`,
+  stores: { table, ...row },
+  ...more,
+});
+const update = (table: string, state: string | null, more: Partial<Step> = {}): Step => ({
+  ...DB,
+  command: `UPDATE ${table}`,
+  updates: { table, state },
+  ...more,
+});
+const sometimes = (state: string): Partial<Step> => ({ rarely: { every: 5, updates: { table: 'orders', state } } });
+
+const shop = (steps: Step[], consumer?: Partial<QueueConsumer>, audit: Partial<AuditModel> = {}): ProjectModel => ({
+  services: {
+    api: { routes: { 'POST /orders': steps } },
+    db: { protocol: 'postgres' },
+    books: { protocol: 'postgres' },
+    ...(consumer && { worker: { consumer: { to: 'db', queue: 'todo', steps: [BOOK_ONCE], ...consumer } } }),
+  },
+  requests: [{ to: 'api', command: 'POST /orders', everyMs: 200 }],
+  audit: { isMarked: true, ...audit },
+});
+
+const [BOOK, BOOK_ONCE] = [
+  insert('entries', {}, { to: 'books' }),
+  insert('entries', { isUnique: true }, { to: 'books' }),
+];
+const UNPAID = insert('orders', { state: 'unpaid' });
+const ATTEMPT = [insert('attempts', { state: 'tried' }), BOOK_ONCE, update('attempts', 'delivered')];
+const KEPT = { expiresMs: 5_000 };
+const anonymous = (debounceMs: number): Step[] => [
+  insert('orders'),
+  insert('refreshes', { isAnonymous: true, debounceMs }, { to: 'books', ...IGNORES }),
+];
+
+test.each<[string, ProjectModel, string, RegExp]>([
+  [
+    'keeps failed orders as unpaid',
+    shop([UNPAID, BOOK, update('orders', 'paid')]),
+    'cut api -> books',
+    /^passes: .*failed writes stay in db: orders as unpaid/,
+  ],
+  ['keeps them as paid', shop([UNPAID, update('orders', 'paid'), BOOK]), 'cut api -> books', /^partial-write:/],
+  [
+    'acknowledges an unpaid order',
+    shop([UNPAID, update('orders', 'paid', IGNORES)]),
+    'cut api -> db',
+    /^lost-work: .* in db: orders as unpaid/,
+  ],
+  [
+    'leaves a second, unpaid order',
+    shop([{ ...UNPAID, ...RETRIES }, update('orders', 'paid')]),
+    'cut api -> db',
+    /^repeated-write:/,
+  ],
+  [
+    'sends some orders to a review',
+    shop([UNPAID, update('orders', 'paid', sometimes('review'))]),
+    'cut api -> db',
+    /^passes:/,
+  ],
+  [
+    'leaves some in progress',
+    shop([UNPAID, update('orders', 'paid', sometimes('processing'))]),
+    'slow api -> db',
+    /^lost-work: Without any fault, .* as processing/,
+  ],
+  [
+    'finishes orders after 20 s',
+    shop([UNPAID, insert('todo')], {
+      acknowledges: 'first',
+      steps: [update('orders', 'paid', { takesMs: 20_000, timeoutMs: 30_000 })],
+    }),
+    'slow api -> db',
+    /^passes:/,
+  ],
+  [
+    'records each attempt',
+    shop([insert('todo')], { steps: ATTEMPT }),
+    'cut worker -> books',
+    /^passes: .*once in books: entries; .*unfinished rows in db: attempts/,
+  ],
+  [
+    'queues a job twice, and books it once',
+    shop([insert('todo', { state: 'waiting' }, RETRIES)], KEPT),
+    'cut api -> db',
+    /^passes: .*further jobs .* in db: todo/,
+  ],
+  [
+    'books it twice',
+    shop([insert('todo', { state: 'waiting' }, RETRIES)], { ...KEPT, steps: [BOOK] }),
+    'cut api -> db',
+    /^repeated-write: .* in books: entries/,
+  ],
+  [
+    'has shards',
+    shop([insert('orders', { shards: 3 })]),
+    'cut api -> db',
+    /^passes: .*once in db: orders_0 \+ orders_1 \+ orders_2/,
+  ],
+  ['loses writes to its shards', shop([insert('orders', { shards: 3 }, IGNORES)]), 'cut api -> db', /^false-success:/],
+  [
+    'samples one write in ten',
+    shop([insert('orders'), { ...BOOK, cached: 0.9 }]),
+    'slow api -> db',
+    /^passes: .*once in db: orders$/,
+  ],
+  [
+    'skips one write in five',
+    shop([insert('orders'), { ...BOOK, cached: 0.2 }]),
+    'slow api -> db',
+    /^lost-work: Without any fault, .* never reached books: entries/,
+  ],
+  [
+    'always stores two rows',
+    shop([insert('orders'), insert('orders')]),
+    'slow api -> db',
+    /^passes: .*as often as without a fault in db: orders \(×2\)/,
+  ],
+  ['debounces a job', shop(anonymous(3)), 'cut api -> books', /^passes: .*once in db: orders$/],
+  ['loses one that it does not debounce', shop(anonymous(0)), 'cut api -> books', /^lost-work: books: refreshes lacks/],
+  [
+    'retries after 90 s',
+    shop([insert('todo')], { retryMs: 90_000 }),
+    'cut worker -> books',
+    /^lost-work: .*still in db: todo/,
+  ],
+  [
+    'does so within --arrival-timeout',
+    shop([insert('todo')], { retryMs: 90_000 }, { arrivalMs: 120_000 }),
+    'cut worker -> books',
+    /^passes:/,
+  ],
+  [
+    'repeats a job only after the last check',
+    shop([insert('todo')], {
+      retryMs: 30_000,
+      steps: [insert('mails'), { ...DB, to: 'books', command: 'UPDATE totals' }],
+    }),
+    'cut worker -> books',
+    /^repeated-write:/,
+  ],
+])('a shop that %s', (_, model, check, expected) => {
+  const [fault, ...edge] = check.split(' ');
+  const { report } = simulate(model, { faults: [fault as FaultName], only: [edge.join(' ')] });
+  const verdicts = checksOf(report).flatMap(({ cell: { state, said, weaknesses } }) =>
+    state === 'weak'
+      ? weaknesses.map((one) => `${one.kind}: ${joinMessages([one.said])}`)
+      : `${state === 'unclear' ? state : 'passes'}: ${joinMessages(said)}`,
+  );
+  expect(verdicts).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a mark that is found nowhere makes the run inconclusive', () => {
+  const { report } = simulate(shop([{ ...DB, command: 'SELECT prices' }]), { faults: ['slow'] });
+  expect(outcomeOf(report, null)).toBe('inconclusive');
+});
