@@ -41,6 +41,17 @@ const UNSUPPORTED_PROGRAMS: Program[] = [
   { product: 'Consul', pattern: programPattern('consul') },
 ];
 
+/** Stores that may hold a write, and for which the audit has no reader. */
+const UNREADABLE_PROGRAMS: Program[] = [
+  { product: 'ClickHouse', pattern: programPattern('clickhouse(-server)?') },
+  { product: 'MinIO', pattern: programPattern('minio') },
+  { product: 'Dragonfly', pattern: programPattern('dragonfly') },
+  { product: 'KeyDB', pattern: programPattern('keydb-server') },
+  { product: 'SQL Server', pattern: programPattern('sqlservr') },
+  { product: 'Elasticsearch or OpenSearch', pattern: /\borg\.(elastic|open)search\.bootstrap\b/ },
+  ...UNSUPPORTED_PROGRAMS.filter(({ product }) => product === 'CockroachDB' || product === 'Cassandra'),
+];
+
 const POSTGRES_MANAGERS: Program[] = [
   { product: 'Patroni', pattern: /^(\S*python[\d.]* +(-\S+ +)*)?(\S*\/)?patroni(\.py)?(\s|$)/ },
   { product: 'repmgr', pattern: programPattern('repmgrd') },
@@ -74,6 +85,9 @@ export const redisPortsIn = (processes: readonly string[]): number[] =>
 
 export const unsupportedProductIn = (processes: readonly string[]): string | null =>
   UNSUPPORTED_PROGRAMS.find((program) => runs(processes, program))?.product ?? null;
+
+export const unreadableProductIn = (processes: readonly string[]): string | null =>
+  UNREADABLE_PROGRAMS.find((program) => runs(processes, program))?.product ?? null;
 
 export const postgresManagerIn = (processes: readonly string[]): string | null =>
   POSTGRES_MANAGERS.find((program) => runs(processes, program))?.product ?? null;

@@ -162,6 +162,33 @@ test('a later search finds old marks, changed rows, and a transaction that was o
   expect(await marked()).toEqual([1, 2, 3]);
 });
 
+test('only short labels of marked rows are read as their states', async () => {
+  await psql(
+    'primary',
+    'shop',
+    `CREATE TYPE kind AS ENUM ('new');
+    CREATE TABLE tasks (note text, step varchar, status int, sent bool, sent_at timestamptz, kind kind, extra json, password text);
+    INSERT INTO tasks VALUES ('${mark(1)}', 'terminé', 2, true, now(), 'new', '{}', 'sesame'),
+      ('${mark(2)}', 'ann@example.com', NULL, false, NULL, NULL, NULL, NULL), ('other', 'private', 3, true, NULL, NULL, NULL, NULL)`,
+  );
+  const { marks } = await stores.read({ marks: [table('tasks')], numbers: [] });
+  expect(marks[0]?.states).toEqual([
+    {
+      state: {
+        note: '(data)',
+        step: 'terminé',
+        status: '2',
+        sent: 'true',
+        sent_at: '(set)',
+        kind: 'new',
+        extra: '(data)',
+      },
+      serials: [1],
+    },
+    { state: { note: '(data)', step: '(data)', sent: 'false' }, serials: [2] },
+  ]);
+});
+
 test('a wrong password is reported with the remedy, and without the password', async () => {
   const reading = await openAuditStores(client, PREFIX, closed.signal, { password: 'wr0ng' }).read('all');
   expect(reading.stores).toEqual([]);

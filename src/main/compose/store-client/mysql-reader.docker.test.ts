@@ -92,6 +92,29 @@ test('a user who may read only some tables or columns is told so, though the ser
   });
 });
 
+test('only short labels of marked rows are read as their states', async () => {
+  await sql(`USE shop;
+    CREATE TABLE tasks (note text, step varchar(40) CHARACTER SET latin1, status tinyint, sent bool, sent_at datetime, kind enum('new'), extra json, password text);
+    INSERT INTO tasks VALUES ('${mark(1)}', 'terminé', 2, true, now(), 'new', '{}', 'sesame'),
+      ('${mark(2)}', 'ann@example.com', NULL, false, NULL, NULL, NULL, NULL), ('other', 'private', 3, true, NULL, NULL, NULL, NULL)`);
+  const { marks } = await readOrThrow(store, APP, { marks: ['tasks'], numbers: [] });
+  expect(marks[0]?.states).toEqual([
+    {
+      state: {
+        note: '(data)',
+        step: 'terminé',
+        status: '2',
+        sent: 'true',
+        sent_at: '(set)',
+        kind: 'new',
+        extra: '(data)',
+      },
+      serials: [1],
+    },
+    { state: { note: '(data)', step: '(data)', sent: 'false' }, serials: [2] },
+  ]);
+});
+
 test('a wrong password is denied', async () => {
   expect(await tryReading(store, { ...APP, password: 'wrong' }, 'all')).toMatchObject({ status: 'denied' });
 });

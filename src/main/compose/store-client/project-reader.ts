@@ -105,7 +105,7 @@ export class ProjectReader {
     const known = [...this.#stores.flatMap(({ members }) => members), ...this.#withoutData];
     const fresh = (await this.#servers.list()).filter((server) => !known.some((other) => isSame(server, other)));
     const probed = this.#withGivenPassword(await Promise.all(fresh.map((server) => this.#probe(server))));
-    this.#problems = new Map();
+    this.#problems = new Map(this.#servers.unreadable);
     for (const { server, result } of probed) {
       if (result.status === 'no-data') this.#withoutData.push(server);
       if ('cause' in result) this.#problems.set(server.service, result.cause);

@@ -3,7 +3,12 @@ import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { ProjectContainer, ContainerLaunch } from '#core/shared/services/container.ts';
 import { isLoginVariable } from '#core/compose/failover/launch.ts';
-import { READABLE_PROGRAMS, readableSystemsIn, redisPortsIn } from '#core/compose/failover/programs.ts';
+import {
+  READABLE_PROGRAMS,
+  readableSystemsIn,
+  redisPortsIn,
+  unreadableProductIn,
+} from '#core/compose/failover/programs.ts';
 import { auditLogins, isStoreVariable, systemExpectedAt } from '#core/compose/resilience/audit/store-logins.ts';
 import type { ProjectStores, StoreProject } from './project-stores.ts';
 
@@ -27,6 +32,8 @@ const isSecret = (variable: string): boolean => isLoginVariable(variable) || isS
 const isSentinel = (line: string): boolean => /\[sentinel\]|--sentinel\b|(redis|valkey)-sentinel/.test(line);
 
 export class ReadableServers {
+  /** By service, the stores without a reader that `list` has come across. */
+  readonly unreadable = new Map<string, string>();
   readonly #project: ReadableProject;
   readonly #given: Login;
   /** By container id. */
@@ -42,6 +49,11 @@ export class ReadableServers {
   async list(): Promise<ReadableServer[]> {
     const services = this.#project.containers.filter(({ container }) => !container.oneOff);
     const all = (await Promise.all(services.map((entry) => this.#inspect(entry)))).flat();
+    for (const { node, container, processes } of all) {
+      const product = unreadableProductIn(processes);
+      if (product !== null && readableSystemsIn(processes).length === 0)
+        this.unreadable.set(container.service || node, `${product} is not supported; count it with --read`);
+    }
     const launches = all.map(({ launch }) => launch);
     const servers = all.flatMap((entry) => this.#systemsOf(entry, launches).map((system) => ({ ...entry, system })));
     return servers.map((server) => {

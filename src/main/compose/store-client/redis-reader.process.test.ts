@@ -95,10 +95,11 @@ test('marks and numbers are found in every type, and the server sees only bounde
   });
   expect(Object.keys(values).filter((name) => /seen|user_id/.test(name))).toEqual([]);
   expect(reading.unread).toEqual([]);
-  // CLIENT is `CLIENT NO-TOUCH`, which older servers do not know.
+  // CLIENT is `CLIENT NO-TOUCH`, which older servers do not know. Nor do they know HPTTL.
   commands.delete('CLIENT');
+  commands.delete('HPTTL');
   expect([...commands].sort().join(' ')).toBe(
-    'AUTH DBSIZE GETRANGE HSCAN INFO LRANGE MEMORY PTTL SCAN SELECT SSCAN TYPE XRANGE ZSCAN',
+    'AUTH DBSIZE GETRANGE HSCAN INFO LRANGE MEMORY PTTL SCAN SELECT SSCAN TYPE XINFO XRANGE ZSCAN',
   );
 });
 
@@ -111,6 +112,26 @@ test('a narrow read returns what was requested, also where there is nothing', as
   expect(serialsByName(reading)).toEqual({ 'note:*': [1, 2], 'seen:*': [3], 'gone:*': [], 'queue (db 2)': [11, 11] });
   expect(reading.marks.filter(({ expires }) => expires)).toMatchObject([{ name: 'seen:*' }]);
   expect(valuesByName(reading)).toEqual({ 'votes/value': 41, gone: 0 });
+});
+
+test('hashes and JSON have states, and jobs and streams with consumers are queues', async () => {
+  await redis
+    .multi()
+    .hset('task:1', { note: mark(1), status: 'terminé', password: 'open sesame' })
+    .set('cart:1', JSON.stringify({ note: mark(2), isPaid: true }))
+    .hset('mail:1', { data: mark(3), opts: '{}', timestamp: 1 })
+    .xadd('feed', '*', 'note', mark(4))
+    .xgroup('CREATE', 'feed', 'workers', '0')
+    .exec();
+  const { marks } = await readOrThrow(store, LOGIN, {
+    marks: ['task:*', 'cart:*', 'mail:*', 'feed', 'events'],
+    numbers: [],
+  });
+  expect(marks.slice(0, 2).map(({ states }) => states)).toEqual([
+    [{ state: { note: '(data)', status: 'terminé' }, serials: [1] }],
+    [{ state: { note: '(data)', isPaid: 'true' }, serials: [2] }],
+  ]);
+  expect(marks.flatMap(({ name, isQueue }) => (isQueue ? name : []))).toEqual(['mail:*', 'feed']);
 });
 
 test('an interim count of a large pattern reads only its new keys, for as long as they hold every mark', async () => {
