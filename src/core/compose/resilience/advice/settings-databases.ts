@@ -19,9 +19,9 @@ const POSTGRES: KnownCaller[] = [
         'connect_timeout={5 s to connect}&tcp_user_timeout=5000&keepalives_idle=5',
         'https://www.postgresql.org/docs/current/libpq-connect.html',
         [
-          'in the URL, Django’s OPTIONS, SQLAlchemy’s connect_args or database.yml. This detects a lost host, but not a hung server: libpq has no response timeout, so also limit the whole request or job',
-          'dans l’URL, OPTIONS de Django, connect_args de SQLAlchemy ou database.yml. Cela détecte un hôte perdu, mais pas un serveur bloqué : libpq n’a pas de timeout de réponse, limitez donc aussi toute la requête ou la tâche',
-          'en la URL, OPTIONS de Django, connect_args de SQLAlchemy o database.yml. Detecta un host perdido, pero no un servidor bloqueado: libpq no tiene timeout de respuesta, así que limite también toda la petición o tarea',
+          'in the connection options; this detects a lost host but no hung server, so also limit the whole request or job',
+          'dans les options de connexion ; cela détecte un hôte perdu mais pas un serveur bloqué : limitez aussi toute la requête ou la tâche',
+          'en las opciones de conexión; detecta un host perdido pero no un servidor bloqueado, así que limite también toda la petición o tarea',
         ],
       ),
     ],

@@ -124,9 +124,9 @@ type Report = {
 type Finding = { edge: ServiceEdge; topic?: SettingTopic; kind?: WeaknessKind; circumstances?: Circumstances };
 
 const BLOCKS: Text = [
-  'some calls on this connection block, and do so for longer when idle: keep the timeout above their own, or give them their own client',
-  'certains appels de cette connexion bloquent, et plus longtemps au repos : gardez le timeout au-dessus du leur, ou donnez-leur leur propre client',
-  'algunas llamadas de esta conexión bloquean, y más tiempo en reposo: mantenga el timeout por encima del suyo, o deles su propio cliente',
+  'keep it above the timeout of blocking reads',
+  'gardez-le au-dessus du timeout des lectures bloquantes',
+  'manténgalo por encima del timeout de las lecturas bloqueantes',
 ];
 
 /** The caller's program or library, and then its frameworks. */

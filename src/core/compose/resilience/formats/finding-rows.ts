@@ -50,10 +50,11 @@ function ignoreOffer({ weaknesses }: Finding): string[] {
   const all = [...destinations, ...totals];
   const named = new Set(weaknesses.flatMap(({ said }) => String(said.values?.['places']).split(', ')));
   const wrong = all.filter(({ store, name }) => named.has(`${store}: ${name}`));
+  const hasOther = (destinations.length > 0 ? destinations : totals).some((place) => !wrong.includes(place));
   // A name comes from the store, and must not reach a shell with special characters.
-  if (wrong.length === 0 || wrong.length === all.length || wrong.some(({ name }) => /[^\w.:* -]/.test(name))) return [];
+  if (wrong.length === 0 || !hasOther || wrong.some(({ name }) => /[^\w.:* -]/.test(name))) return [];
   const options = wrong.map(({ name }) => `--ignore-destination ${/^[\w.]+$/.test(name) ? name : `"${name}"`}`);
-  return [`If this is acceptable, add ${options.join(' ')}.`];
+  return [`If that data is expendable: ${options.join(' ')}`];
 }
 
 /** The options that repeat what led to these weak spots. Double quotes work in every shell. */

@@ -9,7 +9,7 @@ import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint } from './remedy.ts';
 import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
-/** A finding describes this many of its weak spots. Its `when` names all. */
+/** Of more weak spots than this, a finding describes only those that differ. Its `when` names all. */
 const DESCRIBED_MAX = 3;
 const REMEDIES_MAX = 2;
 
@@ -21,7 +21,7 @@ export const findingsOf = (report: ResilienceReport, only?: readonly ReportedWea
   causesOf(report, only).map(({ sightings, ...cause }) => ({
     ...cause,
     title: message(`resilience.title.${cause.kind}`),
-    seen: seenIn(report, cause.weaknesses, sightings),
+    seen: seenIn(cause.weaknesses, sightings),
     when: whenOf(report, sightings),
     ...logOf(cause.weaknesses),
     fix: fixOf(sightings),
@@ -29,23 +29,14 @@ export const findingsOf = (report: ResilienceReport, only?: readonly ReportedWea
     strips: stripsOf(report, sightings),
   }));
 
-function seenIn(
-  report: ResilienceReport,
-  weaknesses: readonly ReportedWeakness[],
-  sightings: readonly ReportedWeakness[],
-): ResilienceMessage[] {
+function seenIn(weaknesses: readonly ReportedWeakness[], sightings: readonly ReportedWeakness[]): ResilienceMessage[] {
   // Of wrong writes, the largest number of each kind.
   if (weaknesses.every(({ proof }) => proof))
     return [...Map.groupBy(sightings, ({ kind }) => kind).values()].map(
       (group) => group.reduce((a, b) => (countOf(b) > countOf(a) ? b : a)).said,
     );
-  const all = distinct(weaknesses, ({ said }) => JSON.stringify(said));
-  if (all.length <= DESCRIBED_MAX) return all.map(({ said }) => said);
-  const names = all.slice(DESCRIBED_MAX - 1).map(({ edge }) => edgeLabel(report, edge));
-  return [
-    ...all.slice(0, DESCRIBED_MAX - 1).map(({ said }) => said),
-    message('resilience.seen.same', { names: names.join(', ') }),
-  ];
+  const all = distinct(weaknesses.map(({ said }) => said));
+  return all.length <= DESCRIBED_MAX ? all : distinct(all, ({ text }) => text).slice(0, DESCRIBED_MAX);
 }
 
 function whenOf(report: ResilienceReport, sightings: readonly ReportedWeakness[]): ResilienceMessage[] {

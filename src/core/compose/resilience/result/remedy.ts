@@ -9,32 +9,43 @@ import type { FaultName } from '../recording/events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 
 type Shown = Weakness & { edge: ServiceEdge; fault: FaultName };
-type Project = { rows: readonly (ServiceEdge & { protocol: string })[]; callers?: readonly IdentifiedCaller[] };
+type Connection = ServiceEdge & { protocol: string };
+type Project = {
+  rows: readonly Connection[];
+  untested?: readonly Partial<Connection>[];
+  callers?: readonly IdentifiedCaller[];
+};
 type Rule = (weakness: Shown, project: Project) => ResilienceMessage | null;
 
 const remedyFor = (kind: WeaknessKind): ResilienceMessage => message(`resilience.remedy.${kind}`);
 
-const missingWork: Rule = ({ said, edge: { from, to }, fault, circumstances: { worker, split } = {} }, { rows }) => {
+const missingWork: Rule = ({ said, edge, fault, circumstances: { worker, split } = {} }, project) => {
+  const { from, to } = edge;
   if (said.text === 'resilience.weak.lost-work.restart') return message('resilience.fix.persistence', { to });
   if (worker && fault === 'stop') return message('resilience.fix.finish-jobs');
   if (worker === 'runs-jobs' && from !== to) return message('resilience.fix.retry-job', { to });
+  const library = worker === 'takes-jobs' && jobQueueOn(project, edge);
+  if (library && protocolsOf(project, to).includes('redis')) return message('resilience.fix.queue-loses', { library });
   if (worker) return message('resilience.fix.keep-job', { from });
   if (split === undefined) return null;
   const { isOneStore, ...places } = split;
   if (isOneStore) return message('resilience.fix.transaction', places);
-  return message(`resilience.fix.${fault === 'slow' && isDatabaseIn(rows, to) ? 'after-commit' : 'outbox'}`, places);
+  return message(
+    `resilience.fix.${fault === 'slow' && protocolsOf(project, to).some(isDatabase) ? 'after-commit' : 'outbox'}`,
+    places,
+  );
 };
 
-const isDatabaseIn = (rows: Project['rows'], service: string): boolean =>
-  rows.some(({ to, protocol }) => to === service && isDatabase(protocol));
+const protocolsOf = ({ rows, untested = [] }: Project, service: string): string[] =>
+  [...rows, ...untested].flatMap(({ to, protocol }) => (to === service ? (protocol ?? []) : []));
 
-const repeatedWrite: Rule = ({ proof }, { rows }) => {
+const repeatedWrite: Rule = ({ proof }, project) => {
   if (proof === undefined) return null;
   const { destinations, writes } = proof;
   const doubled = destinations.filter(({ copies }, index) =>
     writes.some(({ stored }) => (stored[index] ?? 0) > copies),
   );
-  const table = doubled.find(({ store }) => isDatabaseIn(rows, store));
+  const table = doubled.find(({ store }) => protocolsOf(project, store).some(isDatabase));
   return table ? message('resilience.fix.unique-key', { places: table.name }) : message('resilience.fix.deduplicate');
 };
 

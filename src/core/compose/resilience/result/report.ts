@@ -84,7 +84,7 @@ export type ResilienceReport = {
   notes: ResilienceMessage[];
 };
 
-type Checked = Pick<ResilienceReport, 'rows' | 'services' | 'callers'>;
+type Checked = Pick<ResilienceReport, 'rows' | 'services' | 'callers' | 'untested'>;
 
 /** Every check of a report with its subject: a connection, or a service in the form of one. */
 export const checksOf = ({ rows, services = [] }: Checked): { edge: ServiceEdge; cell: Cell }[] =>
