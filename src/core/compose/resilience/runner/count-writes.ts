@@ -99,6 +99,8 @@ export function* learn(run: Run): Procedure {
     for (const [index, actions] of bursts.entries()) {
       if (run.isInterrupted || gauges.length === 0 || (index > 0 && !hasCounters(own))) break;
       yield* run.perform(...actions);
+      // A number that each write computes anew is wrong only until the next one.
+      if (actions.length > 1) yield* run.perform(burst(1));
       yield* settle();
     }
   }
