@@ -5,7 +5,7 @@ import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { OperationResult } from '../facts/operations.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { compare, type Comparison } from '../races/compare.ts';
+import { compareAll, type Comparison } from '../races/compare.ts';
 import { explain } from '../races/explain.ts';
 import type { Rounds, Series } from '../races/rounds.ts';
 import type { Cell, Weakness } from './cell.ts';
@@ -45,15 +45,15 @@ export function twiceCell({ series: all }: Rounds, edge: ServiceEdge): Cell | nu
 }
 
 function resultOf(series: Series, edge: ServiceEdge) {
-  const all = series.targets.flatMap((target) => (isOnEdge(target.usage, edge) && compare(series, target)) || []);
+  const all = compareAll(
+    series,
+    series.targets.filter(({ usage }) => isOnEdge(usage, edge)),
+  );
   const weaknesses = [...racesIn(series, all), ...ignoredKey(series, all)];
   // A worker that takes one job at a time is common, and no repeat would change that.
   const serial = all.filter(({ doubt, target }) => doubt === 'no-overlap' && target.isBackground);
   const cleared = all.filter(({ doubt, races }) => doubt === null && races.length === 0);
-  // Writes that met at one table may be out of step at the next, because one had to wait there.
-  const doubtful = all.filter(
-    (one) => one.doubt !== null && !serial.includes(one) && !(one.doubt === 'no-overlap' && isCovered(one, cleared)),
-  );
+  const doubtful = all.filter((one) => one.doubt !== null && !serial.includes(one));
   const cause = all.length === 0 ? 'unread' : doubtful[0]?.doubt;
   const values = valuesOf(series, all.length === 0 ? series.targets.map((target) => ({ target })) : doubtful);
   const reason = cause && (series.failure ?? message(`resilience.twice.${cause}`, { ...values, service: edge.from }));
@@ -67,13 +67,10 @@ function resultOf(series: Series, edge: ServiceEdge) {
     basis: weaknesses.length > 0 || reason ? [] : basisOf(series, cleared),
     unseen: weaknesses.length > 0 ? [] : unseen.map((one) => ({ kind: 'race' as const, reason: one })),
     storedOnce: all.filter((one) => one.inTurn < 2 && !serial.includes(one)).map(onceKey),
-    destinations: (weaknesses.length > 0 || reason ? cleared : all.filter((one) => !serial.includes(one))).map(pinned),
+    destinations: cleared.map(pinned),
     operation: operationOf(series),
   };
 }
-
-const isCovered = ({ target, inTurn }: Comparison, cleared: readonly Comparison[]): boolean =>
-  !target.destination.counter?.field && cleared.some((other) => inTurn >= 2 || other.inTurn < 2);
 
 const onceKey = ({ series, target }: Comparison): string => `${series.name} → ${target.destination.key}`;
 const pinned = ({ series, target: { destination } }: Comparison): PinnedDestination => ({
@@ -93,11 +90,7 @@ function valuesOf({ name }: Series, some: readonly Pick<Comparison, 'target'>[])
 function racesIn(series: Series, all: readonly Comparison[]): Weakness[] {
   const found = all
     .flatMap((one) => one.races.map((shown) => ({ ...one, shown, ...explain(one, shown) })))
-    .toSorted(
-      (a, b) =>
-        Number(a.target.destination.counter !== null) - Number(b.target.destination.counter !== null) ||
-        a.position - b.position,
-    );
+    .toSorted((a, b) => a.position - b.position);
   return [...Map.groupBy(found, ({ shown }) => shown.effect)].flatMap(([effect, group]) =>
     group.slice(0, 1).map((first): Weakness => {
       const values = { ...valuesOf(series, group), count: first.shown.rounds.length, total: first.shown.total };

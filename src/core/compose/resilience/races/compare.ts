@@ -24,6 +24,23 @@ export type Comparison = {
 
 const isNumber = ({ destination: { counter } }: Target): boolean => counter !== null && counter.field !== null;
 
+/**
+ * Writes that met at one table are out of step at the next if one of them had to wait, and a rejected one never gets
+ * there. So only a number, which is read for its own update, needs an overlap of its own.
+ */
+export function compareAll(series: Series, targets: readonly Target[]): Comparison[] {
+  const all = targets.flatMap((target) => compare(series, target) ?? []);
+  return all.map((one) => {
+    const { target, inTurn, doubt, races } = one;
+    if (isNumber(target) || races.length > 0 || (doubt !== null && doubt !== 'no-overlap')) return one;
+    const [best] = all
+      .filter((other) => other.target.usage === target.usage && other.target.isBackground === target.isBackground)
+      .filter((other) => other.doubt === null && other.races.length === 0 && (inTurn >= 2 || other.inTurn < 2))
+      .toSorted((a, b) => a.wanted.length - b.wanted.length);
+    return best === undefined ? one : { ...one, doubt: null, wanted: best.wanted, witnesses: best.witnesses };
+  });
+}
+
 /** Null if the write does not reach the destination by itself, because one of its preparing steps does. */
 export function compare(series: Series, target: Target): Comparison | null {
   const stored = (round: Round): number => series.storedIn(round, target.destination);

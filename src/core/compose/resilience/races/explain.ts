@@ -10,13 +10,16 @@ import type { RaceProof, RaceSide } from './proof.ts';
 import type { Round } from './rounds.ts';
 import { isOnPlace, tableOf } from './targets.ts';
 
+/** A destination that no call names comes last in `position`. */
 type Explanation = { race: RaceProof; remedy: ResilienceMessage; position: Overlap['position'] };
 
-/** The read on which both writes relied: the last of the destination, or else the last of anything. */
-function readOf({ pairs }: Overlap, { target }: Comparison): CallPair | undefined {
+/** The read on which both writes relied: the last of the destination, of a table that they update, or else of anything. */
+function readOf({ pairs }: Overlap, { target, series }: Comparison): CallPair | undefined {
+  const updated = new Set(series.calls.filter((call) => /^update /i.test(nameOf(call))).map(tableOf));
   const reads = pairs.filter(([call]) => !mayWrite(call) && !isHousekeeping(call));
   return (
     reads.findLast(([call]) => isOnPlace(call, target.destination.place)) ??
+    reads.findLast(([call]) => updated.has(tableOf(call))) ??
     reads.findLast(([call]) => tableOf(call) !== '') ??
     reads.at(-1)
   );
@@ -50,7 +53,7 @@ export function explain(comparison: Comparison, { effect, rounds }: Race): Expla
   return {
     race: { request: series.name, place: target.destination.key, effect, stored, sides: [sideOf(0), sideOf(1)] },
     remedy: remedyFor(comparison, effect, read?.[0]),
-    position: overlap.position,
+    position: writes.some((call) => isOnPlace(call, target.destination.place)) ? overlap.position : Number.MAX_VALUE,
   };
 }
 

@@ -2,7 +2,7 @@
  * Whether the calls of two simultaneous writes overlapped. Most calls carry no trace header, so they are matched by name and
  * position with those of a write that was sent alone. Pure.
  */
-import { isHousekeeping, isLogin, maxOf, nameOf } from '../facts/calls.ts';
+import { elapsedMs, isHousekeeping, isLogin, maxOf, nameOf } from '../facts/calls.ts';
 import { mayWrite } from '../facts/writes.ts';
 import { isOnEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';
@@ -24,6 +24,10 @@ export type Overlap = {
   position: number;
 };
 
+const BOUNDARY = /^(?:BEGIN|START|COMMIT|ROLLBACK)\b/;
+/** A call that takes this many times as long as the other write's has waited for a lock. */
+const WAIT_FACTOR = 3;
+
 const endOf = ({ endMs }: Call): number => endMs ?? Infinity;
 const namesakesOf = (call: Call, calls: readonly Call[]): Call[] =>
   calls.filter((other) => nameOf(other) === nameOf(call) && other.to === call.to);
@@ -33,8 +37,11 @@ function callsIn(series: Series, round: Round, { usage, isBackground }: Target):
   const startMs = Math.min(...round.writes.map((write) => write.startMs));
   const nextMs = series.rounds[series.rounds.indexOf(round) + 1]?.atMs ?? Infinity;
   const endMs = isBackground ? nextMs : maxOf(round.writes.map(({ atMs }) => atMs));
-  const isJob = (call: Call): boolean =>
-    series.delayed.find((one) => isOnEdge(one, call))?.roles.get(nameOf(call)) === 'background';
+  // Pollers overlap each other all the time, so a call to another store counts only if it is known to serve requests.
+  const isJob = (call: Call): boolean => {
+    const role = series.delayed.find((one) => isOnEdge(one, call))?.roles.get(nameOf(call));
+    return isOnEdge(usage, call) ? role === 'background' : role !== 'request';
+  };
   // A SELECT without a table may take a lock.
   const isIncidental = (call: Call): boolean =>
     isLogin(call) || (isHousekeeping(call) && !(nameOf(call) === 'SELECT' && call.protocol !== 'redis'));
@@ -44,7 +51,7 @@ function callsIn(series: Series, round: Round, { usage, isBackground }: Target):
       call.startMs >= startMs &&
       call.startMs < endMs &&
       !isIncidental(call) &&
-      (isBackground || !isJob(call)),
+      (isBackground ? isOnEdge(usage, call) : !isJob(call)),
   );
 }
 
@@ -59,6 +66,17 @@ function writeAmong(calls: readonly Call[], { usage, destination }: Target): Cal
   );
 }
 
+/** Whether the later write waited for the earlier one's lock, or made the same write before that was committed. */
+function hasCaughtUp(written: Call, pairs: readonly CallPair[], calls: readonly Call[]): boolean {
+  const later = calls.slice(calls.indexOf(written) + 1);
+  const boundary = later.find((call) => call.callerPort === written.callerPort && BOUNDARY.test(nameOf(call)));
+  const visibleMs = endOf(boundary?.command === 'COMMIT' ? boundary : written);
+  const hasWaited = ([first, second]: CallPair): boolean =>
+    endOf(second) >= visibleMs && elapsedMs(second) > WAIT_FACTOR * elapsedMs(first);
+  const isRival = ({ callerPort, startMs }: Call): boolean => callerPort !== written.callerPort && startMs < visibleMs;
+  return pairs.slice(-1).some(hasWaited) || (written.command !== null && namesakesOf(written, later).some(isRival));
+}
+
 export function overlapOf(series: Series, round: Round, target: Target): Overlap {
   const [inTurn] = series.of('in-turn');
   const usual = inTurn === undefined ? [] : callsIn(series, inTurn, target);
@@ -69,7 +87,8 @@ export function overlapOf(series: Series, round: Round, target: Target): Overlap
   const [calls, leading] = [callsIn(series, round, target), alone.slice(0, alone.indexOf(write) + 1)];
   const writes = namesakesOf(write, calls);
   // Under TLS all calls have one name, so only the position tells which of them is the write.
-  const writtenMs = writes[2 * (namesakesOf(write, leading).length - 1)]?.endMs ?? writes.at(-1)?.endMs ?? -Infinity;
+  const written = writes[2 * (namesakesOf(write, leading).length - 1)] ?? writes.at(-1);
+  const writtenMs = written?.endMs ?? -Infinity;
   const begun = calls.filter(({ startMs }) => startMs < writtenMs);
   const pairs = leading.flatMap((call): CallPair[] => {
     const [ofOne, ofBoth] = [namesakesOf(call, leading), namesakesOf(call, begun)];
@@ -88,7 +107,8 @@ export function overlapOf(series: Series, round: Round, target: Target): Overlap
     pairs,
     writes,
     haveBothWritten,
-    isOverlapping: wereInStep || passedSameCheck || wasTurnedAway,
+    isOverlapping:
+      wereInStep || passedSameCheck || wasTurnedAway || (written !== undefined && hasCaughtUp(written, pairs, calls)),
     position: leading.length,
   };
 }

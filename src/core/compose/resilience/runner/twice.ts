@@ -4,7 +4,7 @@ import { edgeFilter } from '../edge.ts';
 import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { linkFault } from '../planning/faults.ts';
-import { compare, deficitIn } from '../races/compare.ts';
+import { compare, compareAll, deficitIn } from '../races/compare.ts';
 import type { RoundKind, Series } from '../races/rounds.ts';
 import type { Target } from '../races/targets.ts';
 import { scopeOf } from './count-writes.ts';
@@ -76,8 +76,9 @@ class SeriesRun {
     let [kinds, delayMs] = [FIRST_ROUNDS, this.#firstDelayMs()];
     for (let attempt = 0; attempt <= RETRIES && kinds.length > 0; attempt += 1) {
       yield* this.#attempt(kinds, Math.min(DELAY_MS, delayMs));
-      yield* run.until(() => this.#wanted().length === 0, REPORTED_WITHIN_MS);
-      [kinds, delayMs] = [this.#wanted(), DELAY_FACTOR * delayMs];
+      // The taps have yet to report the last calls.
+      yield* run.until(() => attempt === 0 && this.#wanted(attempt).length === 0, REPORTED_WITHIN_MS);
+      [kinds, delayMs] = [this.#wanted(attempt), DELAY_FACTOR * delayMs];
     }
     // Other writes may share a number with this one, and their next check begins from this reading.
     const { destinations, jobTables } = run.assessment.audit;
@@ -98,13 +99,13 @@ class SeriesRun {
     return Math.max(MIN_DELAY_MS, Math.round(STRETCH_MS / Math.max(1, calls)));
   }
 
-  /** The rounds of the next attempt. What is in doubt comes first; a race that is proven needs no more. */
-  #wanted(): RoundKind[] {
-    const all = this.#targets.flatMap((target) => compare(this.#series, target) ?? []);
+  /** The rounds of the next attempt. A proven race needs none, and the last attempt is only for what is in doubt. */
+  #wanted(attempt: number): RoundKind[] {
+    const all = compareAll(this.#series, this.#targets);
     const isProven = all.some(({ races }) => races.length > 0);
     const open = all
       .filter(({ doubt, target }) => doubt === 'lost-once' || !(isProven || (target.isBackground && doubt !== null)))
-      .filter(({ wanted }) => wanted.length > 0)
+      .filter(({ wanted, doubt }) => wanted.length > 0 && (doubt !== null || attempt === 0))
       .toSorted((a, b) => Number(a.doubt === null) - Number(b.doubt === null));
     const kinds = [...new Set(open.flatMap(({ wanted }) => wanted))];
     return [...kinds, ...kinds].slice(0, RETRY_PAIRS).toSorted((a, b) => Number(b === 'same') - Number(a === 'same'));
