@@ -16,6 +16,8 @@ export function operationNames(contentType: string, body: string): string[] {
     .replaceAll(/\\(.)/g, (_, escaped: string) => ('nrt'.includes(escaped) ? '\n' : escaped))
     .replaceAll(STRING_OR_COMMENT, '')
     .replaceAll(/\([^)]*\)/g, '');
+  // A search query may have braces too, and its words must not be shown.
+  if (!/^\s*(?:$|\{|(?:query|mutation|fragment)\b)/.test(outline)) return [];
   const operations = [...outline.matchAll(OPERATION)];
   const [, name = '', field = ''] = operations.find(([, own]) => own === selected) ?? operations[0] ?? [];
   return [selected || name, field].filter((one) => /^[a-z_]\w*$/i.test(one) && one.length <= NAME_LENGTH_MAX);

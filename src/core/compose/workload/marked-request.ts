@@ -1,6 +1,7 @@
 /** Puts a mark into a request wherever the user wrote `{value}`, and says which requests write. Pure. */
 import { inEnglish, type Text, type Translate } from '../../shared/texts.ts';
 import { bodyOf, splitAddress, type RequestSpec } from '../../shared/input/request-spec.ts';
+import { operationNames } from './graphql-operation.ts';
 import { graphQlQuery } from './har-requests.ts';
 import { fromByteString, toByteString } from './shell-words.ts';
 
@@ -26,6 +27,9 @@ export const isWrite = (request: RequestSpec): boolean =>
   (hasMarkedContent(request) ||
     (!/^(?:GET|HEAD|OPTIONS|TRACE|QUERY|SEARCH|REPORT|PROPFIND)$/.test(request.method) &&
       graphQlQuery(bytesOf(request) ?? '') === null));
+
+/** The name of its GraphQL operation, if it has one. */
+export const operationOf = (request: RequestSpec): string | undefined => operationNames('', bytesOf(request) ?? '')[0];
 
 /** A header may hold the mark too, as an idempotency key does. */
 export function withMark(request: RequestSpec, mark: string): RequestSpec {

@@ -13,26 +13,27 @@ const CHANGE = /^(?:update|delete|replace|findAndModify)\b/i;
 const CHANGE_NAME = /(?:^|[/_-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
 
 function touchesSession({ command, statement = '' }: Call): boolean {
-  if (SESSION_TABLE.test(command)) return true;
-  if (!/^UPDATE\b/i.test(command)) return false;
+  if (SESSION_TABLE.test(command ?? '')) return true;
+  if (!/^UPDATE\b/i.test(command ?? '')) return false;
   const assignments = /\bSET\b([^]*?)(?:\bWHERE\b|$)/i.exec(statement)?.[1] ?? '';
   const columns = [...assignments.matchAll(/(\w+)["`]?\s*=/g)].map(([, column = '']) => column);
   // Some libraries write every column of a token's row.
   return (
-    /token|api_?key/i.test(command) || (columns.length > 0 && columns.every((column) => TOUCH_COLUMN.test(column)))
+    /token|api_?key/i.test(command ?? '') ||
+    (columns.length > 0 && columns.every((column) => TOUCH_COLUMN.test(column)))
   );
 }
 
 /** The calls that leave something behind. A touched session, a filled cache and a rate limiter's counter do not. */
 export function storingCalls<One extends Call>(calls: readonly One[]): One[] {
-  const expires = calls.some(({ command }) => /^P?EXPIRE/.test(command));
+  const expires = calls.some(({ command }) => /^P?EXPIRE/.test(command ?? ''));
   return calls.filter((call) => {
     const { protocol, command, write, port, to } = call;
     if (MAIL_PORTS.includes(port)) return true;
     if (write === undefined || protocol === 'memcached') return false;
-    if (protocol === 'redis') return write === 'once' && !(expires && /INCR|DECR/.test(command));
+    if (protocol === 'redis') return write === 'once' && !(expires && /INCR|DECR/.test(command ?? ''));
     // Services also read with POST. What one of them stores shows in its own calls.
-    if (/^(?:http|fastcgi)/.test(protocol)) return to === OUTSIDE || !command.startsWith('POST');
+    if (/^(?:http|fastcgi)/.test(protocol)) return to === OUTSIDE || !command?.startsWith('POST');
     return !touchesSession(call);
   });
 }
@@ -44,6 +45,6 @@ export function overwrites(captured: Captured, calls: readonly Call[]): boolean 
     /^(?:PUT|PATCH|DELETE)$/.test(methodOf(captured)) ||
     [pathOf(captured), ...operationsOf(captured)].some((name) => CHANGE_NAME.test(name)) ||
     // An edit may add a line to a history afterwards, and a creation may update a total.
-    stored.slice(0, 1).some(({ command, write }) => CHANGE.test(command) && write === 'idempotent')
+    stored.slice(0, 1).some(({ command, write }) => CHANGE.test(command ?? '') && write === 'idempotent')
   );
 }

@@ -58,7 +58,7 @@ export async function withLearned(
     const isFresh = context.isOwn && project?.before !== 'running';
     const opened =
       options.update && !isFresh && project && (await client.call('projects.open', { name: project.name }, { signal }));
-    if (opened?.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
+    if (opened && opened.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
     if (!(await learnRequests(context, preferred))) return EXIT.inconclusive;
     renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
     return await test();
