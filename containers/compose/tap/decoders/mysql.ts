@@ -69,8 +69,7 @@ function decoder(): Decoder {
 
   function response(bytes: Uint8Array, start: number, end: number, length = end - start): DecodedResponses | null {
     const packets = serverReader.read(bytes, start, end, length);
-    const failures: boolean[] = [];
-    const errorCodes: string[] = [];
+    const [failures, errorCodes]: [boolean[], string[]] = [[], []];
     let [errors, unclear] = [0, 0];
     for (const packet of packets) {
       // The login has sequence id 1, so a later OK packet means that authentication has succeeded.
@@ -82,12 +81,10 @@ function decoder(): Decoder {
         failures.push(hasFailed);
         unclear += Number(packet.isCompressed);
         commands.settle(packet);
-      } else if (hasFailed && failures.length > 0) {
-        // An error in the middle of a response marks that response as failed.
-        failures.splice(-1, 1, true);
       }
-      if (hasFailed && failures.length > 0)
-        errorCodes[failures.length - 1] = String(u16(packet.bytes, packet.start + 1));
+      // An error in the middle of a response also marks that response as failed.
+      const last = failures.length - 1;
+      if (hasFailed && last >= 0) [failures[last], errorCodes[last]] = [true, errorCodeOf(packet)];
     }
     const isExact = serverReader.extrapolation === 1;
     if (failures.length > 0) return { errors, failures, errorCodes, count: failures.length, isExact, unclear };
@@ -251,6 +248,8 @@ function isLogin(bytes: Uint8Array, start: number, end: number): boolean {
 /** Whether the packet is an ERR packet: 0xff, the error number, then `#` and the SQL state. */
 const isMysqlError = ({ bytes, start, end, isCompressed }: Packet): boolean =>
   !isCompressed && end - start > 4 && bytes[start] === ERROR && bytes[start + 3] === HASH;
+
+const errorCodeOf = ({ bytes, start }: Packet): string => String(u16(bytes, start + 1));
 
 export function headerAt(bytes: Uint8Array, at: number, end: number): Header | 'incomplete' {
   if (at + HEADER_BYTES > end) return 'incomplete';

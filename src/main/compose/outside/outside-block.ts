@@ -7,6 +7,7 @@ import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import type { TapFault } from '#protocol/tap.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
+import { insideAddresses, membersOf } from './members.ts';
 
 const RULE: Omit<TapFault, 'peers'> = {
   id: 'outside',
@@ -26,7 +27,6 @@ export class OutsideBlock {
 
   constructor(session: ProjectSession) {
     this.#session = session;
-    session.taps.isOutsideBlocked = true;
     this.#keepRenewing().catch((error: unknown) => this.#ended.abort(error));
   }
 
@@ -51,7 +51,7 @@ export class OutsideBlock {
 
   /** Gives the rule to new taps, and the project's current addresses to all. */
   async renew(): Promise<void> {
-    const { containers } = this.#session;
+    const containers = membersOf(this.#session);
     const owners = containers.filter(
       ({ container: { state, networkOf } }) =>
         (state === 'running' || state === 'paused') && !containers.some(({ container }) => container.id === networkOf),
@@ -67,9 +67,13 @@ export class OutsideBlock {
     try {
       const tap = await starting;
       if (!this.isHeld) return;
-      const [peers, last] = [taps.insideAddresses, this.#applied.get(tap)];
-      // A probe fails if the tap has died, and its rule with it.
-      if (last?.peers === peers.join() && Date.now() - last.atMs < RULE.forMs / 2) return void (await tap.probe());
+      const [peers, last] = [insideAddresses(this.#session), this.#applied.get(tap)];
+      taps.reachable = peers;
+      if (last?.peers === peers.join() && Date.now() - last.atMs < RULE.forMs / 2) {
+        // This fails if the tap has died, and its rule with it.
+        await tap.probe();
+        return;
+      }
       this.#applied.set(tap, { peers: '', atMs: 0 });
       await tap.apply({ ...RULE, peers });
       this.#applied.set(tap, { peers: peers.join(), atMs: Date.now() });
@@ -93,7 +97,7 @@ export class OutsideBlock {
     this.#holders -= 1;
     if (this.isHeld) return;
     this.#ended.abort();
-    this.#session.taps.isOutsideBlocked = false;
+    this.#session.taps.reachable = null;
     await Promise.allSettled([...this.#applied.keys()].map((tap) => tap.heal(RULE.id)));
   }
 }

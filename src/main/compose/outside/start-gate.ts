@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
 import type { ProjectSession } from '../project/project-session.ts';
+import { membersOf } from './members.ts';
 import type { OutsideBlock } from './outside-block.ts';
 
 export type GateContext = { leases: LeaseHolder; home: string };
@@ -19,7 +20,7 @@ export async function gateStarts(
   { leases, home }: GateContext,
 ): Promise<AsyncDisposable> {
   const { docker, hooks, project } = session;
-  const [lease, containers] = [`outside-${randomUUID()}`, session.containers.map(({ container }) => container.id)];
+  const [lease, containers] = [`outside-${randomUUID()}`, membersOf(session).map(({ container }) => container.id)];
   const passing = new Map<string, Promise<void>>();
   async function pauseUntilBlocked(id: string): Promise<void> {
     await docker.act(id, id, 'pause');
@@ -60,6 +61,6 @@ export async function gateStarts(
   });
   hooks.afterStart = pass;
   // A restart policy starts containers too.
-  docker.watchStarts(project.name, closing.signal, (id) => void pass(id)).catch(() => undefined);
+  docker.watchStarts(project.name, closing.signal, (id) => void pass(id).catch(() => undefined)).catch(() => undefined);
   return undo.move();
 }

@@ -1,11 +1,13 @@
 /** A *visit* is a period in which Orrery sends writes: a run, or the trial of a learned write. It watches what they call. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { TapFlow } from '#protocol/tap.ts';
 import type { OutsideAnswer, OutsidePolicy } from '#contract/outside-schema.ts';
 import { OutsideCalls, type OutsideCall } from '#core/compose/outside/outside-calls.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { expectedCopies, type RunSize } from '#core/compose/resilience/planning/expected-copies.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
+import { insideAddresses, membersOf } from './members.ts';
 
 /** The hosts that the user has allowed, or else the choice to block all; and what each write's first copy called. */
 export type Consent = { allowed: Set<string>; blocks: boolean; tried: Map<string, OutsideCall[]> };
@@ -42,6 +44,8 @@ export class Visit implements AsyncDisposable {
   /** The hosts that are in `notes`, and those that reads call. */
   readonly #noted = new Set<string>();
   readonly #ofReads = new Set<string>();
+  readonly #lookedUp = new Set<string>();
+  #counting = Promise.resolve();
   #activeMs = 0;
   /** When the first write was sent, and how much later the first call to the outside followed. */
   #firstWriteMs = Infinity;
@@ -58,17 +62,31 @@ export class Visit implements AsyncDisposable {
   }
 
   private constructor(context: Context) {
-    const { taps } = context.session;
-    this.#context = context;
-    this.#calls = new OutsideCalls(() => taps.insideAddresses);
+    const { session } = (this.#context = context);
+    this.#calls = new OutsideCalls(() => insideAddresses(session));
     this.#undo.defer(
-      taps.watchFlows((node, flows) => {
-        this.#calls.add(this.#serviceOf(node), flows);
-        if (this.#lagMs === 0 && this.#calls.list.length > 0)
-          this.#lagMs = Math.min(Math.max(0, Date.now() - this.#firstWriteMs), JOBS_MS.asking);
+      session.taps.watchFlows((node, flows) => {
+        if (!membersOf(session).some((member) => member.node === node)) return;
         if (flows.some(({ requests, opened, waiting }) => requests + opened + waiting > 0)) this.#activeMs = Date.now();
+        this.#counting = this.#counting.then(() => this.#count(node, flows));
       }),
     );
+  }
+
+  /** A service that has moved is called at its new address before Orrery knows that, so each address is looked up once. */
+  async #count(node: string, flows: readonly TapFlow[]): Promise<void> {
+    const { session } = this.#context;
+    const known = [...insideAddresses(session), ...this.#lookedUp];
+    const unknown = flows.filter(({ direction, peer }) => direction === 'out' && !known.includes(peer));
+    if (unknown.length > 0) await session.refresh();
+    for (const { peer } of unknown) this.#lookedUp.add(peer);
+    const services = membersOf(session).map(({ container }) => container.service.toLowerCase());
+    this.#calls.add(
+      this.#serviceOf(node),
+      flows.filter(({ peerName = '' }) => !services.includes(peerName)),
+    );
+    if (this.#lagMs === 0 && this.#calls.list.length > 0)
+      this.#lagMs = Math.min(Math.max(0, Date.now() - this.#firstWriteMs), JOBS_MS.asking);
   }
 
   /** A block outlasts the jobs of the last writes, until none has tried to call the outside for a while. */
@@ -96,6 +114,7 @@ export class Visit implements AsyncDisposable {
   async read(send: () => Promise<unknown>): Promise<void> {
     await send();
     await delay(QUIET_MS, undefined, { signal: this.#context.signal });
+    await this.#counting;
     for (const { host } of this.#calls.list) this.#ofReads.add(host);
   }
 
@@ -176,14 +195,16 @@ export class Visit implements AsyncDisposable {
     const isPending = (): boolean =>
       Date.now() - this.#activeMs < QUIET_MS || (isAccepted && this.#calls.list.length === 0 && this.#hasWorker());
     while (Date.now() < deadlineMs && isPending()) await delay(POLL_MS, undefined, { signal });
+    await this.#counting;
   }
 
   /** Whether a container that is never called makes calls, or listens on no port. */
   #hasWorker(): boolean {
-    const { taps, running } = this.#context.session;
+    const { taps } = this.#context.session;
     const { connections } = taps;
-    return running.some(
-      ({ node }) =>
+    return membersOf(this.#context.session).some(
+      ({ node, container }) =>
+        container.state === 'running' &&
         !connections.some(({ to }) => to === node) &&
         (connections.some(({ from }) => from === node) || taps.listeningPorts(node)?.length === 0),
     );

@@ -98,8 +98,8 @@ export class ProjectTaps {
   readonly #reassignedAddresses = new Set<string>();
   /** Addresses of the database client containers that Orrery runs in the project's network. Their traffic is hidden. */
   readonly ignoredAddresses = new Set<string>();
-  /** While set, calls to the outside are hidden, because their failures are Orrery's doing. */
-  isOutsideBlocked = false;
+  /** Set while the outside is blocked. Calls to other addresses are hidden, because their failures are Orrery's doing. */
+  reachable: readonly string[] | null = null;
   readonly #flowListeners = new Set<(node: string, flows: readonly TapFlow[]) => void>();
   readonly #listeningPorts = new Map<string, readonly number[]>();
   readonly #faults = new Map<string, TapFaultState[]>();
@@ -158,9 +158,11 @@ export class ProjectTaps {
     return () => this.#flowListeners.delete(listener);
   }
 
-  /** The addresses that the project's containers have or had (rule 1 in the file header). */
-  get insideAddresses(): string[] {
-    return [...this.#nodeByAddressOrId.keys()].filter((address) => isIP(address) !== 0);
+  /** The addresses that these nodes have or had (rule 1 in the file header). */
+  addressesOf(nodes: readonly string[]): string[] {
+    return [...this.#nodeByAddressOrId].flatMap(([address, node]) =>
+      isIP(address) && nodes.includes(node) ? address : [],
+    );
   }
 
   /** A node's tap, or null if none is attached. Rejects, for example with `tap-refused`, if it failed to start. */
@@ -297,9 +299,10 @@ export class ProjectTaps {
       for await (const unfiltered of tap.reports(new AbortController().signal)) {
         const own = withoutPeers(unfiltered, (one) => one.direction === 'in' && this.ignoredAddresses.has(one.peer));
         for (const listener of this.#flowListeners) listener(node, own.flows);
-        const report = this.isOutsideBlocked
-          ? withoutPeers(own, ({ direction, peer }) => direction === 'out' && this.#nodeAt(peer) === null)
-          : own;
+        const report = withoutPeers(
+          own,
+          (one) => one.direction === 'out' && this.reachable?.includes(one.peer) === false,
+        );
         // A detached tap still reports the last requests of its container.
         this.#requests.publish(node, report, addresses);
         if (signal.aborted) continue;

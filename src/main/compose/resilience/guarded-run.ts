@@ -1,6 +1,6 @@
 /** Sends one copy of each write before a run repeats it, and keeps watching for calls that leave the project. */
 import { randomInt } from 'node:crypto';
-import { OrreryError } from '#protocol/errors.ts';
+import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { gapOfRate, MIN_GAP_MS } from '#core/compose/resilience/planning/request-rate.ts';
@@ -10,16 +10,22 @@ import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { Input } from '#core/compose/resilience/runner/runner.ts';
 import type { Visit } from '../outside/visit.ts';
+import { LearnedSupplies } from './learned-supply.ts';
 import type { ResilienceOptions } from './run-resilience.ts';
 import type { Observer } from './synthetic-traffic-request.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
+/** Every mark of the run begins with `prefix`. */
+export type RunOptions = ResilienceOptions & { prefix: string };
 /** Runs the test. It takes its inputs from `inbox`, and sends requests until `closed`. */
-type Drive = (options: ResilienceOptions, inbox: Input[], closed: AbortSignal) => Promise<ResilienceReport>;
+type Drive = (options: RunOptions, inbox: Input[], closed: AbortSignal) => Promise<ResilienceReport>;
 
 /** A service without a health check may still be starting, so a first copy that fails is repeated for this long. */
 const STARTING_MS = 10_000;
 const READS_MS = 5_000;
+
+/** Few words begin with these two letters. The rest tells runs apart. */
+const newPrefix = (): string => `zq${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
 
 /** Throws `OutsideDeclined`, `outside-not-blocked`, and the errors of `drive`. */
 export async function guardRun(
@@ -31,29 +37,34 @@ export async function guardRun(
   await using undo = new AsyncDisposableStack();
   undo.defer(() => guard?.forget());
   const visit = undo.use(await guard?.visit(outside, signal));
-  const isWatched = visit !== undefined && ((await sendFirstCopies(options, visit)) || visit.blockFailed !== null);
-  for (;;) {
-    const report = await attempt(options, isWatched ? visit : null, [...first], drive);
+  let prefix = newPrefix();
+  const isWatched =
+    visit !== undefined && ((await sendFirstCopies(options, visit, prefix)) || visit.blockFailed !== null);
+  for (; ; prefix = newPrefix()) {
+    const report = await attempt({ ...options, prefix }, isWatched ? visit : null, [...first], drive);
     if (report !== null) return report;
+    visit?.notes.push(message('resilience.outside.earlier-marks', { prefix }));
     await visit?.decide(visit.unexpected, null);
   }
 }
 
 /** Returns whether there is a write. */
-async function sendFirstCopies(options: ResilienceOptions, visit: Visit): Promise<boolean> {
+async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix: string): Promise<boolean> {
   const { client, signal, faults, only, rate } = options;
   const snapshot = await client.call('cluster.picture', undefined);
   const { nodes } = snapshot;
-  // The prefix differs from the run's, so that its audit does not count these copies.
-  const prefix = `zy${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
   let [serial, isServed] = [0, false];
   const onWrite: Observer['onWrite'] = () => ({
-    mark: markOf(prefix, (serial += 1)),
+    // With a letter in its serial number, the audit does not count the copy.
+    mark: markOf(prefix, (serial += 1)).replace(`${prefix}0`, `${prefix}x`),
     end: (status) => (isServed = status !== null && status < 500),
   });
   // For a closed project, the requests are checked and created, but not repeated.
   const project = { snapshot: async () => snapshot, closed: AbortSignal.abort() };
   const { requests } = await startTraffic(project, options.requests, { onWrite }, options);
+  // Each copy runs its own preparing steps, as it does after a fault.
+  const context = { nodes: async () => nodes, signal, record: () => undefined };
+  new LearnedSupplies(requests, options.learned?.chains, context).follow({ type: 'heal', trial: null });
   const { writes = [], reads = [] } = Object.groupBy(requests, ({ isWrite }) => (isWrite ? 'writes' : 'reads'));
   const isOnHost = requests.some(({ target }) => target.service === HOST);
   if (isOnHost && visit.blockFailed !== null)
@@ -97,14 +108,14 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit): Promis
  * or a block would distort what it has observed as normal. Until that fault, its events are therefore held back.
  */
 async function attempt(
-  options: ResilienceOptions,
+  options: RunOptions,
   visit: Visit | null,
   inbox: Input[],
   drive: Drive,
 ): Promise<ResilienceReport | null> {
   const [closing, interruption] = [new AbortController(), new Error('a call has left the project')];
   const held: RecordedEvent[] = [];
-  let [hasInjected, noted] = [false, 0];
+  let [hasInjected, isStopping, noted] = [false, false, 0];
   const onEvents = (events: readonly RecordedEvent[]): void => {
     if (visit === null) return options.onEvents?.(events);
     const { unexpected } = visit;
@@ -115,7 +126,12 @@ async function attempt(
     hasInjected ||= events.some(({ type }) => type === 'trial');
     held.push(...events);
     if (hasInjected || options.outside !== 'ask') options.onEvents?.(held.splice(0));
-    visit.blockFailed?.throwIfAborted();
+    if (!hasInjected) visit.blockFailed?.throwIfAborted();
+    if (!visit.blockFailed?.aborted || isStopping) return;
+    isStopping = true;
+    const reason = String(toOrreryError(visit.blockFailed.reason).details['reason']);
+    const note = message('resilience.outside.block-failed', { reason });
+    inbox.push({ type: 'note', atMs: Date.now(), note }, { type: 'interrupt', by: 'stop' });
   };
   // Until the checks are planned, the runner's progress has no warnings.
   const onProgress: typeof options.onProgress = (progress) =>

@@ -27,6 +27,16 @@ export const outsideTexts = {
     'Les appels de {service} vers {host}, hors du projet, sont refusés pendant le test. Une tâche qui les retente après le test aboutira',
     'Las llamadas de {service} a {host}, fuera del proyecto, se rechazan durante la prueba. Una tarea que las reintente después lo conseguirá',
   ],
+  'resilience.outside.block-failed': [
+    'The block of the outside failed, so the run was stopped, and some calls may have left the project: {reason}',
+    'Le blocage de l’extérieur a échoué : le test a été arrêté, et des appels ont pu sortir du projet : {reason}',
+    'El bloqueo del exterior falló, así que la prueba se detuvo y algunas llamadas pudieron salir del proyecto: {reason}',
+  ],
+  'resilience.outside.earlier-marks': [
+    'The marks of the writes before the question begin with {prefix}',
+    'Les marques des écritures antérieures à la question commencent par {prefix}',
+    'Las marcas de las escrituras anteriores a la pregunta empiezan por {prefix}',
+  ],
   'resilience.outside.unseen': [
     'Orrery cannot see whether {names} calls anything outside the project',
     'Orrery ne peut pas voir si {names} appelle un hôte hors du projet',
