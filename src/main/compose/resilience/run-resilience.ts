@@ -13,7 +13,7 @@ import { buildReport } from '#core/compose/resilience/result/build-report.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
 import type { OutsideGuard } from '../outside/outside-guard.ts';
-import { guardRun } from './guarded-run.ts';
+import { guardRun, type RunOptions } from './guarded-run.ts';
 import { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
 import { Effects } from './effects.ts';
@@ -127,13 +127,14 @@ async function startWorkload(
     ignoredDestinations = [],
     learned,
     signal,
-  }: ResilienceOptions,
+    prefix,
+  }: RunOptions,
   project: Project,
   recorder: Recorder,
   record: (...events: Input[]) => void,
 ): Promise<Effects> {
   const lookups = readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes);
-  const counter = new AuditCounter(client, lookups, project.closed, storeLogin);
+  const counter = new AuditCounter(client, lookups, project.closed, storeLogin, prefix);
   const traffic = await startTraffic(project, requests, recordingObserver(recorder, counter, record), {
     expected,
     rate,
@@ -189,7 +190,7 @@ async function followProject(
   ]);
 }
 
-async function drive(options: ResilienceOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
+async function drive(options: RunOptions, inbox: Input[], closed: AbortSignal): Promise<ResilienceReport> {
   const { client, signal, onProgress, onEvents } = options;
   const [runner, recorder] = [new Runner(options), new Recorder()];
   const record = (...events: Input[]): void => void inbox.push(...events);
