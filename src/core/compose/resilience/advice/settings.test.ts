@@ -8,6 +8,7 @@ import { FRAMEWORKS } from './settings-frameworks.ts';
 import { PROGRAMS } from './settings-programs.ts';
 import type { SettingTopic } from './settings-entry.ts';
 import { hasResponseTimeout, longestBlockMs, withTimeouts, type TimedCell } from './timeout-value.ts';
+import { presentSettings } from './present-settings.ts';
 import { identifyCaller, LIBRARIES, settingsFor, type CallerEvidence } from './settings.ts';
 
 const identify = (protocol: string, evidence: Partial<CallerEvidence>) =>
@@ -218,7 +219,7 @@ test.each<[number | undefined, number]>([
     settingsFor({ rows, callers: [{ ...EDGE, program, evidence: '' }] }, { edge: EDGE, topic: 'timeout' });
   const [command, socket] = advice('ioredis');
   expect(command?.setting).toBe(`commandTimeout: ${seconds * 1_000}`);
-  expect(command?.note?.includes('some calls on this connection block')).toBe(blockMs !== undefined);
+  expect(command?.note?.includes('blocking reads')).toBe(blockMs !== undefined);
   expect(socket?.setting).toBe(blockMs === undefined ? undefined : `socketTimeout: ${seconds * 1_000}`);
   expect(advice('redis-py')[0]?.setting).toBe(`socket_timeout=${seconds}&socket_connect_timeout=1`);
 });
@@ -253,6 +254,30 @@ test('beside RabbitMQ, Celery gets no settings of a Redis broker', () => {
   ];
   expect(settings.map(({ setting }) => setting)).toEqual(containing('task_acks_late', 'redis_socket_timeout'));
   expect(advise('redis', { processes: ['celery'] }, 'timeout')).toEqual(
-    containing('redis_socket_timeout', "{'socket_timeout': 5,"),
+    containing("{'socket_timeout': 5,", 'redis_socket_timeout'),
   );
+});
+
+test('a library with its own pool gets no setting of the driver’s', () => {
+  const seen = { processes: ['node'], libraries: ['node_modules/pg', 'node_modules/sequelize'] };
+  expect(advise('postgres', seen, 'timeout')).toEqual(containing('query_timeout', 'acquire: 5000'));
+  expect([...advise('postgres', seen, 'caller-ends'), ...advise('postgres', seen, 'no-recovery')]).toEqual([]);
+});
+
+test.each([
+  ['node', 'libquery_engine-debian-openssl-3.0.x.so', 'socket_timeout=5'],
+  ['dotnet', 'Npgsql.dll', 'Timeout=5;Command Timeout=5'],
+  ['beam.smp', 'postgrex', 'timeout: 5000'],
+])('%s with %s gets %s', (process, library, setting) => {
+  expect(advise('postgres', { processes: [process], libraries: [library] }, 'timeout')).toEqual([setting]);
+});
+
+test.each([
+  ['{ connectionTimeoutMillis: 2_000,\r\n "query_timeout":5000 }', 1],
+  ['{ connectionTimeoutMillis: 2000, query_timeout: 60000 }', 0],
+  ['{ connectionTimeoutMillis: 2000, query_timeout: 60 * 1000 }', 0],
+  ['{ connectionTimeoutMillis: 2000, query_timeout: 0 }', 0],
+  ['{ connectionTimeoutMillis: 2000,\n // query_timeout: 5000\n}', 0],
+])('%j has %i of the settings', (source, count) => {
+  expect(presentSettings({ program: 'node-postgres', evidence: '' }, [source])).toHaveLength(count);
 });

@@ -74,7 +74,7 @@ function findingHtml(report: ResilienceReport, finding: Finding, number: number,
   const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`;
   return section(
     `${number}. ${englishText(title)}${isToReview ? ' (to review)' : ''}`,
-    [...rows, check, ...evidence].join(''),
+    [...rows, ...evidence, check].join(''),
   );
 }
 

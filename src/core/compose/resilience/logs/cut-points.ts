@@ -14,8 +14,12 @@ const MIN_WRONG_RATIO = 0.5;
 export const wasCut = ({ call }: Position): boolean => call.isCut === true || call.isUnserved === true;
 const sideOf = ({ call }: Position): CutPoint['lost'] => (call.isUnserved ? 'request' : 'response');
 
-/** Numbers the calls of one request. A COMMIT is named with the first write of its transaction. */
-export function positionsOf(calls: readonly Call[]): Position[] {
+/** Whether a command such as `INSERT orders` is about this table or collection, whose name may have a schema. */
+export const namesPlace = (command: string, place: string): boolean =>
+  command.toLowerCase().split(/[ .]/).at(-1) === place.toLowerCase().split('.').at(-1);
+
+/** Numbers the calls of one request. A COMMIT is named with its first write, preferably to one of the `places`. */
+export function positionsOf(calls: readonly Call[], places: readonly string[] = []): Position[] {
   const counts = new Map<string, number>();
   /** By connection, the writes of its open transaction. */
   const open = new Map<number, string[]>();
@@ -23,7 +27,9 @@ export function positionsOf(calls: readonly Call[]): Position[] {
   return calls.map((call) => {
     const [command, after, writes] = [nameOf(call), permanent, open.get(call.callerPort)];
     const commits = /^(?:COMMIT|END|EXEC)$/i.test(command) && writes?.[0] !== undefined;
-    const name = commits ? `${command} (${writes.find((one) => one.startsWith('INSERT')) ?? writes[0]})` : command;
+    const name = commits
+      ? `${command} (${writes.find((one) => places.some((place) => namesPlace(one, place))) ?? writes[0]})`
+      : command;
     if (/^(?:BEGIN|START|MULTI)\b/i.test(command)) open.set(call.callerPort, []);
     else if (/^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD)$/i.test(command)) open.delete(call.callerPort);
     else if (call.write) writes?.push(command);

@@ -18,7 +18,7 @@ const TRACEBACK = 'Traceback (most recent call last):';
 export class EntrySplitter {
   #open: RawEntry | null = null;
   #lastMs = 0;
-  /** Set where the message follows: after Python's frames, and after the source line that Node.js underlines. */
+  /** Python's message follows its frames. */
   #awaitsMessage = false;
   #lastText = '';
 
@@ -27,7 +27,7 @@ export class EntrySplitter {
     const text = raw.slice(0, LINE_LENGTH_MAX).replaceAll(COLOUR, '').trimEnd();
     const ended = this.flush(this.#continues(text) ? atMs : Infinity);
     if (/^\S/.test(text)) this.#awaitsMessage = false;
-    else this.#awaitsMessage ||= isPythonFrame(text) || /^\s*\^+$/.test(text);
+    else this.#awaitsMessage ||= isPythonFrame(text);
     this.#lastMs = atMs;
     if (text === '') return ended;
     this.#lastText = text;
@@ -47,6 +47,7 @@ export class EntrySplitter {
   #continues(text: string): boolean {
     // A traceback belongs to the message before it, or to the exception that led to it.
     if (text === TRACEBACK) return this.#open?.lines.length === 1 || /exception(?: occurred)?:$/.test(this.#lastText);
-    return this.#awaitsMessage || CONTINUES.test(text.slice(0, 500));
+    // Node.js prints its message after the source line that it underlines.
+    return this.#awaitsMessage || /^\s*\^+$/.test(this.#lastText) || CONTINUES.test(text.slice(0, 500));
   }
 }

@@ -61,7 +61,9 @@ export class LogIndex {
         const ratioIn = (periods: readonly TimeRange[]): number =>
           periods.filter((period) => group.some(({ atMs }) => contains(period, atMs))).length / (periods.length || 1);
         const ordered = prefersLast ? group.toReversed() : group;
-        const line = ordered.find(({ atMs }) => wrong.some((period) => contains(period, atMs))) ?? ordered[0];
+        const inWrong = ordered.filter(({ atMs }) => wrong.some((period) => contains(period, atMs)));
+        const line =
+          inWrong.find(({ atMs }) => !right.some((period) => contains(period, atMs))) ?? inWrong[0] ?? ordered[0];
         const score = ratioIn(wrong) - ratioIn(right);
         if (line === undefined || (isStrict && score <= 0)) return [];
         const { level, source, library, hasTrace } = line.pattern;

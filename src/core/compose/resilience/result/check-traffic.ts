@@ -7,6 +7,7 @@ import type { CheckFacts } from '../facts/check-facts.ts';
 import { takesJobs, type Usage } from '../facts/usage.ts';
 import { servedCalls } from '../facts/writes.ts';
 import type { Circumstances } from '../logs/circumstances.ts';
+import { namesPlace } from '../logs/cut-points.ts';
 import type { Call, FaultName } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
 
@@ -86,9 +87,8 @@ export function isWrittenInRequest({ usages, edge }: CheckTraffic, store: string
         isOwn: from === edge.from && roles.get(name) !== 'background',
       })),
     );
-  const named = writes.filter(({ name }) =>
-    name.toLowerCase().endsWith(` ${place.replace(/^.*\./, '').toLowerCase()}`),
-  );
+  // A number's name has its field after its table.
+  const named = writes.filter(({ name }) => namesPlace(name, place) || namesPlace(name, place.replace(/\.[^.]*$/, '')));
   if (named.length > 0) return named.some(({ isOwn }) => isOwn);
   // The calls do not name the place, as with Redis keys and encrypted connections.
   return writes.every(({ isOwn }) => isOwn) && usages.every(({ from, to }) => to !== store || from === edge.from);

@@ -1,5 +1,6 @@
 /** Describes each cause of weak spots as one finding: what was seen, when, what was logged, and the fix. Pure. */
 import { adviceFor } from '../advice/settings.ts';
+import type { CutPoint } from '../logs/circumstances.ts';
 import { LOG_LINES_MAX } from '../logs/log-index.ts';
 import { isService } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
@@ -11,7 +12,7 @@ import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } fro
 
 /** Of more weak spots than this, a finding describes only those that differ. Its `when` names all. */
 const DESCRIBED_MAX = 3;
-const REMEDIES_MAX = 2;
+const [REMEDIES_MAX, CALLS_NAMED_MAX] = [2, 2];
 
 const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown = JSON.stringify): Item[] =>
   [...Map.groupBy(items, (item) => keyOf(item)).values()].flatMap((group) => group.slice(0, 1));
@@ -44,14 +45,9 @@ function whenOf(report: ResilienceReport, sightings: readonly ReportedWeakness[]
   const subjectOf = ({ edge, fault }: ReportedWeakness): string =>
     fault === 'restarted' ? edge.to : edgeLabel(report, edge);
   const checks = [...Map.groupBy(sightings, (one) => `${one.fault} ${subjectOf(one)}`).values()];
-  const cutsIn = (group: readonly ReportedWeakness[]) =>
-    group.flatMap((one) =>
-      (one.circumstances?.cuts ?? []).map((cut) => ({ names: subjectOf(one), after: 'none', ...cut })),
-    );
-  const located = checks.flatMap((group) => {
-    const [first, ...others] = distinct(cutsIn(group), ({ name }) => name);
-    return first === undefined ? [] : message('resilience.when.call', { ...first, others: others.length });
-  });
+  const cutsIn = (group: readonly ReportedWeakness[]): CutPoint[] =>
+    group.flatMap((one) => one.circumstances?.cuts ?? []);
+  const located = checks.flatMap((group) => group.slice(0, 1).flatMap((one) => whenCut(subjectOf(one), cutsIn(group))));
   const rest = checks.flatMap((group) => (cutsIn(group).length > 0 ? [] : group.slice(0, 1)));
   const byFault = [...Map.groupBy(rest, ({ fault }) => fault)].map(([fault, group]) => {
     // With a single check, the description has the count already.
@@ -65,6 +61,35 @@ function whenOf(report: ResilienceReport, sightings: readonly ReportedWeakness[]
     });
   });
   return [...located, ...byFault];
+}
+
+/** Describes the first of the calls, and names the next. */
+function whenCut(names: string, cuts: readonly CutPoint[]): ResilienceMessage[] {
+  const [first] = cuts;
+  if (first === undefined) return [];
+  const { name, after = 'none' } = first;
+  const sides = distinct(
+    cuts.filter((cut) => cut.name === name && cut.after === first.after),
+    ({ lost }) => lost,
+  );
+  const sum = (field: 'count' | 'total'): number => sides.reduce((all, side) => all + side[field], 0);
+  const others = distinct(cuts.map((cut) => cut.name)).slice(1);
+  const listed =
+    others.length > CALLS_NAMED_MAX
+      ? [...others.slice(0, CALLS_NAMED_MAX), `+${others.length - CALLS_NAMED_MAX}`]
+      : others;
+  const lost = sides.length > 1 ? 'both' : first.lost;
+  return [
+    message('resilience.when.call', {
+      names,
+      name,
+      after,
+      lost,
+      count: sum('count'),
+      total: sum('total'),
+      others: listed.join(', ') || 'none',
+    }),
+  ];
 }
 
 function logOf(weaknesses: readonly ReportedWeakness[]): Pick<Finding, 'log' | 'logNotes'> {

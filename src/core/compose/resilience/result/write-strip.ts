@@ -26,6 +26,7 @@ export function copiesOf(
   proof: Proof,
   startsMs: readonly number[],
 ): WriteCopy[] {
+  const places = proof.destinations.map(({ name }) => name);
   return proof.writes.map((write) => {
     // The proof's times are rounded.
     const [startMs, responseMs] = [during.startMs + write.atMs - 1, during.startMs + write.endMs + 1];
@@ -37,8 +38,9 @@ export function copiesOf(
       // After the response, the reads of a service that serves requests belong to other requests.
       (call) => !isHousekeeping(call) && !isLogin(call) && (worker || call.startMs <= responseMs || mayWrite(call)),
     );
-    const endMs = worker ? Math.max(responseMs, nextMs) : Math.max(responseMs, own.at(-1)?.startMs ?? 0) + LOG_LAG_MS;
-    return { write, range: { startMs, endMs }, positions: positionsOf(own) };
+    const settledMs = worker ? Infinity : Math.max(responseMs, own.at(-1)?.startMs ?? 0) + LOG_LAG_MS;
+    const endMs = Math.max(responseMs, Math.min(settledMs, nextMs));
+    return { write, range: { startMs, endMs }, positions: positionsOf(own, places) };
   });
 }
 
