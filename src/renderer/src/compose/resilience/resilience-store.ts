@@ -194,6 +194,7 @@ export const closeHar = (): void => store.setState({ har: null });
 export async function startResilience(checks: Checks, retested: readonly string[] = []): Promise<void> {
   const start: InputOf<'resilience.start'> = {
     ...checks,
+    requests: [],
     usesLearned: true,
     outside: 'ask',
     update: retested.length > 0,

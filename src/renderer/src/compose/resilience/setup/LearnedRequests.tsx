@@ -1,8 +1,9 @@
 /** Learns the requests of the next run while the user uses the application, and lists them with checkboxes. */
 import { Button, Checkbox, Loader } from '@mantine/core';
+import { useTransition } from 'react';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
-import { fireAndForget, onSingleClick } from '../../../shared/event-handlers.ts';
+import { onSingleClick } from '../../../shared/event-handlers.ts';
 import { t } from '../../messages/i18n.ts';
 import { endLearning, forgetLearned, skipLogin, startLearning, toggleLearned, useLearning } from '../learning-store.ts';
 import { withTrialOptions } from '../resilience-store.ts';
@@ -99,12 +100,15 @@ export function LearningControls({ state: { phase, addresses, requests, needsLog
 
 function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled: boolean }) {
   const { label, isChosen, isRejected, overwrites, said, steps } = request;
+  const [isPending, startToggle] = useTransition();
+  const toggle = (): void => startToggle(() => withTrialOptions((options) => toggleLearned(request, options)));
   return (
     <div>
       <Checkbox
         checked={isChosen}
+        indeterminate={isPending}
         disabled={isDisabled}
-        onChange={() => fireAndForget(withTrialOptions((options) => toggleLearned(request, options)))}
+        onChange={toggle}
         label={<span className="mono">{label}</span>}
         description={
           <span className="outcome" data-tone={overwrites || isRejected ? 'retry' : 'dim'}>
