@@ -83,6 +83,8 @@ const pool = new ConnectionPool<Connection>(
         password,
         // Unverified: the address comes from Docker, and no certificate is issued for it.
         ...(server.tls === true && { ssl: { rejectUnauthorized: false } }),
+        // Without TLS, MySQL 8 needs this for a user's first login. The key is as unverified as a certificate.
+        allowPublicKeyRetrieval: true,
         flags: ['-LOCAL_FILES'],
         connectTimeout: GREETING_TIMEOUT_MS,
         connectAttributes: { program_name: 'orrery' },
