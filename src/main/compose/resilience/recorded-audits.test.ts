@@ -4,6 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
+import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
 import type { Cell } from '#core/compose/resilience/claims/cell.ts';
 import { fixesOf, withFixes } from '#core/compose/resilience/result/comparison.ts';
@@ -94,4 +95,16 @@ test('the places that showed a weak spot confirm its fix, also on a connection t
   expect(fixesOf(withFixes({ ...before, project: now.project }, now))).toMatchObject([
     { was: { text: 'resilience.kind.repeated-write' } },
   ]);
+});
+
+test('a place that a recording never counted is left out, unlike one that could not be read', () => {
+  const resultsWithout = (unread: EventOf<'counted'>['unread']): string[] => {
+    const events = eventsOf('audit/enqueue-in-transaction');
+    for (const event of events.slice(events.findIndex(({ type }) => type === 'learned')))
+      if (event.type === 'counted')
+        Object.assign(event, { unread, marks: event.marks.filter(({ name }) => name !== 'washed') });
+    return resultsOf(replay(events));
+  };
+  expect(resultsWithout([])).toEqual(['api kill: cleared']);
+  expect(resultsWithout([{ store: 'db', name: 'washed', cause: 'it is locked' }])).toEqual(['api kill: inconclusive']);
 });

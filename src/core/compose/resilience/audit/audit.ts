@@ -26,6 +26,7 @@ export class Audit {
       this.#learned = learnDestinations(ledger, this.brokers);
       this.jobTables = drainedAmong(jobPlacesOf(this.#learned, ledger), ledger);
     } else if (event.type === 'counted') for (const { states } of this.#all) states?.update();
+    else if (event.type === 'settled' && event.trial !== null) this.#rejectOmitted();
     else if (event.type === 'service') this.#services.add(event.service.service);
     else if (event.type === 'exited') this.#exits.push({ service: event.service, period: ledger.periods.length });
   }
@@ -60,9 +61,23 @@ export class Audit {
 
   /** Leaves out a number that one call moves for several writes. Only the traffic can show that. */
   rejectAsCoalesced(key: string): void {
+    this.#reject(key, 'coalesced');
+  }
+
+  /** In a recording of an earlier release, the counts omit the places that it took for no destinations. */
+  #rejectOmitted(): void {
+    const { holdings, gauges, periods, unread } = this.ledger;
+    const isOmitted = ({ key, counter }: Destination): boolean =>
+      ((counter ? gauges : holdings).get(key)?.readMs ?? 0) <= (this.reference?.endMs ?? 0);
+    if (unread.length > 0 || periods.at(-1)?.writes.length === 0 || this.#all.every(isOmitted)) return;
+    for (const { key, place } of this.#all.filter(isOmitted))
+      if (place.kind !== 'request') this.#reject(key, 'omitted');
+  }
+
+  #reject(key: string, reason: 'coalesced' | 'omitted'): void {
     for (const request of this.#learned.filter(({ destinations }) => destinations.some((one) => one.key === key))) {
       request.destinations = request.destinations.filter((one) => one.key !== key);
-      request.rejected.push({ key, reason: 'coalesced' });
+      request.rejected.push({ key, reason });
     }
   }
 

@@ -39,7 +39,7 @@ export type AuditedRequest = {
   /** Empty if the request cannot be audited. */
   destinations: Destination[];
   /** The places that it reaches, and that are no destinations. */
-  rejected: { key: string; reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' }[];
+  rejected: { key: string; reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' | 'omitted' }[];
 };
 
 /** Matches `orders`, `db: orders`, `db` or `db: order*`, in any case. */

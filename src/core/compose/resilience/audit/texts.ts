@@ -47,6 +47,11 @@ export const auditTexts = {
     'Exclu de l’audit de {request}, en tant que compteurs d’un broker de tâches : {names}',
     'Excluido de la auditoría de {request}, por ser contadores de un bróker de tareas: {names}',
   ],
+  'resilience.audit.omitted': [
+    'Left out of the audit of {request}, because the recording has no counts of it: {names}',
+    'Exclu de l’audit de {request}, car l’enregistrement n’en a aucun comptage : {names}',
+    'Excluido de la auditoría de {request}, porque la grabación no tiene sus recuentos: {names}',
+  ],
   'resilience.audit.gone': [
     '{request} was counted in {name} before, and is not now',
     '{request} était compté dans {name} auparavant, et ne l’est plus',
