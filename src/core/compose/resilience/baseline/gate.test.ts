@@ -35,7 +35,7 @@ test('Markdown lists new weak spots, then fixed ones, then known ones', () => {
   const [head, ...sections] = reportMarkdown(gateOf(AFTER, BEFORE), 'orrery resilience .').split('### ');
   expect(head).toContain('## Resilience of shop: failed');
   expect(sections).toEqual([
-    expect.stringMatching(/^New weak spots\n\n.*books twice.*\n.*Fix: .*\n.*--faults cut`\n\n$/),
+    expect.stringMatching(/^New weak spots\n\n.*books twice.*\n.*When: .*\n.*Fix: .*\n.*--faults cut`\n\n$/),
     expect.stringMatching(/^Fixed\n\n- api → store, refused: .*\n\n$/),
     expect.stringMatching(/^Known weak spots\n\n.*33 s.*\n\n$/),
     expect.stringMatching(/^Notes/),

@@ -56,7 +56,7 @@ describe('the summary', () => {
     expect(reportJson(partial)).toMatchObject({ summary, untested: [{ to: 'rabbitmq', reason: 'broker' }] });
     expect(reportText(partial, { width: 100 }).split('\n')).toEqual(
       expect.arrayContaining([
-        'No weak spots in 1 of 8 checks; 2 inconclusive.',
+        'No weak spots; 2 of 3 checks ran, 1 of them inconclusive; 5 left out.',
         'Not tested: worker → rabbitmq (broker messages cannot be judged).',
         'Not tested: faults slow (not selected).',
       ]),
