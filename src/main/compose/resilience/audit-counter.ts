@@ -1,5 +1,4 @@
 /** The effects of the audit: marks the writes, and counts them in the stores and through the `--read` requests. */
-import { randomInt } from 'node:crypto';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import {
@@ -22,8 +21,7 @@ const EXHAUSTED: Reading = {
 };
 
 export class AuditCounter {
-  /** Few words begin with these two letters. The rest tells runs apart. */
-  readonly prefix = `zq${randomInt(36 ** 3, 36 ** 4).toString(36)}`;
+  readonly prefix: string;
   /** Removes what the preparing steps of writes have stored. */
   withoutSteps = (reading: Reading): Reading => reading;
   #lastSerial = 0;
@@ -38,8 +36,10 @@ export class AuditCounter {
     client: Client,
     reads: readonly ProjectRequest[],
     closed: AbortSignal,
-    login?: ResilienceStart['storeLogin'],
+    login: ResilienceStart['storeLogin'],
+    prefix: string,
   ) {
+    this.prefix = prefix;
     [this.#client, this.#closed, this.#stores] = [client, closed, openAuditStores(client, this.prefix, closed, login)];
     this.#reads = reads.map((request) => new ApplicationRead(request, this.prefix));
   }
