@@ -1,4 +1,5 @@
 /** The state of the audit: what it has learned, and what later readings have shown about the destinations. Pure. */
+import { maxOf } from '../facts/calls.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { learnDestinations, type AuditedRequest, type Destination } from './destinations.ts';
 import type { Loss } from './holdings.ts';
@@ -124,7 +125,11 @@ export class Audit {
     if (counter === null) return ledger.holdings.get(key)?.losses ?? [];
     if (this.movesBothWays(key)) return [];
     return ledger.periods.flatMap((period) => {
-      const count = -Math.round((ledger.movement(key, period) ?? 0) / amount);
+      const end = period.gauges.get(key)?.offset ?? 0;
+      const fall = -(ledger.movement(key, period) ?? NaN) / amount;
+      // A buffer that is emptied now and then may be back where it began.
+      const falls = period.samples.flatMap((sample) => (sample.key === key ? (sample.offset - end) / amount : []));
+      const count = fall >= 0 ? Math.round(maxOf(falls, fall)) : 0;
       return count > 0 ? { period: period.index, count, oldest: Infinity, isNewest: true, keptMs: Infinity } : [];
     });
   }

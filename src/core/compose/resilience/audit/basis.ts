@@ -11,6 +11,9 @@ export const describeCounts = (tallies: readonly Tally[]): ResilienceMessage[] =
   ),
 ];
 
+/** That remark clears nothing, so it also suits a connection that is not audited. */
+export const isHonestRecord = ({ text }: ResilienceMessage): boolean => text === 'resilience.audit.failed-recorded';
+
 function describeAcknowledged(tallies: readonly Tally[]): ResilienceMessage {
   const count = tallies.flatMap(({ acknowledged }) => acknowledged).length;
   // A queue is named only if "exactly once" is true of it too.

@@ -112,6 +112,7 @@ function markedDestination(
   writes: readonly Write[],
 ): Destination {
   const { key, holdings } = ledger.join(group);
+  const isIgnored = destinationFilter(ledger.setup?.ignored ?? []);
   const { place, counts, peaks, states } = holdings;
   // Only the latest writes were watched as they arrived. The first reading that could hold one shows no delay.
   const last = writes.filter(({ serial }) => counts.has(serial)).reduce((a, b) => (b.atMs > a.atMs ? b : a));
@@ -124,7 +125,7 @@ function markedDestination(
     lagMs: ledger.delayOf(last, settledMs),
     isQueue: isQueue(holdings, all.filter((other) => other !== group).flat(), writes),
     ...(group.length > 1 && { shards: group.map((shard) => shard.place) }),
-    states: new FinalStates(holdings, writes, ledger.arrivalMs),
+    states: new FinalStates(holdings, writes, ledger.arrivalMs, (field) => isIgnored(`${key}.${field}`, place)),
     awaitsNext: awaitsNext(holdings, writes),
   };
 }

@@ -27,6 +27,7 @@ export class FinalStates {
   readonly #reference: readonly Write[];
   /** A reference row that changes after this time is ageing, as from `done` to `archived`. Both are final. */
   readonly #agedMs: number;
+  readonly #isIgnored: (field: string) => boolean;
   /** By field. */
   #ends = new Map<string, Set<string>>();
   readonly #pinned = new Map<string, string>();
@@ -34,7 +35,13 @@ export class FinalStates {
   /** Writes with equal states share their rows. */
   #cache = new Map<readonly RowState[], Unfinished[]>();
 
-  constructor(holdings: Holdings, reference: readonly Write[], arrivalMs: number) {
+  constructor(
+    holdings: Holdings,
+    reference: readonly Write[],
+    arrivalMs: number,
+    isIgnored: (field: string) => boolean,
+  ) {
+    this.#isIgnored = isIgnored;
     [this.#holdings, this.#reference, this.#agedMs] = [holdings, reference, (reference[0]?.atMs ?? 0) + arrivalMs];
     this.update();
   }
@@ -48,7 +55,9 @@ export class FinalStates {
   update(): void {
     const { states, transitions, readMs } = this.#holdings;
     const rows = this.#rowsOf(this.#reference);
-    const fields = [...new Set([...rows.flatMap((row) => Object.keys(row)), ...transitions.map(({ field }) => field)])];
+    const fields = [
+      ...new Set([...rows.flatMap((row) => Object.keys(row)), ...transitions.map(({ field }) => field)]),
+    ].filter((field) => !this.#isIgnored(field));
     const before = this.#ends;
     [this.#ends, this.#cache] = [new Map(), new Map()];
     // State fields come first, because they make the best description.

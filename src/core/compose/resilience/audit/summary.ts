@@ -56,7 +56,7 @@ export function auditSummaryOf(audit: Audit): AuditSummary | null {
   };
 }
 
-const isOfStateField = (state: string): boolean => isStateName(state.slice(0, state.lastIndexOf('=')));
+export const isOfStateField = (state: string): boolean => isStateName(state.slice(0, state.lastIndexOf('=')));
 
 /** Every destination of a run, to compare with those that were pinned. */
 export const destinationsOf = (summary: AuditSummary | null | undefined): PinnedDestination[] =>

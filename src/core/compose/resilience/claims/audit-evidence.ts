@@ -6,9 +6,15 @@ import type { Audit } from '../audit/audit.ts';
 import type { AuditedCheck } from '../audit/audited-check.ts';
 import type { Proof } from '../audit/proof.ts';
 import { markOf } from '../recording/reading.ts';
-import { describeCounts } from '../audit/basis.ts';
+import { describeCounts, isHonestRecord } from '../audit/basis.ts';
 import { keysOf, statesOf } from '../audit/outcome.ts';
-import { auditSummaryOf, destinationsOf, destinationsToPin, type AuditSummary } from '../audit/summary.ts';
+import {
+  auditSummaryOf,
+  destinationsOf,
+  destinationsToPin,
+  isOfStateField,
+  type AuditSummary,
+} from '../audit/summary.ts';
 import { talliesOf, type Tally } from '../audit/tally.ts';
 import { referenceTallies, unfaultedIn } from '../audit/unfaulted.ts';
 import { maxOf } from '../facts/calls.ts';
@@ -66,7 +72,7 @@ export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, 
   const ruledOut = basis[0] ?? message('resilience.audit.not-among', { count });
   return {
     weaknesses,
-    said: [...remarks, ...(check.isAudited ? [...basis, ...elsewhere] : [])],
+    said: [...remarks, ...(check.isAudited ? [...basis, ...elsewhere] : basis.filter(isHonestRecord))],
     held: check.isAudited ? cleared : [],
     ruledOut: Object.fromEntries(check.isAudited ? cleared.map((kind) => [kind, ruledOut]) : []),
     counted: { destinations: destinationsOf(summary), cleared },
@@ -116,10 +122,13 @@ function pinnedBy(finding: Finding, summary: AuditSummary | null) {
   const usual = destinationsToPin(summary);
   const isStuck = discrepancy.writes.some(({ stuck }) => stuck.length > 0);
   const involved = destinationsOf(summary).filter(({ name }) => placesOf(finding).some(({ key }) => key === name));
-  const pinned = (isStuck ? [...usual, ...involved] : [...involved, ...usual]).filter(
-    ({ request }) => request === tally.name,
-  );
-  return [...new Map(pinned.map((one) => [one.name, one])).values()];
+  const pinned = new Map(usual.flatMap((one) => (one.request === tally.name ? [[one.name, one]] : [])));
+  for (const { states: all = [], ...one } of involved.filter(({ request }) => request === tally.name)) {
+    // Flags stand for the state only where there is no state field. A fix may well change them.
+    const states = isStuck && !all.some(isOfStateField) ? all : all.filter(isOfStateField);
+    pinned.set(one.name, { ...one, ...(states.length > 0 && { states }) });
+  }
+  return [...pinned.values()];
 }
 
 /** Why the counts do not clear the check, although they show nothing wrong. */

@@ -65,6 +65,12 @@ test.each<[string, ProjectModel, string, RegExp]>([
     /^lost-work: .* in db: orders as unpaid/,
   ],
   [
+    'does so with that field ignored',
+    shop([UNPAID, update('orders', 'paid', IGNORES)], undefined, { ignored: ['Orders.Status'] }),
+    'cut api -> db',
+    /^passes:/,
+  ],
+  [
     'leaves a second, unpaid order',
     shop([{ ...UNPAID, ...RETRIES }, update('orders', 'paid')]),
     'cut api -> db',
