@@ -8,9 +8,6 @@ import { recoveredMs, type Ledger, type Period } from './ledger.ts';
 import { isIncomplete, outcomesOf, type TalliedWrite } from './outcome.ts';
 import { totalOf, type Total } from './total.ts';
 
-export { ARRIVAL_MS, recoveredMs } from './ledger.ts';
-export { isNowhere, type TalliedWrite } from './outcome.ts';
-
 /** A destination that has changed within this time may still be working through a backlog. */
 export const BACKLOG_MS = 10_000;
 
