@@ -48,7 +48,7 @@ export function compare(series: Series, target: Target): Comparison | null {
     series.acknowledgedIn(round).length > 0 &&
     !round.writes.some(({ status, isThrottled }) => status === null || isThrottled);
   const [first] = series.of('in-turn');
-  const inTurn = first === undefined ? NaN : stored(first);
+  const inTurn = first === undefined ? NaN : holdsEveryCopy(series, target) ? 2 : stored(first);
   const nothing = { series, target, inTurn, races: [], witnesses: [], wanted: [] };
   if (first?.writes[0] === undefined || !series.request.isAcknowledged(first.writes[0]) || !isServed(first))
     return { ...nothing, doubt: 'rejected' };
@@ -79,6 +79,11 @@ export function compare(series: Series, target: Target): Comparison | null {
   const cause = served.length === 0 ? 'rejected' : read.length === 0 ? 'unread' : 'no-overlap';
   return { ...nothing, witnesses, wanted, doubt: deciding.every((kind) => countOf(kind) > 0) ? null : cause };
 }
+
+/** A counter cannot say whose row came late. If it has every copy in the end, it has the second one in turn too. */
+const holdsEveryCopy = (series: Series, { destination }: Target): boolean =>
+  destination.counter !== null &&
+  series.rounds.reduce((sum, round) => sum + series.storedIn(round, destination) - round.writes.length, 0) >= 0;
 
 const raceOf = (effect: Race['effect'], [first, ...others]: readonly Round[], sent: readonly Round[]): Race[] =>
   first === undefined ? [] : [{ effect, rounds: [first, ...others], total: new Set([...sent, ...others]).size }];

@@ -13,11 +13,23 @@ import { isOnPlace, tableOf } from './targets.ts';
 /** A destination that no call names comes last in `position`. */
 type Explanation = { race: RaceProof; remedy: ResilienceMessage; position: Overlap['position'] };
 
-/** The read on which both writes relied: the last of the destination, of a table that they update, or else of anything. */
-function readOf({ pairs }: Overlap, { target, series }: Comparison): CallPair | undefined {
+/**
+ * The read on which both writes relied. In order of preference: of a marked row that they share and update, such as a cart;
+ * of the destination; of another table that they update; of anything.
+ */
+function readOf({ pairs }: Overlap, { target, series }: Comparison, effect: Race['effect']): CallPair | undefined {
   const updated = new Set(series.calls.filter((call) => /^update /i.test(nameOf(call))).map(tableOf));
   const reads = pairs.filter(([call]) => !mayWrite(call) && !isHousekeeping(call));
+  const isOwnState = (call: Call): boolean =>
+    updated.has(tableOf(call)) &&
+    series.targets.some(
+      ({ destination }) =>
+        destination.counter === null &&
+        isOnPlace(call, destination.place) &&
+        series.of('same').every((round) => series.storedIn(round, destination) === 1),
+    );
   return (
+    reads.findLast(([call]) => effect === 'duplicate' && isOwnState(call)) ??
     reads.findLast(([call]) => isOnPlace(call, target.destination.place)) ??
     reads.findLast(([call]) => updated.has(tableOf(call))) ??
     reads.findLast(([call]) => tableOf(call) !== '') ??
@@ -30,7 +42,7 @@ export function explain(comparison: Comparison, { effect, rounds }: Race): Expla
   const pairsIn = (round: Round): number => overlapOf(series, round, target).pairs.length;
   const round = rounds.reduce((best, other) => (pairsIn(other) > pairsIn(best) ? other : best));
   const overlap = overlapOf(series, round, target);
-  const read = readOf(overlap, comparison);
+  const read = readOf(overlap, comparison, effect);
   const writes = overlap.writes.slice(0, 2);
   // Within a transaction, the connection shows which write follows which read.
   if (read?.[0].callerPort !== writes[0]?.callerPort && read?.[0].callerPort === writes[1]?.callerPort)

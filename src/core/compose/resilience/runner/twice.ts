@@ -150,7 +150,11 @@ class SeriesRun {
     const round = series.rounds.at(-1);
     const hasArrived = ({ destination }: Target): boolean =>
       round === undefined || series.storedIn(round, destination) >= series.acknowledgedIn(round).length;
-    yield* this.#poll(() => series.targets.every(hasArrived), this.#lagMs, sinceMs);
+    // The delay can make work late that the learning saw at once, and a counter would credit it to the next round.
+    const awaited = series.targets.filter(
+      ({ destination }) => this.#lagMs > 0 || (destination.counter !== null && kind !== 'different'),
+    );
+    yield* this.#poll(() => awaited.every(hasArrived), Math.max(JOB_MS, this.#lagMs), sinceMs);
   }
 
   *#poll(isDone: () => boolean, limitMs: number, sinceMs?: number): Procedure {
