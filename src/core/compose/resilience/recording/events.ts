@@ -104,6 +104,8 @@ export type KnownConnection = z.infer<typeof connection>;
 /** One of the user's requests, with its responses before the first fault. */
 const ownRequest = z.object({
   request: text,
+  /** The name of its GraphQL operation. */
+  operation: text.optional(),
   hasCredentials: z.boolean(),
   isRedacted: z.boolean(),
   responses: z.array(z.object({ status: z.number(), location: text.nullable(), isLoginRedirect: z.boolean() })),
