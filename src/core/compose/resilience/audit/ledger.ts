@@ -54,7 +54,8 @@ export class Ledger {
 
   add(event: RecordedEvent): void {
     if (event.type === 'audit') this.setup = event;
-    else if (event.type === 'workload') this.#labels = event.requests.map(({ request }) => request);
+    else if (event.type === 'workload')
+      this.#labels = event.requests.map(({ request, operation }) => (operation ? `${request} #${operation}` : request));
     else if (event.type === 'counted') this.#count(event);
     else if (event.type === 'write') {
       this.writes.set(event.serial, event);
