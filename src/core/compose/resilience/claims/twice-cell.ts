@@ -86,11 +86,11 @@ function valuesOf({ name }: Series, some: readonly Pick<Comparison, 'target'>[])
   return { request: name, places: [...keys.slice(0, PLACES_MAX), ...more].join(', ') };
 }
 
-/** One weak spot for each effect. Its cause is at the destination that is written first. */
+/** One weak spot for each effect. Its cause is at the first destination that is checked, or else written. */
 function racesIn(series: Series, all: readonly Comparison[]): Weakness[] {
   const found = all
     .flatMap((one) => one.races.map((shown) => ({ ...one, shown, ...explain(one, shown) })))
-    .toSorted((a, b) => a.position - b.position);
+    .toSorted((a, b) => Number(b.wasChecked) - Number(a.wasChecked) || a.position - b.position);
   return [...Map.groupBy(found, ({ shown }) => shown.effect)].flatMap(([effect, group]) =>
     group.slice(0, 1).map((first): Weakness => {
       const values = { ...valuesOf(series, group), count: first.shown.rounds.length, total: first.shown.total };

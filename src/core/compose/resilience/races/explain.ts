@@ -10,8 +10,8 @@ import type { RaceProof, RaceSide } from './proof.ts';
 import type { Round } from './rounds.ts';
 import { isOnPlace, tableOf } from './targets.ts';
 
-/** A destination that no call names comes last in `position`. */
-type Explanation = { race: RaceProof; remedy: ResilienceMessage; position: Overlap['position'] };
+/** A destination that no call names comes last in `position`. `wasChecked`: both looked for rows in it first. */
+type Explanation = { race: RaceProof; remedy: ResilienceMessage; position: Overlap['position']; wasChecked: boolean };
 
 /**
  * The read on which both writes relied. In order of preference: of a marked row that they share and update, such as a cart;
@@ -65,6 +65,9 @@ export function explain(comparison: Comparison, { effect, rounds }: Race): Expla
   return {
     race: { request: series.name, place: target.destination.key, effect, stored, sides: [sideOf(0), sideOf(1)] },
     remedy: remedyFor(comparison, effect, read?.[0]),
+    wasChecked:
+      !target.destination.counter?.field &&
+      overlap.pairs.some(([call]) => !mayWrite(call) && isOnPlace(call, target.destination.place)),
     position: writes.some((call) => isOnPlace(call, target.destination.place)) ? overlap.position : Number.MAX_VALUE,
   };
 }
