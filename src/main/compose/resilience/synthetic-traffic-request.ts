@@ -5,7 +5,7 @@ import { formatTraceparent } from '#algorithms/trace-context.ts';
 import { messageOf } from '#protocol/errors.ts';
 import { TRACEPARENT_HEADER } from '#protocol/traces.ts';
 import { hasCredentials, splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
-import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
+import { isWrite, operationOf, withMark } from '#core/compose/workload/marked-request.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
@@ -151,6 +151,7 @@ export class RepeatedRequest {
     const hasHost = Object.keys(headers).some((name) => name.toLowerCase() === 'host');
     return {
       request: this.label,
+      operation: operationOf(this.spec),
       hasCredentials: hasCredentials(this.spec),
       isRedacted: hasCredentials(this.spec) || hasHost || splitAddress(address).query !== '',
       // Fall back to the last response, because a very slow request may have had no response since `startMs`.

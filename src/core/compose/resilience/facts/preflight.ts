@@ -17,6 +17,8 @@ const inEnglish: Translate = ({ text, values }) => english(text, values);
 export type RequestCheck = {
   /** The method and target, such as `GET web:8000/orders`. */
   request: string;
+  /** The name of its GraphQL operation. */
+  operation?: string;
   /** The most frequent status; null if no response arrived. */
   status: number | null;
   /** The path that a redirect leads to. */
@@ -75,7 +77,15 @@ export function checkRequest(
     if ((byStatus[0]?.length ?? 0) < MIN_STABLE_RATIO * responses.length) return 'unstable';
     return services?.length === 1 ? 'shallow' : null;
   })();
-  const check = { request, status, location, services, isRedacted, problem };
+  const check = {
+    request,
+    ...(evidence.operation && { operation: evidence.operation }),
+    status,
+    location,
+    services,
+    isRedacted,
+    problem,
+  };
   const statuses = byStatus.map((group) => `${group.length} × ${group[0]?.status}`).join(', ');
   const values = { request, status: statusText(check), statuses, service: services?.[0] ?? '' };
   const cause = problem === 'error' && status < 400 ? 'failed' : problem;
@@ -120,10 +130,11 @@ export function describeReach({ status, services }: RequestCheck): PreflightMess
 export function requestLines({ requests = [] }: { requests?: readonly RequestCheck[] }): string[] {
   const widthOf = (text: (check: RequestCheck) => string): number =>
     Math.max(...requests.map((one) => text(one).length));
-  const [requestWidth, statusWidth] = [widthOf(({ request }) => request), widthOf(statusText)];
+  const labelOf = ({ request, operation }: RequestCheck): string => (operation ? `${request} #${operation}` : request);
+  const [requestWidth, statusWidth] = [widthOf(labelOf), widthOf(statusText)];
   return requests.map(
     (check) =>
-      `${check.request.padEnd(requestWidth)}  ${statusText(check).padEnd(statusWidth)}  ${inEnglish(describeReach(check))}`,
+      `${labelOf(check).padEnd(requestWidth)}  ${statusText(check).padEnd(statusWidth)}  ${inEnglish(describeReach(check))}`,
   );
 }
 
