@@ -13,7 +13,7 @@ export type ResilienceProgress = {
    * did not recover, or `restoring` the project at the end.
    */
   step: 'waiting' | 'watching' | 'restarting' | 'trying' | 'restoring';
-  /** The trial that started last; null before the first. */
+  /** The trial that started last, preferably one with frequent traffic; null before the first. */
   trial: { fault: FaultName; edge: string } | null;
   done: number;
   /** The number of planned checks, of which `done` have run. 0 until the first fault, and constant from then on. */

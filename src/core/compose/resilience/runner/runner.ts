@@ -115,7 +115,8 @@ export class Runner {
     const rest = new Map(
       [...this.#running].map(([job, { startMs }]) => [job, Math.max(0, durationOf(job) - (nowMs - startMs))]),
     );
-    const last = [...this.#running.keys()].at(-1);
+    const jobs = [...this.#running.keys()];
+    const last = jobs.findLast((job) => !isQuiet(job)) ?? jobs.at(-1);
     const report = assessment.plan && buildReport(assessment, nowMs);
     return {
       step,
@@ -123,9 +124,7 @@ export class Runner {
       ...this.#checks,
       leftMs: remainingMs(this.#waiting, rest, durationOf, { ...knowledge, dueMs: this.#suspicions.dueMs - nowMs }),
       suspicions: this.#suspicions.all,
-      running: [...this.#running.keys()].flatMap(({ fault, subjects }) =>
-        subjects.map((subject) => ({ ...subject, fault })),
-      ),
+      running: jobs.flatMap(({ fault, subjects }) => subjects.map((subject) => ({ ...subject, fault }))),
       ...(report && { report, warnings: report.notes, requests: report.requests ?? [] }),
     };
   }
