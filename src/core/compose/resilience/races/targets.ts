@@ -44,7 +44,10 @@ export function targetsOf(normal: Normal, { own, destinations }: AuditedRequest)
       (a, b) =>
         Number(isAwaited(b)) - Number(isAwaited(a)) || Number(isDatabase(b.protocol)) - Number(isDatabase(a.protocol)),
     );
-    const usage = candidates.find(writeOn) ?? candidates.find(({ calls }) => calls.some(mayWrite)) ?? candidates[0];
+    // A worker that made few calls during the observation is not on the path.
+    const others = normal.usages.filter(({ from, to }) => to === place.store && from !== OUTSIDE && from !== to);
+    const usage =
+      [...candidates, ...others].find(writeOn) ?? candidates.find(({ calls }) => calls.some(mayWrite)) ?? candidates[0];
     if (usage === undefined) return [];
     const write = writeOn(usage);
     const isJob = write !== undefined && usage.roles.get(nameOf(write)) === 'background';
@@ -54,7 +57,7 @@ export function targetsOf(normal: Normal, { own, destinations }: AuditedRequest)
 
 /** The check that guards a write may be in another store than the write, as a key in Redis is. */
 export const delayedFor = (normal: Normal, own: number, targets: readonly Target[]): Usage[] =>
-  pathOf(normal, own).filter(
+  [...new Set([...pathOf(normal, own), ...targets.map(({ usage }) => usage)])].filter(
     (usage) =>
       (isToStore(usage) && awaitedBy(normal, own)(usage)) ||
       targets.some((target) => target.usage === usage || (target.usage.from === usage.from && isToStore(usage))),

@@ -34,9 +34,13 @@ export function* observeWrites(run: Run): Procedure {
   const { writers, ledger } = run.assessment.audit;
   const beganMs = run.nowMs;
   let startMs = beganMs;
+  const hasHung = (request: number): boolean =>
+    [...ledger.writes.values()].some(
+      (one) => one.own === request && one.status === null && one.atMs - one.startMs > STARTUP_MS,
+    );
   yield* run.perform({ type: 'send-writes', requests: [] });
   for (let copies = 0; copies < OBSERVED_COPIES; copies += 1) {
-    for (const request of writers) yield* run.perform({ type: 'send-burst', request, count: 1 });
+    for (const request of writers) if (!hasHung(request)) yield* run.perform({ type: 'send-burst', request, count: 1 });
     const isStarting = ![...ledger.writes.values()].some(({ status }) => status !== null && status < 500);
     // The pauses tell a write's calls from those of a job.
     yield* run.wait(isStarting ? STARTUP_MS / 15 : POLL_MS);
