@@ -10,6 +10,8 @@ test.each([
   ['qemu-system-x86_64 -m 512', ['qemu-system-x86_64']],
   ['python3 /usr/bin/celery worker -c 2', ['python3', 'celery']],
   ['python -m celery worker', ['python', 'celery']],
+  ['python manage.py rqworker high', ['python', 'manage.py', 'rqworker']],
+  ['python /usr/bin/watchfiles --filter python celery.__main__.main', ['python', 'watchfiles', 'celery']],
   ['[celeryd: celery@host:MainProcess] -active-', ['celeryd']],
   ['python3 -c connect("s3cret")', ['python3']],
   ['/bin/prometheus-alertmanager --config.file /etc/prometheus', ['prometheus-alertmanager']],

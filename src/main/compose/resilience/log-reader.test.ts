@@ -8,7 +8,7 @@ import { readLogs } from './log-reader.ts';
 async function read(normal: string[], unusual: Iterable<string>) {
   const [closing, done] = [new AbortController(), Promise.withResolvers<void>()];
   onTestFinished(() => closing.abort());
-  const [run, texts] = [{ startedAtMs: 1, trialCount: 0 }, new Map<string, string>()];
+  const [run, texts] = [{ startedAtMs: 1, trialCount: 0, timeline: { exits: [] } }, new Map<string, string>()];
   let atMs = Date.UTC(3000);
   const line = (text: string): LogPush => ({ atMs: (atMs += 100), stream: 'stdout', text });
   async function* stream(): AsyncGenerator<LogPush> {

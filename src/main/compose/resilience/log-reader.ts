@@ -12,6 +12,7 @@ import { SourceFiles } from './source-files.ts';
 const BUDGET = { periodMs: 4_000, bytes: 1_000_000, bytesPerLine: 100 };
 /** A log is reopened with this many earlier lines, which include the cause of an exit. */
 const TAIL_LINES = 200;
+const EXIT_POLL_MS = 100;
 /** For each service. Unusual patterns are limited by level, so that chatter leaves room for errors. */
 const [NORMAL_PATTERNS_MAX, PATTERNS_MAX] = [20_000, 500];
 /** A pattern is recorded at most this often. */
@@ -21,7 +22,11 @@ type Context = {
   client: Pick<Client, 'call' | 'stream'>;
   closed: AbortSignal;
   /** What is logged before the first trial is normal. */
-  run: { readonly startedAtMs: number; readonly trialCount: number };
+  run: {
+    readonly startedAtMs: number;
+    readonly trialCount: number;
+    timeline: { exits: readonly { service: string }[] };
+  };
   /** Receives the text of each pattern, by its key. */
   texts?: Map<string, string> | undefined;
 };
@@ -94,11 +99,16 @@ class ServiceLog {
       : null;
   }
 
+  get #exitCount(): number {
+    return this.#context.run.timeline.exits.filter(({ service }) => service === this.#service).length;
+  }
+
   async #follow(node: string): Promise<void> {
     const { client, closed } = this.#context;
     const splitters = { stdout: new EntrySplitter(), stderr: new EntrySplitter() };
     this.#splitters.push(splitters.stdout, splitters.stderr);
     for (let sinceMs = Date.now(); ; this.#closed.delete(node)) {
+      const exits = this.#exitCount;
       const excess = new AbortController();
       let [bytes, periodEndMs] = [0, 0];
       const signal = AbortSignal.any([closed, excess.signal]);
@@ -117,7 +127,9 @@ class ServiceLog {
       if (!excess.signal.aborted) return;
       this.#closed.add(node);
       this.#hasSkipped = true;
-      await delay(Math.max(0, periodEndMs - Date.now()), undefined, { signal: closed });
+      // The last lines before an exit must be read before the next start buries them.
+      while (Date.now() < periodEndMs && this.#exitCount === exits)
+        await delay(EXIT_POLL_MS, undefined, { signal: closed });
     }
   }
 
@@ -148,7 +160,10 @@ class ServiceLog {
       ...(isShutdown && { isShutdown }),
       ...(frames.length > 0 && { hasTrace: true as const }),
     };
-    this.#files.originOf(entry).then((origin) => (tracked.pattern = { id, level, ...traits, ...origin })).catch(() => this.#pending.delete(tracked));
+    this.#files
+      .originOf(entry)
+      .then((origin) => (tracked.pattern = { id, level, ...traits, ...origin }))
+      .catch(() => this.#pending.delete(tracked));
     return tracked;
   }
 }
