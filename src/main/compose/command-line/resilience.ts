@@ -9,6 +9,7 @@ import type { Client, OpenProjectInput } from '#contract/contract.ts';
 import { resilienceStart, type ResilienceStart, type ResilienceState } from '#contract/resilience-schema.ts';
 import { parseDuration, parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
+import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
@@ -133,6 +134,7 @@ async function runOrReplay(
   if ((file === undefined) === (project === undefined))
     throwUsageError('name either a project, or a recording with --replay');
   checkLearnOptions(ports, options);
+  if (options.rate !== undefined) gapOfRate(options.rate);
   const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
   // A baseline without `services` is of a release that saw only the project's own traffic.
   const findsRequests = baseline === null || baseline.services !== undefined;
