@@ -12,8 +12,10 @@ import type { Copy, Exchange, RepeatedRequest, Supply } from './synthetic-traffi
 
 /** The time between two copies is that of their preparation, within these limits. Each copy has to be prepared ahead. */
 const [MIN_GAP_MS, MAX_GAP_MS] = [400, 1_000];
-/** Under a rate limit, the copies that this time allows last long enough. */
-const FILL_MS = 120_000;
+/** If the first stock takes longer than this, it stays smaller, and its copies are sent more slowly. */
+const FILL_MS = 60_000;
+/** The last seconds of a stock are stretched by this factor, because the observation or a fault may last longer. */
+const [RESERVE_MS, RESERVE_FACTOR] = [9_000, 3];
 
 type Context = { nodes(): Promise<readonly NodeSnapshot[]>; signal: AbortSignal; record(event: RecordedEvent): void };
 
@@ -24,7 +26,7 @@ class LearnedSupply implements Supply {
   readonly #chain: Chain;
   readonly #context: Context;
   readonly #stock: CopyStock<Copy>;
-  readonly gapMs: number;
+  #gapMs: number;
   readonly #wasSent = new Map<number, boolean>();
   readonly #noted = new Set<string>();
   #rejectedStep = '';
@@ -33,14 +35,16 @@ class LearnedSupply implements Supply {
 
   constructor(request: RepeatedRequest, chain: Chain, context: Context) {
     [this.#request, this.#chain, this.#context] = [request, chain, context];
-    this.gapMs = Math.min(MAX_GAP_MS, Math.max(MIN_GAP_MS, chain.prepareMs));
+    this.#gapMs = Math.min(MAX_GAP_MS, Math.max(MIN_GAP_MS, chain.prepareMs));
     this.#stock = new CopyStock(chain.isExclusive);
     // The observation sees only the last step.
     this.#stock.isSealed = true;
   }
 
   get isDue(): boolean {
-    return Date.now() - this.#takenMs >= this.gapMs;
+    const { isSealed, copies } = this.#stock;
+    const isLow = isSealed && !this.#chain.isExclusive && copies.length * this.#gapMs < RESERVE_MS;
+    return Date.now() - this.#takenMs >= this.#gapMs * (isLow ? RESERVE_FACTOR : 1);
   }
 
   follow(action: Action): void {
@@ -49,8 +53,15 @@ class LearnedSupply implements Supply {
     if (action.type === 'renew-login') this.#stock.clear();
   }
 
-  async fill(count: number): Promise<number> {
-    const [nodes, endMs] = [await this.#context.nodes(), Date.now() + FILL_MS];
+  async fillFor(ms: number): Promise<void> {
+    // Once the rate has been observed, it must not change.
+    const isFirst = this.#wasSent.size === 0 && !this.#chain.isExclusive;
+    const stocked = await this.fill(Math.ceil(ms / this.#gapMs), isFirst ? FILL_MS : undefined);
+    if (isFirst) this.#gapMs = Math.min(MAX_GAP_MS, Math.max(this.#gapMs, ms / stocked));
+  }
+
+  async fill(count: number, limitMs = 2 * FILL_MS): Promise<number> {
+    const [nodes, endMs] = [await this.#context.nodes(), Date.now() + limitMs];
     const { signal } = this.#context;
     this.#rejectedStep = '';
     const stocked = await this.#stock.fill(count, async () =>
@@ -134,7 +145,7 @@ export class LearnedSupplies {
   }
 
   async fillFor(ms: number): Promise<void> {
-    for (const supply of this.#supplies) await supply.fill(Math.ceil(ms / supply.gapMs));
+    for (const supply of this.#supplies) await supply.fillFor(ms);
   }
 
   withoutSteps(reading: Reading): Reading {

@@ -104,7 +104,13 @@ export class Notebook {
     const own = new Set(withoutBackground(observed, (atUs) => spansAt(atUs).length > 0));
     const isOfRead = (call: ObservedRequest): boolean =>
       own.has(call) && spansAt(call.askedUs).every(({ isRead }) => isRead);
-    for (const noted of this.history) this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
+    for (const noted of this.history) {
+      this.#calls.set(
+        noted,
+        this.callsOf(noted).filter((call) => call.write === undefined || own.has(call)),
+      );
+      this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
+    }
   }
 
   /** Turns a read into a write if these calls of it store something. Returns whether it did. */

@@ -108,7 +108,7 @@ function describeResult({ connections, rejected, said, steps, chain }: Result): 
     ...(rejected ? [] : [message(`resilience.learn.${names === '' ? 'shallow' : 'reaches'}`, { names })]),
     ...said,
     ...(changesMail ? [message('resilience.learn.recipient')] : []),
-    ...(chain?.isExclusive ? [message('resilience.learn.exclusive')] : []),
+    ...(chain ? [message(`resilience.learn.${chain.isExclusive ? 'exclusive' : 'prepared'}`)] : []),
   ];
 }
 

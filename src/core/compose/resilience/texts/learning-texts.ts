@@ -67,6 +67,11 @@ export const learningTexts = {
     'les adresses e-mail prennent le domaine example.com',
     'las direcciones de correo usan el dominio example.com',
   ],
+  'resilience.learn.prepared': [
+    'copies are prepared before each fault, which can take a minute',
+    'les copies sont préparées avant chaque panne, ce qui peut prendre une minute',
+    'las copias se preparan antes de cada fallo, lo que puede tardar un minuto',
+  ],
   'resilience.learn.exclusive': [
     'only one copy can be prepared at a time, so its steps meet the faults too',
     'une seule copie peut être préparée à la fois : ses étapes subissent aussi les pannes',
