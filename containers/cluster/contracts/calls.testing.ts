@@ -187,7 +187,8 @@ export const CALLS = {
   b7882f45: callsB7882f45,
   a295cf7c: callsA295cf7c,
   '9c288f00': calls9c288f00,
-  // This release added no route, and the earlier calls are pinned above.
+  // These releases added no route, and the earlier calls are pinned above.
   c42178da: callsB7882f45,
+  '2c20a8f8': callsB7882f45,
 };
 export type Release = keyof typeof CALLS;

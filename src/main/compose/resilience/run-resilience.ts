@@ -128,6 +128,7 @@ async function startWorkload(
     learned,
     signal,
     prefix,
+    isHeld = () => false,
   }: RunOptions,
   project: Project,
   recorder: Recorder,
@@ -135,10 +136,8 @@ async function startWorkload(
 ): Promise<Effects> {
   const lookups = readRequestsOf([...reads, ...(learned?.reads ?? [])], (await project.snapshot()).nodes);
   const counter = new AuditCounter(client, lookups, project.closed, storeLogin, prefix);
-  const traffic = await startTraffic(project, requests, recordingObserver(recorder, counter, record), {
-    expected,
-    rate,
-  });
+  const observer = { ...recordingObserver(recorder, counter, record), isHeld };
+  const traffic = await startTraffic(project, requests, observer, { expected, rate });
   recorder.targets = traffic.requests.map(({ target }) => target);
   for (const lookup of lookups) lookup.pace = traffic.requests.find(({ target }) => target.service === lookup.service);
   const ended = AbortSignal.any([signal, project.closed]);
