@@ -47,6 +47,8 @@ const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 
 /** Receives what the taps cannot report. */
 export type Observer = {
+  /** Whether the service must get no request now, as if it were down. */
+  isHeld(service: string): boolean;
   /** Each repetition that no tap can read, when it begins and when it ends. */
   onUncaptured(request: ObservedRequest): void;
   onPace(pace: Pace): void;
@@ -166,7 +168,7 @@ export class RepeatedRequest {
   /** Sends the request once, when the pace allows it, unless too many are already in flight. Never rejects. */
   async send(nodes: readonly NodeSnapshot[], signal: AbortSignal): Promise<void> {
     if (!this.#request.isReachable(nodes)) return void (this.#error = `${this.#request.target.service} is down`);
-    if (this.inFlight >= MAX_IN_FLIGHT) return;
+    if (this.inFlight >= MAX_IN_FLIGHT || this.#observer.isHeld?.(this.target.service)) return;
     await this.#track(async (disconnect) => {
       const either = AbortSignal.any([signal, disconnect.signal]);
       const copy = (await this.takeTurn(either)) ? await this.prepare(nodes, either) : null;
