@@ -48,7 +48,7 @@ const randomHex = (bytes: number): string => randomBytes(bytes).toString('hex');
 /** Receives what the taps cannot report. */
 export type Observer = {
   /** Whether the service must get no request now, as if it were down. */
-  isHeld(service: string): boolean;
+  isHeld?(service: string): boolean;
   /** Each repetition that no tap can read, when it begins and when it ends. */
   onUncaptured(request: ObservedRequest): void;
   onPace(pace: Pace): void;
