@@ -57,7 +57,7 @@ export function reportPrinter(
     const summary = comparison && joinMessages(describeComparison(comparison, file));
     const text = json
       ? ''
-      : reportText(report, { width: process.stdout.columns ?? WIDTH, isVerbose, outputs, ...shown });
+      : reportText(report, { width: process.stdout.columns || WIDTH, isVerbose, outputs, ...shown });
     const remarks = [
       ...(unsent.length === 0
         ? []

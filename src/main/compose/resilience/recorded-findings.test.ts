@@ -56,9 +56,9 @@ test.each([
   ['dual-write', 'outbox'],
   ['job-not-retried', 'retry-job'],
   ['job-twice', 'unique-key'],
-  ['acks-first', 'finish-jobs keep-job'],
+  ['acks-first', 'keep-job'],
   ['redirects-anyway', 'respond-last'],
 ])('the defect %s gets the advice %s', (defect, advice) => {
   const fixes = findingsOf(reportOf(`audit/receipts-${defect}`)).map(({ fix }) => fix.map(({ text }) => text));
-  expect(fixes).toEqual([advice.split(' ').map((name) => `resilience.fix.${name}`)]);
+  expect(fixes).toEqual([[`resilience.fix.${advice}`]]);
 });

@@ -10,6 +10,8 @@ import { englishText, joinMessages } from '../texts/texts.ts';
 export type RowOptions = {
   /** Lists every setting with the link to its documentation, and in a terminal every check. */
   isVerbose?: boolean;
+  /** Gives one log line, and the settings without their notes. */
+  isBrief?: boolean;
   /** Only for a terminal: log text must reach no file. */
   outputs?: LogTexts;
   /** Paths in this folder, whose name ends with a separator, are shown relative to it. */
@@ -19,15 +21,19 @@ type Row = { label: 'Seen' | 'When' | 'Log' | 'Fix'; texts: string[] };
 
 export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const { seen, when, logNotes, fix, settings, moreSettings } = finding;
-  const { isVerbose = false } = options;
-  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, isVerbose));
+  const { isVerbose = false, isBrief = false } = options;
+  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) =>
+    settingText(isBrief ? { ...one, note: null } : one, isVerbose),
+  );
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
     { label: 'When', texts: [`${joinMessages(when)}.`] },
     { label: 'Log', texts: [...logTexts(finding, options), ...logNotes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...ignoreOffer(finding)].join(' '), ...advice] },
   ];
-  return rows.filter(({ texts }) => texts.length > 0);
+  return rows
+    .filter(({ texts }) => texts.length > 0)
+    .map(({ label, texts }) => ({ label, texts: isBrief && label === 'Log' ? texts.slice(0, 1) : texts }));
 }
 
 export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = '' }: RowOptions): string[] {

@@ -15,6 +15,8 @@ import { checkOptions, findingRows, logTexts, type RowOptions } from './finding-
 
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
 const LEGEND = '✓ fine  ~ slower  ✗ fails (expected)  ! weak spot  ? inconclusive';
+/** Findings that take more lines than about one screen are printed in their brief form. */
+const FINDING_LINES_MAX = 48;
 
 export type TextOptions = RowOptions & {
   width: number;
@@ -36,10 +38,12 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
       options.width,
     );
   });
+  const findings = findingSections(report, options);
+  const isLong = joinSections(findings).split('\n').length > FINDING_LINES_MAX;
   const sections = [
     retestLines(report),
     [`${headlineOf(report)}.`],
-    ...findingSections(report, options),
+    ...(isLong && !options.isVerbose ? findingSections(report, { ...options, isBrief: true }) : findings),
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
@@ -47,8 +51,11 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
       (line) => wrap('', `${line}.`, options.width, 2),
     ),
   ];
-  return sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
+  return joinSections(sections);
 }
+
+const joinSections = (sections: readonly string[][]): string =>
+  sections.flatMap((lines) => (lines.length === 0 ? [] : lines.join('\n'))).join('\n\n');
 
 export const fixLine = ({ edge, fault, now, was }: Fix): string =>
   `Fixed: ${edgeText(edge)}, ${fault}: ${englishText(now)} (was: ${englishText(was)}).`;
@@ -87,7 +94,7 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
       width,
     );
   };
-  const hasMore = findings.some(({ isToReview, settings }) => isToReview || settings.length > 0);
+  const hasMore = options.isBrief || findings.some(({ isToReview, settings }) => isToReview || settings.length > 0);
   const review =
     toReview.length === 0
       ? []
@@ -96,7 +103,7 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
         : [['To review', ...toReview.map(brief), check(...toReview)]];
   const hints = [
     findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
-    hasMore && !isVerbose ? '--verbose adds further advice, with links.' : [],
+    hasMore && !isVerbose ? '--verbose adds details and further advice, with links.' : [],
   ].flat();
   return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
 }

@@ -15,17 +15,25 @@ type Cause = {
 const MAY_BE_INTENDED = new Set<WeaknessKind>(['crashes', 'health-check-lies', 'cache-needed']);
 
 export const countOf = ({ said }: ReportedWeakness): number => Number(said.values?.['count'] ?? 0);
-export const needsNoFault = ({ said }: ReportedWeakness): boolean => said.text.startsWith('resilience.weak.unfaulted.');
+export const needsNoFault = ({ said }: Pick<ReportedWeakness, 'said'>): boolean =>
+  said.text.startsWith('resilience.weak.unfaulted.');
 
 /** Two requests side by side show most, then a single call that was cut, then a place in the code. */
 function precisionOf({ race, circumstances: { cuts, log = [] } = {} }: ReportedWeakness): number {
-  return 8 * Number(race !== undefined) + 4 * Number(cuts !== undefined) + 2 * Number(log[0]?.source !== undefined) + Number(log.length > 0);
+  return (
+    8 * Number(race !== undefined) +
+    4 * Number(cuts !== undefined) +
+    2 * Number(log[0]?.source !== undefined) +
+    Number(log.length > 0)
+  );
 }
 
 /** Equal for weak spots that one change fixes. */
 function causeOf(weakness: ReportedWeakness): string {
   const { kind, edge, said, remedy, proof, race, circumstances } = weakness;
   if (needsNoFault(weakness) || race) return JSON.stringify(said);
+  // A worker that loses jobs lacks their redelivery, whatever interrupts them.
+  if (proof && circumstances?.worker && kind !== 'repeated-write') return [edge.from, proof.request].join(' ');
   if (proof) return [edge.from, proof.request, remedy.text].join(' ');
   // A timeout is missing from a client's settings, wherever the wait is logged.
   if (kind === 'no-timeout') return `${kind} ${remedy.text}`;

@@ -9,6 +9,7 @@ import { LogIndex, logKey, type Logged, type LogQuery } from '../logs/log-index.
 import type { RecordedEvent } from '../recording/events.ts';
 import { startedIn } from '../recording/timeline.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
+import { needsNoFault } from './causes.ts';
 import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
 import { serviceOf } from './report.ts';
 import { copiesOf, LOG_LAG_MS, stripOf, wrongAmong, type Copy } from './write-strip.ts';
@@ -41,7 +42,9 @@ export class Explainer {
   forCheck(facts: CheckFacts): Explain {
     const check = trafficOfCheck(facts, this.#writers);
     return ({ cell, ...attempt }) => {
-      const weaknesses = cell.weaknesses.map((one) => ({ ...one, circumstances: this.#circumstances(check, one) }));
+      const weaknesses = cell.weaknesses.map((one) =>
+        needsNoFault(one) ? one : { ...one, circumstances: this.#circumstances(check, one) },
+      );
       const proven =
         check.fault === 'cut' ? weaknesses.flatMap(({ kind, proof }) => (proof ? { kind, proof } : [])) : [];
       const logOf = ({ range }: Copy): LogLine[] =>
@@ -112,7 +115,11 @@ function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind
 }
 
 /** Where in time the lines that explain the weak spot are. */
-function periodsOf(check: CheckTraffic, { kind, proof, evidence }: Weakness, sample: Sample): Omit<LogQuery, 'services'> {
+function periodsOf(
+  check: CheckTraffic,
+  { kind, proof, evidence }: Weakness,
+  sample: Sample,
+): Omit<LogQuery, 'services'> {
   const { fault, during, signalMs, exitMs, worker } = check;
   // An exit or a repair may follow the end of the check. Under `start`, the first exit is the requested one.
   const endMs = Math.max(check.endMs, during.startMs + (evidence?.watchedMs ?? 0));

@@ -7,12 +7,12 @@ import { message, type ResilienceMessage } from '../message.ts';
 import { causesOf, countOf, needsNoFault } from './causes.ts';
 import { edgeLabel } from './coverage.ts';
 import type { Finding, ServiceSetting } from './finding.ts';
-import { releaseHint } from './remedy.ts';
+import { releaseHint, withoutOverlap } from './remedy.ts';
 import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
 /** Of more weak spots than this, a finding describes only those that differ. Its `when` names all. */
 const DESCRIBED_MAX = 3;
-const [REMEDIES_MAX, CALLS_NAMED_MAX] = [2, 2];
+const CALLS_NAMED_MAX = 2;
 
 const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown = JSON.stringify): Item[] =>
   [...Map.groupBy(items, (item) => keyOf(item)).values()].flatMap((group) => group.slice(0, 1));
@@ -122,7 +122,7 @@ function fixOf(sightings: readonly ReportedWeakness[]): ResilienceMessage[] {
     specific.map(({ remedy }) => remedy),
     ({ text }) => text,
   );
-  return [...remedies.slice(0, REMEDIES_MAX), ...sightings.slice(0, 1).flatMap((one) => releaseHint(one) ?? [])];
+  return [...withoutOverlap(remedies), ...sightings.slice(0, 1).flatMap((one) => releaseHint(one) ?? [])];
 }
 
 function settingsOf(

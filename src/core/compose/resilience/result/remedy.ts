@@ -84,6 +84,14 @@ export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
   return remedy ?? RULES[kind]?.(weakness, project) ?? remedyFor(kind);
 }
 
+/** Each of these also saves the jobs that the later ones do. */
+const JOB_REMEDIES = ['queue-loses', 'keep-job', 'retry-job', 'finish-jobs'].map((name) => `resilience.fix.${name}`);
+
+export function withoutOverlap(remedies: readonly ResilienceMessage[]): ResilienceMessage[] {
+  const [widest] = JOB_REMEDIES.filter((key) => remedies.some(({ text }) => text === key));
+  return remedies.filter(({ text }) => text === widest || !JOB_REMEDIES.includes(text));
+}
+
 /** The weak spots that a library can cause by itself. Any failed call has a trace in its driver, so others prove nothing. */
 const LIBRARY_BUGS = new Set<WeaknessKind>(['caller-ends', 'crashes', 'no-recovery', 'pool-leak']);
 

@@ -29,14 +29,14 @@ export const remedyTexts: Record<ResilienceMessage['text'], Text> = {
     'Cuando falle la llamada de una tarea a {to}, reinténtela hasta lograrlo. Esa llamada pudo haberse servido, así que una segunda ejecución no debe guardar nada dos veces.',
   ],
   'resilience.fix.keep-job': [
-    'Keep each job in its queue until {from} has finished it, and soon deliver unfinished ones again. A second run must store nothing twice.',
-    'Gardez chaque tâche dans sa file jusqu’à ce que {from} l’ait terminée, et relivrez vite celles qui sont inachevées. Une seconde exécution ne doit rien stocker deux fois.',
-    'Mantenga cada tarea en su cola hasta que {from} la termine, y vuelva a entregar pronto las inacabadas. Una segunda ejecución no debe guardar nada dos veces.',
+    'Keep each job in its queue until {from} has finished it, and soon deliver failed or interrupted ones again. A second run must store nothing twice.',
+    'Gardez chaque tâche dans sa file jusqu’à ce que {from} l’ait terminée, et relivrez vite celles qui échouent ou sont interrompues. Une seconde exécution ne doit rien stocker deux fois.',
+    'Mantenga cada tarea en su cola hasta que {from} la termine, y vuelva a entregar pronto las fallidas o interrumpidas. Una segunda ejecución no debe guardar nada dos veces.',
   ],
   'resilience.fix.queue-loses': [
-    '{library} can lose a job on its way from Redis, before any retry applies. Record each job in your database, and queue the unfinished ones again.',
-    '{library} peut perdre une tâche à sa sortie de Redis, avant toute nouvelle tentative. Notez chaque tâche dans votre base, et remettez en file celles qui sont inachevées.',
-    '{library} puede perder una tarea al salir de Redis, antes de cualquier reintento. Anote cada tarea en su base de datos, y vuelva a encolar las inacabadas.',
+    '{library} can lose a job on its way from Redis, before any retry applies. Record each job in your database, and queue the unfinished ones again; they must be idempotent.',
+    '{library} peut perdre une tâche à sa sortie de Redis, avant toute nouvelle tentative. Notez chaque tâche dans votre base, et remettez en file celles qui sont inachevées ; elles doivent être idempotentes.',
+    '{library} puede perder una tarea al salir de Redis, antes de cualquier reintento. Anote cada tarea en su base de datos, y vuelva a encolar las inacabadas; deben ser idempotentes.',
   ],
   'resilience.fix.finish-jobs': [
     'On the stop signal, take no more jobs, and exit only when those in progress are done.',
