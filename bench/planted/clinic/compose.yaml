@@ -1,6 +1,7 @@
 name: planted-clinic
 services:
   api:
+    image: ${ORRERY_IMAGE:-node:24-slim}
     extends: { file: ../common.yaml, service: program }
     entrypoint: [/usr/bin/python3, -m, gunicorn, --threads=16, '--bind=:8000', 'app:app']
     working_dir: /app

@@ -1,6 +1,7 @@
 name: planted-forum
 services:
   api:
+    image: ${ORRERY_IMAGE:-node:24-slim}
     extends: { file: ../common.yaml, service: program }
     entrypoint: [/usr/bin/ruby, app.rb]
     working_dir: /app

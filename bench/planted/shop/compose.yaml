@@ -1,6 +1,7 @@
 name: planted-shop
 services:
   api:
+    image: ${ORRERY_IMAGE:-node:24-slim}
     extends: { file: ../common.yaml, service: program }
     entrypoint: [/usr/local/bin/node, server.js]
     working_dir: /app
