@@ -9,24 +9,41 @@ import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
 import { insideAddresses, membersOf } from './members.ts';
 
-const RULE: Omit<TapFault, 'peers'> = {
+const LEASE_MS = 600_000;
+const REFUSAL: Omit<TapFault, 'peers'> = {
   id: 'outside',
   direction: 'out',
   isInverted: true,
   openedBy: 'sender',
   effects: [{ kind: 'refusal', share: 1 }],
-  forMs: 600_000,
+  forMs: LEASE_MS,
+};
+/** Connection attempts are dropped and not refused, so that they succeed once they are retransmitted. */
+const ISOLATION: Omit<TapFault, 'peers'> = {
+  id: 'outside/isolation',
+  direction: 'in',
+  openedBy: 'sender',
+  effects: [{ kind: 'loss', share: 1 }],
+  forMs: LEASE_MS,
 };
 const CHECK_MS = 500;
 
 export class OutsideBlock {
   readonly #session: ProjectSession;
-  readonly #applied = new Map<Tap, { peers: string; atMs: number }>();
+  readonly #versions = new Map<Tap, string>();
+  /** The nodes that have tried to call the outside, and those of them that have exited, each with its latest exit. */
+  readonly #callers = new Set<string>();
+  readonly #isolated = new Map<string, symbol>();
   readonly #ended = new AbortController();
   #holders = 0;
 
   constructor(session: ProjectSession) {
     this.#session = session;
+    const stopWatching = session.taps.watchFlows((node, flows) => {
+      if (flows.some(({ direction, peer }) => direction === 'out' && session.taps.reachable?.includes(peer) === false))
+        this.#callers.add(node);
+    });
+    this.ended.addEventListener('abort', stopWatching);
     this.#keepRenewing().catch((error: unknown) => this.#ended.abort(error));
   }
 
@@ -49,40 +66,69 @@ export class OutsideBlock {
     return holding.move();
   }
 
+  /** Whether a container of this service is cut off from the project, and must get no write. */
+  isIsolated(service: string): boolean {
+    return [...this.#isolated.keys()].some((node) => [node, this.#session.find(node)?.service].includes(service));
+  }
+
+  /**
+   * Cuts a container that has exited off from the others, until it runs with the rule again. A busy Docker takes seconds
+   * to pause it after its start, and meanwhile it must get no work. Only containers that call the outside are affected.
+   */
+  noteExit(node: string): void {
+    if (!this.#callers.has(node) || this.ended.aborted) return;
+    this.#isolated.set(node, Symbol());
+    this.#applyRules().catch((error: unknown) => this.#ended.abort(error));
+  }
+
   /** Gives the rule to new taps, and the project's current addresses to all. */
   async renew(): Promise<void> {
+    const exits = [...this.#isolated];
+    if (exits.length > 0) await this.#session.refresh();
+    const blocked = await this.#applyRules();
+    const back = exits.filter(([node, exit]) => blocked.includes(node) && this.#isolated.get(node) === exit);
+    for (const [node] of back) this.#isolated.delete(node);
+    if (back.length > 0) await this.#applyRules();
+  }
+
+  /** Returns the nodes in which the rule is in force. */
+  async #applyRules(): Promise<string[]> {
     const containers = membersOf(this.#session);
     const owners = containers.filter(
       ({ container: { state, networkOf } }) =>
         (state === 'running' || state === 'paused') && !containers.some(({ container }) => container.id === networkOf),
     );
-    await Promise.all(owners.map(({ node }) => this.#renewAt(node)));
+    return (await Promise.all(owners.map(async ({ node }) => ((await this.#applyAt(node)) ? [node] : [])))).flat();
   }
 
-  async #renewAt(node: string): Promise<void> {
+  async #applyAt(node: string): Promise<boolean> {
     const { taps } = this.#session;
     const starting = taps.tapOf(node);
     if (starting === null)
       throw new OrreryError('outside-not-blocked', { reason: `${node} has no network of its own` });
     try {
       const tap = await starting;
-      if (!this.isHeld) return;
-      const [peers, last] = [insideAddresses(this.#session), this.#applied.get(tap)];
-      taps.reachable = peers;
-      if (last?.peers === peers.join() && Date.now() - last.atMs < RULE.forMs / 2) {
-        // This fails if the tap has died, and its rule with it.
-        await tap.probe();
-        return;
-      }
-      this.#applied.set(tap, { peers: '', atMs: 0 });
-      await tap.apply({ ...RULE, peers });
-      this.#applied.set(tap, { peers: peers.join(), atMs: Date.now() });
+      if (!this.isHeld) return false;
+      taps.reachable = insideAddresses(this.#session);
+      const isolated = taps.addressesOf([...this.#isolated.keys()].filter((other) => other !== node));
+      const peers = taps.reachable.filter((address) => !isolated.includes(address));
+      const version = JSON.stringify([peers, isolated, Math.floor(Date.now() / (LEASE_MS / 2))]);
+      const isCurrent = this.#versions.get(tap) === version;
+      this.#versions.set(tap, version);
+      // A tap executes commands in order. The probe fails if it has died, and its rules with it.
+      if (isCurrent) await tap.probe();
+      else await Promise.all([tap.apply({ ...REFUSAL, peers }), tap.apply({ ...ISOLATION, peers: isolated })]);
+      return true;
     } catch (cause) {
       await this.#session.refresh();
       const { code, message } = toOrreryError(cause);
-      const hasExited = code === 'container-gone' || taps.tapOf(node) !== starting;
-      if (!hasExited)
-        throw new OrreryError('outside-not-blocked', { reason: `${node}: ${message.replace(/\.$/, '')}` });
+      if (code === 'container-gone' || taps.tapOf(node) !== starting) return false;
+      // A block that has failed no longer ends an isolation, and the project has to be restored.
+      this.#isolated.clear();
+      await Promise.allSettled([...this.#versions.keys()].map((tap) => tap.heal(ISOLATION.id)));
+      const error = new OrreryError('outside-not-blocked', { reason: `${node}: ${message.replace(/\.$/, '')}` });
+      this.#ended.abort(error);
+      throw error;
     }
   }
 
@@ -98,6 +144,8 @@ export class OutsideBlock {
     if (this.isHeld) return;
     this.#ended.abort();
     this.#session.taps.reachable = null;
-    await Promise.allSettled([...this.#applied.keys()].map((tap) => tap.heal(RULE.id)));
+    await Promise.allSettled(
+      [...this.#versions.keys()].flatMap((tap) => [tap.heal(REFUSAL.id), tap.heal(ISOLATION.id)]),
+    );
   }
 }

@@ -49,7 +49,7 @@ export class OutsideGuard {
         const block = this.#blockOf(session);
         undo.use(await block.hold());
         undo.use(await gateStarts(session, block, this.#context));
-        return block.ended;
+        return block;
       },
     });
   }

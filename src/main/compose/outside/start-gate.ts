@@ -61,6 +61,10 @@ export async function gateStarts(
   });
   hooks.afterStart = pass;
   // A restart policy starts containers too.
-  docker.watchStarts(project.name, closing.signal, (id) => void pass(id).catch(() => undefined)).catch(() => undefined);
+  const onRun = (id: string, hasStarted: boolean): void => {
+    if (hasStarted) pass(id).catch(() => undefined);
+    else for (const { node, container } of session.containers) if (container.id === id) block.noteExit(node);
+  };
+  docker.watchRuns(project.name, closing.signal, onRun).catch(() => undefined);
   return undo.move();
 }

@@ -8,6 +8,7 @@ import { expectedCopies, type RunSize } from '#core/compose/resilience/planning/
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import { insideAddresses, membersOf } from './members.ts';
+import type { OutsideBlock } from './outside-block.ts';
 
 /** The hosts that the user has allowed, or else the choice to block all; and what each write's first copy called. */
 export type Consent = { allowed: Set<string>; blocks: boolean; tried: Map<string, OutsideCall[]> };
@@ -18,8 +19,8 @@ type Context = {
   signal: AbortSignal;
   consent: Consent;
   ask(messages: ResilienceMessage[]): Promise<OutsideAnswer>;
-  /** Blocks the outside until `undo` is disposed of. The signal aborts if the block fails. */
-  block(undo: AsyncDisposableStack): Promise<AbortSignal>;
+  /** Blocks the outside until `undo` is disposed of. */
+  block(undo: AsyncDisposableStack): Promise<OutsideBlock>;
 };
 
 /** The user chose not to repeat a write. */
@@ -36,8 +37,8 @@ export class Visit implements AsyncDisposable {
   readonly notes: ResilienceMessage[] = [];
   /** The run for which the calls are estimated. */
   size: RunSize = { faults: FAULT_NAMES, only: [], perSecond: 5 };
-  /** Null unless the outside is blocked. Aborts if the block fails. */
-  blockFailed: AbortSignal | null = null;
+  /** Null unless the outside is blocked. */
+  block: OutsideBlock | null = null;
   readonly #context: Context;
   readonly #undo = new AsyncDisposableStack();
   readonly #calls: OutsideCalls;
@@ -55,8 +56,7 @@ export class Visit implements AsyncDisposable {
     await using undo = new AsyncDisposableStack();
     const { policy, consent } = context;
     const visit = undo.use(new Visit(context));
-    if (policy === 'block' || (policy === 'ask' && consent.blocks))
-      visit.blockFailed = await context.block(visit.#undo);
+    if (policy === 'block' || (policy === 'ask' && consent.blocks)) visit.block = await context.block(visit.#undo);
     undo.move();
     return visit;
   }
@@ -93,7 +93,7 @@ export class Visit implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const attempts = (): number => this.#calls.list.reduce((sum, { calls }) => sum + calls, 0);
     const deadlineMs = Date.now() + JOBS_MS.asking + this.#lagMs;
-    for (let seen = 0; this.blockFailed?.aborted === false && attempts() > seen && Date.now() < deadlineMs;) {
+    for (let seen = 0; this.block?.ended.aborted === false && attempts() > seen && Date.now() < deadlineMs;) {
       seen = attempts();
       await delay(QUIET_MS + this.#lagMs);
     }
@@ -124,7 +124,7 @@ export class Visit implements AsyncDisposable {
     send: () => Promise<Result>,
     isAccepted: (result: Result) => boolean,
   ): Promise<Result> {
-    this.blockFailed?.throwIfAborted();
+    this.block?.ended.throwIfAborted();
     await this.decide(this.callsOf(label) ?? [], label);
     if (this.callsOf(label) !== undefined) {
       await this.decide(this.unexpected, label);
@@ -142,7 +142,7 @@ export class Visit implements AsyncDisposable {
 
   needsAnswer(calls: readonly OutsideCall[]): boolean {
     const { policy, consent } = this.#context;
-    return policy === 'ask' && this.blockFailed === null && calls.some(({ host }) => !consent.allowed.has(host));
+    return policy === 'ask' && this.block === null && calls.some(({ host }) => !consent.allowed.has(host));
   }
 
   /** Asks if needed, and notes the calls. `label` is the write that caused them, if known. Throws `OutsideDeclined`. */
@@ -152,7 +152,7 @@ export class Visit implements AsyncDisposable {
       const answer = await this.#context.ask(calls.map((call) => this.#warningOf(call, label)));
       if (answer === 'cancel') throw new OutsideDeclined();
       if (answer === 'allow') for (const { host } of calls) consent.allowed.add(host);
-      else [this.blockFailed, consent.blocks] = [await this.#context.block(this.#undo), true];
+      else [this.block, consent.blocks] = [await this.#context.block(this.#undo), true];
     }
     this.note(calls, label);
   }
@@ -165,7 +165,7 @@ export class Visit implements AsyncDisposable {
     for (const call of fresh) {
       const { service, host } = call;
       const isAllowed = policy === 'allow' || consent.allowed.has(host);
-      const decision = this.blockFailed === null ? isAllowed && 'allowed' : 'blocked';
+      const decision = this.block === null ? isAllowed && 'allowed' : 'blocked';
       this.notes.push(
         decision ? message(`resilience.outside.${decision}`, { service, host }) : this.#warningOf(call, label),
       );
@@ -189,7 +189,7 @@ export class Visit implements AsyncDisposable {
   /** A worker may poll, or work in silence, so with one the wait ends early only after a call to the outside. */
   async #awaitJobs(isAccepted: boolean): Promise<void> {
     const { policy, signal } = this.#context;
-    const mayAsk = policy === 'ask' && this.blockFailed === null && isAccepted;
+    const mayAsk = policy === 'ask' && this.block === null && isAccepted;
     const deadlineMs = Date.now() + (mayAsk ? JOBS_MS.asking : JOBS_MS.otherwise);
     this.#activeMs = Date.now();
     const isPending = (): boolean =>

@@ -15,8 +15,8 @@ import type { ResilienceOptions } from './run-resilience.ts';
 import type { Observer } from './synthetic-traffic-request.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
-/** Every mark of the run begins with `prefix`. */
-export type RunOptions = ResilienceOptions & { prefix: string };
+/** Every mark of the run begins with `prefix`. A service gets no request while it `isHeld`. */
+export type RunOptions = ResilienceOptions & { prefix: string; isHeld?: (service: string) => boolean };
 /** Runs the test. It takes its inputs from `inbox`, and sends requests until `closed`. */
 type Drive = (options: RunOptions, inbox: Input[], closed: AbortSignal) => Promise<ResilienceReport>;
 
@@ -38,8 +38,7 @@ export async function guardRun(
   undo.defer(() => guard?.forget());
   const visit = undo.use(await guard?.visit(outside, signal));
   let prefix = newPrefix();
-  const isWatched =
-    visit !== undefined && ((await sendFirstCopies(options, visit, prefix)) || visit.blockFailed !== null);
+  const isWatched = visit !== undefined && ((await sendFirstCopies(options, visit, prefix)) || visit.block !== null);
   for (; ; prefix = newPrefix()) {
     const report = await attempt({ ...options, prefix }, isWatched ? visit : null, [...first], drive);
     if (report !== null) return report;
@@ -67,7 +66,7 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
   new LearnedSupplies(requests, options.learned?.chains, context).follow({ type: 'heal', trial: null });
   const { writes = [], reads = [] } = Object.groupBy(requests, ({ isWrite }) => (isWrite ? 'writes' : 'reads'));
   const isOnHost = requests.some(({ target }) => target.service === HOST);
-  if (isOnHost && visit.blockFailed !== null)
+  if (isOnHost && visit.block !== null)
     throw new OrreryError('outside-not-blocked', { reason: 'the application runs on the host' });
   if (writes.length === 0) return false;
   const unseen = [...(isOnHost ? [HOST] : []), ...nodes.filter(({ service }) => service?.hostNetwork).map(serviceOf)];
@@ -80,7 +79,7 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
     perSecond: Math.min(1_000 / roundMs, rate === undefined ? visit.size.perSecond : Infinity),
   };
   const limited = AbortSignal.any([signal, AbortSignal.timeout(READS_MS)]);
-  if (reads.length > 0 && visit.blockFailed === null)
+  if (reads.length > 0 && visit.block === null)
     await visit.read(() => Promise.all(reads.map((read) => read.send(nodes, limited))));
   const deadlineMs = Date.now() + STARTING_MS;
   for (const [index, write] of writes.entries()) {
@@ -126,18 +125,19 @@ async function attempt(
     hasInjected ||= events.some(({ type }) => type === 'trial');
     held.push(...events);
     if (hasInjected || options.outside !== 'ask') options.onEvents?.(held.splice(0));
-    if (!hasInjected) visit.blockFailed?.throwIfAborted();
-    if (!visit.blockFailed?.aborted || isStopping) return;
+    if (!hasInjected) visit.block?.ended.throwIfAborted();
+    if (!visit.block?.ended.aborted || isStopping) return;
     isStopping = true;
-    const reason = String(toOrreryError(visit.blockFailed.reason).details['reason']);
+    const reason = String(toOrreryError(visit.block.ended.reason).details['reason']);
     const note = message('resilience.outside.block-failed', { reason });
     inbox.push({ type: 'note', atMs: Date.now(), note }, { type: 'interrupt', by: 'stop' });
   };
   // Until the checks are planned, the runner's progress has no warnings.
   const onProgress: typeof options.onProgress = (progress) =>
     options.onProgress({ warnings: [...(visit?.notes ?? [])], ...progress });
+  const isHeld = (service: string): boolean => visit?.block?.isIsolated(service) === true;
   try {
-    return await drive({ ...options, onEvents, onProgress }, inbox, closing.signal);
+    return await drive({ ...options, onEvents, onProgress, isHeld }, inbox, closing.signal);
   } catch (error) {
     if (error !== interruption) throw error;
     held.length = 0;

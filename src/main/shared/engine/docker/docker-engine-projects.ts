@@ -191,14 +191,22 @@ export class DockerProjects {
     if (!signal.aborted) throw new OrreryError('engine-unavailable', { reason: 'it closed its event stream' });
   }
 
-  /** Reports the id of each container of the project that starts, until `signal` aborts. */
-  async watchStarts(project: string, signal: AbortSignal, onStart: (id: string) => void): Promise<void> {
+  /** Reports the id of each container of the project that starts or exits, until `signal` aborts. */
+  async watchRuns(
+    project: string,
+    signal: AbortSignal,
+    onRun: (id: string, hasStarted: boolean) => void,
+  ): Promise<void> {
     const { docker, call } = this.#client;
-    const filters = { type: ['container' as const], event: ['start'], label: [`${COMPOSE_LABELS.project}=${project}`] };
+    const filters = {
+      type: ['container' as const],
+      event: ['start', 'die', 'died'],
+      label: [`${COMPOSE_LABELS.project}=${project}`],
+    };
     const [lines, open] = [new LineSplitter(), () => call(docker.getEvents({ filters }))];
     for await (const line of dockerStream(signal, open, (bytes) => lines.push(bytes))) {
-      const event: { Actor?: { ID?: string } } | null = parseJsonLine(line);
-      if (event?.Actor?.ID !== undefined) onStart(event.Actor.ID);
+      const event: { Action?: string; Actor?: { ID?: string } } | null = parseJsonLine(line);
+      if (event?.Actor?.ID !== undefined) onRun(event.Actor.ID, event.Action === 'start');
     }
   }
 
