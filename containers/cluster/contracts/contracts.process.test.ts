@@ -22,6 +22,7 @@ const CHANGED: Record<Release, RegExp[]> = {
   a295cf7c: [/settings\.maximum: /],
   '9c288f00': [/settings\.maximum: /],
   c42178da: [],
+  '2c20a8f8': [],
 };
 
 /** The calls inject a random loss of 1%, which now and then drops a heartbeat. */
