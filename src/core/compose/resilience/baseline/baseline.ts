@@ -136,7 +136,10 @@ function entriesOf({
 
 /** Whether the baseline already has this weak spot. */
 function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakness: Weakness): boolean {
-  const { kind } = weakness;
+  const { kind, said, proof } = weakness;
+  // What goes wrong without a fault belongs to no particular check. The comparison of the destinations covers it.
+  if (said.text.startsWith('resilience.weak.unfaulted.'))
+    return baseline.destinations?.some(({ request, isUneven }) => isUneven && request === proof?.request) === true;
   // A write that is not atomic is torn by whichever fault happens to fall between its steps.
   if (kind === 'partial-write')
     return Object.entries({ ...baseline.connections, ...baseline.services })
@@ -166,7 +169,7 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
     const before = entryOf(edge, cell.fault);
     const { requests, weaknesses = [], shownBy } = before ?? {};
     // A weak spot that the baseline's release could not tell apart may be an old one under another name.
-    if (requests === undefined || unknownTo(revisionOf(baseline), cell, before).length > 0) return [];
+    if (requests === undefined || unknownTo(revisionOf(baseline), cell, before, report).length > 0) return [];
     return weaknesses.filter(isWeaknessKind).map((kind) => {
       const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
       return { edge, cell, kind, reason };
@@ -217,7 +220,7 @@ export function compareWithBaseline(baseline: Baseline, report: ResilienceReport
     const check = { edge: keyOf(edge), fault: cell.fault };
     const before = entryOf(edge, cell.fault);
     const hasVerdict = before !== undefined && (before.state !== 'unclear' || before.weaknesses.length > 0);
-    const unknown = unknownTo(revision, cell, before);
+    const unknown = unknownTo(revision, cell, before, report);
     const fresh = cell.weaknesses.filter((one) => !unknown.includes(one) && !isListed(baseline, edge, cell.fault, one));
     const said =
       fresh.length > 0

@@ -5,6 +5,7 @@
 import type { Cell, Weakness } from '../claims/cell.ts';
 import { CLAIMS } from '../claims/claims.ts';
 import { FIRST_FAULTS } from '../result/coverage.ts';
+import type { ResilienceReport } from '../result/report.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { BaselineEntry } from './baseline-entry.ts';
 import { isOnlyInExcusedPlaces } from './excused-places.ts';
@@ -28,7 +29,12 @@ export function revisionOf({
 }
 
 /** `before` is the baseline's entry for the same check. */
-type Means = (weakness: Weakness, cell: Cell, before: BaselineEntry | undefined) => boolean | undefined;
+type Means = (
+  weakness: Weakness,
+  cell: Cell,
+  before: BaselineEntry | undefined,
+  report: ResilienceReport,
+) => boolean | undefined;
 
 const ofKinds =
   (...kinds: WeaknessKind[]): Means =>
@@ -90,12 +96,17 @@ const FINDS_SINCE: Readonly<Record<number, readonly Means[]>> = {
     ({ kind }, { operations }) => ON_FAILURES.includes(kind) && operations.some(({ failsByBody }) => failsByBody),
     keepsFailing,
     afterRepair,
-    isOnlyInExcusedPlaces,
+    (weakness, _cell, _before, report) => isOnlyInExcusedPlaces(weakness, report),
   ],
 };
 
 /** The weak spots of a check that take means which this revision lacked. */
-export function unknownTo(revision: number, cell: Cell, before: BaselineEntry | undefined): Weakness[] {
+export function unknownTo(
+  revision: number,
+  cell: Cell,
+  before: BaselineEntry | undefined,
+  report: ResilienceReport,
+): Weakness[] {
   const later = Object.entries(FINDS_SINCE).flatMap(([since, means]) => (Number(since) > revision ? means : []));
-  return cell.weaknesses.filter((weakness) => later.some((isFoundBy) => isFoundBy(weakness, cell, before)));
+  return cell.weaknesses.filter((weakness) => later.some((isFoundBy) => isFoundBy(weakness, cell, before, report)));
 }
