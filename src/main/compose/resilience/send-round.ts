@@ -43,9 +43,8 @@ async function sendCopies({ request: own, kind, gapMs }: SendRound, context: Con
   record({ type: 'round', atMs: Date.now(), own, kind: first && !second ? 'single' : kind, ...(hasKey && { hasKey }) });
   if (first === null) return;
   const views = [nodes, rotateReplicas(nodes, request.target.service)];
-  if (kind !== 'in-turn')
-    return void (await request.sendAtOnce(second ? [first, second] : [first], nodes, signal, views));
-  await request.sendAtOnce([first], nodes, signal);
+  await request.sendAtOnce(second && kind !== 'in-turn' ? [first, second] : [first], nodes, signal, views);
+  if (kind !== 'in-turn') return;
   await delay(gapMs, undefined, { signal });
   await request.sendAtOnce([first], nodes, signal, views.slice(1));
 }

@@ -4,7 +4,7 @@ import type { AuditedRequest, Destination } from '../audit/destinations.ts';
 import type { Ledger, Write } from '../audit/ledger.ts';
 import type { Normal } from '../facts/normal.ts';
 import type { Usage } from '../facts/usage.ts';
-import type { ResilienceMessage } from '../message.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import type { Call, EventOf, RecordedEvent } from '../recording/events.ts';
 import type { Timeline } from '../recording/timeline.ts';
 import { isCoalesced } from './coalesced.ts';
@@ -158,6 +158,8 @@ export class Rounds {
     } else if (open === undefined || round === undefined) return;
     else if (event.type === 'counted') round.after = open.numbersSince(this.#writtenMs);
     else if (event.type === 'trial-failed') open.failure = event.reason;
+    else if (event.type === 'exited' && open.delayed.some(({ services }) => services.has(event.service)))
+      open.failure = message('resilience.twice.exited', { names: event.service });
     else if (event.type === 'settled') {
       open.end(event.atMs);
       this.#open = undefined;

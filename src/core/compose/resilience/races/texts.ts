@@ -119,6 +119,11 @@ export const raceTexts: Record<string, Text> = {
     'il manque à {places} un {request} acquitté, mais les paires suivantes n’en ont perdu aucun',
     'a {places} le falta un {request} confirmado, pero los demás pares no perdieron ninguno',
   ],
+  'resilience.twice.exited': [
+    '{names} exited while writes were sent twice',
+    '{names} : arrêt pendant l’envoi des écritures en double',
+    '{names}: terminó mientras se enviaban escrituras por duplicado',
+  ],
   'resilience.unseen.race': [
     'not seen: races in {places}, because the jobs of two simultaneous {request} did not overlap',
     'non observé : la concurrence dans {places}, car les tâches de deux {request} simultanés ne se sont pas chevauchées',

@@ -3,6 +3,7 @@ import { ownsOf } from '../audit/write-path.ts';
 import { edgeFilter } from '../edge.ts';
 import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
+import { message } from '../message.ts';
 import { linkFault } from '../planning/faults.ts';
 import { compare, compareAll, deficitIn } from '../races/compare.ts';
 import type { RoundKind, Series } from '../races/rounds.ts';
@@ -49,6 +50,17 @@ export function* observeWrites(run: Run): Procedure {
   yield* run.wait(REPORTED_WITHIN_MS);
   yield* run.perform({ type: 'describe-workload', sinceMs: startMs });
   run.record({ type: 'observed', startMs });
+}
+
+/** The end of such a run. Returns whether every service that exited meanwhile is running again. */
+export function reportExits(run: Run, sinceMs: number): boolean {
+  const { timeline } = run;
+  const crashed = new Set(
+    timeline.exits.flatMap((exit) => (exit.atMs >= sinceMs && exit.exitCode !== 0 ? exit.service : [])),
+  );
+  if (crashed.size > 0)
+    run.record({ type: 'note', note: message('resilience.twice.exited', { names: [...crashed].join(', ') }) });
+  return ![...crashed].some((service) => timeline.staysDown(service));
 }
 
 /** Tests each write that uses a selected connection, and leaves the writes paused. */

@@ -122,6 +122,36 @@ test.each([{}, { workers: 1 }])('by itself it sends at most 40 copies, restarts 
   expect(replay(events)).toEqual(report);
 });
 
+test('by itself it leaves a service that has crashed down, and says so', () => {
+  const { events, report } = run(shopWith(uniqueIndex, true), {
+    onEffect(action, world) {
+      if (action.type === 'send-round' && action.kind === 'same') world.exit('api', 1, false);
+    },
+  });
+  expect([statesOf(report), textOf(report), report.leftWorking]).toEqual([
+    ['unclear'],
+    'api exited while writes were sent twice',
+    false,
+  ]);
+  expect(events.filter(({ type }) => type === 'repair')).toEqual([]);
+});
+
+test('one race is fixed while that of another write remains', () => {
+  const both = (isCorrect: boolean): ResilienceReport => {
+    const model = shopWith(uniqueIndex, isCorrect);
+    const { services } = shopWith(serializable, false);
+    const requests = [...model.requests, { to: 'till', command: 'POST /sales', everyMs: 200 }];
+    return run({
+      ...model,
+      requests,
+      services: { ...services, till: { ...services['api'] }, api: { ...model.services['api'] } },
+    }).report;
+  };
+  const retest = withFixes(both(false), both(true));
+  expect(fixesOf(retest).map(({ was }) => englishText(was))).toEqual(['stores POST /orders twice']);
+  expect(weaknessesOf(retest).map(({ race }) => race?.request)).toEqual(['POST /sales']);
+});
+
 test('it comes first, and its duplicates are not held against the next fault', () => {
   const { events, report } = run(shopWith(uniqueIndex, false), { faults: ['slow', 'twice'] });
   expect(events.find((event) => event.type === 'trial')?.fault).toBe('twice');
