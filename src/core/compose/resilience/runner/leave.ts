@@ -15,7 +15,7 @@ import {
   type Scope,
 } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
-import { isOnlyTwice } from './twice.ts';
+import { isOnlyTwice, reportExits } from './twice.ts';
 
 type Ending = {
   addresses: Addresses;
@@ -38,7 +38,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   yield* run.until(() => !run.hasEffectsInFlight);
   yield* run.perform({ type: 'heal', trial: null });
   if (isTemporary) return null;
-  if (isOnlyTwice(run) && !run.timeline.exits.some(({ atMs }) => atMs >= normal.range.endMs)) return true;
+  if (isOnlyTwice(run)) return reportExits(run, normal.range.endMs);
   const { writers } = run.assessment.audit;
   if (writers.length > 0) yield* run.perform({ type: 'send-writes', requests: writers });
   const moved = (): string[] => [...addresses.keys()].filter((service) => hasMoved(run, addresses, service));
