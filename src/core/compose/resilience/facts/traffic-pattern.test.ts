@@ -58,6 +58,10 @@ test('without a frequent flow, it has the busiest', () => {
   expect(pattern({})).toEqual({ flows: ['calls'], intervalMs: null });
 });
 
+test('a rare job is judged by its call, however many messages it sends with it', () => {
+  expect(pattern({ calls: [30_010], sent: [30_000, 30_020] }).flows).toEqual(['calls']);
+});
+
 test('a connection without flows is idle', () => {
   const patterns = ([[], ['sent'], ['calls', 'sent']] satisfies Flow[][]).map((flows) => ({ flows, intervalMs: 1 }));
   expect([patterns.map(isIdle), patterns.map(hasCalls)]).toEqual([

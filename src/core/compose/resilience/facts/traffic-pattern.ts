@@ -67,10 +67,14 @@ export function intervalOf(timesMs: readonly number[], observed: TimeRange): num
   return innerMs > MAX_FREQUENT_INTERVAL_MS && outerMs <= JITTER_FACTOR * innerMs ? Math.round(innerMs) : null;
 }
 
-/** A connection's pattern has its frequent kinds of traffic or, if there are none, the busiest one. */
+/** The events of one run of a job count once. */
+const burstsIn = (timesMs: readonly number[]): number =>
+  timesMs.filter((atMs, index) => atMs - (timesMs[index - 1] ?? -Infinity) > MAX_FREQUENT_INTERVAL_MS).length;
+
+/** A connection's pattern has its frequent kinds of traffic or, if there are none, the first that occurs most often. */
 export function patternOf(timesByFlow: ReadonlyMap<Flow, readonly number[]>, observed: TimeRange): TrafficPattern {
   const all = [...timesByFlow]
-    .toSorted(([, a], [, b]) => b.length - a.length)
+    .toSorted(([, a], [, b]) => burstsIn(b) - burstsIn(a))
     .map(([flow, timesMs]) => ({ flow, intervalMs: intervalOf(timesMs, observed) }));
   const frequent = all.filter((one) => !isRare(one));
   if (frequent.length === 0) return { flows: [all[0]?.flow ?? 'calls'], intervalMs: all[0]?.intervalMs ?? null };

@@ -3,7 +3,7 @@ import { OrreryError } from '#protocol/errors.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { edgeFilter, edgeText, type ServiceEdge } from '../edge.ts';
-import { maxOf } from '../facts/calls.ts';
+import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { isRare, MAX_INTERVAL_MS } from '../facts/traffic-pattern.ts';
 import { trafficOf } from '../facts/usage.ts';
 import type { Call } from '../recording/events.ts';
@@ -58,6 +58,11 @@ export function* observe(run: Run): Procedure {
       beganMs,
     );
     if (run.nowMs - beganMs < discoveryMs(timeline, { startMs, endMs: run.nowMs }, run.assessment.only)) continue;
+    // A rare job whose first call has just been reported may not have made its last.
+    const earlier = { startMs, endMs: run.nowMs - REPORTED_WITHIN_MS };
+    const isNew = (edge: ServiceEdge): boolean =>
+      timeline.calls(edge, earlier).length === 0 && timeline.calls(edge, recent).length > 0;
+    if (timeline.edges.some(isNew)) yield* run.wait(REPORTED_WITHIN_MS);
     yield* run.perform({ type: 'describe-workload', sinceMs: startMs });
     return run.record({ type: 'observed', startMs });
   }
