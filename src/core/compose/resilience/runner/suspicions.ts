@@ -72,20 +72,20 @@ export class Suspicions {
   }
 }
 
+/** Names the acknowledged writes that are incomplete, or else the failed ones that are half stored. */
 function missingIn(tally: Tally, isCounted: boolean): ResilienceMessage[] {
   const { acknowledged, totals, name: request } = tally;
-  const writes = acknowledged.filter(isIncomplete);
   // A counter says nothing more about a period once the next has begun.
   const short = totals.filter(({ deficit }) => deficit > 0 && !isCounted);
+  const lacksAcknowledged = short.length > 0 || acknowledged.some(isIncomplete);
+  const writes = (lacksAcknowledged ? acknowledged : tally.writes).filter(isIncomplete);
   const absent = [...writes.flatMap(({ missing }) => missing), ...short.map(({ destination }) => destination)];
   const destinations = [...new Set([...absent, ...stuckPlacesOf(writes)])];
   if (destinations.every((destination) => isCounted && tally.isOverdue(destination))) return [];
   const count = Math.max(writes.length, ...short.map(({ deficit }) => deficit));
-  const values = {
-    count,
-    total: acknowledged.length,
-    request,
-    places: keysOf(absent.length > 0 ? absent : destinations),
-  };
-  return [timed(`resilience.suspicion.${absent.length > 0 ? 'missing' : 'stuck'}`, tally.arrivalMs, values)];
+  const places = keysOf(absent.length > 0 ? absent : destinations);
+  const kind = lacksAcknowledged ? (absent.length > 0 ? 'missing' : 'stuck') : 'partial';
+  return [
+    timed(`resilience.suspicion.${kind}`, tally.arrivalMs, { count, total: acknowledged.length, request, places }),
+  ];
 }

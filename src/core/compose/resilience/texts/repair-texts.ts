@@ -47,4 +47,9 @@ export const repairTexts = {
     '{count} {request} acquittés sur {total} restent inachevés dans {places} ; les écritures en retard disposent de {time}',
     '{count} de {total} {request} confirmados siguen sin terminar en {places}; las escrituras tardías disponen de {time}',
   ],
+  'resilience.suspicion.partial': [
+    '{count} failed {request} {count, plural, one {is} other {are}} stored, but not in {places}; late writes get {time}',
+    '{count} {request} en échec sont stockés, mais pas dans {places} ; les écritures en retard disposent de {time}',
+    '{count} {request} fallidos están guardados, pero no en {places}; las escrituras tardías disponen de {time}',
+  ],
 } satisfies Record<string, Text>;
