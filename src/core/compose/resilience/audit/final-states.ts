@@ -16,6 +16,9 @@ const CHANCE = 1e-5;
 const OPEN_STATES = new Set(Object.values(JOB_STATES).flat());
 /** A hint for work that is too quick to be seen in progress. It never makes a state final. */
 const soundsOpen = (label: string): boolean => OPEN_STATES.has(label.toLowerCase());
+/** Unlike `active` or `new`, these seldom last. */
+export const soundsUnfinished = (row: RowState): boolean =>
+  Object.values(row).some((label) => soundsOpen(label) && !/^(?:active|available|created|new)$/i.test(label));
 const isWord = (label: string): boolean => !/^(?:\(.*\)|true|false)$/.test(label);
 const labelsOf = (rows: readonly RowState[], field: string): string[] => rows.map((row) => row[field] ?? NULL);
 
@@ -67,6 +70,8 @@ export class FinalStates {
       const isDetail = !isStateName(field) && fields.some(isStateName) && new Set(labels).size > 1;
       const aged = readMs < this.#agedMs ? [] : [...(before.get(field) ?? [])].filter((label) => !soundsOpen(label));
       const ends = new Set([...aged, ...(isDetail ? labels : this.#endsAmong(labels, field))]);
+      // Slow work has ended, so the rows were not finished when they seemed to be.
+      if ([...(before.get(field) ?? [])].some((label) => !ends.has(label))) this.#finishedMs.clear();
       const [only = NULL] = ends;
       if (ends.size > 0 && ends.size <= ENDS_MAX) this.#ends.set(field, ends);
       if (ends.size === 1 && only !== NULL && only !== DATA && only !== 'false') this.#pinned.set(field, only);
@@ -119,15 +124,20 @@ export class FinalStates {
     return writes.flatMap(({ serial }) => this.#holdings.states.get(serial)?.rows ?? []);
   }
 
-  /** A state that other reference rows have passed through is not final, unless most writes still have it. */
+  /** A state that other reference rows have passed through is not final, unless only a scattered few have left it. */
   #endsAmong(labels: readonly string[], field: string): string[] {
     const last = this.#reference.at(-1)?.serial ?? 0;
     const isPassed = (label: string): boolean =>
       this.#holdings.transitions.some((one) => one.field === field && one.from === label && one.serial <= last);
     const isRare = (label: string): boolean =>
       labels.filter((one) => one === label).length <= (1 - MOST) * this.#reference.length;
+    // Slow work ends in the order of the writes.
+    const isLeftInOrder = (label: string): boolean =>
+      labels.indexOf(label) > labels.filter((one) => one !== label).length / 2;
     const all = [...new Set(labels)];
-    const ends = all.filter((label) => !((isPassed(label) || soundsOpen(label)) && isRare(label)));
+    const ends = all.filter(
+      (label) => !(isPassed(label) ? isRare(label) || isLeftInOrder(label) : soundsOpen(label) && isRare(label)),
+    );
     return ends.length > 0 ? ends : all;
   }
 

@@ -109,6 +109,11 @@ export class Tally {
     return isOvertaken || state.readMs - progressMs >= BACKLOG_MS;
   }
 
+  /** Whether the write had all its copies in the destination when the period ended. */
+  hadArrived({ serial }: TalliedWrite, destination: Destination): boolean {
+    return arrivedIn(this.#ledger, destination, serial) <= this.period.endMs;
+  }
+
   /** Whether a reading just before this time lacked writes that would normally have arrived by then. */
   hadBacklogAt(atMs: number): boolean {
     const ledger = this.#ledger;

@@ -1,7 +1,7 @@
 /** What went wrong with the writes before the first fault. Pure. */
 import type { Audit } from './audit.ts';
 import type { Destination } from './destinations.ts';
-import type { TalliedWrite } from './outcome.ts';
+import { stuckPlacesOf, type TalliedWrite } from './outcome.ts';
 import { Tally } from './tally.ts';
 
 export type Unfaulted = { how: 'missing' | 'stuck' | 'repeated'; writes: TalliedWrite[]; places: Destination[] };
@@ -16,16 +16,24 @@ export function referenceTallies(audit: Audit): Tally[] {
   });
 }
 
-export function unfaultedIn({ acknowledged }: Tally): Unfaulted[] {
+export function unfaultedIn(tally: Tally): Unfaulted[] {
+  const { acknowledged } = tally;
+  // Work that was still in progress may have been hit by the first fault.
+  const passedOver = (write: TalliedWrite, places: Destination[]): Destination[] =>
+    places.filter((place) =>
+      acknowledged.some((later) => later.serial > write.serial && tally.hadArrived(later, place)),
+    );
   const find = (how: Unfaulted['how'], placesOf: (write: TalliedWrite) => Destination[]): Unfaulted => ({
     how,
     writes: acknowledged.filter((write) => placesOf(write).length > 0),
     places: [...new Set(acknowledged.flatMap(placesOf))],
   });
   return [
-    find('missing', ({ missing }) => missing),
-    find('stuck', ({ stuck }) => stuck.map(({ destination }) => destination)),
+    find('missing', (write) => passedOver(write, write.missing)),
+    find('stuck', (write) => passedOver(write, stuckPlacesOf([write]))),
     // The first write may also create what the others are added to.
-    find('repeated', (write) => (write === acknowledged[0] ? [] : write.surplus)),
+    find('repeated', (write) =>
+      write === acknowledged[0] ? [] : write.surplus.filter((place) => tally.hadArrived(write, place)),
+    ),
   ].filter(({ writes }) => writes.length > 0);
 }

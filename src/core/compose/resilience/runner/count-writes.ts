@@ -1,6 +1,7 @@
 /** The procedures of the audit: they learn the destinations, and count the writes of each trial. Pure. */
 import { counterCandidates } from '../audit/counters.ts';
 import { isSuccess, learnDestinations, type Destination } from '../audit/destinations.ts';
+import { soundsUnfinished } from '../audit/final-states.ts';
 import type { Holdings } from '../audit/holdings.ts';
 import { isIncomplete } from '../audit/outcome.ts';
 import { outcomeIn } from '../audit/places.ts';
@@ -67,6 +68,7 @@ export function* learn(run: Run): Procedure {
   const { ledger, writers, brokers } = run.assessment.audit;
   yield* run.perform({ type: 'send-writes', requests: [] });
   yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
+  yield* awaitSlowJobs(run);
   let gauges: Gauge[] = counterCandidates(ledger);
   /** The places that stayed behind are waited for only once. */
   let uneven: Holdings[] = [];
@@ -106,6 +108,33 @@ export function* learn(run: Run): Procedure {
   }
   yield* drainJobs(run);
   run.record({ type: 'learned' });
+}
+
+/** If even the first write looks unfinished, its job gets more time. Otherwise its state would be taken for the final one. */
+function* awaitSlowJobs(run: Run): Procedure {
+  const {
+    audit: { ledger },
+    writePath,
+    faults,
+  } = run.assessment;
+  const hasWorker = [...writePath].some(({ roles }) => [...roles.values()].includes('background'));
+  const unfinished = (): Holdings[] =>
+    ledger.places.filter(
+      ({ states, losses, expires }) =>
+        !expires &&
+        losses.length === 0 &&
+        states.size > 0 &&
+        [...states.values()].every(({ rows }) => rows.some(soundsUnfinished)),
+    );
+  const marks = unfinished().map(({ place }) => place);
+  if (!hasWorker || marks.length === 0 || faults.every((fault) => fault === 'twice')) return;
+  yield* poll(
+    run,
+    () => ({ marks, numbers: [] }),
+    (waitedMs) => unfinished().length === 0 || waitedMs >= ledger.arrivalMs / 2,
+  );
+  // Their results may be in further places.
+  yield* run.perform({ type: 'count', scope: 'all', sinceMs: 0 });
 }
 
 /** Gives the jobs of the learning their time to end. */

@@ -98,6 +98,15 @@ test.each<[string, ProjectModel, string, RegExp]>([
     /^passes:/,
   ],
   [
+    'loses such slow work to the first fault',
+    shop([insert('orders', { state: 'pending' }), insert('todo')], {
+      acknowledges: 'first',
+      steps: [{ ...DB, command: 'SELECT report', takesMs: 20_000, timeoutMs: 30_000 }, update('orders', 'paid')],
+    }),
+    'kill worker',
+    /^lost-work: \d+ of .* as pending/,
+  ],
+  [
     'records each attempt',
     shop([insert('todo')], { steps: ATTEMPT }),
     'cut worker -> books',
