@@ -103,7 +103,7 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
         : [['To review', ...toReview.map(brief), check(...toReview)]];
   const hints = [
     findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
-    hasMore && !isVerbose ? '--verbose adds details and further advice, with links.' : [],
+    hasMore && !isVerbose ? '--verbose adds further advice, and each setting’s limits and documentation.' : [],
   ].flat();
   return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
 }

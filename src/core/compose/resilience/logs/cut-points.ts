@@ -1,6 +1,6 @@
 /** Finds the calls whose cut made a write or a request go wrong. Pure. */
 import { median } from '../../../shared/statistics.ts';
-import { nameOf } from '../facts/calls.ts';
+import { nameOf, UNKNOWN_COMMAND } from '../facts/calls.ts';
 import type { Call } from '../recording/events.ts';
 import type { CutPoint } from './circumstances.ts';
 
@@ -35,7 +35,9 @@ export function positionsOf(calls: readonly Call[], places: readonly string[] = 
     else if (call.write) writes?.push(command);
     if (!call.isUnserved && (commits || (call.write && writes === undefined))) permanent = name;
     counts.set(name, (counts.get(name) ?? 0) + 1);
-    return { key: `${name} ${counts.get(name)}`, name, after, call };
+    const key = `${name} #${counts.get(name)}`;
+    // Only its number tells apart a call whose command is not decoded.
+    return { key, name: (call.command ?? UNKNOWN_COMMAND) === UNKNOWN_COMMAND ? key : name, after, call };
   });
 }
 

@@ -12,7 +12,7 @@ const LINE_LENGTH_MAX = 65_536;
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu;
 const CONTINUES =
-  /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|(?:[\w-]+ \([\d.]+\) )?[^\s:]+(?::\d+)?:in [`'][^']*'$)/;
+  /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|.*:in [`'][^']*'$)/;
 const TRACEBACK = 'Traceback (most recent call last):';
 
 export class EntrySplitter {

@@ -64,6 +64,13 @@ test.each([
   expect(entriesIn(`failed\n${frame}`)).toMatchObject([{ frames: [{ library }] }]);
 });
 
+test('a backtrace that is logged separately, as by Sidekiq, stays with its message', () => {
+  const entries = entriesIn("pid=7 WARN: EOFError: end of file\npid=7 WARN: /app/jobs.rb:13:in `perform'");
+  expect(entries.map((one) => [sourceOf(one), one.message])).toEqual([
+    ['/app/jobs.rb:13', 'pid=7 WARN: EOFError: end of file'],
+  ]);
+});
+
 test('entries share a pattern if only their numbers and ids differ', () => {
   const lines = ['job 7 (3f2a-9c) took 1.5ms', 'job 1234 (b81e-00) took 900µs', 'job 7 (3f2a-9c) failed'];
   const [first, second, third] = entriesIn(lines.join('\n')).map(patternKey);
