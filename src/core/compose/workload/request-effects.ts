@@ -5,6 +5,7 @@ import { methodOf, operationsOf, pathOf, type Captured } from './learned-request
 
 type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write'>;
 
+const MIN_LOGGED_READS = 3;
 const MAIL_PORTS = [25, 465, 587, 1025, 2525];
 const SESSION_TABLE = /(?:^|[\s._])(?:sessions?|cache)(?:_?(?:data|store|entries|attributes))?$/i;
 /** Columns that say when or from where a login was last used. */
@@ -35,6 +36,19 @@ export function storingCalls<One extends Call>(calls: readonly One[]): One[] {
     // Services also read with POST. What one of them stores shows in its own calls.
     if (/^(?:http|fastcgi)/.test(protocol)) return to === OUTSIDE || !command?.startsWith('POST');
     return !touchesSession(call);
+  });
+}
+
+/** The commands of an access log: most reads make them, each by itself. `byRead` has the calls of each kind of read. */
+export function accessLogOf(byRead: readonly (readonly Call[])[]): Call['command'][] {
+  const active = byRead.filter(({ length }) => length > 0);
+  const inserts = [...new Set(active.flat())].filter(({ command }) => /^insert /i.test(command ?? ''));
+  return [...Map.groupBy(inserts, ({ command }) => command)].flatMap(([command, same]) => {
+    const reads = Math.min(
+      same.length,
+      active.filter((calls) => calls.some((call) => call.command === command)).length,
+    );
+    return reads >= MIN_LOGGED_READS && 2 * reads > active.length ? [command] : [];
   });
 }
 

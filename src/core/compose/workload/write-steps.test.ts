@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FORM, noted, responseOf } from './captured.testing.ts';
 import type { Noted } from './learned-requests.ts';
-import { ChainCopy, chainOf, markStep, type ChainScope, type MarkedStep } from './write-steps.ts';
+import { ChainCopy, chainOf, chainsOf, markStep, type ChainScope, type MarkedStep } from './write-steps.ts';
 
 const [OLD, NEW] = ['0ld+t0ken/0123456789=', 'n3w+t0ken/9876543210='];
 const chain = (history: Noted[], scope: ChainScope = 'values', allowed: (label: string) => boolean = () => true) =>
@@ -69,6 +69,13 @@ test('includes the writes that use the same value, and others only in the widest
   expect(labels(CHECKOUT, 'tokens')).toEqual(['POST /pay']);
   expect(labels(CHECKOUT)).toEqual(['POST /items', 'POST /address', 'POST /pay']);
   expect(labels(CHECKOUT, 'session')).toEqual(['POST /items', 'POST /newsletter', 'POST /address', 'POST /pay']);
+});
+
+test('tries the fewest writes of a session first', () => {
+  const allowed = ['POST /profile', 'POST /basket', 'POST /buy'];
+  const history = allowed.map((line) => noted(line));
+  const chains = [...chainsOf(history, history[2] as Noted, allowed)];
+  expect(chains.map(({ steps }) => steps.map((step) => step.noted.label))).toEqual([allowed.slice(1), allowed]);
 });
 
 test('uses no write without consent, and nothing from before a login', () => {

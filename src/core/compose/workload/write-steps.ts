@@ -19,8 +19,7 @@ export type MarkedStep = Step & { spec: RequestSpec; fields: string[] };
  * Which earlier requests precede a write. `tokens`: the reads that gave it a token. `values`: also the writes that gave
  * it a value, and those that used the same. `session`: all writes since the login, since a session can hold a cart.
  */
-export const CHAIN_SCOPES = ['tokens', 'values', 'session'] as const;
-export type ChainScope = (typeof CHAIN_SCOPES)[number];
+export type ChainScope = 'tokens' | 'values' | 'session';
 
 export const plainStep = (noted: Noted): Step => ({ noted, captured: noted.captured, carried: [] });
 
@@ -82,6 +81,26 @@ export function chainOf(
   for (const one of recent.filter((noted) => noted.kind === 'write' && mayRepeat(noted)).slice(1 - STEPS_MAX))
     if (scope === 'session' || analyse(one).sources.some((source) => steps.has(source))) add(one);
   return steps.size > STEPS_MAX ? [plainStep(write)] : [...since, write].flatMap((noted) => steps.get(noted) ?? []);
+}
+
+/** The chains to try, each longer than the last. Writes that only share the session are added one by one, the latest first. */
+export function* chainsOf(
+  history: readonly Noted[],
+  write: Noted,
+  allowed: readonly string[],
+): Generator<{ scope: ChainScope; steps: Step[] }> {
+  const within = (scope: ChainScope, labels: readonly string[]): Step[] =>
+    chainOf(history, write, scope, (label) => labels.includes(label));
+  const labelsOf = (scope: ChainScope): string[] =>
+    within(scope, allowed).flatMap(({ noted }) => (noted.kind === 'write' ? noted.label : []));
+  const [linked, all] = [labelsOf('values'), labelsOf('session')];
+  const widening = all.map((_, index) => ['session', [...linked, ...all.slice(-index - 1)]] as const);
+  let length = 1;
+  for (const [scope, labels] of [['tokens', []] as const, ['values', linked] as const, ...widening]) {
+    const steps = within(scope, labels);
+    if (steps.length > length) yield { scope, steps };
+    length = Math.max(length, steps.length);
+  }
 }
 
 /** One copy of a chain. Like a browser, it sends the cookies that its earlier steps received. */

@@ -200,7 +200,7 @@ function listLines(state: LearningState, named: readonly string[]): string[] {
     if (lacking.length === 0) return requestLines(one, state);
     return [
       ...requestLines({ ...one, steps: [] }, state),
-      `    It may need earlier steps. Add ${lacking.map(optionFor).join(' ')}`,
+      `    Add the steps that it needs: ${lacking.map(optionFor).join(' ')}`,
     ];
   };
   const offerLine = ({ label, said }: LearnedRequest): string => {

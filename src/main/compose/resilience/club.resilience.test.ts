@@ -80,7 +80,7 @@ test('is inconclusive if a named write needs a step without consent', SLOW, asyn
   const { code, output } = await learn(await smokeTest(), ['POST /votes']);
   expect(code).toBe(EXIT.inconclusive);
   expect(output).toContain('step 2 of 2, POST web:8000/votes, was rejected; a copy got 409');
-  expect(output).toContain('Add --write "POST web:8000/drafts"');
+  expect(output).toContain('needs: --write "POST web:8000/drafts"');
 });
 
 test.for([

@@ -39,6 +39,11 @@ test.each([
   expect(firstOf([captured('GET /invoices/7', SPAN)], calls)?.isWrite).toBe(isWrite);
 });
 
+test('a row that most reads add is an access log, but one row during several reads is not', () => {
+  const reads = ['/orders', '/users', '/items'].map((path) => captured(`GET ${path}`, SPAN));
+  expect([[INSERT, INSERT, INSERT], [INSERT]].map((calls) => firstOf(reads, calls)?.isWrite)).toEqual([false, true]);
+});
+
 test('a GET is not blamed for the row of a simultaneous write', () => {
   expect(firstOf([captured('GET /a', SPAN), captured('POST /a', SPAN)], [INSERT])?.isWrite).toBe(false);
 });

@@ -16,7 +16,7 @@ import {
 import { documentOf, operationNames } from '#core/compose/workload/graphql-operation.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { callsDuring, withoutBackground } from '#core/compose/resilience/planning/propose-requests.ts';
-import { storingCalls } from '#core/compose/workload/request-effects.ts';
+import { accessLogOf, storingCalls } from '#core/compose/workload/request-effects.ts';
 import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
 import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
@@ -37,6 +37,7 @@ export class Notebook {
   readonly #stored = new Map<string, string>();
   readonly #steps = new Map<string, Noted[]>();
   readonly #spans: { startUs: number; endUs: number; isRead: boolean }[] = [];
+  #accessLog: ObservedRequest['command'][] = [];
   #patterns: readonly string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
     static: 0,
@@ -104,6 +105,11 @@ export class Notebook {
     const own = new Set(withoutBackground(observed, (atUs) => spansAt(atUs).length > 0));
     const isOfRead = (call: ObservedRequest): boolean =>
       own.has(call) && spansAt(call.askedUs).every(({ isRead }) => isRead);
+    const reads = Map.groupBy(
+      this.history.filter(({ kind }) => kind === 'read'),
+      ({ label }) => label,
+    );
+    this.#accessLog = accessLogOf([...reads.values()].map((same) => same.flatMap((noted) => this.callsOf(noted))));
     for (const noted of this.history) {
       this.#calls.set(
         noted,
@@ -116,7 +122,8 @@ export class Notebook {
   /** Turns a read into a write if these calls of it store something. Returns whether it did. */
   checkRead(noted: Noted, calls: readonly ObservedRequest[]): boolean {
     const { label, kind, captured } = noted;
-    const names = [...new Set(storingCalls(calls).map(({ command, to, port }) => command || `${to}:${port}`))];
+    const stored = storingCalls(calls).filter(({ command }) => !this.#accessLog.includes(command));
+    const names = [...new Set(stored.map(({ command, to, port }) => command || `${to}:${port}`))];
     if (names.length === 0 || !isReadRequest(captured) || captured.status >= 400 || kind === 'logout') return false;
     this.#stored.set(label, names.slice(0, 3).join(', '));
     for (const one of [noted, ...this.history])

@@ -5,8 +5,7 @@ import { placeKey, type Reading } from '#core/compose/resilience/recording/readi
 import { Footprint, movedBetween } from '#core/compose/workload/footprint.ts';
 import { lookupsOf, markingsOf, type Noted } from '#core/compose/workload/learned-requests.ts';
 import {
-  CHAIN_SCOPES,
-  chainOf,
+  chainsOf,
   markStep,
   plainStep,
   type ChainScope,
@@ -43,14 +42,11 @@ export class WriteTrial {
   /** A plain copy comes first. It may also be accepted and do nothing, as a second checkout of one cart may. */
   async run(): Promise<Trial> {
     const { trials, allowed } = this.#context;
-    let steps = [plainStep(this.#write)];
-    await this.#tryMarkings(steps, 'tokens', true);
-    for (const scope of CHAIN_SCOPES) {
+    await this.#tryMarkings([plainStep(this.#write)], 'tokens', true);
+    for (const { scope, steps } of chainsOf(trials.context.notebook.history, this.#write, allowed)) {
       const { grade, rejected } = this.#best as Graded;
       if (grade >= SOME_STORED || rejected?.rejection === 'throttled') break;
-      const longer = chainOf(trials.context.notebook.history, this.#write, scope, (label) => allowed.includes(label));
-      if (longer.length <= steps.length || (grade === ACCEPTED && scope !== 'values')) continue;
-      steps = longer;
+      if (grade === ACCEPTED && scope !== 'values') continue;
       await this.#tryMarkings(steps, scope, true);
       const best = this.#best as Graded;
       if (best.chain && best.steps.every(({ fields }) => fields.length === 0))
