@@ -131,7 +131,7 @@ export const resilienceSetup = {
   ],
   'resilience.reads': ['Count writes with', 'Compter les écritures avec', 'Contar las escrituras con'],
   'resilience.reads-hint': [
-    'A request that finds a write, for a store that Orrery cannot read.',
+    'A lookup, if Orrery cannot read the store.',
     'Une requête qui trouve une écriture, si Orrery ne peut pas lire le stockage.',
     'Una petición que encuentra una escritura, si Orrery no puede leer el almacén.',
   ],

@@ -85,21 +85,23 @@ export function LearningControls({ state: { phase, addresses, requests, needsLog
     );
   return (
     <div className="row">
-      <Button variant="filled" onClick={onSingleClick(() => withTrialOptions(endLearning))}>
-        {text('done')}
-      </Button>
       <span role="status">{text('use')}</span>
       {addresses.map((address) => (
         <a key={address} className="mono" href={address} target="_blank" rel="noreferrer">
           {address}
         </a>
       ))}
+      <Button variant="filled" onClick={onSingleClick(() => withTrialOptions(endLearning))}>
+        {text('done')}
+      </Button>
     </div>
   );
 }
 
 function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled: boolean }) {
   const { label, isChosen, isRejected, overwrites, said, steps } = request;
+  // The heading says that these are writes.
+  const remarks = said.filter((one) => one.text !== 'resilience.learn.write');
   const [isPending, startToggle] = useTransition();
   const toggle = (): void => startToggle(() => withTrialOptions((options) => toggleLearned(request, options)));
   return (
@@ -109,19 +111,19 @@ function Request({ request, isDisabled }: { request: LearnedRequest; isDisabled:
         indeterminate={isPending}
         disabled={isDisabled}
         onChange={toggle}
-        label={<span className="mono">{label}</span>}
+        label={<span className="mono outcome">{label}</span>}
         description={
           <span className="outcome" data-tone={overwrites || isRejected ? 'retry' : 'dim'}>
-            {joinMessages(said, translate)}
+            {joinMessages(remarks, translate)}
           </span>
         }
       />
       {steps.length > 0 && (
         <ol className={styles['preparation']} aria-label={t('resilience.preparation', { label })}>
           {[...steps.entries()].map(([index, step]) => (
-            <li key={index}>
-              <span className="dim">{t('resilience.preparation.step', { number: index + 1 })}</span>{' '}
-              <span className="mono">{step.label}</span>{' '}
+            <li key={index} className="row">
+              <span className="dim">{t('resilience.preparation.step', { number: index + 1 })}</span>
+              <span className="mono">{step.label}</span>
               {step.isWrite && <span className="dim">{t('resilience.preparation.writes')}</span>}
             </li>
           ))}
