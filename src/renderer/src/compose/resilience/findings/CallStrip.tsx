@@ -1,14 +1,17 @@
 /** The calls of a write in their order, each marked by what cutting it did. */
-import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconMinus } from 'virtual:icons';
+import { IconAlertTriangle, IconCircleCheck, IconMinus } from 'virtual:icons';
 import { edgeText } from '#core/compose/resilience/edge.ts';
 import type { StripCall, WriteStrip } from '#core/compose/resilience/logs/circumstances.ts';
 import { t } from '../../messages/i18n.ts';
 import { translate } from '../resilience-view.ts';
 import styles from './findings.module.css';
 
-const SIGNS = { unsafe: IconAlertTriangle, fails: IconMinus, harmless: IconCircleCheck, uncut: IconCircleDashed };
+/** Most calls of a long write are not cut, so theirs is the narrowest sign. */
+const Tick = () => <i className={styles['tick']} />;
+
+const SIGNS = { unsafe: IconAlertTriangle, fails: IconMinus, harmless: IconCircleCheck, uncut: Tick };
 const RESULTS = ['unsafe', 'fails', 'harmless', 'uncut'] as const;
-/** In a longer strip, only the unsafe calls and the call before them show their names. */
+/** In a longer strip, only the unsafe calls and the commits show their names. */
 const NAMED_CALLS_MAX = 8;
 
 export function describeCut({ result, kind, count, total }: StripCall): string {
@@ -21,8 +24,8 @@ type Props = { strip: WriteStrip; selected: number | null; onSelect: (index: num
 export function CallStrip({ strip, selected, onSelect }: Props) {
   const { request, calls } = strip;
   const title = t('resilience.strip', { request, edge: edgeText(strip) });
-  const isNamed = (index: number): boolean =>
-    calls.length <= NAMED_CALLS_MAX || calls.slice(index, index + 2).some(({ result }) => result === 'unsafe');
+  const isNamed = ({ name, result }: StripCall): boolean =>
+    calls.length <= NAMED_CALLS_MAX || result === 'unsafe' || name.startsWith('COMMIT');
   return (
     <div role="group" aria-label={title}>
       <div className={styles['strip']}>
@@ -40,7 +43,7 @@ export function CallStrip({ strip, selected, onSelect }: Props) {
               onClick={() => onSelect(index)}
             >
               <Sign size={14} />
-              {isNamed(index) && <span className="mono">{call.name}</span>}
+              {isNamed(call) && <span className="mono">{call.name}</span>}
             </button>
           );
         })}
