@@ -13,9 +13,11 @@ const GRAPHQL_ARGUMENT = /\b(\w+)\s*:\s*\\"([^"\\]*)(?=\\")/g;
 /** The arguments of a remote call, such as `["text"]`. */
 const FIRST_ELEMENT = /^\s*\[\s*"([^"\\]*(?:\\.[^"\\]*)*)(?=")/;
 const JSON_START = /^(?:\xef\xbb\xbf)?\s*(?:\{\s*["}]|\[\s*[[\]{"\d])/;
-const BINARY = /[^\t-\r -\xff]|%PDF-/;
+/** A text file may have a few stray control characters. */
+const BINARY = /^(?:[\t-\r -\xff]*[^\t-\r -\xff]){4}|%PDF-/;
+const UTF16_FILE = /(?<=(?:^|\r\n\r\n)\xff\xfe)[^]*/;
 /** A cell that begins with a letter, with or without quotes. */
-const CELL = /(?<=(?:^|[,;\t])")[a-z\x80-\xff][^"]*|(?<=^|[,;\t])[a-z\x80-\xff][^",;\t]*/gi;
+const CELL = /(?<=(?:^|[,;\t]) ?")[a-z\x80-\xff][^"]*|(?<=^|[,;\t] ?)[a-z\x80-\xff][^",;\t]*/gi;
 const XML_TEXT = /<([\w:-]+)(?:\s[^<>]*)?>([^<]+)(?=<\/\1>)/g;
 
 const boundaryOf = (contentType: string): string | undefined =>
@@ -74,7 +76,7 @@ function fileFields(name: string, description: string, content: string): BodyFie
   if (JSON_START.test(content)) return jsonFields(content);
   if (/^(?:\xef\xbb\xbf)?\s*</.test(content))
     return fieldsMatching(content, XML_TEXT).filter(({ value }) => value.trim() !== '');
-  const text = content.replace(/(?<![\t-\r ])[\t-\r ]+$/, '');
+  const text = content.replace(/(?<![\t-\r ,;])[\t-\r ,;]+$/, '');
   // The first line may be a header.
   const start = Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1;
   const line = text.slice(start);
@@ -138,7 +140,13 @@ export function withoutRecipients(text: string, contentType = ''): string {
   const boundary = boundaryOf(contentType);
   const redirect = (domain: string, at: string): string =>
     /^example\.(?:com|org|net)$/i.test(domain.slice(at.length)) ? domain : at + SAFE_DOMAIN;
+  const inUtf16 = (file: string): string =>
+    file.replaceAll(/(?:[\w@.+-][^\t-\xff])+/g, (word) => {
+      const narrow = word.replaceAll('\0', '');
+      const safe = narrow.replaceAll(MAIL_DOMAIN, redirect);
+      return safe === narrow ? word : safe.replaceAll(/./g, '$&\0');
+    });
   return (boundary === undefined ? [text] : text.split(`--${boundary}`))
-    .map((part) => (BINARY.test(part) ? part : part.replaceAll(MAIL_DOMAIN, redirect)))
+    .map((part) => (BINARY.test(part) ? part.replace(UTF16_FILE, inUtf16) : part.replaceAll(MAIL_DOMAIN, redirect)))
     .join(`--${boundary}`);
 }

@@ -76,7 +76,7 @@ describe('marks', () => {
   test('in a multipart body, never in a binary file', () => {
     const part = (name: string, value: string) => `--b\r\nContent-Disposition: form-data; ${name}\r\n\r\n${value}\r\n`;
     const body = (title: string) =>
-      `${part('name="name"; filename=""', '\x00\xff a@b.org')}${part('name="title"', title)}--b--\r\n`;
+      `${part('name="name"; filename=""', '\x00\x01\x02\x03\xff a@b.org')}${part('name="title"', title)}--b--\r\n`;
     expect(bodiesOf(body('a\r\nb'), 'multipart/form-data; boundary=b')).toEqual([body('M'), body('a\r\nb')]);
   });
 
@@ -84,6 +84,7 @@ describe('marks', () => {
     ['a.txt', 'one\ntwo\n', 'one\nM\n'],
     ['a.csv', '\xef\xbb\xbfid;name\r\n1,5;"A; b"\r\n', '\xef\xbb\xbfid;name\r\n1,5;"M"\r\n'],
     ['a.csv', 'name,mail\nAnn,ann@corp.org', 'name,mail\nM,ann@example.com'],
+    ['a.csv', 'id, name\n1, A\0\n,\n', 'id, name\n1, M\n,\n'],
     ['a.json', '[{"id":1,"title":"a"}]', '[{"id":1,"title":"M"}]'],
     ['a.xml', '<a><title>b</title></a>', '<a><title>M</title></a>'],
   ])('in the uploaded file %s', (name, content, marked) => {
@@ -103,6 +104,11 @@ describe('marks', () => {
   ])('with no real recipient in any marking of %s', (body) => {
     expect(bodiesOf(body).join()).not.toMatch(/corp/i);
     expect(specOf(noted('POST /invite?to=ann%40corp.org')).address).toBe('web:80/invite?to=ann%40example.com');
+  });
+
+  test('with no real recipient in a UTF-16 file', () => {
+    const file = (domain: string) => `\xff\xfe${`Ann\tann@${domain}\r\n`.replaceAll(/[^]/g, '$&\0')}`;
+    expect(bodiesOf(file('corp.org'), 'text/csv')).toEqual([file('example.com')]);
   });
 
   test('with other uses of @ as they were', () => {

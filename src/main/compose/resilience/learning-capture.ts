@@ -8,6 +8,7 @@ import { mayBeStore, webPortsOf } from '#core/compose/workload/found-requests.ts
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { urlHostOf } from '#core/shared/input/request-targets.ts';
 import { REPORTED_WITHIN_MS } from '#core/compose/resilience/facts/calls.ts';
+import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { Tap } from '../tap/tap.ts';
 import { awaitReady } from './await-ready.ts';
@@ -31,12 +32,17 @@ const REATTACH_MS = 500;
 /** Bounds the memory of long trials in a busy project. The latest calls are kept. */
 const CALLS_MAX = 100_000;
 
-/** Collects the calls that the taps report until `signal` aborts. */
-export function observeCalls(client: Client, signal: AbortSignal): ObservedRequest[] {
+/** Collects the calls that the taps report until `signal` aborts. A container that only shares a network is outside. */
+export function observeCalls(
+  client: Client,
+  nodes: () => readonly NodeSnapshot[],
+  signal: AbortSignal,
+): ObservedRequest[] {
   const calls: ObservedRequest[] = [];
   const collect = async (): Promise<void> => {
     for await (const { requests } of client.stream('projects.captures', undefined, signal)) {
-      for (const request of requests) calls.push(request);
+      const others = nodes().flatMap(({ node, service }) => (service?.service === '' ? node : []));
+      for (const request of requests) calls.push(others.includes(request.to) ? { ...request, to: OUTSIDE } : request);
       if (calls.length > CALLS_MAX) calls.splice(0, CALLS_MAX / 2);
     }
   };

@@ -52,7 +52,9 @@ type TrialOptions = Omit<InputOf<'learning.choose'>, 'label' | 'isChosen'>;
 
 /** Null unless the connection is between two services of the project. */
 function nameOf({ from, to, port }: ServiceEdge, nodes: readonly NodeSnapshot[]): string | null {
-  const [caller, callee] = [from, to].map((name) => nodes.filter(({ node }) => node === name).map(serviceOf)[0]);
+  const [caller, callee] = [from, to].map(
+    (name) => nodes.filter(({ node, service }) => node === name && service?.service !== '').map(serviceOf)[0],
+  );
   return caller === undefined || callee === undefined || caller === callee
     ? null
     : connectionKey({ from: caller, to: callee, port });
@@ -163,7 +165,7 @@ export class LearningService {
     this.#enter('capturing');
     const done = new AbortController();
     try {
-      const calls = observeCalls(client, done.signal);
+      const calls = observeCalls(client, () => this.#nodes, done.signal);
       const capture = await startCapture(client, this.#tapOf, listener, signal);
       this.#nodes = (await client.call('cluster.picture', undefined)).nodes;
       const watched = this.#watchCalls(notebook, calls, capture, signal);
@@ -237,7 +239,7 @@ export class LearningService {
     const signal = AbortSignal.any([done.signal, this.#forgetting.signal, ...(cancelled ? [cancelled] : [])]);
     this.#enter('trying');
     try {
-      const calls = observeCalls(client, signal);
+      const calls = observeCalls(client, () => this.#nodes, signal);
       const nodes = (this.#nodes = (await client.call('cluster.picture', undefined)).nodes);
       const trials = new Trials({
         nodes,
