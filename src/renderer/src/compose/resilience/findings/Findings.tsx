@@ -39,7 +39,7 @@ export function Findings({ state }: { state: ResilienceState }) {
             <Fixed
               key={spot.key}
               spot={spot}
-              changes={retested.includes(spot.key) ? describeChanges(state.run?.changes) : ''}
+              changes={retested.includes(spot.key) ? describeChanges(state.run?.changes) : null}
             />
           ))}
         </div>
@@ -76,9 +76,13 @@ export function Findings({ state }: { state: ResilienceState }) {
   );
 }
 
-function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; changes: string }) {
+/** The finding that it replaces may have been far below. */
+const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' });
+
+/** `changes` is null unless the last run retested it. */
+function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; changes: string | null }) {
   return (
-    <div className={`row ${styles['fixed']}`}>
+    <div ref={changes === null ? null : reveal} className={`row ${styles['fixed']}`}>
       <span className="outcome" data-tone="ok">
         <IconCircleCheck size={16} />
       </span>
