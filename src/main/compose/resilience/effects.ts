@@ -91,19 +91,8 @@ export class Effects {
           atMs: Date.now(),
           callers: await identifyCallers(client, action.connections),
         });
-      case 'check-health': {
-        const checked = await client.call('projects.check-health', undefined, { signal }).catch(() => null);
-        // A service is healthy if any of its replicas is, so those come last.
-        const pairs = checked
-          ?.toSorted((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
-          .map(({ node, isHealthy }) => [recorder.serviceOf(node), isHealthy] as const);
-        return record({
-          type: 'health',
-          atMs: Date.now(),
-          trial: action.trial,
-          results: pairs === undefined ? null : Object.fromEntries(pairs),
-        });
-      }
+      case 'check-health':
+        return this.#checkHealth(action.trial);
       case 'hurry':
         return traffic.requests.forEach(
           (request, index) =>
@@ -132,6 +121,21 @@ export class Effects {
       case 'describe-workload':
         return record(describeWorkload(traffic, action.sinceMs));
     }
+  }
+
+  async #checkHealth(trial: number): Promise<void> {
+    const { client, signal, recorder, record } = this.#context;
+    const checked = await client.call('projects.check-health', undefined, { signal }).catch(() => null);
+    // A service is healthy if any of its replicas is, so those come last.
+    const pairs = checked
+      ?.toSorted((a, b) => Number(a.isHealthy) - Number(b.isHealthy))
+      .map(({ node, isHealthy }) => [recorder.serviceOf(node), isHealthy] as const);
+    record({
+      type: 'health',
+      atMs: Date.now(),
+      trial,
+      results: pairs === undefined ? null : Object.fromEntries(pairs),
+    });
   }
 
   async #sendBurst({ request, count }: Extract<Action, { type: 'send-burst' }>): Promise<void> {
