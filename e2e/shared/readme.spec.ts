@@ -1,7 +1,8 @@
 /** The README's example and its "things to try". The commands are read from the README and run as written. */
-import { exec } from 'node:child_process';
+import { exec, type ChildProcess } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { STAGE_TIMEOUT_MS } from '../../scripts/test/timeouts.ts';
 import { expect, test } from '../fixtures.ts';
@@ -78,6 +79,20 @@ async function loadAndKill(window: OrreryWindow): Promise<void> {
   ).toBeVisible();
 }
 
+/** Uses the application at the address that the command prints, and presses Enter. */
+async function buyTicket({ stderr, stdin }: ChildProcess): Promise<void> {
+  for await (const line of stderr ? createInterface(stderr) : []) {
+    const address = /^learning requests at (\S+):/.exec(line)?.[1];
+    if (address === undefined) continue;
+    const response = await fetch(new URL('/buy', address), {
+      method: 'POST',
+      body: new URLSearchParams({ name: 'Ada' }),
+    });
+    expect(await response.text()).toContain('Ada');
+    stdin?.write('\n');
+  }
+}
+
 test("the README's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
   const sessions = [...README.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
@@ -89,7 +104,12 @@ test("the README's weak spot is found, fixed and retested as printed @docker @re
   cpSync(path.join(ROOT, 'examples/tickets'), folder, { recursive: true });
   const run = async ([, command = '', output = '']: readonly string[] = []): Promise<void> => {
     const options = { cwd: ROOT, env: { ...process.env, ORRERY_HOME: own.home } };
-    const { stdout } = await promisify(exec)(command.replace('examples/tickets', `"${folder}"`), options);
+    // Without a terminal there is no prompt, so an option allows the write.
+    const running = promisify(exec)(
+      `${command.replace('examples/tickets', `"${folder}"`)} --write "POST /buy"`,
+      options,
+    );
+    const [{ stdout }] = await Promise.all([running, buyTicket(running.child)]);
     // How many writes are sent varies. The README writes … for lines that it leaves out.
     const comparable = (text: string): string =>
       text
