@@ -7,12 +7,12 @@ import type { Circumstances, LogLine } from '../logs/circumstances.ts';
 import { blameCuts, positionsOf } from '../logs/cut-points.ts';
 import { LogIndex, logKey, type Logged, type LogQuery } from '../logs/log-index.ts';
 import type { RecordedEvent } from '../recording/events.ts';
-import { startedIn } from '../recording/timeline.ts';
+import { startedIn, type TimeRange } from '../recording/timeline.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { needsNoFault } from './causes.ts';
 import { isWrittenInRequest, LATELY_MS, trafficOfCheck, type CheckTraffic } from './check-traffic.ts';
 import { serviceOf } from './report.ts';
-import { copiesOf, LOG_LAG_MS, stripOf, wrongAmong, type Copy } from './write-strip.ts';
+import { copiesOf, LOG_LAG_MS, OVERLAPS_MAX, overlapsOf, stripOf, wrongAmong, type Copy } from './write-strip.ts';
 
 export type Explain = (attempt: Attempt) => Attempt;
 
@@ -27,13 +27,13 @@ type Sample = { all: Copy[]; wrong: Copy[] };
 
 export class Explainer {
   readonly #logs = new LogIndex();
-  readonly #writeStartsMs: number[] = [];
+  readonly #writes: TimeRange[] = [];
   #writers: number[] = [];
   #runStartMs = 0;
 
   add(event: RecordedEvent): void {
     if (event.type === 'logged') this.#logs.add(event);
-    else if (event.type === 'write') this.#writeStartsMs.push(event.startMs);
+    else if (event.type === 'write') this.#writes.push({ startMs: event.startMs, endMs: event.atMs });
     else if (event.type === 'audit') this.#writers = event.requests.map(({ own }) => own);
     else if (event.type === 'began') this.#runStartMs = event.atMs;
   }
@@ -50,7 +50,7 @@ export class Explainer {
       const logOf = ({ range }: Copy): LogLine[] =>
         this.#lines(check, this.#logs.select({ services: [check.edge.from], range, wrong: [range] }));
       const strips = [...Map.groupBy(proven, ({ proof }) => proof.request).values()].flatMap(
-        (group) => stripOf(check, group, this.#writeStartsMs, logOf) ?? [],
+        (group) => stripOf(check, group, this.#writes, logOf) ?? [],
       );
       return { ...attempt, cell: { ...cell, weaknesses, ...(strips.length > 0 && { strips }) } };
     };
@@ -85,7 +85,7 @@ export class Explainer {
   }
 
   #writesOf(check: CheckTraffic, proof: Proof): Sample {
-    const all = copiesOf(check, proof, this.#writeStartsMs);
+    const all = copiesOf(check, proof, this.#writes);
     return { all, wrong: wrongAmong(all, proof) };
   }
 
@@ -105,10 +105,11 @@ export class Explainer {
 function requestsOf({ requests, calls, endMs: checkEndMs }: CheckTraffic, { kind, evidence }: Weakness): Sample {
   if (kind !== 'misleading-status') return { all: [], wrong: [] };
   const statuses = new Set(evidence?.steps.flatMap((step) => (step.type === 'call' ? (step.status ?? []) : [])));
-  const all = requests.map(({ startMs, endMs, status = 0 }) => ({
-    status,
-    range: { startMs: Math.floor(startMs), endMs: (endMs ?? checkEndMs) + LOG_LAG_MS },
-    positions: positionsOf(startedIn(calls, { startMs, endMs: endMs ?? checkEndMs })),
+  const spans = requests.map(({ startMs, endMs, status = 0 }) => ({ startMs, endMs: endMs ?? checkEndMs, status }));
+  const all = spans.map((span) => ({
+    status: span.status,
+    range: { startMs: Math.floor(span.startMs), endMs: span.endMs + LOG_LAG_MS },
+    positions: calls.length === 0 || overlapsOf(span, spans) > OVERLAPS_MAX ? [] : positionsOf(startedIn(calls, span)),
   }));
   // A success status is misleading only with its body, which the taps do not see.
   return { all, wrong: all.filter(({ status }) => status >= 300 && statuses.has(status)) };

@@ -15,23 +15,29 @@ export const LOG_LAG_MS = 50;
 /** A job that follows a write usually makes its calls within this time. */
 const JOB_MS = 3_000;
 const STRIP_CALLS_MAX = 200;
+/** Slow requests overlap all the same. Among more than this many others, time does not tell whose a call is. */
+export const OVERLAPS_MAX = 1;
 
 /** One copy of a request: its calls, and the period in which log lines belong to it. */
 export type Copy = { range: TimeRange; positions: Position[] };
-type WriteCopy = Copy & { write: ProofWrite };
+type WriteCopy = Copy & { write: ProofWrite; isAlone: boolean };
 
-/** `startsMs` has the starts of all writes, also those of other requests. */
+/** How many of `all` were in flight together with this one of them. */
+export const overlapsOf = ({ startMs, endMs }: TimeRange, all: readonly TimeRange[]): number =>
+  all.filter((one) => one.startMs < endMs && one.endMs > startMs).length - 1;
+
+/** `sent` has all writes, also those of other requests. */
 export function copiesOf(
   { during, calls, worker }: CheckTraffic,
   proof: Proof,
-  startsMs: readonly number[],
+  sent: readonly TimeRange[],
 ): WriteCopy[] {
   const places = proof.destinations.map(({ name }) => name);
   return proof.writes.map((write) => {
     // The proof's times are rounded.
     const [startMs, responseMs] = [during.startMs + write.atMs - 1, during.startMs + write.endMs + 1];
-    const nextMs = startsMs.reduce(
-      (least, one) => (one > startMs + 2 ? Math.min(least, one) : least),
+    const nextMs = sent.reduce(
+      (least, one) => (one.startMs > startMs + 2 ? Math.min(least, one.startMs) : least),
       responseMs + JOB_MS,
     );
     const own = startedIn(calls, { startMs, endMs: Math.max(responseMs, nextMs) }).filter(
@@ -40,7 +46,9 @@ export function copiesOf(
     );
     const settledMs = worker ? Infinity : Math.max(responseMs, own.at(-1)?.startMs ?? 0) + LOG_LAG_MS;
     const endMs = Math.max(responseMs, Math.min(settledMs, nextMs));
-    return { write, range: { startMs, endMs }, positions: positionsOf(own, places) };
+    const overlaps = overlapsOf({ startMs: startMs + 2, endMs: responseMs - 2 }, sent);
+    const positions = overlaps > OVERLAPS_MAX ? [] : positionsOf(own, places);
+    return { write, isAlone: overlaps <= 0, range: { startMs, endMs }, positions };
   });
 }
 
@@ -53,19 +61,19 @@ export function wrongAmong(copies: readonly WriteCopy[], { writes }: Proof): Wri
 export function stripOf(
   check: CheckTraffic,
   weaknesses: readonly { kind: WeaknessKind; proof: Proof }[],
-  startsMs: readonly number[],
+  sent: readonly TimeRange[],
   logOf: (copy: Copy) => LogLine[],
 ): WriteStrip | null {
   const proof = weaknesses[0]?.proof;
   if (proof === undefined) return null;
-  const all = copiesOf(check, proof, startsMs);
+  const all = copiesOf(check, proof, sent);
   const shown = weaknesses.map((one) => ({ kind: one.kind, wrong: wrongAmong(all, one.proof) }));
   const blamed = shown.flatMap(({ kind, wrong }) => blameCuts(all, wrong).map((blame) => ({ kind, ...blame })));
   if (blamed.length === 0 || shown.some(({ wrong }) => wrong.length === 0)) return null;
   const right = all.filter((copy) => !shown.some(({ wrong }) => wrong.includes(copy)));
-  const intact = right.filter(
-    ({ write, positions }) => write.isAcknowledged && positions.length > 0 && !positions.some(wasCut),
-  );
+  const whole = all.filter(({ write, isAlone, positions }) => isAlone && write.isAcknowledged && positions.length > 0);
+  const uncut = whole.filter(({ positions }) => !positions.some(wasCut));
+  const intact = uncut.length > 0 ? uncut : whole;
   const required = blamed.map(({ position }) => position);
   const callOf = ({ key, name }: Position): StripCall => {
     const cut = all.filter(({ positions }) => positions.some((one) => one.key === key && wasCut(one)));
