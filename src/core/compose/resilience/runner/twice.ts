@@ -11,7 +11,8 @@ import type { Target } from '../races/targets.ts';
 import { scopeOf } from './count-writes.ts';
 import type { Procedure, Run } from './run.ts';
 
-const OBSERVED_COPIES = 4;
+/** Of each write, in a run without another fault. */
+const [OBSERVED_COPIES, COPIES_MAX] = [4, 40];
 /** Maximum wait for a project that has just started to serve a write. */
 const STARTUP_MS = 30_000;
 /** The first delay makes a write take this much longer. Each further attempt multiplies it, up to that of `slow`. */
@@ -94,7 +95,7 @@ class SeriesRun {
       yield* this.#attempt(kinds, Math.min(DELAY_MS, delayMs));
       // The taps have yet to report the last calls.
       yield* run.until(() => attempt === 0 && this.#wanted(attempt).length === 0, REPORTED_WITHIN_MS);
-      [kinds, delayMs] = [this.#wanted(attempt), DELAY_FACTOR * delayMs];
+      [kinds, delayMs] = [this.#wanted(attempt).slice(0, this.#pairsLeft()), DELAY_FACTOR * delayMs];
     }
     // Other writes may share a number with this one, and their next check begins from this reading.
     const { destinations, jobTables } = run.assessment.audit;
@@ -104,6 +105,16 @@ class SeriesRun {
       sinceMs: series.rounds[0]?.atMs ?? 0,
     });
     run.record({ type: 'settled', trial: run.assessment.trialCount });
+  }
+
+  #pairsLeft(): number {
+    if (!isOnlyTwice(this.#run)) return Infinity;
+    const { ledger, rounds, request } = this.#series;
+    const sent = [...ledger.writes.values(), ...rounds.flatMap(({ writes }) => writes)].filter(
+      ({ own }) => own === request.own,
+    );
+    // One copy precedes the recording, to look for calls that leave the project, and one ends the attempt.
+    return Math.max(0, Math.floor((COPIES_MAX - sent.length - 2) / 2));
   }
 
   #firstDelayMs(): number {

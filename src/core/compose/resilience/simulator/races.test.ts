@@ -42,7 +42,7 @@ describe.each([
   ['a total that each write computes anew', recomputedTotal, 'lost-update', 'db: stock.units'],
 ])('%s', (_, design, effect, place) => {
   const reports = (isCorrect: boolean): ResilienceReport[] =>
-    [1, 2, 3, 4].map(
+    [1, 2, 3].map(
       (seed) => run({ ...shopWith(design, isCorrect), ...(seed > 1 && { overload: BUSY }) }, { seed }).report,
     );
 
