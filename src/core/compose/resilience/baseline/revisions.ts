@@ -91,7 +91,7 @@ const FINDS_SINCE: Readonly<Record<number, readonly Means[]>> = {
     ofKinds('race', 'wrong-response'),
     (_, { fault }) => fault === 'twice',
     byRules('lost-work.state', 'unfaulted', 'repeated-write.unkeyed', 'misleading-status.start'),
-    byRules('no-recovery.stalled', 'no-recovery.down'),
+    byRules('no-recovery.stalled', 'no-recovery.down', 'drops-requests.overtaken'),
     ({ kind }, { fault }) => kind === 'no-recovery' && ['stop', 'start', 'kill'].includes(fault),
     ({ kind }, { operations }) => ON_FAILURES.includes(kind) && operations.some(({ failsByBody }) => failsByBody),
     keepsFailing,
