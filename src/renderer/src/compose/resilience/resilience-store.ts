@@ -11,7 +11,7 @@ import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts'
 import { checkBaselineSize, readBaseline, type Baseline } from '#core/compose/resilience/baseline/baseline.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
-import { weakSpotKey, type ReportedWeakness, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import type { ReportedWeakness, ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { callPanel } from '../../shared/actions.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
@@ -20,7 +20,7 @@ import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
 import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
-import { retestOf, type Checks } from './retest.ts';
+import { retestKey, retestOf, type Checks } from './retest.ts';
 
 export type InputName = 'requests' | 'reads' | 'ignored' | 'expect' | 'rate';
 type ByInput = Partial<Record<InputName, string | undefined>>;
@@ -224,7 +224,7 @@ export async function retest(report: ResilienceReport, weaknesses: readonly Repo
   const lacksReads = isAudited && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
   if (lacksRequests) reject('requests', t('resilience.requests-again'));
   if (lacksReads) reject('reads', t('resilience.reads-again'));
-  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weaknesses), weaknesses.map(weakSpotKey));
+  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weaknesses), weaknesses.map(retestKey));
 }
 
 export async function compareWith(file: File | null): Promise<void> {

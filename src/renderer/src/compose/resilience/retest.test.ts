@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import type { Weakness } from '#core/compose/resilience/claims/cell.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
 import { cellOf, EDGE, missingTimeout, reportOf } from '#core/compose/resilience/result/example-report.testing.ts';
@@ -45,4 +46,17 @@ test.each([
   [[], 'The retest ended without running this check.'],
 ])('it is not fixed until each of its checks has passed (%#)', (others, outcome) => {
   expect(afterRetest(reportOf(timesOut, ...others))).toEqual({ fixed: [], outcome });
+});
+
+test('one race is fixed although its check still shows another', () => {
+  const side = { mark: null, status: 201, atMs: 0, endMs: 1, calls: [] };
+  const raceOf = (request: string): Weakness => ({
+    kind: 'race',
+    said: message('resilience.kind.race', { request }),
+    race: { request, place: 'db: teams', effect: 'duplicate', stored: { inTurn: 1, atOnce: 2 }, sides: [side, side] },
+  });
+  const fixedWhile = (shown: string) =>
+    fixedIn(reportOf(cellOf('twice', { weaknesses: [raceOf(shown)], fixed: [raceOf('POST /teams')] })));
+  expect(fixedWhile('POST /tokens')).toHaveLength(1);
+  expect(fixedWhile('POST /teams')).toEqual([]);
 });

@@ -1,14 +1,24 @@
 /** What a retest runs, and what it showed. Pure. */
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
-import type { Cell } from '#core/compose/resilience/claims/cell.ts';
-import { checksShowing, checksToRepeat, fixOf, type WeakSpot } from '#core/compose/resilience/result/comparison.ts';
+import { raceKey } from '#core/compose/resilience/claims/race.ts';
+import type { Cell, Weakness } from '#core/compose/resilience/claims/cell.ts';
+import {
+  checksShowing,
+  checksToRepeat,
+  fixesOf,
+  fixOf,
+  type WeakSpot,
+} from '#core/compose/resilience/result/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { t } from '../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 
 export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
+
+/** Identifies a weak spot across runs. One check can hold the races of several writes. */
+export const retestKey = (weakness: Weakness & WeakSpot): string => raceKey(weakness) ?? weakSpotKey(weakness);
 
 /** Selects every check that showed a finding, because it is fixed only when none of them does, and what led to them. */
 export function retestOf(report: ResilienceReport, weakSpots: readonly WeakSpot[]): Checks {
@@ -43,13 +53,14 @@ export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: 
 
 /** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
 export function fixedIn(report: ResilienceReport): FixedSpot[] {
-  const listed = new Set(weaknessesOf(report).map(weakSpotKey));
+  const listed = new Set(weaknessesOf(report).map(retestKey));
   const fixed = checksOf(report).flatMap(({ edge, cell }) =>
-    (cell.fixed ?? []).flatMap(({ kind }) => {
-      const key = weakSpotKey({ edge, kind });
+    (cell.fixed ?? []).flatMap((weakness) => {
+      const key = retestKey({ ...weakness, edge });
       if (listed.has(key)) return [];
       listed.add(key);
-      const fix = fixOf(edge, cell, kind);
+      const ofRace = weakness.race && fixesOf(report).find(({ was }) => was === weakness.label);
+      const fix = ofRace ?? fixOf(edge, cell, weakness.kind);
       const values = { was: translate(fix.was), now: translate(fix.now) };
       // A timeout reads as a sentence about the caller.
       const sentence =

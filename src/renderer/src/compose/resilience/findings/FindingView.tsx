@@ -6,7 +6,7 @@ import { isOnEdge } from '#core/compose/resilience/edge.ts';
 import type { LogLine, LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Finding, ServiceSetting } from '#core/compose/resilience/result/finding.ts';
-import { checksOf, weakSpotKey, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { checksOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { cutSequence } from '#core/compose/diagrams/weakness-sequence.ts';
 import { onSingleClick } from '../../../shared/event-handlers.ts';
@@ -16,7 +16,7 @@ import { Age } from '../Age.tsx';
 import { Field, Fields } from '../Field.tsx';
 import { retest, useResilience } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
-import { describeChanges, describeRetest } from '../retest.ts';
+import { describeChanges, describeRetest, retestKey } from '../retest.ts';
 import { CallStrip, describeCut } from './CallStrip.tsx';
 import { Evidence, hasEvidence } from './Evidence.tsx';
 import styles from './findings.module.css';
@@ -29,7 +29,7 @@ type Cut = { strip: number; call: number };
 export function FindingView({ finding, report, state: { progress, run }, number, isOpen = false }: Props) {
   const { title, seen, weaknesses, strips, isToReview } = finding;
   const [shown, setShown] = useState<Cut | 'evidence' | null>(isOpen ? 'evidence' : null);
-  const isRetested = useResilience(({ retested }) => weaknesses.some((one) => retested.includes(weakSpotKey(one))));
+  const isRetested = useResilience(({ retested }) => weaknesses.some((one) => retested.includes(retestKey(one))));
   const check = checksOf(report).find(({ edge, cell }) =>
     weaknesses.some((one) => isOnEdge(one.edge, edge) && one.fault === cell.fault),
   );
