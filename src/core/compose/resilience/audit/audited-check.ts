@@ -13,7 +13,7 @@ import type { Audit } from './audit.ts';
 import type { Destination } from './destinations.ts';
 import type { Write } from './ledger.ts';
 import type { Tally } from './tally.ts';
-import { outletsAmong, writersOn } from './write-path.ts';
+import { outletsAmong, writePath, writersOn } from './write-path.ts';
 
 /** Bounds the memory that a retry storm takes. */
 const CALLS_MAX = 2_000;
@@ -45,8 +45,10 @@ export class AuditedCheck {
     const isBackground = (usage: Usage): boolean => writersOn(normal, usage, writers).length === 0;
     this.isWorker = normal.usages.filter(({ from, to }) => from === edge.from || to === edge.from).every(isBackground);
     this.#isBackground = isService(edge) ? this.isWorker : usages.slice(0, 1).every(isBackground);
-    this.#rivals = trial.subjects
-      .flatMap((one) => normal.usage(one) ?? [])
+    const path = writePath(normal, writers);
+    const callers = trial.subjects.flatMap((one) => normal.usage(one) ?? []);
+    this.#rivals = callers
+      .filter((usage) => path.has(usage) || !callers.some((other) => path.has(other)))
       .map((usage) => ({ usage, isBackground: isBackground(usage) }));
     this.hasSurvivor = fault === 'cut' && survivorOfCut(facts) !== undefined;
     this.#signalMs = trial.phases.signalled;
