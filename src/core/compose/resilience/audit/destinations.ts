@@ -38,6 +38,8 @@ export type AuditedRequest = {
   isAcknowledged(write: Write): boolean;
   /** Empty if the request cannot be audited. */
   destinations: Destination[];
+  /** The places to which it adds rows without a mark, whether or not those are coalesced. */
+  unmarked: Place[];
   /** The places that it reaches, and that are no destinations. */
   rejected: { key: string; reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' | 'omitted' }[];
 };
@@ -93,7 +95,11 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
         key: placeKey(one.place),
         reason: isLeftOut(one) ? 'ignored' : one.expires ? 'temporary' : 'uneven',
       }));
-    for (const { field, ...counter } of countersOf(ledger, own, isAcknowledged)) {
+    const counters = countersOf(ledger, own, isAcknowledged);
+    const unmarked = counters.flatMap(({ key, place, field }) =>
+      field === null && !isIgnored(key, place) ? place : [],
+    );
+    for (const { field, ...counter } of counters) {
       const { key, place, isContended } = counter;
       if (isIgnored(key, place)) rejected.push({ key, reason: 'ignored' });
       // A job library counts its attempts and events there.
@@ -101,7 +107,7 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
       else if (isContended && field === null) rejected.push({ key, reason: 'coalesced' });
       else destinations.push({ ...counter, counter: { field }, isQueue: false });
     }
-    return { own, isMarked, isAcknowledged, destinations, rejected };
+    return { own, isMarked, isAcknowledged, destinations, unmarked, rejected };
   });
 }
 

@@ -13,17 +13,17 @@ export type JobTable = { place: Place; idle: Gauge };
 /** `stillMs`: for how long no job had been taken or finished when the table was read, at `readMs`. */
 export type StuckJobs = { destination: Destination } & Record<'count' | 'stillMs' | 'readMs', number>;
 
-/** The tables among the destinations whose rows' states are not known write by write. */
-export const jobPlacesOf = (requests: readonly AuditedRequest[], { holdings, gauges }: Ledger): Place[] =>
-  requests
-    .flatMap(({ destinations }) => destinations)
-    .filter(({ key, place, counter }) =>
-      counter === null
-        ? // Earlier recordings have the number for marked rows too.
-          gauges.has(numberKey({ ...place, field: IN_PROGRESS })) && holdings.get(key)?.states.size === 0
-        : place.kind === 'table' && counter.field === null,
-    )
-    .map(({ place }) => place);
+/** The tables whose rows' states are not known write by write. In earlier recordings, that includes those with marks. */
+export function jobPlacesOf(requests: readonly AuditedRequest[], { holdings, gauges }: Ledger): Place[] {
+  const lacksStates = ({ key, place }: Destination): boolean =>
+    holdings.get(key)?.states.size === 0 && gauges.has(numberKey({ ...place, field: IN_PROGRESS }));
+  return requests
+    .flatMap(({ destinations, unmarked }) => [
+      ...unmarked,
+      ...destinations.filter(lacksStates).map(({ place }) => place),
+    ])
+    .filter(({ kind }) => kind === 'table');
+}
 
 export const jobNumbersOf = (place: Place): (Place & { field: string })[] =>
   [IN_PROGRESS, WAITING].map((field) => ({ ...place, field }));

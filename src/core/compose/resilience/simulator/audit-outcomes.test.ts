@@ -49,6 +49,11 @@ const anonymous = (debounceMs: number): Step[] => [
   insert('orders'),
   insert('refreshes', { isAnonymous: true, debounceMs }, { to: 'books', ...IGNORES }),
 ];
+const debounced = (expiresMs: number): ProjectModel =>
+  shop([insert('orders'), insert('todo', { isAnonymous: true, debounceMs: 3 })], {
+    expiresMs,
+    steps: [{ ...DB, command: 'UPDATE todo' }],
+  });
 
 test.each<[string, ProjectModel, string, RegExp]>([
   [
@@ -150,6 +155,13 @@ test.each<[string, ProjectModel, string, RegExp]>([
     /^passes: .*as often as without a fault in db: orders \(×2\)/,
   ],
   ['debounces a job', shop(anonymous(3)), 'cut api -> books', /^passes: .*once in db: orders$/],
+  [
+    'never finishes such a job after a kill',
+    debounced(900_000),
+    'kill worker',
+    /^lost-work: .* in progress in db: todo/,
+  ],
+  ['finishes such a job later', debounced(5_000), 'kill worker', /^passes: .*once in db: orders$/],
   ['loses one that it does not debounce', shop(anonymous(0)), 'cut api -> books', /^lost-work: books: refreshes lacks/],
   [
     'retries after 90 s',
