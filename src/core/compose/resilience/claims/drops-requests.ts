@@ -16,6 +16,8 @@ const SIGNAL_MS = 150;
 const REJECTION_MS = 150;
 /** The two taps of a connection see the start of a call within this time. */
 const SAME_CALL_MS = 2;
+/** Requests that begin closer together may have connected in the other order. */
+const REORDER_MS = 500;
 /** A saturated service may still be working on requests that began this long before the check. */
 const BACKLOG_MS = 60_000;
 
@@ -27,9 +29,29 @@ function drainsAtStop(facts: CheckFacts): Result {
   if (served.length === 0 && facts.isAudited) return notApplicable('the audit judges the work in progress');
   if (served.length === 0)
     return unobservable(message(`resilience.unseen.${normal.serves(edge.from) ? 'requests' : 'work'}-at-stop`));
-  return nowMs - stop.exitMs < REPORTED_WITHIN_MS
-    ? inconclusive(message('resilience.said.none-in-flight'), { awaits: 'recovery' })
-    : finishesRequests(facts, served, stop);
+  if (nowMs - stop.exitMs < REPORTED_WITHIN_MS)
+    return inconclusive(message('resilience.said.none-in-flight'), { awaits: 'recovery' });
+  const result = finishesRequests(facts, served, stop);
+  const overtaken = overtakenRequests(facts, stop);
+  if (result.is === 'violated' || overtaken.length === 0) return result;
+  const description = message('resilience.weak.drops-requests.overtaken', { from: edge.from, count: overtaken.length });
+  return violated(description, 'connection', overtaken.slice(0, 1), { topic: 'drops-requests' });
+}
+
+/**
+ * The user's requests that the stop reset, although a later one got its response. Each has a new connection, and those are
+ * accepted in order, so they were in no listen queue. A service that was killed may only have lacked the time.
+ */
+function overtakenRequests({ requests }: CheckFacts, { signalMs, exitMs, wasKilled }: Stop): Call[] {
+  const own = wasKilled ? [] : requests.filter((one) => one.own !== undefined && one.startMs < signalMs);
+  return own.filter(
+    (one) =>
+      one.outcome === 'reset' &&
+      isInFlightAt(one, signalMs) &&
+      // An end that no tap reported is recorded as a reset at the exit.
+      one.endMs !== exitMs &&
+      own.some((later) => hasResponse(later) && later.port === one.port && later.startMs > one.startMs + REORDER_MS),
+  );
 }
 
 function finishesRequests(facts: CheckFacts, served: readonly Usage[], stop: Stop): Result {
@@ -148,6 +170,11 @@ export const dropsRequests: Claim = {
       'When it is stopped, {from} fails {count, plural, one {# request} other {# requests}} that it had accepted',
       'À son arrêt, {from} fait échouer {count, plural, one {# requête acceptée} other {# requêtes acceptées}}',
       'Al detenerse, {from} hace fallar {count, plural, one {# petición aceptada} other {# peticiones aceptadas}}',
+    ],
+    'resilience.weak.drops-requests.overtaken': [
+      'When it is stopped, {from} resets at least {count, plural, one {# request} other {# requests}} that it had accepted',
+      'À son arrêt, {from} coupe au moins {count, plural, one {# requête acceptée} other {# requêtes acceptées}}',
+      'Al detenerse, {from} corta al menos {count, plural, one {# petición aceptada} other {# peticiones aceptadas}}',
     ],
     'resilience.remedy.drops-requests': [
       'On the stop signal, stop accepting connections, finish the requests in flight, and only then close pools and exit.',
