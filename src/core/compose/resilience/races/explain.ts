@@ -13,13 +13,16 @@ import { isOnPlace, tableOf } from './targets.ts';
 /** A destination that no call names comes last in `position`. `wasChecked`: both looked for rows in it first. */
 type Explanation = { race: RaceProof; remedy: ResilienceMessage; position: Overlap['position']; wasChecked: boolean };
 
+/** `SHOW` reads a table's schema, not its rows. */
+const isRead = (call: Call): boolean => !mayWrite(call) && !isHousekeeping(call) && !nameOf(call).startsWith('SHOW');
+
 /**
  * The read on which both writes relied. In order of preference: of a marked row that they share and update, such as a cart;
  * of the destination; of another table that they update; of anything.
  */
 function readOf({ pairs }: Overlap, { target, series }: Comparison, effect: Race['effect']): CallPair | undefined {
   const updated = new Set(series.calls.filter((call) => /^update /i.test(nameOf(call))).map(tableOf));
-  const reads = pairs.filter(([call]) => !mayWrite(call) && !isHousekeeping(call));
+  const reads = pairs.filter(([call]) => isRead(call));
   const isOwnState = (call: Call): boolean =>
     updated.has(tableOf(call)) &&
     series.targets.some(
@@ -67,7 +70,7 @@ export function explain(comparison: Comparison, { effect, rounds }: Race): Expla
     remedy: remedyFor(comparison, effect, read?.[0]),
     wasChecked:
       !target.destination.counter?.field &&
-      overlap.pairs.some(([call]) => !mayWrite(call) && isOnPlace(call, target.destination.place)),
+      overlap.pairs.some(([call]) => isRead(call) && isOnPlace(call, target.destination.place)),
     position: writes.some((call) => isOnPlace(call, target.destination.place)) ? overlap.position : Number.MAX_VALUE,
   };
 }
