@@ -5,7 +5,7 @@ import { valuesIn, type ResponseValue } from './response-values.ts';
 import { toByteString } from './shell-words.ts';
 
 /** `encode` writes a new value as the request has the old one. */
-export type Carried = { placeholder: string; source: Noted; path: string[]; encode: (value: string) => string };
+type Carried = { placeholder: string; source: Noted; path: string[]; encode: (value: string) => string };
 export type Template = { captured: Captured; carried: Carried[] };
 type Offer = ResponseValue & { source: Noted };
 type Part = 'target' | 'header' | 'body';

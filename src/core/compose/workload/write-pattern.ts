@@ -1,7 +1,7 @@
 /** The patterns of `--write`: `POST /orders/*`, `POST web:8000/orders`, a URL, or a GraphQL operation's name. Pure. */
 
 /** One way to name a request. `target` is its path and query, and `names` tell apart the requests that share those. */
-export type WriteName = { method: string; hosts: string[]; target: string; names: string[] };
+type WriteName = { method: string; hosts: string[]; target: string; names: string[] };
 
 const REQUEST = /^([a-z]+)\s+(?:https?:\/\/)?([\w.-]+(?::\d+)?)?(\/[^\s?#]*)(\?[^\s#]*)?(?:(?:\s+#?|#)([\w*]+))?$/i;
 const OPERATION = /^(?:mutation\s+|#)?(?!(?:get|post|put|patch|delete)$)([a-z_][\w*]*)$/i;
