@@ -2,6 +2,7 @@
 import { inEnglish } from '../../../shared/texts.ts';
 import { isService } from '../edge.ts';
 import type { LogLine, LogTexts } from '../logs/circumstances.ts';
+import { culpritOf } from '../result/causes.ts';
 import { checksToRepeat, type WeakSpot } from '../result/comparison.ts';
 import type { Finding, ServiceSetting } from '../result/finding.ts';
 import type { ResilienceReport } from '../result/report.ts';
@@ -10,7 +11,7 @@ import { englishText, joinMessages } from '../texts/texts.ts';
 export type RowOptions = {
   /** Lists every setting with the link to its documentation, and in a terminal every check. */
   isVerbose?: boolean;
-  /** Gives one log line, and the settings without their notes. */
+  /** Gives the first description, circumstance and log line, and the settings without their notes. */
   isBrief?: boolean;
   /** Only for a terminal: log text must reach no file. */
   outputs?: LogTexts;
@@ -25,22 +26,28 @@ export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) =>
     settingText(isBrief ? { ...one, note: null } : one, isVerbose),
   );
+  const clauses = isBrief && when.length > 2 ? when.slice(0, 1) : when;
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
-    { label: 'When', texts: [`${joinMessages(when)}.`] },
+    {
+      label: 'When',
+      texts: [
+        `${joinMessages(clauses)}${clauses.length < when.length ? `; +${when.length - clauses.length} more` : ''}.`,
+      ],
+    },
     { label: 'Log', texts: [...logTexts(finding, options), ...logNotes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...ignoreOffer(finding)].join(' '), ...advice] },
   ];
   return rows
     .filter(({ texts }) => texts.length > 0)
-    .map(({ label, texts }) => ({ label, texts: isBrief && label === 'Log' ? texts.slice(0, 1) : texts }));
+    .map(({ label, texts }) => ({ label, texts: isBrief && label !== 'Fix' ? texts.slice(0, 1) : texts }));
 }
 
 export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = '' }: RowOptions): string[] {
   const textOf = ({ key, service, source = '', code = '' }: LogLine): string | [] => {
     const text = `${source.startsWith(folder) ? source.slice(folder.length) : source}  ${outputs[key] ?? code}`.trim();
     if (text === '') return [];
-    return weaknesses.every(({ edge }) => edge.from === service) ? text : `${service}: ${text}`;
+    return weaknesses.every((one) => culpritOf(one) === service) ? text : `${service}: ${text}`;
   };
   return [...new Set(log.flatMap(textOf))];
 }

@@ -11,7 +11,7 @@ import { weaknessSequence } from '../../diagrams/weakness-sequence.ts';
 import { raceLines } from '../races/proof-lines.ts';
 import type { FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
-import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { outcomeOf } from '../baseline/outcome.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
@@ -37,7 +37,7 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
   const findings = findingsOf(report);
   const tone = findings.length > 0 ? 'fail' : outcomeOf(report, null) === 'done' ? 'pass' : 'inconclusive';
   const title = `Resilience of ${project}`;
-  const remarks = [...unseenLines(report), ...untestedLines(report), ...report.notes.map(englishText)].map((line) =>
+  const remarks = [...unseenLines(report), ...untestedLines(report), ...notesOf(report).map(englishText)].map((line) =>
     paragraph(`${line}.`),
   );
   const connections = rows.map((row) => ({ label: edgeLabel(report, row), cells: row.cells }));

@@ -2,7 +2,7 @@
 import { edgeText } from '../edge.ts';
 import type { BaselineDifference } from '../baseline/baseline.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
-import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { newKindsIn, sortWeakSpots, type Gate } from '../baseline/gate.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
@@ -51,7 +51,7 @@ export function reportMarkdown(gate: Gate, command: string): string {
   const inconclusive = checksOf(report).flatMap(({ edge, cell }) =>
     isInconclusive(cell) ? item(`${edgeLabel(report, edge)}, ${cell.fault}: ${joinMessages(describeCell(cell))}.`) : [],
   );
-  const notes = [...unseenLines(report), ...untestedLines(report), ...report.notes.map(englishText)];
+  const notes = [...unseenLines(report), ...untestedLines(report), ...notesOf(report).map(englishText)];
   const otherwiseWorse = (comparison?.worse ?? []).filter((one) => newKindsIn(one).length === 0);
   const blocks = [
     `## Resilience of ${plain(report.project)}: ${OUTCOMES[outcome]}`,

@@ -4,7 +4,7 @@ import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from '../claims/cell.ts';
 import { fixesOf, unconfirmedIn, type Fix, type Unconfirmed } from '../result/comparison.ts';
-import { edgeLabel, headlineOf, unseenLines, untestedLines } from '../result/coverage.ts';
+import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { raceLines } from '../races/proof-lines.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
@@ -47,9 +47,11 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
-    [...unseenLines(report), ...untestedLines(report), ...report.notes.map((note) => `Note: ${englishText(note)}`)].map(
-      (line) => wrap('', `${line}.`, options.width, 2),
-    ),
+    [
+      ...unseenLines(report),
+      ...untestedLines(report),
+      ...notesOf(report).map((note) => `Note: ${englishText(note)}`),
+    ].map((line) => wrap('', `${line}.`, options.width, 2)),
   ];
   return joinSections(sections);
 }
@@ -103,7 +105,7 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
         : [['To review', ...toReview.map(brief), check(...toReview)]];
   const hints = [
     findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
-    hasMore && !isVerbose ? '--verbose adds further advice, and each setting’s limits and documentation.' : [],
+    hasMore && !isVerbose ? '--verbose adds details, further advice, and each setting’s limits and documentation.' : [],
   ].flat();
   return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
 }

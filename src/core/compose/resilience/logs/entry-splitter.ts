@@ -13,6 +13,9 @@ const LINE_LENGTH_MAX = 65_536;
 const COLOUR = /\p{Cc}\[[\d;]*m/gu;
 const CONTINUES =
   /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|.*:in [`'][^']*'$)/;
+const COMPLAINT = /^[^{]{0,60}\b(?:WARN(?:ING)?|ERROR|CRITICAL)\b/;
+const PREFIXED = /^\{|^.{0,60}(?:\d\d:\d\d:\d\d|\b(?:DEBUG|INFO|WARN(?:ING)?|ERROR|CRITICAL|FATAL)\b)/;
+const SAME_WRITE_MS = 5;
 const TRACEBACK = 'Traceback (most recent call last):';
 
 export class EntrySplitter {
@@ -25,7 +28,7 @@ export class EntrySplitter {
   /** Returns the entry that this line has ended. */
   push(raw: string, atMs: number): RawEntry | null {
     const text = raw.slice(0, LINE_LENGTH_MAX).replaceAll(COLOUR, '').trimEnd();
-    const ended = this.flush(this.#continues(text) ? atMs : Infinity);
+    const ended = this.flush(this.#continues(text) || this.#wraps(text, atMs) ? atMs : Infinity);
     if (/^\S/.test(text)) this.#awaitsMessage = false;
     else this.#awaitsMessage ||= isPythonFrame(text);
     this.#lastMs = atMs;
@@ -42,6 +45,12 @@ export class EntrySplitter {
     const ended = this.#open;
     this.#open = null;
     return ended;
+  }
+
+  /** Whether this is a further line of a logger's warning or error: it came in the same moment, without a prefix. */
+  #wraps(text: string, atMs: number): boolean {
+    const head = this.#open?.lines[0] ?? '';
+    return atMs - this.#lastMs <= SAME_WRITE_MS && COMPLAINT.test(head) && !PREFIXED.test(text);
   }
 
   #continues(text: string): boolean {

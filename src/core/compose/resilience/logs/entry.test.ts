@@ -34,12 +34,12 @@ test.each([
   ['dotnet', '/app/cs/Orders.cs:3', 'System.FormatException', null],
 ])('%s leads to %s', (name, source, message, library) => {
   for (const text of [fixture(name), fixture(name).replaceAll('\n', '\r\n')]) {
-    const entries = entriesIn(`listening\n${text}listening`);
+    const entries = entriesIn(`listening\n${text}INFO listening`);
     const located = entries
       .filter(sourceOf)
       .map((one) => [sourceOf(one), one.level, one.message, one.frames[0]?.library ?? null]);
     expect(located).toEqual([[source, 'error', expect.stringContaining(message), library]]);
-    expect(entries.at(-1)).toMatchObject({ message: 'listening', level: 'info' });
+    expect(entries.at(-1)).toMatchObject({ message: 'INFO listening', level: 'info' });
   }
 });
 
@@ -69,6 +69,10 @@ test('a backtrace that is logged separately, as by Sidekiq, stays with its messa
   expect(entries.map((one) => [sourceOf(one), one.message])).toEqual([
     ['/app/jobs.rb:13', 'pid=7 WARN: EOFError: end of file'],
   ]);
+});
+
+test('an error of several lines is one entry', () => {
+  expect(entriesIn('ERROR:root:server closed\n(Background on this error)\nERROR:root:next')).toHaveLength(2);
 });
 
 test('entries share a pattern if only their numbers and ids differ', () => {

@@ -28,12 +28,17 @@ function precisionOf({ race, circumstances: { cuts, log = [] } = {} }: ReportedW
   );
 }
 
+/** The service that logged the error, or else the caller. One restart hits all callers, so the check cannot tell. */
+export const culpritOf = ({ edge, fault, circumstances }: ReportedWeakness): string =>
+  (fault === 'restarted' && circumstances?.log?.[0]?.service) || edge.from;
+
 /** Equal for weak spots that one change fixes. */
 function causeOf(weakness: ReportedWeakness): string {
   const { kind, edge, said, remedy, proof, race, circumstances } = weakness;
   if (needsNoFault(weakness) || race) return JSON.stringify(said);
   // A worker that loses jobs lacks their redelivery, whatever interrupts them.
-  if (proof && circumstances?.worker && kind !== 'repeated-write') return [edge.from, proof.request].join(' ');
+  if (proof && circumstances?.worker && kind !== 'repeated-write')
+    return [culpritOf(weakness), proof.request].join(' ');
   if (proof) return [edge.from, proof.request, remedy.text].join(' ');
   // A timeout is missing from a client's settings, wherever the wait is logged.
   if (kind === 'no-timeout') return `${kind} ${remedy.text}`;

@@ -151,6 +151,10 @@ export function untestedLines(
   return [...gaps, ...shortOutages(report, translate)].map((text) => capitalize(notTested(text, translate)));
 }
 
+/** The notes that `untestedLines` does not repeat. */
+export const notesOf = ({ notes }: ResilienceReport): ResilienceMessage[] =>
+  notes.filter(({ text }) => text !== 'resilience.note.silent');
+
 /** What the checks could not see: a line for each reason, with the checks to which it applies. */
 export function unseenLines(report: ResilienceReport, translate: TranslateMessage = englishText): string[] {
   const all = checksOf(report).flatMap(({ edge, cell }) =>

@@ -147,11 +147,12 @@ function periodsOf(
 }
 
 function splitOf(check: CheckTraffic, { destinations, writes, totals }: Proof): Circumstances['split'] {
-  const wrong = writes.filter(({ steps }) => steps !== undefined);
+  // One write stands for all. Others may lack what this one has.
+  const wrong = writes.find(({ steps, stored }) => steps !== undefined && stored.some((count) => count > 0));
   const most = Math.max(...totals.flatMap(({ stored, acknowledged }) => [stored, acknowledged]));
   const lacking = [
-    ...destinations.filter(({ copies }, index) => wrong.some(({ stored }) => (stored[index] ?? 0) < copies)),
-    ...(wrong.length === 0 ? totals.filter(({ stored }) => stored < most) : []),
+    ...destinations.filter(({ copies }, index) => (wrong?.stored[index] ?? copies) < copies),
+    ...(writes.every(({ steps }) => steps === undefined) ? totals.filter(({ stored }) => stored < most) : []),
   ];
   const intact = [...destinations, ...totals].filter((place) => !lacking.includes(place));
   const kept = intact.find(({ store }) => store === lacking[0]?.store) ?? intact[0];

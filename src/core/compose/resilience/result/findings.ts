@@ -4,7 +4,7 @@ import type { CutPoint } from '../logs/circumstances.ts';
 import { LOG_LINES_MAX } from '../logs/log-index.ts';
 import { isService } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { causesOf, countOf, needsNoFault } from './causes.ts';
+import { causesOf, countOf, culpritOf, needsNoFault } from './causes.ts';
 import { edgeLabel } from './coverage.ts';
 import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint, withoutOverlap } from './remedy.ts';
@@ -130,7 +130,9 @@ function settingsOf(
   weaknesses: readonly ReportedWeakness[],
 ): Pick<Finding, 'settings' | 'moreSettings'> {
   const all = distinct(
-    weaknesses.flatMap((one) => adviceFor(report, one).map((advice) => ({ advice, service: one.edge.from }))),
+    weaknesses
+      .filter((one) => culpritOf(one) === one.edge.from)
+      .flatMap((one) => adviceFor(report, one).map((advice) => ({ advice, service: one.edge.from }))),
     ({ advice, service }) => `${service} ${advice.setting}`,
   );
   const first = distinct(
