@@ -163,7 +163,8 @@ export function checkInput(name: InputName): Partial<ResilienceStart> | null {
   try {
     return PARSERS[name](inputText(store.getState(), name));
   } catch (error) {
-    return reject(name, describeFailure(toOrreryError(error, 'Orrery')).what);
+    // The parsers are those of the command line, and may begin with the name of its flag.
+    return reject(name, describeFailure(toOrreryError(error, 'Orrery')).what.replace(/^--(?=rate)/, ''));
   }
 }
 

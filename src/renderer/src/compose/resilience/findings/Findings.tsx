@@ -77,7 +77,9 @@ export function Findings({ state }: { state: ResilienceState }) {
 }
 
 /** The finding that it replaces may have been far below. */
-const reveal = (element: HTMLElement | null): void => void element?.scrollIntoView({ block: 'nearest' });
+function reveal(element: HTMLElement | null): void {
+  element?.scrollIntoView({ block: 'nearest' });
+}
 
 /** `changes` is null unless the last run retested it. */
 function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; changes: string | null }) {

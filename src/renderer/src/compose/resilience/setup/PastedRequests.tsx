@@ -20,17 +20,19 @@ import { translate } from '../resilience-view.ts';
 import { Input } from './Input.tsx';
 
 export function PastedRequests() {
-  const { isPasting, har } = useResilience((resilience) => resilience);
+  const { isPasting, inputs, har } = useResilience((resilience) => resilience);
   const requests = useResilience(requestsText);
   const linkCount = useProjectState()?.offer?.links.length ?? 0;
+  // Requests that come from the last run are not sent unseen.
+  const isOpen = isPasting || (inputs.requests === undefined && requests !== '');
   const skipped = har && describeSkipped(har.skipped, translate);
   return (
-    <details open={isPasting} onToggle={({ currentTarget }) => setPasting(currentTarget.open)}>
+    <details open={isOpen} onToggle={({ currentTarget }) => setPasting(currentTarget.open)}>
       <summary>
         {t('resilience.paste')}
         {linkCount > 0 && ` · ${t('resilience.links-offered', { count: linkCount })}`}
       </summary>
-      {isPasting && (
+      {isOpen && (
         <div className="stack">
           <Input
             name="requests"
