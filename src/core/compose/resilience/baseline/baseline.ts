@@ -170,6 +170,8 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
     const { requests, weaknesses = [], shownBy } = before ?? {};
     // A weak spot that the baseline's release could not tell apart may be an old one under another name.
     if (requests === undefined || unknownTo(revisionOf(baseline), cell, before, report).length > 0) return [];
+    // That release took such failures for successes, so it may have reported what never was a defect.
+    if (revisionOf(baseline) < READS_BODIES && cell.operations.some(({ failsByBody }) => failsByBody)) return [];
     return weaknesses.filter(isWeaknessKind).map((kind) => {
       const reason = whyNotFixed(cell, cellsOf(report, edge), kind, { ...shownBy?.[kind], requests });
       return { edge, cell, kind, reason };
