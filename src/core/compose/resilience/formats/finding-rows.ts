@@ -26,21 +26,26 @@ export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) =>
     settingText(isBrief ? { ...one, note: null } : one, isVerbose),
   );
-  const clauses = isBrief && when.length > 2 ? when.slice(0, 1) : when;
+  const notes = logNotes.filter(({ text }) => !isBrief || text !== 'resilience.log.nothing');
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
     {
       label: 'When',
-      texts: [
-        `${joinMessages(clauses)}${clauses.length < when.length ? `; +${when.length - clauses.length} more` : ''}.`,
-      ],
+      texts: [isBrief ? briefly(when) : `${joinMessages(when)}.`],
     },
-    { label: 'Log', texts: [...logTexts(finding, options), ...logNotes.map((note) => `${englishText(note)}.`)] },
+    { label: 'Log', texts: [...logTexts(finding, options), ...notes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...ignoreOffer(finding)].join(' '), ...advice] },
   ];
   return rows
     .filter(({ texts }) => texts.length > 0)
     .map(({ label, texts }) => ({ label, texts: isBrief && label !== 'Fix' ? texts.slice(0, 1) : texts }));
+}
+
+/** The Check command names all faults and connections. */
+function briefly(when: Finding['when']): string {
+  if (when.length <= 2) return `${joinMessages(when)}.`;
+  const first = when.slice(0, 1).map(({ text, values }) => ({ text, values: { ...values, others: 'none' } }));
+  return `${joinMessages(first)}; also in other checks.`;
 }
 
 export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = '' }: RowOptions): string[] {
@@ -61,7 +66,7 @@ function settingText({ services, program, setting, note, docs, isPresent }: Serv
 function ignoreOffer({ weaknesses }: Finding): string[] {
   const { destinations = [], totals = [] } = weaknesses[0]?.proof ?? {};
   const all = [...destinations, ...totals];
-  const named = new Set(weaknesses.flatMap(({ said }) => String(said.values?.['places']).split(', ')));
+  const named = new Set(String(weaknesses[0]?.said.values?.['places']).split(', '));
   const wrong = all.filter(({ store, name }) => named.has(`${store}: ${name}`));
   const hasOther = (destinations.length > 0 ? destinations : totals).some((place) => !wrong.includes(place));
   // A name comes from the store, and must not reach a shell with special characters.
