@@ -140,7 +140,7 @@ function stayedDown(facts: CheckFacts, from: string): Violated {
   });
 }
 
-/** A status below 500 does not count, because a token or the stock may have run out. Nor does what an overload explains. */
+/** A redirect or a 4xx does not count, because a token or the stock may have run out. Nor does what an overload explains. */
 function failingRequests(facts: CheckFacts, from: string, after: TimeRange): Violated | null {
   const { timeline, normal, nowMs, isStarved } = facts;
   const all = timeline.inbound(from, after).filter(({ isAstray }) => !isAstray);
@@ -157,7 +157,8 @@ function failingRequests(facts: CheckFacts, from: string, after: TimeRange): Vio
     isFailedConnect(request)
       ? timeline.crashesOf(from, after.startMs).length > 1
       : elapsedMs(request, nowMs) < PROMPT_MS && !served.has(keyOfCall(request));
-  const failed = [...normal.excessFailures(ended).filter(hasFailed), ...hanging].filter(
+  const isServerError = (request: Call): boolean => hasFailed(request) || (request.status ?? 0) < 300;
+  const failed = [...normal.excessFailures(ended).filter(isServerError), ...hanging].filter(
     (one) => !isStarved || isCertain(one),
   );
   if (failed.length < MIN_REQUESTS) return null;

@@ -196,6 +196,11 @@ test.each<Row>([
     'inconclusive: said.recovery-unseen; awaits recovery',
   ],
   [
+    'may still be in it, while a rare job works',
+    recovering(50_000, nothing, moved([poll(3_000, 1, { outcome: 'unanswered', command: null }), query(9_000)], POLLS)),
+    'inconclusive: said.recovery-unseen; awaits recovery',
+  ],
+  [
     'has only just got out of it',
     recovering(
       70_000,

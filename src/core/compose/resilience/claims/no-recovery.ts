@@ -2,13 +2,13 @@
 import { hasFailed } from '../../project/requests.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { edgeOf, isService } from '../edge.ts';
-import { hasResponse, isBroker, isFailedConnect, isInFlightAt, maxOf, nameOf } from '../facts/calls.ts';
+import { hasResponse, isBroker, isFailedConnect, isHousekeeping, isInFlightAt, maxOf, nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commonStatus } from '../facts/normal.ts';
 import { namesOf, requestsOf } from '../facts/operations.ts';
 import type { Recovery } from '../facts/recovery.ts';
 import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
-import { operationKey } from '../facts/usage.ts';
+import { keyOfCall, operationKey } from '../facts/usage.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, SERVICE_FAULTS, type Call } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
@@ -105,11 +105,18 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
 
 /** The attempt that went to the callee just as a restart took its address away, if it held the caller up for long. */
 function pendingConnect(facts: CheckFacts): Call | undefined {
-  const { fault, timeline, edge, during } = facts;
+  const { fault, timeline, edge, during, normal, usage } = facts;
   const last = fault === 'restarted' ? timeline.calls(edge, during).at(-1) : undefined;
   if (last?.outcome !== 'unanswered' || lastStaleCall(facts)) return undefined;
   const soon = { startMs: during.endMs, endMs: last.startMs + RECOVERY_MS };
-  const hasMovedOn = (timeline.openedMs(edge) ?? Infinity) < soon.endMs || timeline.calls(edge, soon).length > 0;
+  const calls = timeline.calls(edge, soon);
+  // A rare job opens a connection of its own, while the frequent ones still wait for theirs.
+  const isOfRareJob = (call: Call): boolean =>
+    !isRare(usage.traffic) &&
+    hasResponse(call) &&
+    !isHousekeeping(call) &&
+    isRare(normal.kind(keyOfCall(call)) ?? { intervalMs: null });
+  const hasMovedOn = calls.length > 0 ? !calls.every(isOfRareJob) : (timeline.openedMs(edge) ?? Infinity) < soon.endMs;
   return hasMovedOn ? undefined : last;
 }
 
@@ -211,7 +218,9 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
       remedy: message(`resilience.remedy.no-recovery.${facts.usage.parents.size > 0 ? 'answered' : 'stalled'}`),
     }),
     ...(pendingConnect(facts) &&
-      !hasReached(facts, after.startMs) && { remedy: message('resilience.remedy.no-recovery.connecting') }),
+      (symptom === '.connected' || !hasReached(facts, after.startMs)) && {
+        remedy: message('resilience.remedy.no-recovery.connecting'),
+      }),
     // A client may give up after a number of attempts, which a shorter outage does not reach.
     dependsOn: fault === 'restarted' || fault === 'refused' ? ['outageMs'] : [],
   });

@@ -1,7 +1,7 @@
 /** Writes that are missing, but may still be late. They are shown while their time passes, and decide nothing. Pure. */
 import { isIncomplete, keysOf, stuckPlacesOf } from '../audit/outcome.ts';
 import { talliesOf, type Tally } from '../audit/tally.ts';
-import type { ServiceEdge } from '../edge.ts';
+import { isOnEdge, type ServiceEdge } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import { timed, type ResilienceMessage } from '../message.ts';
 import type { Job } from '../planning/schedule.ts';
@@ -50,7 +50,17 @@ export class Suspicions {
   /** Follows the trial's writes up to `endMs`, or all of them once they have been paused. */
   watch({ assessment, nowMs }: Run, trial: number, job: Job, endMs = Infinity): void {
     const dueMs = nowMs + assessment.audit.ledger.arrivalMs;
-    this.#byTrial.set(trial, { job, changedMs: nowMs, isShown: false, ...this.#byTrial.get(trial), endMs, dueMs });
+    // A restart also tests callers that have no part in the writes.
+    const carriers = job.subjects.filter((one) => [...assessment.writePath].some((usage) => isOnEdge(one, usage)));
+    const subjects = carriers.length > 0 ? carriers : job.subjects;
+    this.#byTrial.set(trial, {
+      job: { ...job, subjects },
+      changedMs: nowMs,
+      isShown: false,
+      ...this.#byTrial.get(trial),
+      endMs,
+      dueMs,
+    });
   }
 
   /** After each count. A suspicion ends when its writes arrive, or when their time is up and the check has its verdict. */
