@@ -118,7 +118,7 @@ test.each<[string, Setting, string]>([
   [
     'they are stored in different parts',
     two(failed('items'), failed('orders')),
-    'weak: weak.partial-write(2, 2, POST /orders, db: items, db: orders, db: items)',
+    'weak: weak.partial-write.mixed(2, 2, POST /orders, db: orders, db: items)',
   ],
   [
     'one is missing, and may yet arrive',

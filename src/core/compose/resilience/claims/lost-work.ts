@@ -12,10 +12,12 @@ import { isLostUpdate } from './race.ts';
 
 const missingWork = (tally: Tally, check: AuditedCheck): Discrepancy | null =>
   removedByRestart(tally) ??
-  missingMarks(tally, check.isWorker) ??
-  stuckRows(tally) ??
+  larger(missingMarks(tally, check.isWorker), stuckRows(tally)) ??
   missingInTotal(tally, check) ??
   stuckJobs(tally, check.isWorker);
+
+const larger = (a: Discrepancy | null, b: Discrepancy | null): Discrepancy | null =>
+  (b?.writes.length ?? 0) > (a?.writes.length ?? 0) ? b : a;
 
 function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy | null {
   if (first === undefined) return null;

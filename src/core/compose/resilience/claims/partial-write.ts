@@ -8,19 +8,23 @@ import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
 function partialMarks({ writes: all, marked, name: request }: Tally): Discrepancy | null {
   const failed = all.filter(({ isAcknowledged }) => !isAcknowledged);
   const writes = failed.filter(isPartial);
-  const [first] = writes;
-  if (first === undefined) return null;
+  if (writes.length === 0) return null;
   const names = (some: typeof marked): string => some.map(({ key }) => key).join(', ');
   const lacking = [...new Set(writes.flatMap(({ missing }) => missing))];
-  const kept = names(marked.filter((_, index) => writes.every(({ stored }) => (stored[index] ?? 0) > 0)));
+  const kept = names(marked.filter((place) => !lacking.includes(place)));
   const values = {
     count: writes.length,
     total: failed.length,
     request,
-    kept: kept || names(marked.filter((_, index) => (first.stored[index] ?? 0) > 0)),
+    ...(kept && { kept }),
     places: names(lacking),
   };
-  return { description: message('resilience.weak.partial-write', values), writes, lacking, wrong: [] };
+  return {
+    description: message(`resilience.weak.partial-write${kept ? '' : '.mixed'}`, values),
+    writes,
+    lacking,
+    wrong: [],
+  };
 }
 
 /** Tables that hold all acknowledged writes, and yet differ, differ in the failed ones. */
@@ -55,6 +59,11 @@ export const partialWrite: Claim = {
       '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored in {kept}, but not in {places}',
       '{count} {request} en échec sur {total} sont stockés dans {kept}, mais pas dans {places}',
       '{count} de {total} {request} fallidos están guardados en {kept}, pero no en {places}',
+    ],
+    'resilience.weak.partial-write.mixed': [
+      '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored only in part in {places}',
+      '{count} {request} en échec sur {total} ne sont stockés qu’en partie dans {places}',
+      '{count} de {total} {request} fallidos están guardados solo en parte en {places}',
     ],
     'resilience.remedy.partial-write': [
       'Make the writes in one transaction. If they go to different stores, commit one together with a record of the other (an outbox), and deliver that later.',
