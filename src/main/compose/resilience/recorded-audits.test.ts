@@ -1,6 +1,6 @@
 /**
  * The audit's verdicts on recorded runs of real containers. `e2e/compose/weak-projects/README.md` describes the
- * projects, apart from `receipts` and `counter`.
+ * projects, apart from those that have a comment here.
  */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';
@@ -57,13 +57,20 @@ const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = 
   'sends-once': [[...laundry(10), 'mailer: GET /'], 'worker → courier refused: not audited'],
   'host-tls-swallowed': [['db: orders'], '(host) → db refused: false-success 28'],
   'host-tls-none': [['db: orders'], '(host) → db refused: cleared'],
+  // A worker claims rows by their status. Only in the second does a claim expire.
+  'rows-stay-processing': [['db: operations'], 'worker kill: lost-work 27'],
+  'rows-are-reclaimed': [['db: operations'], 'worker kill: cleared'],
+  // Every tenth order gets no receipt, and the two inserts share no transaction.
+  'drops-without-fault': [['db: orders', 'db: receipts'], 'api → db cut: lost-work 3, partial-write 2'],
+  // A payment is retried without a key. The read lists only orders, so the packets decide.
+  'charges-twice': [['api: GET /orders', 'db: orders'], 'api → pay cut: repeated-write'],
 };
 
 const AUDITED_KINDS = ['false-success', 'lost-work', 'repeated-write', 'partial-write'] as const;
 
 function resultOf({ state, weaknesses, held = [] }: Cell): string {
   const findings = weaknesses.map(({ kind, said: { values } }) =>
-    [kind, values?.count, ...(values?.queues ? ['in', values.queues] : [])].join(' '),
+    [kind, values?.count, ...(values?.queues ? ['in', values.queues] : [])].join(' ').trim(),
   );
   if (findings.length > 0) return findings.join(', ');
   if (state === 'unclear') return 'inconclusive';
