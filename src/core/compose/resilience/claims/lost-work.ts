@@ -120,9 +120,9 @@ export const lostWork: Claim = {
       'queda trabajo en espera',
     ],
     'resilience.weak.lost-work': [
-      '{count} of {total} acknowledged {request} never reached {places}: {time} after the recovery, that work is not there',
-      '{count} {request} acquittés sur {total} n’ont jamais atteint {places} : {time} après la reprise, ils n’y sont pas',
-      '{count} de {total} {request} confirmados nunca llegaron a {places}: {time} después de la recuperación no están allí',
+      '{count} of {total} acknowledged {request} never reached {places} (waited {time})',
+      '{count} {request} acquittés sur {total} n’ont jamais atteint {places} (après {time} d’attente)',
+      '{count} de {total} {request} confirmados nunca llegaron a {places} (tras esperar {time})',
     ],
     'resilience.weak.lost-work.waiting': [
       '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places} {time} after the recovery; {waiting} of them {waiting, plural, one {is} other {are}} still in {queues}',
