@@ -62,3 +62,7 @@ test.each([
   const fixes = findingsOf(reportOf(`audit/receipts-${defect}`)).map(({ fix }) => fix.map(({ text }) => text));
   expect(fixes).toEqual([[`resilience.fix.${advice}`]]);
 });
+
+test('a crash has its log line although the runtime reports the exit seconds later', () => {
+  expect(findingsOf(reportOf('examples/late-exit'))[0]?.log[0]?.source).toBe('api.mjs:20');
+});

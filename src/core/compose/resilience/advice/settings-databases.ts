@@ -19,9 +19,9 @@ const POSTGRES: KnownCaller[] = [
         'connect_timeout={5 s to connect}&tcp_user_timeout=5000&keepalives_idle=5',
         'https://www.postgresql.org/docs/current/libpq-connect.html',
         [
-          'in the connection options; this detects a lost host but no hung server, so also limit the whole request or job',
-          'dans les options de connexion ; cela détecte un hôte perdu mais pas un serveur bloqué : limitez aussi toute la requête ou la tâche',
-          'en las opciones de conexión; detecta un host perdido pero no un servidor bloqueado, así que limite también toda la petición o tarea',
+          'a hung server also needs a request timeout',
+          'un serveur bloqué demande aussi un timeout sur toute la requête',
+          'un servidor bloqueado requiere además un timeout de toda la petición',
         ],
       ),
     ],

@@ -11,7 +11,7 @@ import { englishText, joinMessages } from '../texts/texts.ts';
 export type RowOptions = {
   /** Lists every setting with the link to its documentation, and in a terminal every check. */
   isVerbose?: boolean;
-  /** Gives the first description, circumstance and log line, and the settings without their notes. */
+  /** Gives the first description, circumstance and log line. */
   isBrief?: boolean;
   /** Only for a terminal: log text must reach no file. */
   outputs?: LogTexts;
@@ -23,9 +23,7 @@ type Row = { label: 'Seen' | 'When' | 'Log' | 'Fix'; texts: string[] };
 export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const { seen, when, logNotes, fix, settings, moreSettings } = finding;
   const { isVerbose = false, isBrief = false } = options;
-  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) =>
-    settingText(isBrief ? { ...one, note: null } : one, isVerbose),
-  );
+  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, isVerbose));
   const notes = logNotes.filter(({ text }) => !isBrief || text !== 'resilience.log.nothing');
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },

@@ -105,7 +105,7 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
         : [['To review', ...toReview.map(brief), check(...toReview)]];
   const hints = [
     findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
-    hasMore && !isVerbose ? '--verbose adds details, further advice, and each setting’s limits and documentation.' : [],
+    hasMore && !isVerbose ? '--verbose adds details, further advice, and each setting’s documentation.' : [],
   ].flat();
   return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
 }
@@ -114,9 +114,10 @@ function rowLines(finding: Finding, options: TextOptions): string[] {
   const race = finding.weaknesses[0]?.race;
   const prefix = (label = ''): string => `   ${label.padEnd(7)}`;
   return findingRows(finding, options).flatMap(({ label, texts }) => [
-    ...texts.map((text, index) =>
-      wrap(prefix(index === 0 ? `${label}:` : ''), text, options.width, label === 'Log' ? 12 : 10),
-    ),
+    ...texts.map((text, index) => {
+      const wrapped = wrap(prefix(index === 0 ? `${label}:` : ''), text, options.width, label === 'Log' ? 12 : 10);
+      return label === 'Log' && options.isBrief ? wrapped.replace(/\n[^]*/, '…') : wrapped;
+    }),
     ...(label === 'When' && race ? raceLines(race).map((line) => prefix() + line) : []),
   ]);
 }

@@ -1,4 +1,5 @@
 /** Groups the weak spots of a report by their cause. Pure. */
+import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { sightingsOf, weakSpotKey, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
@@ -46,7 +47,10 @@ function causeOf(weakness: ReportedWeakness): string {
   return JSON.stringify([kind, remedy, isOwn ? [edge.from, circumstances?.log?.[0]?.source] : null]);
 }
 
-/** Wrong data first, then outages that last, and last what may be intended. */
+const writesOf = ({ sightings }: Cause): number =>
+  sightings.reduce((sum, one) => sum + (one.proof ? countOf(one) : 0), 0);
+
+/** Wrong data first, by the number of writes; then outages that last, and last what may be intended. */
 export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakness[]): Cause[] {
   const spots = sightingsOf(report).flatMap((all) => {
     const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
@@ -59,5 +63,10 @@ export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakn
       const kind = weaknesses[0]?.kind;
       return kind === undefined ? [] : { key, kind, isToReview: MAY_BE_INTENDED.has(kind), weaknesses, sightings };
     })
-    .toSorted((a, b) => Number(a.isToReview) - Number(b.isToReview));
+    .toSorted(
+      (a, b) =>
+        Number(a.isToReview) - Number(b.isToReview) ||
+        WEAKNESS_KINDS.indexOf(a.kind) - WEAKNESS_KINDS.indexOf(b.kind) ||
+        writesOf(b) - writesOf(a),
+    );
 }

@@ -21,6 +21,8 @@ export type CheckTraffic = {
   edge: ServiceEdge;
   fault: FaultName;
   during: TimeRange;
+  /** When the injection began. The fault may act before it is confirmed. */
+  beganMs: number;
   endMs: number;
   signalMs: number | undefined;
   /** The caller's first exit. */
@@ -54,6 +56,7 @@ export function trafficOfCheck(facts: CheckFacts, writers: readonly number[]): C
     edge,
     fault,
     during,
+    beganMs: trial.atMs,
     endMs,
     signalMs: trial.phases.signalled,
     exitMs: timeline.exits.find(({ service, atMs }) => service === edge.from && atMs >= trial.atMs)?.atMs,

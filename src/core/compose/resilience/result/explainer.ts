@@ -16,7 +16,7 @@ import { copiesOf, LOG_LAG_MS, OVERLAPS_MAX, overlapsOf, stripOf, wrongAmong, ty
 
 export type Explain = (attempt: Attempt) => Attempt;
 
-/** The cause of an exit is searched for in this time before it. */
+/** The cause of an exit is most likely in this time before it. A busy runtime reports the exit later. */
 const BEFORE_EXIT_MS = 3_000;
 const CUT_POINTS_MAX = 50;
 const LASTING = new Set<WeaknessKind>(['no-recovery', 'pool-leak', 'fails-at-start']);
@@ -121,7 +121,7 @@ function periodsOf(
   { kind, proof, evidence }: Weakness,
   sample: Sample,
 ): Omit<LogQuery, 'services'> {
-  const { fault, during, signalMs, exitMs, worker } = check;
+  const { fault, during, beganMs, signalMs, exitMs, worker } = check;
   // An exit or a repair may follow the end of the check. Under `start`, the first exit is the requested one.
   const endMs = Math.max(check.endMs, during.startMs + (evidence?.watchedMs ?? 0));
   const crash = evidence?.steps.filter(({ type }) => type === 'exit')[fault === 'start' ? 1 : 0];
@@ -131,12 +131,16 @@ function periodsOf(
     return { range, wrong: [range] };
   };
   if (EXITS.has(kind) && crashMs !== undefined)
-    return { ...between(crashMs - BEFORE_EXIT_MS, crashMs + LOG_LAG_MS), prefersLast: true };
-  const range = { startMs: during.startMs, endMs };
+    return {
+      ...between(crashMs - BEFORE_EXIT_MS, crashMs + LOG_LAG_MS),
+      range: { startMs: signalMs ?? beganMs, endMs: crashMs + LOG_LAG_MS },
+      prefersLast: true,
+    };
+  const range = { startMs: Math.min(during.startMs, signalMs ?? beganMs), endMs };
   if (LASTING.has(kind)) return { range, wrong: [{ startMs: endMs - LATELY_MS, endMs }], prefersLast: true };
   // What follows the exit is the next start.
   if (fault === 'stop' || fault === 'kill') return between(signalMs ?? during.startMs, exitMs ?? endMs);
-  if (sample.wrong.length === 0) return between(during.startMs, proof ? endMs : during.endMs);
+  if (sample.wrong.length === 0) return between(range.startMs, proof ? endMs : during.endMs);
   return {
     range,
     wrong: sample.wrong.map((copy) => copy.range),

@@ -34,7 +34,7 @@ export const remedyTexts: Record<ResilienceMessage['text'], Text> = {
     'Mantenga cada tarea en su cola hasta que {from} la termine, y vuelva a entregar pronto las fallidas o interrumpidas. Una segunda ejecución no debe guardar nada dos veces.',
   ],
   'resilience.fix.queue-loses': [
-    '{library} can lose a job on its way from Redis, before any retry applies. Record each job in your database, and queue the unfinished ones again; they must be idempotent.',
+    '{library} can lose a job on its way from Redis. Make jobs idempotent, record them in your database, and requeue unfinished ones.',
     '{library} peut perdre une tâche à sa sortie de Redis, avant toute nouvelle tentative. Notez chaque tâche dans votre base, et remettez en file celles qui sont inachevées ; elles doivent être idempotentes.',
     '{library} puede perder una tarea al salir de Redis, antes de cualquier reintento. Anote cada tarea en su base de datos, y vuelva a encolar las inacabadas; deben ser idempotentes.',
   ],
@@ -44,9 +44,9 @@ export const remedyTexts: Record<ResilienceMessage['text'], Text> = {
     'Con la señal de parada, no tome más tareas, y salga solo cuando terminen las que están en curso.',
   ],
   'resilience.fix.respond-last': [
-    'In {from}, wait until the write is stored before responding, and respond with a 5xx status if that fails.',
-    'Dans {from}, attendez que l’écriture soit stockée avant de répondre, et répondez par un statut 5xx en cas d’échec.',
-    'En {from}, espere a que la escritura esté guardada antes de responder, y responda con un estado 5xx si falla.',
+    'In {from}, check the result of the write before responding, and pass a failure on as a 5xx status.',
+    'Dans {from}, vérifiez le résultat de l’écriture avant de répondre, et répondez par un statut 5xx en cas d’échec.',
+    'En {from}, compruebe el resultado de la escritura antes de responder, y responda con un estado 5xx si falla.',
   ],
   'resilience.fix.unique-key': [
     'Give the write a key that stays the same in every attempt, put a unique constraint on it in {places}, and treat a conflict as success.',
@@ -74,7 +74,7 @@ export const remedyTexts: Record<ResilienceMessage['text'], Text> = {
     'Escuche el evento `error` del cliente, y reemplace la conexión que falló.',
   ],
   'resilience.fix.queue-release': [
-    '{library} manages this connection itself, so try a newer release of it. Until then, restart a worker that takes no jobs.',
+    '{library} manages this connection itself: try a newer release. Until then, restart stuck workers.',
     '{library} gère lui-même cette connexion : essayez-en une version plus récente. D’ici là, redémarrez un worker qui ne prend plus de tâches.',
     '{library} gestiona esta conexión por sí mismo: pruebe una versión más reciente. Mientras tanto, reinicie un worker que no tome tareas.',
   ],
