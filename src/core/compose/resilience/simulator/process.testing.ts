@@ -20,6 +20,7 @@ export class Process {
   isListening = false;
   isAddressKnown = true;
   readonly #world: World;
+  readonly #listenQueue: Message[] = [];
   readonly #addresses = new Map<string, { address: number | undefined; atMs: number }>();
   readonly #deferred: { step: Step; cause: Cause | undefined }[] = [];
   /** The requests, jobs and messages that it is working on. */
@@ -73,10 +74,12 @@ export class Process {
 
   /** Serves a call that arrives after `delayMs`. The reply is a reset if the process dies first. */
   *serve(message: Message, delayMs: number): Task<Reply> {
-    while (this.#busy >= (this.model.workers ?? Infinity)) {
+    this.#listenQueue.push(message);
+    while (this.#busy >= (this.model.workers ?? Infinity) || this.#listenQueue[0] !== message) {
       yield* this.#world.clock.sleep(5);
       if (!this.isListening) return { outcome: 'reset' };
     }
+    this.#listenQueue.shift();
     const done = new Future<Reply>();
     const reset = (): void => done.resolve({ outcome: 'reset' });
     this.onExit.add(reset);
