@@ -192,6 +192,11 @@ test.each<Row>([
     hung(polls(0, 3_000, 4_000), 34_000, WORKER),
     'violated: weak.no-timeout.job(SELECT jobs, 34 s); connection at [0]; said.waits(34 s); topic timeout',
   ],
+  [
+    'waits in two loops, while a health check makes the same call',
+    hung(polls(0, 800, 19_500), 34_000, WORKER),
+    'violated: weak.no-timeout.job(SELECT jobs, 34 s); connection at [0]; said.waits(34 s); topic timeout',
+  ],
   ['pauses after each call', hung(polls(0, 1_751, 3_502), 34_000, WORKER), 'holds: 3 witnesses; said.lets-go'],
   [
     'only pings',

@@ -262,9 +262,9 @@ export const noTimeout: Claim = {
       '{from} espera a {to} durante {time}, pero el timeout de sus clientes es de {left}',
     ],
     'resilience.remedy.no-timeout': [
-      'Set a timeout on the client, shorter than that of its own callers.',
-      'Définissez sur le client un timeout plus court que celui de ses propres appelants.',
-      'Configure en el cliente un timeout menor que el de sus propios clientes.',
+      'Set a read timeout on the client, shorter than the timeout of its own callers.',
+      'Définissez sur le client un timeout de lecture plus court que le timeout de ses propres appelants.',
+      'Configure en el cliente un timeout de lectura menor que el timeout de sus propios clientes.',
     ],
     'resilience.said.lost': [
       'the capture lost track of {name} while it waited',

@@ -153,8 +153,9 @@ function jobsMovedOn({ normal }: CheckFacts, calls: readonly Call[]): Set<Call> 
     // A busy machine stretches the longest normal gap, but not the typical one between two runs of the job.
     const periodMs = median(gapsOf(kind?.requests ?? []).filter((gapMs) => gapMs > longestMs / 3)) ?? Infinity;
     const isPaced = gapsMs.length >= 2 && isPause(median(gapsMs) ?? 0, periodMs);
-    // One pause may be chance. A timeout pauses the job after every call.
-    return isPaced || gapsMs.filter((gapMs) => isPause(gapMs, longestMs)).length >= 2;
+    const [firstMs = 0, ...laterMs] = gapsMs.filter((gapMs) => isPause(gapMs, isPaced ? periodMs : longestMs));
+    // One pause may be chance, or end with the call of a health check. A timeout repeats it, or a backoff doubles it.
+    return laterMs.some((gapMs) => gapMs >= firstMs / 2 && gapMs <= 2.25 * firstMs);
   });
   return new Set(paced.flat());
 }
