@@ -95,6 +95,11 @@ export const noRecoveryTexts = {
     'Ningún mensaje de {from} llega a {to} en los {time} posteriores al fallo',
   ],
   'resilience.remedy.no-recovery': [
+    'Reconnect after an error, and resolve the host name again each time.',
+    'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois.',
+    'Abra una conexión nueva tras un error, y resuelva el nombre cada vez.',
+  ],
+  'resilience.remedy.no-recovery.subscription': [
     'Reconnect after an error, and resolve the host name again each time. A subscriber must then subscribe again.',
     'Ouvrez une nouvelle connexion après une erreur, et résolvez le nom à chaque fois. Un abonné doit ensuite se réabonner.',
     'Abra una conexión nueva tras un error, y resuelva el nombre cada vez. Un suscriptor debe después volver a suscribirse.',

@@ -42,7 +42,7 @@ const POLLER = { normal: RARE_POLLS };
 const SILENT_WORKER =
   'violated: weak.no-recovery.silent(35 s); caller at []; kind.no-recovery.within(35 s); topic no-recovery';
 const NO_MESSAGES =
-  'violated: weak.no-recovery.subscription(35 s); caller at []; kind.no-recovery.within(35 s); topic no-recovery';
+  'violated: weak.no-recovery.subscription(35 s); caller at []; kind.no-recovery.within(35 s); remedy.no-recovery.subscription; topic no-recovery';
 const reopened = (atMs: number) => [connection({ isOpen: false }, 1), connection({}, atMs)];
 
 test.each<Row>([
@@ -197,7 +197,19 @@ test.each<Row>([
   ],
   [
     'may still be in it, while a rare job works',
-    recovering(50_000, nothing, moved([poll(3_000, 1, { outcome: 'unanswered', command: null }), query(9_000)], POLLS)),
+    recovering(
+      50_000,
+      nothing,
+      moved([poll(3_000, 1, { outcome: 'unanswered', command: null }), query(9_000)], { normal: POLLS }),
+    ),
+    'inconclusive: said.recovery-unseen; awaits recovery',
+  ],
+  [
+    'has failed to recover before, but is reconnecting now',
+    recovering(9_000, nothing, {
+      ...moved([poll(500, 1, REFUSED), poll(4_500, 1, REFUSED)], { normal: POLLS }),
+      known: ['no-recovery'],
+    }),
     'inconclusive: said.recovery-unseen; awaits recovery',
   ],
   [

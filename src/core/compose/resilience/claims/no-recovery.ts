@@ -6,7 +6,7 @@ import { hasResponse, isBroker, isFailedConnect, isHousekeeping, isInFlightAt, m
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { commonStatus } from '../facts/normal.ts';
 import { namesOf, requestsOf } from '../facts/operations.ts';
-import type { Recovery } from '../facts/recovery.ts';
+import { TRANSITION_MS, type Recovery } from '../facts/recovery.ts';
 import { hasCalls, isIdle, isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { keyOfCall, operationKey } from '../facts/usage.ts';
 import { message, timed, type ResilienceMessage } from '../message.ts';
@@ -94,13 +94,21 @@ export function hasHadItsTime(facts: CheckFacts): boolean {
   const starting = { ...after, endMs: firstServed(facts, after)?.startMs ?? after.endMs };
   const calleeUpMs = timeline.calls(edge, starting).findLast(wasRejected)?.startMs ?? after.startMs;
   const bothUpMs = Math.max(calleeUpMs, timeline.startedMs(edge.from));
-  const isKnown = known.has('no-recovery') || known.has('pool-leak');
+  const isKnown =
+    (known.has('no-recovery') || known.has('pool-leak')) && !(facts.isOpen && isReconnecting(facts, after));
   const allowedMs = lastStaleCall(facts) ? STALE_ADDRESS_MS : isKnown ? KNOWN_MS : RECOVERY_MS;
   // A poller's first call may still fail on a dead connection from its pool, so it gets two intervals.
   const intervalMs = isIdle(usage.traffic)
     ? 0
     : Math.max(nextRequestWithinMs(usage.traffic), usage.subscriptionMs ?? 0);
   return bothUpMs - after.startMs >= STARTUP_MS || after.endMs - bothUpMs >= allowedMs + 2 * intervalMs;
+}
+
+/** Whether the caller kept trying during the outage, or has had a response since. Its earlier defect may be another. */
+function isReconnecting({ timeline, edge, during }: CheckFacts, after: TimeRange): boolean {
+  const attempts = timeline.calls(edge, during).filter(isFailedConnect);
+  const triedMs = (attempts.at(-1)?.startMs ?? 0) - (attempts[0]?.startMs ?? 0);
+  return triedMs > TRANSITION_MS || timeline.calls(edge, after).some(hasResponse);
 }
 
 /** The attempt that went to the callee just as a restart took its address away, if it held the caller up for long. */
@@ -214,6 +222,7 @@ function unrecovered(facts: CheckFacts, after: TimeRange, symptom: Symptom, exam
   return violated(description, symptom === '' ? 'connection' : 'caller', examples, {
     label: timed('resilience.kind.no-recovery.within', waitedMs),
     ...(isAnswered ? { remedy: remedyIfAnswered(examples.at(-1)) } : { topic: 'no-recovery' }),
+    ...(symptom === '.subscription' && { remedy: message('resilience.remedy.no-recovery.subscription') }),
     ...(symptom === '.connected' && {
       remedy: message(`resilience.remedy.no-recovery.${facts.usage.parents.size > 0 ? 'answered' : 'stalled'}`),
     }),

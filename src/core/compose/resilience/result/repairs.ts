@@ -21,7 +21,15 @@ export function attributeRepair(
   const [id, trial] = [...trials].findLast(([, { services }]) => services.has(service)) ?? [];
   const checks = checked.filter((one) => one.trial === id);
   const check = checks.find(({ subject }) => subject.from === service) ?? checks[0];
-  const isExplained = checks.some(
+  // The second restart of a service leaves out the callers that the first has broken.
+  const attempts = checked.filter(
+    ({ trial: other, subject, attempt }) =>
+      other === id ||
+      (attempt.cell.fault === 'restarted' &&
+        check?.attempt.cell.fault === 'restarted' &&
+        subject.to === check.subject.to),
+  );
+  const isExplained = attempts.some(
     ({ attempt }) => attempt.needsRestart || attempt.cell.weaknesses.some(({ kind }) => kind === 'caller-ends'),
   );
   if (check === undefined || isExplained || trial?.company.has(service)) return;
