@@ -141,7 +141,7 @@ export class Effects {
   async #sendBurst({ request, count }: Extract<Action, { type: 'send-burst' }>): Promise<void> {
     const { client, traffic, signal } = this.#context;
     const { nodes } = await client.call('cluster.picture', undefined);
-    for (let sent = 0; sent < count; sent += 1) await traffic.requests[request]?.send(nodes, signal);
+    for (let sent = 0; sent < count && !signal.aborted; sent += 1) await traffic.requests[request]?.send(nodes, signal);
   }
 
   /** A `restart` fault, unlike a stop and a start, brings the container back even if Orrery is killed meanwhile. */

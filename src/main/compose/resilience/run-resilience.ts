@@ -158,7 +158,7 @@ async function startWorkload(
     });
   const onExpiring = (): void => record({ type: 'login-expiring' });
   const login = learned ? new LearnedLogin(learned, traffic, ended, onExpiring) : null;
-  return new Effects({ client, signal: project.closed, recorder, traffic, counter, login, supplies, record });
+  return new Effects({ client, signal: ended, recorder, traffic, counter, login, supplies, record });
 }
 
 /** Records the captures and the journal until `closed`, and the containers' memory at the start. */
