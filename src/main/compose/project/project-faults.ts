@@ -321,8 +321,7 @@ class ConnectionInjector implements FaultInjector {
 /** Checks that no container is paused, and that the kernel has no fault rule in any container's network. */
 export async function projectResidue(project: ProjectSession): Promise<Measure[]> {
   // The block of the outside has rules of its own, and pauses the containers that start.
-  if (project.taps.reachable !== null)
-    return [{ subject: OUTSIDE, quantity: 'rules', asked: 0, found: null, ok: null }];
+  if (project.taps.reachable) return [{ subject: OUTSIDE, quantity: 'rules', asked: 0, found: null, ok: null }];
   await project.refresh();
   const rules = (await project.taps.ruleCounts()).flatMap(({ node: subject, rules: counts }): Measure[] => {
     if (counts === null) return [{ subject, quantity: 'rules', asked: 0, found: null, ok: null }];

@@ -73,11 +73,10 @@ export function findRegression(
 ): ResilienceMessage | null {
   const isHidden = ({ failsByBody }: OperationResult): boolean => !readBodies && failsByBody === true;
   const failing = operationsIn(cell, (operation) => isFailing(operation) && !isHidden(operation));
-  if (failing.length === 0 && cell.operations.some(isHidden)) return null;
+  const isBroken = after.state === 'broken' && (failing.length > 0 || !cell.operations.some(isHidden));
   const wasWorking = before.state === 'fine' || before.state === 'slower';
   const hasNewFailure = failing.some((operation) => before.unaffected?.includes(operation));
-  if (hasNewFailure || (wasWorking && after.state === 'broken' && cell.fault !== 'cut'))
-    return message('resilience.worse.fails');
+  if (hasNewFailure || (wasWorking && isBroken && cell.fault !== 'cut')) return message('resilience.worse.fails');
   // A backoff grows with the outage.
   const isLongOutage = cell.fault === 'refused' && (cell.exposure?.outageMs ?? 0) > EARLIER_OUTAGE_MS;
   const upToMs = before.recoveredUpToMs ?? (isLongOutage ? Infinity : undefined);
@@ -101,8 +100,12 @@ export function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cel
   const { state, weaknesses, unseen } = cell;
   const races = weaknesses.flatMap(raceOf).toSorted();
   const shownBy = weaknesses.flatMap(({ kind, shownBy: own }) => {
-    const storedOnce = [...new Set(weaknesses.flatMap((one) => (one.kind === kind && one.shownBy?.storedOnce) || []))];
-    return own ? [[kind, { ...own, ...(storedOnce.length > 0 && { storedOnce }) }] as const] : [];
+    const all = weaknesses.flatMap((one) => (one.kind === kind && one.shownBy) || []);
+    const storedOnce = [...new Set(all.flatMap((one) => one.storedOnce ?? []))];
+    const pinned = all.flatMap((one) => one.destinations ?? []);
+    const destinations = [...new Map(pinned.map((one) => [`${one.request} ${one.name}`, one])).values()];
+    const united = { ...(storedOnce.length > 0 && { storedOnce }), ...(destinations.length > 0 && { destinations }) };
+    return own ? [[kind, { ...own, ...united }] as const] : [];
   });
   const unaffected =
     FIRST_FAULTS.includes(cell.fault) && (state === 'broken' || state === 'weak') ? operationsIn(cell, copes) : [];

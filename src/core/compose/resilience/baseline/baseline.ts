@@ -134,12 +134,19 @@ function entriesOf({
   return (edge, fault) => byKey.get(normalizeEdge(keyOf(edge)))?.[fault];
 }
 
+const unevenIn = ({ destinations = [] }: Weakness['shownBy'] = {}): string[] =>
+  destinations.flatMap(({ request, name, isUneven }) => (isUneven ? `${request} ${name}` : []));
+
 /** Whether the baseline already has this weak spot. */
 function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakness: Weakness): boolean {
-  const { kind, said, proof } = weakness;
-  // What goes wrong without a fault belongs to no particular check. The comparison of the destinations covers it.
-  if (said.text.startsWith('resilience.weak.unfaulted.'))
-    return baseline.destinations?.some(({ request, isUneven }) => isUneven && request === proof?.request) === true;
+  const { kind, said, shownBy } = weakness;
+  // What goes wrong without a fault belongs to no particular check, so any entry may list that kind in those places.
+  if (said.text.startsWith('resilience.weak.unfaulted.')) {
+    const known = Object.values({ ...baseline.connections, ...baseline.services })
+      .flatMap((faults) => Object.values(faults))
+      .flatMap((entry) => unevenIn(entry.shownBy?.[kind]));
+    return known.length > 0 && unevenIn(shownBy).every((place) => known.includes(place));
+  }
   // A write that is not atomic is torn by whichever fault happens to fall between its steps.
   if (kind === 'partial-write')
     return Object.entries({ ...baseline.connections, ...baseline.services })

@@ -100,3 +100,32 @@ test.each([
   const baseline = baselineOf(audited({ orders: 1, receipts: 1 }));
   expect(outcomeOf(report, compareWithBaseline(baseline, report))).toBe(outcome);
 });
+
+test('a slower recovery is worse also where the baseline missed the failures', () => {
+  const recovers = (recoveredMs: number) =>
+    reportOf(cellOf('refused', { recoveredMs, operations: [operation({ failsByBody: true })] }));
+  const { worse } = compareWithBaseline({ ...baselineOf(recovers(100)), revision: 1 }, recovers(9_000));
+  expect(worse).toMatchObject([{ said: { text: 'resilience.worse.recoveredMs' } }]);
+});
+
+const shownIn = (...names: string[]) => ({
+  destinations: names.map((name) => ({ request: 'POST /orders', name, amount: 1, isUneven: true as const })),
+});
+
+test('a defect without a fault is known under any check, but only of its kind and in its places', () => {
+  const unfaulted = (fault: FaultName, kind: WeaknessKind, ...names: string[]) =>
+    reportOf(weak(fault, { ...spot('unfaulted.missing'), kind, shownBy: shownIn(...names) }));
+  const baseline = baselineOf(unfaulted('cut', 'lost-work', 'receipts'));
+  const later = [
+    unfaulted('slow', 'lost-work', 'receipts'),
+    unfaulted('cut', 'repeated-write', 'receipts'),
+    unfaulted('cut', 'lost-work', 'receipts', 'jobs'),
+  ];
+  expect(later.map((report) => compareWithBaseline(baseline, report).worse.length)).toEqual([0, 1, 1]);
+});
+
+test('an entry keeps the destinations of all its races', () => {
+  const races = ['teams', 'tokens'].map((name) => ({ ...spot('race'), shownBy: shownIn(name) }));
+  const [entry] = Object.values(baselineOf(reportOf(weak('twice', ...races))).connections);
+  expect(entry?.twice?.shownBy).toEqual({ race: shownIn('teams', 'tokens') });
+});
