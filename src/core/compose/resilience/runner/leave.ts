@@ -42,7 +42,9 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const { writers } = run.assessment.audit;
   if (writers.length > 0) yield* run.perform({ type: 'send-writes', requests: writers });
   const moved = (): string[] => [...addresses.keys()].filter((service) => hasMoved(run, addresses, service));
-  if (run.isInterrupted) yield* repair(run, ending, withReason(moved(), 'address'));
+  // Both drop a job before its second restart, which would have restored the address.
+  if (run.isInterrupted || run.timeline.responses.limit !== null)
+    yield* repair(run, ending, withReason(moved(), 'address'));
   const services = new Set(
     [...run.timeline.services.values()].flatMap(({ service }) =>
       addresses.get(service) === '' && !normal.usages.some(({ from }) => from === service) ? [] : service,

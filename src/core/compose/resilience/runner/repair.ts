@@ -63,11 +63,15 @@ export function* repair(run: Run, owner: object, reasons: ReadonlyMap<string, Re
   });
 }
 
+/** Whether calls that leave the project are no longer blocked as the user asked. No write may be sent then. */
+export const hasLostBlock = ({ assessment }: Run): boolean =>
+  assessment.notes.some(({ text }) => text === 'resilience.outside.block-failed');
+
 /** The connections in the scope whose frequent traffic is not as before. */
 export function abnormalIn(run: Run, { usages, operations }: Scope, sinceMs: number): Usage[] {
   const { normal } = run.assessment;
-  // Requests that wait for a rate limit are no symptom.
-  if (run.nowMs < run.timeline.responses.throttledUntilMs) return [];
+  // Requests that wait for a rate limit are no symptom, nor are writes that Orrery holds back.
+  if (run.nowMs < run.timeline.responses.throttledUntilMs || hasLostBlock(run)) return [];
   const range = {
     startMs: Math.max(sinceMs, run.nowMs - LOOKBACK_MS - 2 * run.timeline.responses.roundMs),
     endMs: run.nowMs,

@@ -18,6 +18,7 @@ import type { ResilienceProgress } from './progress.ts';
 import { RateLimitHandler } from './rate-limit.ts';
 import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut, renewLogin } from './renew-login.ts';
+import { hasLostBlock } from './repair.ts';
 import { Run, type Procedure } from './run.ts';
 import { Suspicions } from './suspicions.ts';
 
@@ -77,6 +78,7 @@ export class Runner {
     const run = this.#run;
     run.nowMs = nowMs;
     run.outbox = { effects: [], events: [] };
+    const hadLostBlock = hasLostBlock(run);
     for (const input of inputs) {
       if (input.type === 'effect-ended') run.outcomes.set(input.id, input.failure);
       else if (input.type === 'login-expiring') this.#needsLogin = true;
@@ -94,6 +96,10 @@ export class Runner {
     if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run);
     run.isInterrupted = this.#interrupt !== null;
     this.isDone ||= this.#main.next().done === true;
+    if (hasLostBlock(run)) {
+      if (!hadLostBlock) run.start({ type: 'send-writes', requests: [] });
+      for (const effect of run.outbox.effects) if (effect.type === 'send-writes') effect.requests = [];
+    }
     return run.outbox;
   }
 
