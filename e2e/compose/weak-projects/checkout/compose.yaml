@@ -27,4 +27,4 @@ services:
       - '/usr/lib:/usr/lib:ro'
       - '/usr/share:/usr/share:ro'
       - '/etc/passwd:/etc/passwd:ro'
-    healthcheck: { test: ['CMD', 'bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 1s, retries: 240 }
+    healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 1s, retries: 240 }
