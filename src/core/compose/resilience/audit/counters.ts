@@ -12,6 +12,7 @@ export type Counter = {
   amount: number;
   lagMs: number;
   isContended: boolean;
+  testedGapMs: number;
 };
 
 /** Sums of decimal columns are inexact. */
@@ -19,6 +20,15 @@ const EPSILON = 1e-6;
 
 const isSimultaneous = ({ writes }: Period): boolean =>
   writes.some(({ startMs }, index) => startMs < (writes[index - 1]?.atMs ?? -Infinity));
+
+/** The times between successive responses, the shortest first. */
+export function gapsBetween(writes: readonly Write[]): number[] {
+  const endsMs = writes.map(({ atMs }) => atMs).toSorted((a, b) => a - b);
+  return endsMs
+    .slice(1)
+    .map((endMs, index) => endMs - (endsMs[index] ?? 0))
+    .toSorted((a, b) => a - b);
+}
 
 const burstsOf = ({ periods }: Ledger, own: number): Period[] =>
   periods.slice(1).filter((period) => period.writes[0]?.own === own);
@@ -35,6 +45,7 @@ export function countersOf(ledger: Ledger, own: number, isAcknowledged: (write: 
   const [bursts, atOnce] = [inTurn(own), burstsOf(ledger, own).filter(isSimultaneous)];
   if (!bursts.every(({ writes }) => writes.every(isAcknowledged))) return [];
   const all = (ledger.setup?.requests ?? []).map((request) => inTurn(request.own));
+  const [testedGapMs = 0] = gapsBetween(atOnce.flatMap(({ writes }) => writes.filter(isAcknowledged)));
   const steady = counterCandidates(ledger).flatMap(({ place, field }): Counter[] => {
     const key = numberKey({ ...place, field });
     const amount = amountIn(ledger, key, bursts) ?? 0;
@@ -46,7 +57,7 @@ export function countersOf(ledger: Ledger, own: number, isAcknowledged: (write: 
     const lagsMs = bursts.map(({ writes, gauges }) =>
       ledger.delayOf(writes.at(-1) as Write, gauges.get(key)?.changedMs ?? 0),
     );
-    return [{ key, place, field, amount, lagMs: maxOf(lagsMs), isContended }];
+    return [{ key, place, field, amount, lagMs: maxOf(lagsMs), isContended, testedGapMs }];
   });
   // The sum of a column only repeats the count of the rows that are added.
   return steady.filter(({ field, place }) => field === null || !steady.some(({ key }) => key === placeKey(place)));

@@ -30,6 +30,8 @@ export type Destination = {
   awaitsNext?: boolean;
   /** Set for a number that simultaneous writes moved less than single ones: a suspected lost update. */
   isContended?: boolean;
+  /** For a counter: how close together the simultaneous writes ended. A busy machine spreads them out. */
+  testedGapMs?: number;
 };
 
 export type AuditedRequest = {

@@ -78,7 +78,9 @@ export class Tally {
 
   /** The row counts, if they differ from each other. Other numbers are left out: a sequence may have gaps. */
   get unevenTotals(): Total[] {
-    const rows = this.totals.filter(({ destination }) => destination.counter?.field === null);
+    const rows = this.totals.filter(
+      ({ destination, mayBeCoalesced }) => destination.counter?.field === null && !mayBeCoalesced,
+    );
     const comparable = rows.filter(({ acknowledged }) => acknowledged === rows[0]?.acknowledged);
     const counts = comparable.map(({ stored }) => stored);
     // Each write that its marks show to be unfinished explains a difference of one.

@@ -52,6 +52,11 @@ export const auditTexts = {
     'Exclu de l’audit de {request}, car l’enregistrement n’en a aucun comptage : {names}',
     'Excluido de la auditoría de {request}, porque la grabación no tiene sus recuentos: {names}',
   ],
+  'resilience.audit.may-coalesce': [
+    '{name} lacks rows, which simultaneous writes may have shared, as with a debounced job',
+    'il manque à {name} des lignes, que des écritures simultanées ont pu partager, comme pour une tâche regroupée',
+    'a {name} le faltan filas, que escrituras simultáneas pudieron compartir, como en una tarea agrupada',
+  ],
   'resilience.audit.gone': [
     '{request} was counted in {name} before, and is not now',
     '{request} était compté dans {name} auparavant, et ne l’est plus',

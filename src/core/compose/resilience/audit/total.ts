@@ -5,6 +5,7 @@
 import { maxOf } from '../facts/calls.ts';
 import type { Audit } from './audit.ts';
 import { arrivedIn, type AuditedRequest, type Destination } from './destinations.ts';
+import { gapsBetween } from './counters.ts';
 import { finishesJobs } from './job-tables.ts';
 import type { Ledger, Period, Write } from './ledger.ts';
 
@@ -16,6 +17,8 @@ export type Total = {
   destination: Destination;
   /** Set for a table of jobs, to which their library also adds rows of its own. */
   isOfJobs: boolean;
+  /** Set in place of a deficit of rows, if as many writes ended closer together than any in the learning. */
+  mayBeCoalesced: boolean;
 } & Record<'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus', number>;
 
 /** When a write got its last copy; Infinity if it lacks one. Null if its request has no marked destination. */
@@ -61,13 +64,20 @@ export function totalOf(audit: Audit, destination: Destination, period: Period):
   const startOffset = previous.gauges.get(key)?.offset ?? 0;
   const samples = audit.movesBothWays(key) ? [] : period.samples.filter((sample) => sample.key === key);
   const excess = samples.map(({ offset, atMs }) => (offset - startOffset) / amount - limitAt(atMs));
+  const deficit = Math.max(0, Math.round(sum(punctual) + sum(failed.filter(({ share }) => share < 0)) - stored));
+  // Only beside marks, which show that the writes themselves are stored.
+  const untested = gapsBetween(punctual.filter(({ arrivedMs }) => arrivedMs !== null)).filter(
+    (gapMs) => gapMs < (destination.testedGapMs ?? 0),
+  );
+  const mayBeCoalesced = destination.counter?.field === null && deficit > 0 && deficit <= untested.length;
   return {
     destination,
     isOfJobs: finishesJobs(destination.place, ledger),
     stored: Math.round(stored),
     acknowledged: Math.round(sum(writes) - sum(failed)),
     failed: failed.length,
-    deficit: Math.max(0, Math.round(sum(punctual) + sum(failed.filter(({ share }) => share < 0)) - stored)),
+    mayBeCoalesced,
+    deficit: mayBeCoalesced ? 0 : deficit,
     surplus: Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
   };
 }

@@ -12,7 +12,7 @@ import { lostWork } from './lost-work.ts';
 import { keyOf, summaryOf } from './result.testing.ts';
 import { addEvidence, type Attempt } from './verdict.ts';
 
-type Setting = Counts & { check?: Check; before?: Attempt; trial?: number };
+type Setting = Counts & { check?: Check; before?: Attempt; trial?: number; testedGapMs?: number };
 
 const POST = { command: 'POST /orders', own: 0 };
 const WRITE = { command: 'INSERT orders', write: 'once' } as const;
@@ -31,9 +31,10 @@ function attempt(cell: Partial<Cell> = {}, doubt: Attempt['doubt'] = null): Atte
   };
 }
 
-function completed({ check, before = attempt(), trial = 1, ...counts }: Setting): Attempt {
+function completed({ check, before = attempt(), trial = 1, testedGapMs = 0, ...counts }: Setting): Attempt {
   const facts = factsOf({ normal: ORDERS, afterMs: 0, isAudited: true, ...check });
   const audit = auditOf(counts);
+  for (const destination of audit.destinations) destination.testedGapMs = testedGapMs;
   return addEvidence(before, auditEvidence(audit, new AuditedCheck(facts, audit), trial, before.cell.weaknesses));
 }
 
@@ -345,3 +346,16 @@ test('after an audited stop, the check waits until the last calls are reported',
     new Set(['not-applicable: the audit decides']),
   );
 });
+
+test.each([
+  [50, 2, 'unclear: audit.may-coalesce(db: rows); in doubt; contrary; final'],
+  [50, 0, 'weak: weak.lost-work.total(POST /orders, db: rows, 3, 3, 60 s)'],
+  [5, 2, 'weak: weak.lost-work.total(POST /orders, db: rows, 1, 3, 60 s)'],
+])(
+  'a row count that was tested with writes %i ms apart has %i of three that were 10 ms apart',
+  (testedGapMs, rows, expected) => {
+    expect(summary({ ...one(ok('orders'), ok('orders'), ok('orders')), counters: { rows }, testedGapMs })).toBe(
+      expected,
+    );
+  },
+);

@@ -136,6 +136,12 @@ function gapIn(tallies: readonly Tally[], check: AuditedCheck): Inconclusive | n
   if (tallies.length === 0) return inconclusive(message('resilience.audit.uncounted'), { isFinal: true });
   const [unread] = tallies.flatMap((tally) => tally.unread);
   if (unread !== undefined) return inconclusive(message('resilience.audit.unread', { name: unread.key }));
+  const short = tallies.flatMap(({ totals }) => totals).find(({ mayBeCoalesced }) => mayBeCoalesced);
+  if (short !== undefined)
+    return inconclusive(message('resilience.audit.may-coalesce', { name: short.destination.key }), {
+      isContrary: true,
+      isFinal: true,
+    });
   // Without marks, a write that a retry doubled looks like a failed one that was stored.
   const ahead = tallies.flatMap(({ totals, marked }) =>
     totals.filter(
