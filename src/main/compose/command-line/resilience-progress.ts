@@ -49,10 +49,7 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     if (stepText === lastStepText) return;
     const left = `  (about ${formatRoundedMs(leftMs)} left)`;
     if (step === 'trying') write(`${Math.min(done + 1, total)} of ${total}  ${stepText}${left}\n`);
-    else
-      write(
-        `${stepText}${step === 'restoring' && suspicions.length > 0 ? `, and waiting for late writes${left}` : ''}\n`,
-      );
+    else write(`${stepText}${step === 'restoring' && leftMs > 0 ? `, and waiting for late writes${left}` : ''}\n`);
     lastStepText = stepText;
   };
 }
