@@ -2,8 +2,8 @@
  * Names a call's position in the request or job that makes it. The tap sees no request boundaries, so a position is a
  * kind of call: its command, and what tells it from other uses of that command. Pure.
  */
-import { isReadCommand } from '../../shared/protocol/read-commands.ts';
-import { isSetupCommand } from '../../shared/protocol/setup-commands.ts';
+import { isReadCommand } from '../protocol/read-commands.ts';
+import { isSetupCommand } from '../protocol/setup-commands.ts';
 import type { TapProtocol } from '../../shared/protocol/tap.ts';
 import { textAt, type DecodedRequests } from './decoders/decoder.ts';
 import { u16 } from './decoders/frames.ts';

@@ -1,5 +1,5 @@
 /** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
-import { JOB_STATES } from '../../../shared/protocol/job-states.ts';
+import { JOB_STATES } from '../../protocol/job-states.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import type { FoundMarks, ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
 import { LargePlaces } from './large-places.ts';

@@ -1,5 +1,5 @@
 /** What the audit keeps of a check. The last count may come long after the check's traffic has been forgotten. Pure. */
-import { IN_PROGRESS } from '#protocol/job-states.ts';
+import { IN_PROGRESS } from '#containers/compose/protocol/job-states.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';

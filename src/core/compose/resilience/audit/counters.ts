@@ -1,5 +1,5 @@
 /** Learns the numbers that each write moves by the same amount, from the bursts that follow the observation. Pure. */
-import { JOB_STATES } from '#protocol/job-states.ts';
+import { JOB_STATES } from '#containers/compose/protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import { numberKey, placeKey, type Place } from '../recording/reading.ts';
 import type { Gauge, Ledger, Period, Write } from './ledger.ts';

@@ -2,7 +2,7 @@
  * The states in which a request's rows normally end in one place. The *reference* is its writes before the first fault.
  * They are followed through the run, because slow work on them may end after the learning. Pure.
  */
-import { JOB_STATES } from '#protocol/job-states.ts';
+import { JOB_STATES } from '#containers/compose/protocol/job-states.ts';
 import { DATA, isMilestone, isStateName, NULL, type RowState } from '#protocol/row-state.ts';
 import type { Holdings } from './holdings.ts';
 import type { Write } from './ledger.ts';

@@ -2,7 +2,7 @@
  * A job has its row whether or not it is ever finished. Where the rows have no marks, only their number tells: once the
  * writes pause, no job may stay in progress. Pure.
  */
-import { IN_PROGRESS, WAITING } from '#protocol/job-states.ts';
+import { IN_PROGRESS, WAITING } from '#containers/compose/protocol/job-states.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { Gauge, Ledger, Period } from './ledger.ts';
 import { numberKey, type Place } from '../recording/reading.ts';

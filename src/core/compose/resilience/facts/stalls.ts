@@ -2,7 +2,7 @@
  * Whether a part of a service's background work has stopped. A worker that takes no more jobs may go on sending
  * heartbeats or asking for a lock, so that its connections look healthy. Pure.
  */
-import { isSetupCommand } from '#protocol/setup-commands.ts';
+import { isSetupCommand } from '#containers/compose/protocol/setup-commands.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import type { Call } from '../recording/events.ts';

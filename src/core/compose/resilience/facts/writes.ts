@@ -1,6 +1,6 @@
 /** What packets show of writes. That can suggest a lost or a repeated one, and never rules one out. Pure. */
-import { isReadCommand } from '#protocol/read-commands.ts';
-import { isSetupCommand } from '#protocol/setup-commands.ts';
+import { isReadCommand } from '#containers/compose/protocol/read-commands.ts';
+import { isSetupCommand } from '#containers/compose/protocol/setup-commands.ts';
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import type { ServiceEdge } from '../edge.ts';
 import type { Call } from '../recording/events.ts';

@@ -1,5 +1,5 @@
 /** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
-import { IN_PROGRESS } from '#protocol/job-states.ts';
+import { IN_PROGRESS } from '#containers/compose/protocol/job-states.ts';
 import type { Action } from '../runner/run.ts';
 import { CountRecorder } from '../recording/count-recorder.ts';
 import { placeKey, type Place, type Reading } from '../recording/reading.ts';

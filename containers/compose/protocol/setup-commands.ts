@@ -2,7 +2,7 @@
  * Commands that prepare a connection or a transaction. A `cut` fault neither cuts nor counts them, or a retry could not
  * get as far as its call. Logins are missing here, because the decoders do not report them.
  */
-import type { TapProtocol } from './tap.ts';
+import type { TapProtocol } from '../../shared/protocol/tap.ts';
 
 const SQL_SETUP = /^(?:SET|SHOW|USE|PING|RESET|DISCARD|DEALLOCATE|LISTEN|BEGIN|START|SAVEPOINT|ROLLBACK)\b/;
 const SETUP: Partial<Record<TapProtocol, RegExp>> = {

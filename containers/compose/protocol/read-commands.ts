@@ -1,5 +1,5 @@
 /** Commands that plainly store nothing. Any other may, such as a script or a gRPC call. SQL is judged by its statement. */
-import type { TapProtocol } from './tap.ts';
+import type { TapProtocol } from '../../shared/protocol/tap.ts';
 
 const HTTP_READ = /^(?:GET|HEAD|OPTIONS) /;
 const READS: Partial<Record<TapProtocol, RegExp>> = {
