@@ -30,6 +30,8 @@ export type Job = {
   isAlone?: true;
   /** Set if it can only add a weak spot to the check of an earlier job. */
   isFollowUp?: true;
+  /** For `kill`: how often the worker has been killed already. */
+  earlierKills?: number;
   /** For `start`: dependencies that are stopped, instead of refusing connections. */
   without?: string[];
   /** Set if it needs the user's write requests. `audited`: they are counted, so no other job may share them. */

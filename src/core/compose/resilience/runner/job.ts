@@ -13,7 +13,7 @@ import { abnormalIn, awaitBacklog, downIn, hasMoved, needsTime, restore, settle,
 import type { Procedure, Run } from './run.ts';
 import { startWithoutNames } from './start-order.ts';
 import type { Suspicions } from './suspicions.ts';
-import { TrialRun } from './trial.ts';
+import { KILL_OFFSETS_MS, TrialRun } from './trial.ts';
 import { sendTwice } from './twice.ts';
 
 /** A recovery that takes longer than the first time is slow. The writes are then counted at the second interval. */
@@ -76,7 +76,9 @@ export function* sequelsOf(run: Run, normal: Normal, job: Job): Procedure<Job[]>
   // A worker may just have been between two jobs, so one kill is not enough to clear it.
   const isWorker = job.subjects.some(({ from }) => !normal.serves(from));
   const hasPassed = job.subjects.every((subject) => run.assessment.cell(subject, job.fault)?.state === 'fine');
-  if (job.fault === 'kill' && isWorker && hasPassed && !job.isFollowUp) sequels.push({ ...job, isFollowUp: true });
+  const earlierKills = (job.earlierKills ?? 0) + 1;
+  if (job.fault === 'kill' && isWorker && hasPassed && earlierKills < KILL_OFFSETS_MS.length)
+    sequels.push({ ...job, isFollowUp: true, earlierKills });
   if (job.fault === 'start' && !job.isAlone) sequels.push(...(yield* startWithoutNames(run, normal, job)));
   return sequels;
 }

@@ -35,8 +35,8 @@ const MAX_GAP_MS = 600;
 /** Maximum wait for the writes before a `start`, and the pause between their counts. */
 const [DRAIN_MS, DRAIN_POLL_MS] = [15_000, 500];
 
-/** Longer than a delayed call, and no multiple of a usual polling interval. */
-const SECOND_KILL_OFFSET_MS = 700;
+/** One for each kill of a worker. The writes start its cycle, so kills after equal times would meet the same phase. */
+export const KILL_OFFSETS_MS = [0, 750, 250, 500];
 
 export class TrialRun {
   readonly #run: Run;
@@ -125,8 +125,7 @@ export class TrialRun {
       this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
     yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS + REPORTED_WITHIN_MS);
     yield* run.until(hasControlEnded, CONTROL_MS);
-    // The writes start a worker's cycle, so a second kill after the same time would meet the same phase of it.
-    if (this.#job.isFollowUp) yield* run.wait(SECOND_KILL_OFFSET_MS);
+    yield* run.wait(KILL_OFFSETS_MS[this.#job.earlierKills ?? 0] ?? 0);
     if (writers.length > 0) yield* countOnce(run);
     const signalMs = run.nowMs;
     this.#enter('signalled');

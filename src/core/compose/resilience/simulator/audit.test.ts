@@ -373,3 +373,12 @@ test.each([[[]], [['db', 'redis', 'archive']]])(
     expect([...together]).toEqual([]);
   },
 );
+
+test.each([110, 170, 230, 290])(
+  'a kill meets a job that was acknowledged early, with a write every %i ms',
+  (everyMs) => {
+    const model = receipts({ consumer: { acknowledges: 'first' } });
+    const requests = [{ to: 'api', command: 'POST /orders', everyMs }];
+    expect(kindsIn(run({ ...model, requests }, 'kill', ['worker']).report)).toEqual(['lost-work']);
+  },
+);
