@@ -157,12 +157,12 @@ async function expectWork({ endpoints }: Report): Promise<void> {
   expect(await (await fetch(record)).text()).toBe('hello');
 }
 
-/** The scenario passes only if the delay of one connection shows in the latency. */
+/** A check gets a verdict only if its fault was in force. */
 async function expectNetworkFault(folder: string, command: string, args: string[] = []): Promise<void> {
   const env = { ...environment('current'), COMPOSE_PROJECT_NAME: path.basename(work).toLowerCase() };
-  const scenario = path.join(folder, 'examples/shop/slow-store.yaml');
-  const { stdout } = await run(command, [...args, 'test', scenario, '--json'], { cwd: home, env, ...user });
-  expect(JSON.parse(stdout)).toMatchObject([{ verdict: 'pass', coverage: { faultsConfirmed: 1 } }]);
+  const check = ['resilience', path.join(folder, 'examples/tickets'), '--only', 'api -> seats', '--faults', 'refused'];
+  const { stdout } = await run(command, [...args, ...check, '--json'], { cwd: home, env, ...user });
+  expect(JSON.parse(stdout)).toMatchObject({ outcome: 'done', coverage: { judged: 1 } });
 }
 
 /** The arguments of the guide's `npm install -g` for addresses of this kind, with a real address. */

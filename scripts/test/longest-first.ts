@@ -10,7 +10,7 @@ const LONGEST: Record<string, string[]> = {
   unit: ['properties', 'conditions', 'runner', 'recovery', 'audit', 'recordings'],
   process: ['install', 'deb', 'run-scenario', 'elastic', 'mid-scale'],
   docker: ['sentinel', 'etcd', 'stores', 'projects', 'docker-engine', 'faults', 'tap'],
-  resilience: ['real-apps-wordpress', 'real-apps-celery', 'harbour', 'library', 'mill', 'tower'],
+  resilience: ['mill', 'real-apps-wordpress', 'library', 'harbour', 'real-apps-celery', 'tower', 'ferry', 'club'],
 };
 
 function rankOf({ moduleId, project }: TestSpecification): number {
