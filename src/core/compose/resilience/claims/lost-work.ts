@@ -14,7 +14,7 @@ const missingWork = (tally: Tally, check: AuditedCheck): Discrepancy | null =>
   removedByRestart(tally) ??
   larger(missingMarks(tally, check.isWorker), stuckRows(tally)) ??
   missingInTotal(tally, check) ??
-  stuckJobs(tally, check.isWorker);
+  stuckJobs(tally, check);
 
 const larger = (a: Discrepancy | null, b: Discrepancy | null): Discrepancy | null =>
   (b?.writes.length ?? 0) > (a?.writes.length ?? 0) ? b : a;
@@ -68,7 +68,7 @@ function stuckRows({ acknowledged, arrivalMs, name: request }: Tally): Discrepan
   return { description, label: message('resilience.kind.lost-work.state'), writes, lacking, wrong: [] };
 }
 
-function stuckJobs(tally: Tally, isWorker: boolean): Discrepancy | null {
+function stuckJobs(tally: Tally, { isWorker, fault }: AuditedCheck): Discrepancy | null {
   // A request that fails halfway may leave its own row in progress.
   const first = tally.stuck.find(({ count }) => isWorker || count > tally.writes.length - tally.acknowledged.length);
   if (first === undefined) return null;
@@ -80,7 +80,7 @@ function stuckJobs(tally: Tally, isWorker: boolean): Discrepancy | null {
   return {
     description,
     label: message('resilience.kind.lost-work.stuck'),
-    remedy: message('resilience.remedy.lost-work.stuck'),
+    ...(fault === 'stop' && { remedy: message('resilience.remedy.lost-work.stuck') }),
     writes: [],
     lacking: [destination],
     wrong: [],

@@ -48,8 +48,8 @@ export const repairTexts = {
     '{count} de {total} {request} confirmados siguen sin terminar en {places}; las escrituras tardías disponen de {time}',
   ],
   'resilience.suspicion.partial': [
-    '{count} failed {request} {count, plural, one {is} other {are}} stored, but not in {places}; late writes get {time}',
-    '{count} {request} en échec sont stockés, mais pas dans {places} ; les écritures en retard disposent de {time}',
-    '{count} {request} fallidos están guardados, pero no en {places}; las escrituras tardías disponen de {time}',
+    '{count} failed {request} {count, plural, one {is} other {are}} half stored, with rows missing in {places}; late writes get {time}',
+    '{count} {request} en échec sont à moitié stockés : il manque des lignes dans {places} ; les écritures en retard disposent de {time}',
+    '{count} {request} fallidos están guardados a medias: faltan filas en {places}; las escrituras tardías disponen de {time}',
   ],
 } satisfies Record<string, Text>;
