@@ -57,3 +57,16 @@ test('constant text of the request is not recorded', () => {
   const { states } = new StateRecorder().record([{ state: { name: 'Ann', status: 'paid' }, serials: [1] }]);
   expect(states).toEqual([{ rows: [{ status: 'paid' }], serials: [1] }]);
 });
+
+test.each([
+  ['a result that differs after the job', 'pending', 'DROPDOWN', undefined],
+  ['a second step that still waits', 'pending', 'queued', 'queued'],
+  ['a second step that has failed', 'pending', 'failed', 'failed'],
+  ['progress beside a state that never changes', 'success', 'DROPDOWN', 'DROPDOWN'],
+])('%s', (_, status, other, expected) => {
+  const history = [
+    { status, other: 'DROPDOWN' },
+    { status: 'success', other: 'UNLIMITED' },
+  ];
+  expect(stuckAs(history, { status: 'success', other })).toBe(expected);
+});

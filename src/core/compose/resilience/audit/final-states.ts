@@ -141,6 +141,13 @@ export class FinalStates {
     return ends.length > 0 ? ends : all;
   }
 
+  /** Whether a state field of the row has a final label that work was seen to set. */
+  #hasCompleted(row: RowState): boolean {
+    return this.#holdings.transitions.some(
+      ({ field, to }) => isStateName(field) && row[field] === to && this.#ends.get(field)?.has(to),
+    );
+  }
+
   #judge(row: RowState): Unfinished | null {
     for (const [field, ends] of this.#ends) {
       const label = row[field] ?? NULL;
@@ -151,6 +158,9 @@ export class FinalStates {
           changed === field && ends.has(to) && (from === label || [from, to, label].every(isWord)),
       );
       if (!(isStateName(field) || isProgress || [...ends].every(isMilestone))) continue;
+      // A job that sets the state also sets results, and those may vary.
+      const isResult = !isStateName(field) && isWord(label) && !soundsOpen(label) && !/fail|error/i.test(label);
+      if (isResult && this.#hasCompleted(row)) continue;
       const state = isWord(label) && !/^-?\d/.test(label) ? label : `${field}=${label}`;
       return { state, isDecisive: isStateName(field) || isWord(label) || ![...this.#ends.keys()].some(isStateName) };
     }
