@@ -95,7 +95,7 @@ export class LearningResults {
   }
 }
 
-/** Of a write with steps, the original, which gives it its label: its copies come from the chain. */
+/** For a write with steps, returns the original request, which supplies the label. Copies come from the chain. */
 export function requestOf({ steps, chain }: Trial): RequestSpec {
   const last = steps.at(-1) as MarkedStep;
   return chain ? specOf(last.noted) : last.spec;

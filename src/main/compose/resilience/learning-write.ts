@@ -65,7 +65,7 @@ export class WriteTrial {
       const steps = chain.map((step, index) => markStep(step, markings[index]?.[0] ?? [], last - index));
       if (steps.every(({ fields }) => fields.length === 0) && (this.#best?.grade ?? REJECTED) > REJECTED) return;
       const trial = await this.#try(steps, scope);
-      // Of the rejections, the last says most: it has all steps, and no mark to blame.
+      // Keep the last rejection: it includes all steps, and no mark can have caused it.
       if (this.#best === null || trial.grade > this.#best.grade || this.#best.grade === REJECTED) this.#best = trial;
       if (trial.rejected?.rejection === 'throttled') return;
       markings[trial.rejected?.index ?? last]?.shift();

@@ -83,7 +83,7 @@ const LATE = inconclusive(message('resilience.audit.late'), { isContrary: true, 
 
 const placesOf = ({ discrepancy: { lacking, wrong } }: Finding) => [...lacking, ...wrong];
 
-/** Of each kind, the most telling first. What also happens without a fault says more than the same under one. */
+/** Within a kind, a finding that needs no fault ranks above the same finding under a fault. */
 function findingsIn(tallies: readonly Tally[], check: AuditedCheck, audit: Audit): Finding[] {
   const unfaulted = tallies.length === 0 ? [] : referenceTallies(audit).flatMap(unfaultedFindings);
   const faulted = CLAIMS.flatMap((claim) =>
@@ -179,7 +179,7 @@ function weaknessOf({ kind, tally, discrepancy }: Finding, audit: Audit, check: 
 function proofOf(tally: Tally, { writes: wrong }: Discrepancy, { ledger }: Audit, check: AuditedCheck): Proof {
   const { name, marked, totals, request } = tally;
   const ends = { from: OUTSIDE, to: ledger.serviceOf(request.own), name };
-  // Of a long period, every wrong write and an even sample of the others.
+  // A long period is sampled evenly, but every wrong write is kept.
   const stride = Math.ceil(tally.writes.length / PROOF_WRITES_MAX);
   const shown = tally.writes.filter((write, index) => index % stride === 0 || wrong.includes(write));
   return {

@@ -5,7 +5,7 @@ export type RawEntry = { atMs: number; lines: string[] };
 
 /** The lines of one entry follow each other within this time. */
 const ENTRY_GAP_MS = 300;
-/** Of a longer entry, the middle is dropped: Python's message and innermost frame come last. */
+/** A longer entry is truncated in the middle: Python's message and innermost frame come last. */
 const LINES_MAX = 400;
 /** A JSON line holds a whole stack trace. */
 const LINE_LENGTH_MAX = 65_536;

@@ -43,7 +43,7 @@ export class ResponseClassifier {
   #normal: BodyTraits | null = null;
   #isFrozen = false;
 
-  /** Of the `expected` texts, those apply that the write's normal responses contain; the others are another write's. */
+  /** An `expected` text applies only if this write's normal responses contain it. */
   constructor(isWrite: boolean, expected: readonly string[] = []) {
     [this.#isWrite, this.#expected] = [isWrite, isWrite ? expected : []];
   }

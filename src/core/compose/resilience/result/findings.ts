@@ -10,7 +10,7 @@ import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint, withoutOverlap } from './remedy.ts';
 import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
-/** Of more weak spots than this, a finding describes only those that differ. Its `when` names all. */
+/** With more weak spots than this, a finding describes only those that differ. Its `when` names all. */
 const DESCRIBED_MAX = 3;
 const CALLS_NAMED_MAX = 2;
 
@@ -31,7 +31,7 @@ export const findingsOf = (report: ResilienceReport, only?: readonly ReportedWea
   }));
 
 function seenIn(weaknesses: readonly ReportedWeakness[], sightings: readonly ReportedWeakness[]): ResilienceMessage[] {
-  // Of wrong writes, the largest number of each kind.
+  // For wrong writes, report the largest count of each kind.
   if (weaknesses.every(({ proof }) => proof))
     return [...Map.groupBy(sightings, ({ kind }) => kind).values()].map(
       (group) => group.reduce((a, b) => (countOf(b) > countOf(a) ? b : a)).said,

@@ -11,7 +11,7 @@ import type { Target } from '../races/targets.ts';
 import { scopeOf } from './count-writes.ts';
 import type { Procedure, Run } from './run.ts';
 
-/** Of each write, in a run without another fault. */
+/** Copies per write, in a run without another fault. */
 const [OBSERVED_COPIES, COPIES_MAX] = [4, 40];
 /** Maximum wait for a project that has just started to serve a write. */
 const STARTUP_MS = 30_000;

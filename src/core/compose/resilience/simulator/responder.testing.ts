@@ -13,7 +13,7 @@ export type ResponseModel = {
   bodies?: 'own' | 'crossed';
   /**
    * Reads show the last `UPDATE`, through a cache that `GET` fills and `DEL` empties. With `pageSize`, they list the first
-   * so many instead.
+   * `pageSize` rows instead.
    */
   view?: { expiresMs?: number; pageSize?: number };
   /** It responds with 404 for this long after a start. */

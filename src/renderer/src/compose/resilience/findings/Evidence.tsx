@@ -27,7 +27,7 @@ const DEFAULT_WIDTH = 900;
 export const hasEvidence = ({ evidence, proof, race }: ReportedWeakness): boolean =>
   evidence !== undefined || race !== undefined || Boolean(proof?.totals.length);
 
-/** Of several weak spots with one cause, each is shown under its own sentence. */
+/** Weak spots that share a cause are each shown under their own description. */
 export function Evidence({ weaknesses }: { weaknesses: readonly ReportedWeakness[] }) {
   return [...weaknesses.filter(hasEvidence).entries()].map(([index, weakness]) => (
     <div key={index} className={styles['evidence']}>
