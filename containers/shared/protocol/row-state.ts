@@ -10,3 +10,11 @@ export const isStateName = (field: string): boolean =>
 
 /** Whether the label says that something has happened, as `is_sent` or `sent_at` do. */
 export const isMilestone = (label: string): boolean => label === 'true' || label === TIME;
+
+/**
+ * The field of a number that a table with a state column has: its count of rows. Reading it also reads the count in each
+ * state, under a field such as `(state done)`.
+ */
+export const STATES = '(states)';
+export const fieldOfState = (label: string): string => `(state ${label})`;
+export const stateOfField = (field: string | null): string | null => /^\(state (.+)\)$/.exec(field ?? '')?.[1] ?? null;

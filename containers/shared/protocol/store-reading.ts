@@ -1,4 +1,4 @@
-/** The store client's calls for the audit, which only read. Their results have names, counts and the states of marked rows. */
+/** The store client's calls for the audit, which only read. Their results have names, counts and the states of rows. */
 import type { RowState } from './row-state.ts';
 import type { Login, StoreServer } from './store-client.ts';
 

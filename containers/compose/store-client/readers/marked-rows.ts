@@ -18,7 +18,7 @@ export const mayHoldState = (field: string): boolean =>
   /^[\p{L}_][\p{L}_.-]{0,62}\d?$/u.test(field) &&
   (isStateName(field) || !/pass|pwd|secret|token|key|salt|hash|credential/i.test(field));
 
-function labelOf(field: string, value: unknown): string {
+export function stateLabelOf(field: string, value: unknown): string {
   if (value instanceof Date || value === TIME) return TIME;
   const text = typeof value === 'object' ? '' : String(value as string | number | boolean);
   return IS_LABEL.test(text) || (isStateName(field) && IS_CODE.test(text)) ? text : DATA;
@@ -35,7 +35,7 @@ export class MarkedRows {
     const state = Object.fromEntries(
       entries
         .filter(([field, value]) => value !== null && value !== undefined && mayHoldState(field))
-        .map(([field, value]) => [field, labelOf(field, value)]),
+        .map(([field, value]) => [field, stateLabelOf(field, value)]),
     );
     const key = JSON.stringify(state);
     const group = this.#states.get(key) ?? { state, serials: [] };

@@ -22,7 +22,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
-import { jobCounts, readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
+import { readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
 
 const SYSTEM_DATABASES = new Set(['information_schema', 'performance_schema', 'mysql', 'sys']);
 const TEXT_TYPE = /char|text|blob|binary|json/;
@@ -213,18 +213,14 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
 
 function contentReader(server: StoreServer, source: Source, summable: Column[]): Table['read'] {
   const { from } = source;
-  const sums = new Map(
-    jobCounts(
-      source.columns.map(([, name]) => name),
-      (name) => `CONVERT(${quote(name)} USING utf8mb4)`,
-    ),
-  );
+  const sums = new Map<string, string>();
+  const labels = new Map(source.columns.map((column) => [column[1], labelOf(column)]));
   for (const [, name, type] of summable) {
     if (INTEGER_TYPE.test(type) || type === 'decimal') sums.set(name, `sum(${quote(name)})`);
     // A sum of floating-point numbers would depend on the order of the rows.
     if (FLOAT_TYPE.test(type)) sums.set(name, `sum(CAST(${quote(name)} AS DECIMAL(65, 6)))`);
   }
-  const selectRow = async (expressions: string) => (await select(server, `SELECT ${expressions} FROM ${from}`))[0];
+  const query = (expressions: string, clauses = '') => select(server, `SELECT ${expressions} FROM ${from} ${clauses}`);
   return async (wanted) => {
     try {
       // Fails if the user may read only some columns. The others would not even be listed.
@@ -232,7 +228,7 @@ function contentReader(server: StoreServer, source: Source, summable: Column[]):
       // A statement uses only one core, so the two scans run side by side.
       const [found, numbers] = await Promise.all([
         marksIn(server, source, wanted),
-        sqlNumbers(wanted, sums, selectRow),
+        sqlNumbers(wanted, { sums, labels }, query),
       ]);
       return { ...found, numbers, expires: false };
     } catch (error) {

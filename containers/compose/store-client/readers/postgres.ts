@@ -24,7 +24,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
-import { jobCounts, readTables, sqlNumbers, type Catalog, type Table } from './tables.ts';
+import { readTables, sqlNumbers, type Catalog, type Table } from './tables.ts';
 
 const SESSION = [
   'default_transaction_read_only = on',
@@ -210,16 +210,14 @@ function tableOf(server: StoreServer, database: string, [schema, table, all, sto
   const summed = (all ?? []).filter(({ name, kind }) => kind !== null && kind !== 'text' && !isKeyName(name));
   // A sum of floating-point numbers would depend on the order of the rows.
   const sumOf = ({ name, kind }: Column) => `sum(${pg.escapeIdentifier(name)}${kind === 'decimal' ? '::numeric' : ''})`;
-  const jobs = jobCounts(
-    (all ?? []).map(({ name }) => name),
-    (name) => `${pg.escapeIdentifier(name)}::text`,
-  );
-  const sums = new Map([...summed.map((column) => [column.name, sumOf(column)] as const), ...jobs]);
+  const sums = new Map(summed.map((column) => [column.name, sumOf(column)]));
+  const labels = new Map((all ?? []).map((column) => [column.name, labelOf(column)]));
   const read: Table['read'] = async (wanted) => {
     const { search } = wanted;
     const found = search ? await marksIn(server, from, all ?? [], storage, search) : { serials: [] };
-    const selectRow = async (expressions: string) => (await select(server, `SELECT ${expressions} FROM ${from}`))[0];
-    return { ...found, numbers: await sqlNumbers(wanted, sums, selectRow), expires: false };
+    const query = (expressions: string, clauses = '') =>
+      select(server, `SELECT ${expressions} FROM ${from} ${clauses}`);
+    return { ...found, numbers: await sqlNumbers(wanted, { sums, labels }, query), expires: false };
   };
   return {
     database,

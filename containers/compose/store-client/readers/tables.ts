@@ -1,8 +1,9 @@
 /** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
-import { JOB_STATES } from '../../protocol/job-states.ts';
+import { fieldOfState, isStateName, NULL, STATES, stateOfField } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import type { FoundMarks, ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
 import { LargePlaces } from './large-places.ts';
+import { stateLabelOf } from './marked-rows.ts';
 import { MarkSearch } from './marks.ts';
 import {
   explain,
@@ -141,7 +142,8 @@ class TableReading {
         const content =
           table && (await this.#read(name, table, { prefix, search, fields }, scope.isInterim && fields.length === 0));
         const { numbers, ...found } = content ?? { numbers: null, serials: [], expires: false };
-        const values = fields.map((field) => ({ name, field, value: numbers?.get(field) ?? 0 }));
+        const states = [...(numbers?.keys() ?? [])].filter((field) => stateOfField(field) !== null);
+        const values = [...fields, ...states].map((field) => ({ name, field, value: numbers?.get(field) ?? 0 }));
         if (values.some(({ value }) => !Number.isFinite(value))) throw new Unreadable('place', 'a sum is not finite');
         if (search !== null) this.result.marks.push({ name, ...found });
         this.result.numbers.push(...values);
@@ -177,26 +179,36 @@ export async function readTables(catalog: Catalog, request: ReadRequest): Promis
   return reading.result;
 }
 
-/**
- * Counts and sums in one SQL statement. `sums` has the expression for each numeric column, and `select` returns the one
- * row for a list of expressions.
- */
+/** By column: the expression for its sum if it is numeric, and that for its label. */
+type Expressions = Record<'sums' | 'labels', ReadonlyMap<string, string>>;
+/** Returns the rows for a list of expressions, and the clauses that follow `FROM`. */
+type Select = (expressions: string, clauses?: string) => Promise<unknown[][]>;
+
+/** Counts and sums in one SQL statement, and counts by state in another. */
 export async function sqlNumbers(
   { fields }: Wanted,
-  sums: ReadonlyMap<string, string>,
-  select: (expressions: string) => Promise<unknown[] | undefined>,
+  { sums, labels }: Expressions,
+  select: Select,
 ): Promise<TableContent['numbers']> {
-  const wanted = [[null, 'count(*)'] as const, ...sums].filter(([field]) => fields === 'all' || fields.includes(field));
-  const row = wanted.length === 0 ? [] : await select(wanted.map(([, expression]) => expression).join(', '));
-  return new Map(wanted.map(([field], index) => [field, Number(row?.[index] ?? 0)]));
+  const isWanted = (field: string | null): boolean => fields === 'all' || fields.includes(field);
+  const wanted = [[null, 'count(*)'] as const, ...sums].filter(([field]) => isWanted(field));
+  const [row] = wanted.length === 0 ? [] : await select(wanted.map(([, expression]) => expression).join(', '));
+  const numbers = wanted.map(([field], index) => [field, Number(row?.[index] ?? 0)] as const);
+  return new Map([...numbers, ...(isWanted(STATES) ? await stateCounts(labels, select) : [])]);
 }
 
-/** The expressions that count a table's waiting and running jobs. `textOf` gives a column as text. */
-export function jobCounts(columns: readonly string[], textOf: (column: string) => string): [string, string][] {
-  const column = columns.find((name) => /^(?:state|status)$/i.test(name));
+/** A column with more labels than this holds data. */
+const STATES_MAX = 32;
+
+async function stateCounts(labels: Expressions['labels'], select: Select): Promise<[string, number][]> {
+  const columns = [...labels.keys()];
+  const column = columns.find((name) => /^(?:state|status)$/i.test(name)) ?? columns.find(isStateName);
   if (column === undefined) return [];
-  return Object.entries(JOB_STATES).map(([field, states]) => [
-    field,
-    `count(CASE WHEN lower(${textOf(column)}) IN ('${states.join("', '")}') THEN 1 END)`,
-  ]);
+  const rows = await select(`${labels.get(column)}, count(*)`, `GROUP BY 1 LIMIT ${STATES_MAX + 1}`);
+  if (rows.length > STATES_MAX) return [];
+  const counts = new Map([[STATES, 0]]);
+  for (const [value, count] of rows)
+    for (const field of [STATES, fieldOfState(value === null ? NULL : stateLabelOf(column, value))])
+      counts.set(field, (counts.get(field) ?? 0) + Number(count));
+  return [...counts];
 }

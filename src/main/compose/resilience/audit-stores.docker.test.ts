@@ -10,6 +10,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { STATES } from '#protocol/row-state.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
@@ -187,6 +188,22 @@ test('only short labels of marked rows are read as their states', async () => {
     },
     { state: { note: '(data)', step: '(data)', sent: 'false' }, serials: [2] },
   ]);
+});
+
+test('rows are counted by their state, without other text', async () => {
+  await psql(
+    'primary',
+    'shop',
+    `CREATE TABLE exports ("jobStatus" text);
+    INSERT INTO exports VALUES ('klaar'), ('klaar'), ('bezig'), (NULL), ('ann@example.com'), ('bob@example.com')`,
+  );
+  expect(valuesByName(await stores.read({ marks: [], numbers: [{ ...table('exports'), field: STATES }] }))).toEqual({
+    'exports/(states)': 6,
+    'exports/(state klaar)': 2,
+    'exports/(state bezig)': 1,
+    'exports/(state (null))': 1,
+    'exports/(state (data))': 2,
+  });
 });
 
 test('a wrong password is reported with the remedy, and without the password', async () => {

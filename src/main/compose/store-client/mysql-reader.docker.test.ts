@@ -2,6 +2,7 @@
  * @module-tag real-apps
  */
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { STATES } from '#protocol/row-state.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { mark, readOrThrow, serialsByName, tryReading, valuesByName } from './reader.testing.ts';
@@ -113,6 +114,20 @@ test('only short labels of marked rows are read as their states', async () => {
     },
     { state: { note: '(data)', step: '(data)', sent: 'false' }, serials: [2] },
   ]);
+});
+
+test('rows are counted by their state, without other text', async () => {
+  await sql(`USE shop;
+    CREATE TABLE exports (job_status varchar(40));
+    INSERT INTO exports VALUES ('klaar'), ('klaar'), ('bezig'), (NULL), ('ann@example.com'), ('bob@example.com')`);
+  const numbers = [{ name: 'exports', field: STATES }];
+  expect(valuesByName(await readOrThrow(store, APP, { marks: [], numbers }))).toEqual({
+    'exports/(states)': 6,
+    'exports/(state klaar)': 2,
+    'exports/(state bezig)': 1,
+    'exports/(state (null))': 1,
+    'exports/(state (data))': 2,
+  });
 });
 
 test('a wrong password is denied', async () => {

@@ -3,7 +3,7 @@ import { maxOf } from '../facts/calls.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { learnDestinations, type AuditedRequest, type Destination } from './destinations.ts';
 import type { Loss } from './holdings.ts';
-import { drainedAmong, jobPlacesOf, type JobTable } from './job-tables.ts';
+import { jobPlacesOf, jobTablesAmong, type JobTable } from './job-tables.ts';
 import { Ledger, type Period } from './ledger.ts';
 import { MIN_WRITES } from './places.ts';
 
@@ -25,7 +25,7 @@ export class Audit {
       const last = ledger.periods.at(-1);
       this.reference = last ? { ...last, writes: ledger.periods.flatMap(({ writes }) => writes) } : null;
       this.#learned = learnDestinations(ledger, this.brokers);
-      this.jobTables = drainedAmong(jobPlacesOf(this.#learned, ledger), ledger);
+      this.jobTables = jobTablesAmong(jobPlacesOf(this.#learned, ledger), ledger);
     } else if (event.type === 'counted') for (const { states } of this.#all) states?.update();
     else if (event.type === 'settled' && event.trial !== null) this.#rejectOmitted();
     else if (event.type === 'service') this.#services.add(event.service.service);
@@ -99,6 +99,11 @@ export class Audit {
     return this.#lossesOf(destination).find(
       (loss) => !this.#isWipe(destination, loss) && (removed += loss.oldest) >= MIN_WRITES,
     );
+  }
+
+  /** Whether the application itself has removed a write from the destination. */
+  hasRemovals(destination: Destination): boolean {
+    return this.#lossesOf(destination).some((loss) => !this.#isWipe(destination, loss));
   }
 
   /** Whether one request raises the number and another lowers it, as an order and its cancellation do. */

@@ -1,5 +1,5 @@
 /** What the audit keeps of a check. The last count may come long after the check's traffic has been forgotten. Pure. */
-import { IN_PROGRESS } from '#containers/compose/protocol/job-states.ts';
+import { STATES } from '#protocol/row-state.ts';
 import { hasFailed } from '../../project/requests.ts';
 import { isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
@@ -107,7 +107,7 @@ export class AuditedCheck {
       destinations.every(
         ({ place, lagMs, counter }) =>
           place.store === usage.to &&
-          (isStuck || counter?.field === IN_PROGRESS
+          (isStuck || counter?.field === STATES
             ? isBackground
             : usage.calls.some((call) => mayWrite(call) && nameOf(call).endsWith(` ${place.name}`)) ||
               (isBackground && lagMs > 0)),

@@ -6,7 +6,7 @@ import type { Tally } from './tally.ts';
 
 export const describeCounts = (tallies: readonly Tally[]): ResilienceMessage[] => [
   describeAcknowledged(tallies),
-  ...[describeFurtherRows(tallies), ...describeFailed(tallies)].filter(
+  ...[describeFurtherRows(tallies), describeResults(tallies), ...describeFailed(tallies)].filter(
     ({ values }) => (values?.['count'] ?? values?.['stored']) !== 0,
   ),
 ];
@@ -36,6 +36,18 @@ function describeFurtherRows(tallies: readonly Tally[]): ResilienceMessage {
     )
     .filter(({ length }) => length > 0);
   return message('resilience.audit.further-rows', { count: further.length, places: keysOf(further.flat()) });
+}
+
+function describeResults(tallies: readonly Tally[]): ResilienceMessage {
+  const unusual = tallies
+    .flatMap(({ acknowledged, marked }) =>
+      acknowledged.map(({ serial }) => marked.flatMap(({ states }) => states?.unusualResults(serial) ?? [])),
+    )
+    .filter(({ length }) => length > 0);
+  return message('resilience.audit.other-results', {
+    count: unusual.length,
+    states: listOf([...new Set(unusual.flat())]),
+  });
 }
 
 function describeFailed(tallies: readonly Tally[]): ResilienceMessage[] {

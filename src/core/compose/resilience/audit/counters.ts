@@ -1,7 +1,7 @@
 /** Learns the numbers that each write moves by the same amount, from the bursts that follow the observation. Pure. */
-import { JOB_STATES } from '#containers/compose/protocol/job-states.ts';
 import { maxOf } from '../facts/calls.ts';
 import { numberKey, placeKey, type Place } from '../recording/reading.ts';
+import { countsStates } from './job-tables.ts';
 import type { Gauge, Ledger, Period, Write } from './ledger.ts';
 
 /** `isContended`: simultaneous writes moved it less than single ones. */
@@ -66,5 +66,5 @@ export function countersOf(ledger: Ledger, own: number, isAcknowledged: (write: 
 /** The numbers that have moved, apart from those of places in which the marks say more. */
 export const counterCandidates = (ledger: Ledger): Gauge[] =>
   [...ledger.gauges.values()].filter(
-    ({ place, field }) => !ledger.holdings.has(placeKey(place)) && !Object.hasOwn(JOB_STATES, field ?? ''),
+    ({ place, field }) => !ledger.holdings.has(placeKey(place)) && !countsStates(field),
   );

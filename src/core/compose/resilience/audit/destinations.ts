@@ -41,7 +41,7 @@ export type AuditedRequest = {
   /** Empty if the request cannot be audited. */
   destinations: Destination[];
   /** The places to which it adds rows without a mark, whether or not those are coalesced. */
-  unmarked: Place[];
+  unmarked: { place: Place; amount: number }[];
   /** The places that it reaches, and that are no destinations. */
   rejected: { key: string; reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' | 'omitted' }[];
 };
@@ -98,9 +98,7 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
         reason: isLeftOut(one) ? 'ignored' : one.expires ? 'temporary' : 'uneven',
       }));
     const counters = countersOf(ledger, own, isAcknowledged);
-    const unmarked = counters.flatMap(({ key, place, field }) =>
-      field === null && !isIgnored(key, place) ? place : [],
-    );
+    const unmarked = counters.filter(({ key, place, field }) => field === null && !isIgnored(key, place));
     for (const { field, ...counter } of counters) {
       const { key, place, isContended } = counter;
       if (isIgnored(key, place)) rejected.push({ key, reason: 'ignored' });

@@ -58,6 +58,16 @@ test('constant text of the request is not recorded', () => {
   expect(states).toEqual([{ rows: [{ status: 'paid' }], serials: [1] }]);
 });
 
+test('a second step is stuck under any name, once it was seen to follow the final state', () => {
+  const history = [
+    { status: 'neu', versand: 'offen' },
+    { status: 'bezahlt', versand: 'offen' },
+    { status: 'bezahlt', versand: 'verschickt' },
+  ];
+  expect(stuckAs(history, { status: 'bezahlt', versand: 'offen' })).toBe('offen');
+  expect(stuckAs(history, { status: 'bezahlt', versand: 'verschickt' })).toBeUndefined();
+});
+
 test.each([
   ['a result that differs after the job', 'pending', 'DROPDOWN', undefined],
   ['a second step that still waits', 'pending', 'queued', 'queued'],

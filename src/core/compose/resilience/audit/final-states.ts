@@ -2,23 +2,17 @@
  * The states in which a request's rows normally end in one place. The *reference* is its writes before the first fault.
  * They are followed through the run, because slow work on them may end after the learning. Pure.
  */
-import { JOB_STATES } from '#containers/compose/protocol/job-states.ts';
 import { DATA, isMilestone, isStateName, NULL, type RowState } from '#protocol/row-state.ts';
 import type { Holdings } from './holdings.ts';
 import type { Write } from './ledger.ts';
 import { MOST } from './places.ts';
+import { soundsFailed, soundsOpen } from './state-words.ts';
 
 /** A field with more final values than this holds data. */
 const ENDS_MAX = 4;
 /** A streak of writes in one of several final states is no coincidence if it is less probable than this. */
 const CHANCE = 1e-5;
 
-const OPEN_STATES = new Set(Object.values(JOB_STATES).flat());
-/** A hint for work that is too quick to be seen in progress. It never makes a state final. */
-const soundsOpen = (label: string): boolean => OPEN_STATES.has(label.toLowerCase());
-/** Unlike `active` or `new`, these seldom last. */
-export const soundsUnfinished = (row: RowState): boolean =>
-  Object.values(row).some((label) => soundsOpen(label) && !/^(?:active|available|created|new)$/i.test(label));
 const isWord = (label: string): boolean => !/^(?:\(.*\)|true|false)$/.test(label);
 const labelsOf = (rows: readonly RowState[], field: string): string[] => rows.map((row) => row[field] ?? NULL);
 
@@ -89,6 +83,15 @@ export class FinalStates {
     return found;
   }
 
+  /** The write's results that differ from the normal ones, such as `carrier=fallback`. */
+  unusualResults(serial: number): string[] {
+    return (this.#holdings.states.get(serial)?.rows ?? []).flatMap((row) =>
+      [...this.#ends].flatMap(([field, ends]) =>
+        !ends.has(row[field] ?? NULL) && this.#isResult(row, field) ? `${field}=${row[field]}` : [],
+      ),
+    );
+  }
+
   /** When a row of the write was first read in a final state; Infinity if none is in one, and 0 without states. */
   finishedMs(serial: number): number {
     return this.#finishedMs.get(serial) ?? (this.#holdings.states.has(serial) ? Infinity : 0);
@@ -148,6 +151,20 @@ export class FinalStates {
     );
   }
 
+  /**
+   * Whether the job that sets the final state also sets this field, as one of its results. Those may vary. A field that
+   * was seen to change after the final state belongs to a further step.
+   */
+  #isResult(row: RowState, field: string): boolean {
+    const label = row[field] ?? NULL;
+    const isFurtherStep = this.#holdings.transitions.some(
+      ({ field: changed, to, beside = {} }) =>
+        changed === field && this.#ends.get(field)?.has(to) && this.#hasCompleted(beside),
+    );
+    const mayBeResult = !isStateName(field) && isWord(label) && !soundsOpen(label) && !soundsFailed(label);
+    return mayBeResult && !isFurtherStep && this.#hasCompleted(row);
+  }
+
   #judge(row: RowState): Unfinished | null {
     for (const [field, ends] of this.#ends) {
       const label = row[field] ?? NULL;
@@ -158,9 +175,7 @@ export class FinalStates {
           changed === field && ends.has(to) && (from === label || [from, to, label].every(isWord)),
       );
       if (!(isStateName(field) || isProgress || [...ends].every(isMilestone))) continue;
-      // A job that sets the state also sets results, and those may vary.
-      const isResult = !isStateName(field) && isWord(label) && !soundsOpen(label) && !/fail|error/i.test(label);
-      if (isResult && this.#hasCompleted(row)) continue;
+      if (this.#isResult(row, field)) continue;
       const state = isWord(label) && !/^-?\d/.test(label) ? label : `${field}=${label}`;
       return { state, isDecisive: isStateName(field) || isWord(label) || ![...this.#ends.keys()].some(isStateName) };
     }

@@ -43,7 +43,7 @@ export class Tally {
     const intact = wiped.flatMap(({ destination, count }) => (count === 0 ? destination : []));
     this.marked = intact.filter(({ counter }) => counter === null);
     this.writes = outcomesOf(audit, request, period, this.marked);
-    this.stuck = audit.jobTables.flatMap((table) => stuckJobsIn(table, period, ledger) ?? []);
+    this.stuck = audit.jobTables.flatMap((table) => stuckJobsIn(table, period, audit.requests, ledger) ?? []);
     this.totals = intact.flatMap((destination) => (destination.counter ? totalOf(audit, destination, period) : []));
   }
 

@@ -112,6 +112,11 @@ export const auditTexts = {
     '{count, plural, one {# écriture a} other {# écritures ont}} d’autres tâches ou des lignes inachevées dans {places}',
     '{count, plural, one {# escritura tiene} other {# escrituras tienen}} más tareas o filas sin terminar en {places}',
   ],
+  'resilience.audit.other-results': [
+    '{count, plural, one {# write ends} other {# writes end}} with {states}, unlike those without a fault',
+    '{count, plural, one {# écriture se termine} other {# écritures se terminent}} avec {states}, contrairement à celles sans panne',
+    '{count, plural, one {# escritura termina} other {# escrituras terminan}} con {states}, a diferencia de las que no tuvieron fallo',
+  ],
   'resilience.audit.elsewhere': [
     'some writes went wrong, which another check reports',
     'certaines écritures sont incorrectes, ce que signale une autre vérification',

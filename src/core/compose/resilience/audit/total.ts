@@ -3,10 +3,11 @@
  * requests may share it. Pure.
  */
 import { maxOf } from '../facts/calls.ts';
+import { placeKey } from '../recording/reading.ts';
 import type { Audit } from './audit.ts';
 import { arrivedIn, type AuditedRequest, type Destination } from './destinations.ts';
 import { gapsBetween } from './counters.ts';
-import { finishesJobs } from './job-tables.ts';
+import { changesIn, finishesJobs } from './job-tables.ts';
 import type { Ledger, Period, Write } from './ledger.ts';
 
 /** A write that got no response for this long may still be in progress. One that was reset sooner is over. */
@@ -15,8 +16,8 @@ const HANGING_MS = 5_000;
 /** A counter's movement, in writes. `deficit` and `surplus` are what lies outside of the possible range. */
 export type Total = {
   destination: Destination;
-  /** Set for a table of jobs, to which their library also adds rows of its own. */
-  isOfJobs: boolean;
+  /** Set if further rows are no repeated writes: a job library adds its own, and unfinished ones record attempts. */
+  allowsSurplus: boolean;
   /** Set in place of a deficit of rows, if as many writes ended closer together than any in the learning. */
   mayBeCoalesced: boolean;
 } & Record<'stored' | 'acknowledged' | 'failed' | 'deficit' | 'surplus', number>;
@@ -70,14 +71,17 @@ export function totalOf(audit: Audit, destination: Destination, period: Period):
     (gapMs) => gapMs < (destination.testedGapMs ?? 0),
   );
   const mayBeCoalesced = destination.counter?.field === null && deficit > 0 && deficit <= untested.length;
+  const surplus = Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed));
+  const table = audit.jobTables.find(({ place }) => placeKey(place) === key);
+  const unfinished = table === undefined ? 0 : changesIn(table, period, ledger).unfinished;
   return {
     destination,
-    isOfJobs: finishesJobs(destination.place, ledger),
+    allowsSurplus: finishesJobs(destination.place, ledger) || surplus <= Math.round(unfinished / amount),
     stored: Math.round(stored),
     acknowledged: Math.round(sum(writes) - sum(failed)),
     failed: failed.length,
     mayBeCoalesced,
     deficit: mayBeCoalesced ? 0 : deficit,
-    surplus: Math.max(0, Math.round(maxOf(excess, stored - limitAt(Infinity)) - owed)),
+    surplus,
   };
 }

@@ -145,8 +145,8 @@ function gapIn(tallies: readonly Tally[], check: AuditedCheck): Inconclusive | n
   // Without marks, a write that a retry doubled looks like a failed one that was stored.
   const ahead = tallies.flatMap(({ totals, marked }) =>
     totals.filter(
-      ({ surplus, stored, acknowledged, isOfJobs }) =>
-        (surplus > 0 && !isOfJobs) || (check.hasSurvivor && marked.length === 0 && stored > acknowledged),
+      ({ surplus, stored, acknowledged, allowsSurplus }) =>
+        (surplus > 0 && !allowsSurplus) || (check.hasSurvivor && marked.length === 0 && stored > acknowledged),
     ),
   )[0];
   if (ahead !== undefined) {

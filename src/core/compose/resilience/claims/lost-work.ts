@@ -72,10 +72,11 @@ function stuckJobs(tally: Tally, { isWorker, fault }: AuditedCheck): Discrepancy
   // A request that fails halfway may leave its own row in progress.
   const first = tally.stuck.find(({ count }) => isWorker || count > tally.writes.length - tally.acknowledged.length);
   if (first === undefined) return null;
-  const { destination, count } = first;
-  const description = timed('resilience.weak.lost-work.stuck', tally.arrivalMs, {
+  const { destination, count, states } = first;
+  const description = timed(`resilience.weak.lost-work.${states ? 'state.total' : 'stuck'}`, tally.arrivalMs, {
     count,
     places: placeKey(destination.place),
+    ...(states && { states: states.slice(0, 3).join(', ') }),
   });
   return {
     description,
@@ -138,6 +139,11 @@ export const lostWork: Claim = {
       '{count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states}, {time} after the recovery',
       '{count} {request} acquittés sur {total} restent dans {places} à l’état {states}, {time} après la reprise',
       '{count} de {total} {request} confirmados quedan en {places} como {states}, {time} después de la recuperación',
+    ],
+    'resilience.weak.lost-work.state.total': [
+      '{count, plural, one {# row stays} other {# rows stay}} in {places} as {states}, {time} after the recovery',
+      '{count, plural, one {# ligne reste} other {# lignes restent}} dans {places} à l’état {states}, {time} après la reprise',
+      '{count, plural, one {# fila queda} other {# filas quedan}} en {places} como {states}, {time} después de la recuperación',
     ],
     'resilience.kind.lost-work.stuck': [
       'leaves jobs unfinished',

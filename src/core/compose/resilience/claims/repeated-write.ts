@@ -44,7 +44,9 @@ function storedTwice(tally: Tally, { hasSurvivor, edge }: AuditedCheck): Discrep
   ];
   const writes = tally.writes.filter((write) => repeatedIn(write).length > 0);
   // Unless a retry was seen, a single step of a counter may be the work of a rare job.
-  const totals = tally.totals.filter(({ surplus, isOfJobs }) => (hasSurvivor ? surplus > 0 : surplus > 1 && !isOfJobs));
+  const totals = tally.totals.filter(({ surplus, allowsSurplus }) =>
+    hasSurvivor ? surplus > 0 : surplus > 1 && !allowsSurplus,
+  );
   const wrong = [...new Set([...writes.flatMap(repeatedIn), ...totals.map((one) => one.destination)])];
   const [total] = totals;
   if (wrong.length === 0) return null;

@@ -1,6 +1,6 @@
 /**
  * What the audit reads from a project's stores. Each copy of a write request carries a *mark*: the run's prefix and a
- * serial number. A reading has names, counts and the states of marked rows.
+ * serial number. A reading has names, counts and the states of rows.
  */
 import { SERIAL_DIGITS, type FoundMarks } from '#protocol/store-reading.ts';
 

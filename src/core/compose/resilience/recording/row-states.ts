@@ -10,6 +10,15 @@ export const rowStateFields = {
     .exactOptional(),
   /** The changes of state that were seen for the first time, each with the earliest write that made it. */
   transitions: z
-    .array(z.object({ field: z.string(), from: z.string(), to: z.string(), serial: z.number() }))
+    .array(
+      z.object({
+        field: z.string(),
+        from: z.string(),
+        to: z.string(),
+        serial: z.number(),
+        /** The row's state fields, if they stayed the same meanwhile. */
+        beside: z.record(z.string(), z.string()).exactOptional(),
+      }),
+    )
     .exactOptional(),
 };

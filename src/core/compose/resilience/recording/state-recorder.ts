@@ -8,6 +8,9 @@ import type { EventOf } from './events.ts';
 
 type Changes = Required<Pick<EventOf<'counted'>['marks'][number], 'states' | 'transitions'>>;
 
+const stateFieldsOf = (row: RowState): RowState =>
+  Object.fromEntries(Object.entries(row).filter(([field]) => isStateName(field)));
+
 export class StateRecorder {
   readonly #fields = new Set<string>();
   readonly #transitions = new Set<string>();
@@ -32,14 +35,18 @@ export class StateRecorder {
 
   #newTransitions(serial: number, before: readonly RowState[], now: readonly RowState[]): Changes['transitions'] {
     if (before.length !== now.length) return [];
+    const [stateBefore, stateNow] = [before, now].map((rows) => JSON.stringify(rows.map(stateFieldsOf)));
+    const beside = now.length === 1 && stateBefore === stateNow ? stateFieldsOf(now[0] ?? {}) : {};
     return [...new Set([...before, ...now].flatMap((row) => Object.keys(row)))].flatMap((field) => {
       const [old = [], fresh = []] = [before, now].map((rows) => rows.map((row) => row[field] ?? NULL));
       const from = old.find((label) => !fresh.includes(label));
       const to = fresh.find((label) => !old.includes(label));
-      if (from === undefined || to === undefined || this.#transitions.has(`${field} ${from} ${to}`)) return [];
-      this.#transitions.add(`${field} ${from} ${to}`);
+      if (from === undefined || to === undefined) return [];
+      const key = JSON.stringify([field, from, to, beside]);
+      if (this.#transitions.has(key)) return [];
+      this.#transitions.add(key);
       this.#fields.add(field);
-      return { field, from, to, serial };
+      return { field, from, to, serial, ...(Object.keys(beside).length > 0 && { beside }) };
     });
   }
 

@@ -1,12 +1,13 @@
 /** The procedures of the audit: they learn the destinations, and count the writes of each trial. Pure. */
+import { STATES } from '#protocol/row-state.ts';
 import { counterCandidates } from '../audit/counters.ts';
 import { isSuccess, learnDestinations, type Destination } from '../audit/destinations.ts';
-import { soundsUnfinished } from '../audit/final-states.ts';
+import { soundsUnfinished } from '../audit/state-words.ts';
 import type { Holdings } from '../audit/holdings.ts';
 import { isIncomplete } from '../audit/outcome.ts';
 import { outcomeIn } from '../audit/places.ts';
 import { referenceTallies } from '../audit/unfaulted.ts';
-import { drainedAmong, jobNumbersOf, jobPlacesOf, type JobTable } from '../audit/job-tables.ts';
+import { isDrained, jobPlacesOf, type JobTable } from '../audit/job-tables.ts';
 import type { Audit } from '../audit/audit.ts';
 import { recoveredMs, type Gauge } from '../audit/ledger.ts';
 import { placeKey, type ReadingScope } from '../recording/reading.ts';
@@ -38,7 +39,7 @@ export const scopeOf = (
   marks: destinations.flatMap(({ place, counter, shards }) => (counter ? [] : (shards ?? place))),
   numbers: [
     ...destinations.flatMap(({ place, counter }) => (counter ? { ...place, ...counter } : [])),
-    ...jobTables.flatMap(({ place }) => jobNumbersOf(place)),
+    ...jobTables.map(({ place }) => ({ ...place, field: STATES })),
   ],
 });
 
@@ -143,8 +144,9 @@ function* drainJobs(run: Run): Procedure {
   const places = jobPlacesOf(learnDestinations(ledger, brokers), ledger);
   if (places.length === 0) return;
   const isDone = (waitedMs: number): boolean =>
-    drainedAmong(places, ledger).length === places.length || waitedMs >= STALLED_MS;
-  yield* poll(run, () => ({ marks: [], numbers: places.flatMap(jobNumbersOf) }), isDone);
+    places.every((place) => isDrained(place, ledger)) || waitedMs >= STALLED_MS;
+  const numbers = places.map((place) => ({ ...place, field: STATES }));
+  yield* poll(run, () => ({ marks: [], numbers }), isDone);
 }
 
 const isSame = (a: Gauge, b: Gauge): boolean =>
@@ -176,31 +178,20 @@ export function* countOnce(run: Run): Procedure {
 }
 
 /**
- * Reads the counters during a procedure, each time with no write in flight. They hold no marks, so a double shows only
+ * Reads the counters until `isOver`, each time with no write in flight. They hold no marks, so a double shows only
  * until a write fails: that one may or may not have been stored.
  */
-export function* sampling<Result>(run: Run, procedure: Procedure<Result>): Procedure<Result> {
+export function* sampleCounters(run: Run, isOver: () => boolean): Procedure {
   const { audit } = run.assessment;
-  let isOver = false;
   const isWorthwhile = (): boolean =>
     talliesOf(audit, audit.ledger.openPeriod(null, run.nowMs)).some(
       ({ request, writes }) => !request.isMarked && writes.every(({ isAcknowledged }) => isAcknowledged),
     );
-  const sampler = (function* (): Procedure {
-    while (!(yield* run.until(() => isOver, SAMPLE_MS)) && isWorthwhile()) {
-      yield* run.perform({ type: 'send-writes', requests: [] });
-      yield* countOnce(run);
-      yield* run.perform({ type: 'send-writes', requests: audit.writers });
-    }
-  })();
-  let step = procedure.next();
-  for (; !step.done; step = procedure.next()) {
-    sampler.next();
-    yield;
+  while (!(yield* run.until(isOver, SAMPLE_MS)) && isWorthwhile()) {
+    yield* run.perform({ type: 'send-writes', requests: [] });
+    yield* countOnce(run);
+    yield* run.perform({ type: 'send-writes', requests: audit.writers });
   }
-  isOver = true;
-  yield* sampler;
-  return step.value;
 }
 
 /** Stops the writes, waits until they have arrived, and assigns them to the trial. */

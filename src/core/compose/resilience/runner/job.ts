@@ -6,7 +6,7 @@ import { isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { jobOf, type Job } from '../planning/schedule.ts';
-import { countOnce, countWrites, sampling } from './count-writes.ts';
+import { countOnce, countWrites, sampleCounters, scopeOf } from './count-writes.ts';
 import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut } from './renew-login.ts';
 import { abnormalIn, awaitBacklog, downIn, hasMoved, needsTime, restore, settle, type Addresses } from './repair.ts';
@@ -18,6 +18,8 @@ import { sendTwice } from './twice.ts';
 
 /** A recovery that takes longer than the first time is slow. The writes are then counted at the second interval. */
 const [SLOW_RECOVERY_MS, RECOUNT_MS] = [15_000, 5_000];
+/** The pause between counts under `cut`. */
+const CUT_RECOUNT_MS = 1_500;
 
 /** What a job needs from the runner. */
 export type JobContext = {
@@ -51,9 +53,9 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
   }
   let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));
   if (job.fault === 'refused') yield* awaitBacklog(run, job);
-  const injecting = inject(run, job, context);
-  const trials =
-    abnormal.length > 0 ? [] : yield* job.fault === 'cut' && job.writes ? sampling(run, injecting) : injecting;
+  let injecting = inject(run, job, context);
+  if (job.fault === 'cut' && job.writes) injecting = run.beside(injecting, (isOver) => sampleCounters(run, isOver));
+  const trials = abnormal.length > 0 ? [] : yield* injecting;
   if (run.restarter === job) run.restarter = null;
   const healedMs = run.assessment.healedMs(trials.at(-1) ?? 0) ?? run.nowMs;
   if (trials.length > 0) abnormal = yield* recover(run, job, context, { trials, healedMs });
@@ -88,8 +90,8 @@ function* inject(run: Run, job: Job, { addresses, suspicions }: JobContext): Pro
   const trial = new TrialRun(run, job);
   const releases = job.subjects.some(isService);
   if (releases) run.restarter = null;
-  yield* trial.applyFault();
-  yield* countingMeanwhile(run, job, trial, suspicions);
+  yield* run.beside(trial.applyFault(), (isOver) => countDuringCut(run, job, trial.id, suspicions, isOver));
+  yield* run.beside(trial.watchRecovery(), (isOver) => countDuringRecovery(run, job, trial.id, suspicions, isOver));
   if (job.fault !== 'restarted' || !hasMoved(run, addresses, job.restarts ?? '')) return [trial.id];
   // Docker assigns the lowest free address, which is the original one. Otherwise the next service to restart would
   // take it, and receive calls that are meant for this one.
@@ -103,23 +105,32 @@ function* inject(run: Run, job: Job, { addresses, suspicions }: JobContext): Pro
   return [trial.id, followUp.id];
 }
 
-/** Watches the recovery. If that drags on, the writes of the fault are counted already, for a suspicion. */
-function* countingMeanwhile(run: Run, job: Job, trial: TrialRun, suspicions: Suspicions): Procedure {
-  const healedMs = run.nowMs;
-  let isOver = job.writes !== 'audited';
-  const counter = (function* (): Procedure {
-    for (let pauseMs = SLOW_RECOVERY_MS; !(yield* run.until(() => isOver, pauseMs)); pauseMs = RECOUNT_MS) {
-      if (job.subjects.some(({ from }) => needsTime(run, from))) continue;
-      suspicions.watch(run, trial.id, job, healedMs);
-      yield* countOnce(run);
-    }
-  })();
-  for (const _ of trial.watchRecovery()) {
-    counter.next();
-    yield;
+/** Under `cut` most writes succeed, so one that stays behind is a suspicion while the fault lasts. */
+function* countDuringCut(run: Run, job: Job, trial: number, suspicions: Suspicions, isOver: () => boolean): Procedure {
+  const marked = run.assessment.audit.destinations.filter(({ counter }) => counter === null);
+  if (job.fault !== 'cut' || job.writes !== 'audited' || marked.length === 0) return;
+  while (!suspicions.isShown(trial) && !(yield* run.until(isOver, CUT_RECOUNT_MS))) {
+    // The same writes are counted again until they have arrived.
+    if (!suspicions.isPending(trial)) suspicions.watch(run, trial, job, run.nowMs);
+    yield* run.perform({ type: 'count', scope: scopeOf(marked), sinceMs: Infinity });
   }
-  isOver = true;
-  yield* counter;
+}
+
+/** If the recovery drags on, the writes of the fault are counted already, for a suspicion. */
+function* countDuringRecovery(
+  run: Run,
+  job: Job,
+  trial: number,
+  suspicions: Suspicions,
+  isOver: () => boolean,
+): Procedure {
+  const healedMs = run.nowMs;
+  if (job.writes !== 'audited') return;
+  for (let pauseMs = SLOW_RECOVERY_MS; !(yield* run.until(isOver, pauseMs)); pauseMs = RECOUNT_MS) {
+    if (job.subjects.some(({ from }) => needsTime(run, from))) continue;
+    suspicions.watch(run, trial, job, healedMs);
+    yield* countOnce(run);
+  }
 }
 
 /** Repairs what the trial broke, and returns the connections that stay abnormal. */

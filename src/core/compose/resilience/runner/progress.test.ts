@@ -51,6 +51,7 @@ describe('a worker that loses jobs', { tags: ['slow'] }, () => {
       expect.stringMatching(/^\d+ of \d+ acknowledged POST \/orders ha.* not reached db: receipts/),
     ]);
     expect(suspected?.report?.tookMs).toBeLessThan(90_000);
+    expect(suspected?.suspicions?.[0]?.fault).toBe('cut');
     expect(suspected?.report && weaknessesOf(suspected.report)).toEqual([]);
     expect([updates.at(-1)?.suspicions, kindsIn(report)]).toEqual([[], expect.arrayContaining(['lost-work'])]);
 
@@ -75,6 +76,22 @@ describe('a worker that loses jobs', { tags: ['slow'] }, () => {
     const { report } = run(LOSES_JOBS, ['start'], ['worker']);
     expect([kindsIn(report), coverageOf(report).inconclusive]).toEqual([[], 0]);
   });
+});
+
+test('a write that a cut has lost is suspected before the cut ends', () => {
+  const calls = ['prices', 'stock', 'rates', 'rules', 'taxes', 'users', 'plans', 'zones'].map((table) => ({
+    to: 'db',
+    command: `SELECT ${table}`,
+    timeoutMs: 1_000,
+  }));
+  const steps = [...calls, insert('receipts')];
+  const { events, updates } = run({ ...LOSES_JOBS, steps }, ['cut'], ['worker']);
+  const healing = events.find((event) => event.type === 'phase' && event.phase === 'healing');
+  const suspected = updates.find(({ suspicions = [] }) => suspicions.length > 0);
+  expect(suspected?.report?.tookMs).toBeLessThan((healing?.atMs ?? 0) - (events[0]?.atMs ?? 0));
+
+  const control = run({ steps: [insert('receipts')] }, ['cut'], ['worker']);
+  expect(control.updates.flatMap(({ suspicions = [] }) => suspicions)).toEqual([]);
 });
 
 test('a backlog that shrinks is no suspicion', () => {

@@ -107,4 +107,16 @@ export class Run {
   *wait(ms: number): Procedure {
     yield* this.until(() => false, ms);
   }
+
+  /** Runs `side` beside `main`. It is told when `main` is over, and is then awaited. */
+  *beside<Result>(main: Procedure<Result>, side: (isOver: () => boolean) => Procedure): Procedure<Result> {
+    let step = main.next();
+    const other = side(() => step.done === true);
+    for (; !step.done; step = main.next()) {
+      other.next();
+      yield;
+    }
+    yield* other;
+    return step.value;
+  }
 }

@@ -16,7 +16,7 @@ const UNCHANGED_MS = 2_000;
 /** While the trial's writes go on, only those that ended by `endMs` count. They are late until `dueMs`. */
 type Watched = {
   job: Job;
-  said?: ResilienceMessage;
+  said?: ResilienceMessage | undefined;
   endMs: number;
   dueMs: number;
   changedMs: number;
@@ -47,6 +47,15 @@ export class Suspicions {
     );
   }
 
+  /** Whether the last count lacked some of the trial's writes. */
+  isPending(trial: number): boolean {
+    return this.#byTrial.get(trial)?.said !== undefined;
+  }
+
+  isShown(trial: number): boolean {
+    return this.#byTrial.get(trial)?.isShown === true;
+  }
+
   /** Follows the trial's writes up to `endMs`, or all of them once they have been paused. */
   watch({ assessment, nowMs }: Run, trial: number, job: Job, endMs = Infinity): void {
     const dueMs = nowMs + assessment.audit.ledger.arrivalMs;
@@ -73,7 +82,7 @@ export class Suspicions {
       const tallies = talliesOf(audit, period ?? { ...open, writes });
       const [said] = tallies.flatMap((tally) => missingIn(tally, period !== undefined));
       if (said === undefined) {
-        watched.isShown = false;
+        [watched.said, watched.isShown] = [undefined, false];
         if (period !== undefined) this.#byTrial.delete(trial);
       } else if (JSON.stringify(said) === JSON.stringify(watched.said))
         watched.isShown ||= nowMs - watched.changedMs >= UNCHANGED_MS + lagMs;

@@ -18,24 +18,33 @@ const DEFECTS = { lost: 'refused', halved: 'refused', doubled: 'cut', stuck: 're
 >;
 type Defect = keyof typeof DEFECTS;
 
-/** `every`: so often, the defect needs no fault. `forgets`: a restart also empties the second store. */
-type Shop = { defect: Defect; seed: number; table?: string; store?: string; every?: number; forgets?: boolean };
+/**
+ * `every`: so often, the defect needs no fault. `spares`: only so often, it needs one. `forgets`: a restart also empties
+ * the second store.
+ */
+type Shop = { defect: Defect; seed: number; table?: string; store?: string; forgets?: boolean } & Partial<
+  Record<'every' | 'spares', number>
+>;
 
-function stepsOf({ defect, table = 'receipts', store = 'archive', every }: Shop): Step[] {
+function stepsOf({ defect, table = 'receipts', store = 'archive', every, spares }: Shop): Step[] {
   const call = { to: store, command: `INSERT ${table}`, timeoutMs: 1_000 };
   const insert = { ...call, stores: { table } };
-  const often = (change: Partial<Step>) => every !== undefined && { rarely: { every, ...change } };
+  const often = (step: Step, change: Partial<Step>): Step => {
+    const undone = Object.fromEntries(Object.keys(change).map((key) => [key, step[key as keyof Step]]));
+    if (spares !== undefined) return { ...step, ...change, rarely: { every: spares, ...undone } };
+    return every === undefined ? step : { ...step, rarely: { every, ...change } };
+  };
   if (defect === 'doubled')
     return [
       { ...insert, attempts: 3, backoffMs: 100, retriesResets: true },
-      { ...call, to: store, command: 'SELECT prices', ...often(insert) },
+      often({ ...call, command: 'SELECT prices' }, insert),
     ];
   if (defect === 'stuck')
     return [
       { ...insert, to: 'db', stores: { table, state: 'open' } },
-      { to: store, command: 'POST /close', timeoutMs: 1_000, onError: 'ignore', ...often({ command: 'POST /skip' }) },
+      often({ to: store, command: 'POST /close', timeoutMs: 1_000, onError: 'ignore' }, { command: 'POST /skip' }),
     ];
-  return [{ ...insert, onError: defect === 'lost' ? 'ignore' : 'fail', ...often({ updates: { table, state: null } }) }];
+  return [often({ ...insert, onError: defect === 'lost' ? 'ignore' : 'fail' }, { updates: { table, state: null } })];
 }
 
 function run(shop: Shop, ...laterFaults: FaultName[]): Simulation {
@@ -76,7 +85,11 @@ law('worse is never better, if it also happens without a fault', fc.integer({ mi
   expect(findingsIn(run({ ...shop, every }).report)).not.toEqual([]);
 });
 
-// One run cannot tell that from the design of the application, but a retest can.
+// One run cannot tell these from the design of the application, but a retest can.
+law('worse is never fixed, if it mostly happens', fc.integer({ min: 3, max: 30 }), (shop, { report }, spares) => {
+  expect(fixesOf(withFixes(report, run({ ...shop, spares }).report))).toEqual([]);
+});
+
 law('worse is never fixed, if it happens always', fc.constant(1), (shop, { report }, every) => {
   expect(fixesOf(withFixes(report, run({ ...shop, every }).report))).toEqual([]);
 });

@@ -82,6 +82,8 @@ export type QueueConsumer = {
   batch?: number;
   /** A finished job keeps its row, with a state. One that its worker never finishes is handed out again after this time. */
   expiresMs?: number;
+  /** The names of a job's states. */
+  states?: Record<'taken' | 'done' | 'failed', string>;
 };
 
 export type ServiceModel = {

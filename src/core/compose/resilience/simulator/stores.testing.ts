@@ -1,5 +1,5 @@
 /** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
-import { IN_PROGRESS } from '#containers/compose/protocol/job-states.ts';
+import { fieldOfState, STATES } from '#protocol/row-state.ts';
 import type { Action } from '../runner/run.ts';
 import { CountRecorder } from '../recording/count-recorder.ts';
 import { placeKey, type Place, type Reading } from '../recording/reading.ts';
@@ -147,7 +147,10 @@ export class Stores {
         .filter(({ place, rows }) => !this.#expiring.has(rows) && (scope === 'all' || isIn(scope.numbers, place)))
         .flatMap(({ place, rows }) => [
           { ...place, field: null, value: rows.length },
-          { ...place, field: IN_PROGRESS, value: rows.filter(({ state }) => state === 'active').length },
+          { ...place, field: STATES, value: rows.length },
+          ...[...Map.groupBy(rows, ({ state }) => state)].flatMap(([state, { length }]) =>
+            state === undefined ? [] : { ...place, field: fieldOfState(state), value: length },
+          ),
         ]),
       unread: all.flatMap(({ service }) =>
         stores.includes(service) ? [] : { store: service, name: null, cause: 'denied' },
@@ -168,7 +171,7 @@ export class Stores {
       if (!process.isListening || !(yield* process.client.perform(poll))) continue;
       for (const row of rows.filter(({ lockedUntilMs }) => lockedUntilMs <= clock.nowMs).slice(0, consumer.batch)) {
         row.lockedUntilMs = clock.nowMs + (consumer.expiresMs ?? LOCK_MS);
-        row.state = 'active';
+        row.state = consumer.states?.taken ?? 'active';
         process.spawn(this.#run(process, consumer, rows, row));
         if (consumer.batch !== undefined) yield* clock.sleep(TAKE_MS);
       }
@@ -177,7 +180,7 @@ export class Stores {
 
   *#run(
     process: Process,
-    { steps, acknowledges = 'after', retryMs = 1_000, expiresMs }: QueueConsumer,
+    { steps, acknowledges = 'after', retryMs = 1_000, expiresMs, states }: QueueConsumer,
     rows: Row[],
     row: Row,
   ): Task {
@@ -187,6 +190,6 @@ export class Stores {
     const isDone = yield* process.work(steps, row.cause, JOB_MS);
     if (isDone) remove();
     else row.lockedUntilMs = this.#world.clock.nowMs + retryMs;
-    row.state = isDone ? 'done' : 'waiting';
+    row.state = isDone ? (states?.done ?? 'done') : (states?.failed ?? 'waiting');
   }
 }
