@@ -17,7 +17,13 @@ export type AuditSummary = {
     request: string;
     isMarked: boolean;
     /** `amount` is the number of copies of a write, or for a counter what each write adds. */
-    destinations: (Omit<PinnedDestination, 'request'> & { lagMs: number; isCounter: boolean; isQueue?: true })[];
+    destinations: (Omit<PinnedDestination, 'request'> & {
+      lagMs: number;
+      isCounter: boolean;
+      isQueue?: true;
+      /** Set if the application removed a write from it during the run. */
+      hasRemovals?: true;
+    })[];
     /** The places that the request reaches, and that were left out. */
     rejected: AuditedRequest['rejected'];
   }[];
@@ -38,6 +44,7 @@ export function auditSummaryOf(audit: Audit): AuditSummary | null {
       lagMs: Math.round(lagMs),
       isCounter: counter !== null,
       ...(isQueue && { isQueue }),
+      ...(audit.hasRemovals(destination) && { hasRemovals: true as const }),
       ...(states.length > 0 && { states }),
       ...(uneven.includes(destination) && { isUneven: true as const }),
     };

@@ -12,13 +12,17 @@ const isNamed = (pattern: RegExp, name: string): boolean => pattern.test(name) &
 /** Whether the counts show nothing of this weak spot in the places that revision 1 audited. */
 export function isOnlyInExcusedPlaces(
   { kind, said, proof, shownBy, isCountedOnly }: Weakness,
-  { rows }: ResilienceReport,
+  { rows, audit }: ResilienceReport,
 ): boolean {
   if (proof === undefined || !isCountedOnly) return false;
   // A place had to get every write, which a shard does not either.
   const uneven = (shownBy?.destinations ?? []).flatMap(({ name, isUneven }) => (isUneven ? name : []));
+  // One removed row made it a cache.
+  const pruned = (audit?.requests ?? []).flatMap(({ destinations }) =>
+    destinations.flatMap(({ name, hasRemovals }) => (hasRemovals ? name : [])),
+  );
   const all = [...proof.destinations, ...proof.totals].filter(
-    ({ store, name }) => !name.includes(' + ') && !uneven.includes(`${store}: ${name}`),
+    ({ store, name }) => !name.includes(' + ') && ![...uneven, ...pruned].includes(`${store}: ${name}`),
   );
   const isRedisCounter = (place: (typeof all)[number]): boolean =>
     'stored' in place && rows.some(({ to, protocol }) => to === place.store && protocol === 'redis');

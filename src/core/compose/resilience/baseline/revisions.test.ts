@@ -86,6 +86,20 @@ function audited(
   return { ...reportOf(cellOf('cut')), audit: { prefix: 'zq', writes: 9, requests, unread } };
 }
 
+test('revision 1 dropped a table from which a row was removed', () => {
+  const worseWith = (removals: object) => {
+    const { audit = expect.unreachable() } = audited({ orders: 1, receipts: 1 });
+    Object.assign(audit.requests[0]?.destinations[1] ?? {}, removals);
+    const report = { ...reportOf(counted('lost-work', { orders: 1, receipts: 0 })), audit };
+    const baseline = baselineOf(reportOf(cellOf('cut')));
+    return [1, 2].map((revision) => compareWithBaseline({ ...baseline, revision }, report).worse.length);
+  };
+  expect([worseWith({ hasRemovals: true }), worseWith({})]).toEqual([
+    [0, 1],
+    [1, 1],
+  ]);
+});
+
 test.each([
   ['is new', audited({ orders: 1, receipts: 1, invoices: 1 }), 'done'],
   ['is ignored now', audited({ orders: 1 }, ['db: receipts']), 'done'],
