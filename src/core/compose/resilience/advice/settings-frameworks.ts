@@ -125,7 +125,7 @@ const SERVERS: Framework[] = [
 ];
 
 const RUNS_TWICE: Text = [
-  'a job can then run twice, so it must be idempotent',
+  'a job can then run twice, so make it idempotent',
   'une tâche peut alors s’exécuter deux fois, et doit donc être idempotente',
   'una tarea puede entonces ejecutarse dos veces, así que debe ser idempotente',
 ];
@@ -186,9 +186,9 @@ export const JOB_QUEUES: Framework[] = [
         `${CELERY_DOCS}/userguide/tasks.html#automatic-retry-for-known-exceptions`,
         joinNotes(
           [
-            'on a task that fails with the call',
-            'sur une tâche qui échoue avec l’appel',
-            'en una tarea que falla con la llamada',
+            'on the failing task',
+            'sur la tâche qui échoue',
+            'en la tarea que falla',
           ],
           RUNS_TWICE,
         ),

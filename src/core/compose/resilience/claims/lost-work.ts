@@ -136,9 +136,9 @@ export const lostWork: Claim = {
       'deja trabajo sin terminar',
     ],
     'resilience.weak.lost-work.state': [
-      '{count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states}, {time} after the recovery',
-      '{count} {request} acquittés sur {total} restent dans {places} à l’état {states}, {time} après la reprise',
-      '{count} de {total} {request} confirmados quedan en {places} como {states}, {time} después de la recuperación',
+      '{count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states} (waited {time})',
+      '{count} {request} acquittés sur {total} restent dans {places} à l’état {states} (après {time} d’attente)',
+      '{count} de {total} {request} confirmados quedan en {places} como {states} (tras esperar {time})',
     ],
     'resilience.weak.lost-work.state.total': [
       '{count, plural, one {# row stays} other {# rows stay}} in {places} as {states}, {time} after the recovery',

@@ -11,7 +11,7 @@ import { englishText, joinMessages } from '../texts/texts.ts';
 export type RowOptions = {
   /** Lists every setting with the link to its documentation, and in a terminal every check. */
   isVerbose?: boolean;
-  /** Gives the first description, circumstance and log line. */
+  /** Gives the first description, circumstance and log line, and leaves out `--ignore-destination`. */
   isBrief?: boolean;
   /** Only for a terminal: log text must reach no file. */
   outputs?: LogTexts;
@@ -20,30 +20,34 @@ export type RowOptions = {
 };
 type Row = { label: 'Seen' | 'When' | 'Log' | 'Fix'; texts: string[] };
 
+const NAMES_MAX = 2;
+
 export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const { seen, when, logNotes, fix, settings, moreSettings } = finding;
   const { isVerbose = false, isBrief = false } = options;
-  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, isVerbose));
+  const advice = [...settings, ...(isVerbose ? moreSettings : [])].map((one) => settingText(one, options));
   const notes = logNotes.filter(({ text }) => !isBrief || text !== 'resilience.log.nothing');
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
-    {
-      label: 'When',
-      texts: [isBrief ? briefly(when) : `${joinMessages(when)}.`],
-    },
+    { label: 'When', texts: [`${isBrief ? briefWhen(finding) : joinMessages(when)}.`] },
     { label: 'Log', texts: [...logTexts(finding, options), ...notes.map((note) => `${englishText(note)}.`)] },
-    { label: 'Fix', texts: [[...fix.map(englishText), ...ignoreOffer(finding)].join(' '), ...advice] },
+    { label: 'Fix', texts: [[...fix.map(englishText), ...(isBrief ? [] : ignoreOffer(finding))].join(' '), ...advice] },
   ];
   return rows
     .filter(({ texts }) => texts.length > 0)
     .map(({ label, texts }) => ({ label, texts: isBrief && label !== 'Fix' ? texts.slice(0, 1) : texts }));
 }
 
-/** The Check command names all faults and connections. */
-function briefly(when: Finding['when']): string {
-  if (when.length <= 2) return `${joinMessages(when)}.`;
-  const first = when.slice(0, 1).map(({ text, values }) => ({ text, values: { ...values, others: 'none' } }));
-  return `${joinMessages(first)}; also in other checks.`;
+/** The most precise circumstance, and the number of other faults. The Check command names them all. */
+function briefWhen({ when }: Finding): string {
+  const first = when.slice(0, 1).map(({ text, values = {} }) => {
+    const names = String(values['names']).split(', ');
+    const shown = names.length > NAMES_MAX ? `${names[0]} and ${names.length - 1} others` : names.join(', ');
+    return { text, values: { ...values, names: shown, ...(when.length > 1 && { total: 0, others: 'none' }) } };
+  });
+  const others = new Set(when.map(({ text }) => text.replace(/call$/, 'cut'))).size - 1;
+  const rest = others > 0 ? `; +${others} ${others === 1 ? 'fault' : 'faults'}` : '; also elsewhere';
+  return joinMessages(first) + (when.length > 1 ? rest : '');
 }
 
 export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = '' }: RowOptions): string[] {
@@ -55,13 +59,15 @@ export function logTexts({ log, weaknesses }: Finding, { outputs = {}, folder = 
   return [...new Set(log.flatMap(textOf))];
 }
 
-function settingText({ services, program, setting, note, docs, isPresent }: ServiceSetting, hasLink: boolean): string {
+function settingText(advice: ServiceSetting, { isVerbose, isBrief }: RowOptions): string {
+  const { services, setting, note, docs, isPresent } = advice;
+  const program = isBrief ? advice.program.replace(/ \(.*\)$/, '') : advice.program;
   const remark = isPresent ? 'the source has this already: check that it applies here' : note && inEnglish(note);
-  return `${program} in ${services.join(', ')}: \`${setting}\`${remark ? ` (${remark})` : ''}.${hasLink ? ` See ${docs}` : ''}`;
+  return `${program} in ${services.join(', ')}: \`${setting}\`${remark ? ` (${remark})` : ''}.${isVerbose ? ` See ${docs}` : ''}`;
 }
 
 /** Only the user knows whether a place is a mere log. That is no option if all places are wrong. */
-function ignoreOffer({ weaknesses }: Finding): string[] {
+export function ignoreOffer({ weaknesses }: Finding): string[] {
   const { destinations = [], totals = [] } = weaknesses[0]?.proof ?? {};
   const all = [...destinations, ...totals];
   const named = new Set(String(weaknesses[0]?.said.values?.['places']).split(', '));

@@ -11,12 +11,12 @@ import { findingsOf } from '../result/findings.ts';
 import { checksOf, resultsWithout, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 import { GAP } from './credentials.ts';
-import { checkOptions, findingRows, logTexts, type RowOptions } from './finding-rows.ts';
+import { checkOptions, findingRows, ignoreOffer, logTexts, type RowOptions } from './finding-rows.ts';
 
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
 const LEGEND = '✓ fine  ~ slower  ✗ fails (expected)  ! weak spot  ? inconclusive';
-/** Findings that take more lines than about one screen are printed in their brief form. */
-const FINDING_LINES_MAX = 48;
+/** About one screen. */
+const FINDING_LINES_MAX = 50;
 
 export type TextOptions = RowOptions & {
   width: number;
@@ -38,12 +38,10 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
       options.width,
     );
   });
-  const findings = findingSections(report, options);
-  const isLong = joinSections(findings).split('\n').length > FINDING_LINES_MAX;
   const sections = [
     retestLines(report),
     [`${headlineOf(report)}.`],
-    ...(isLong && !options.isVerbose ? findingSections(report, { ...options, isBrief: true }) : findings),
+    ...fittedFindings(report, options),
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
@@ -73,9 +71,30 @@ export const retestLines = (report: ResilienceReport): string[] => [
 
 const cellText = (cell: Cell): string => joinMessages(describeCell(cell));
 
-function findingSections(report: ResilienceReport, options: TextOptions): string[][] {
-  const { width, isVerbose, missing = [], command = 'orrery resilience .' } = options;
+/** Findings that do not fit on a screen are printed in their brief form, and if need be without empty lines. */
+function fittedFindings(report: ResilienceReport, options: TextOptions): string[][] {
   const findings = findingsOf(report);
+  const fits = (sections: string[][]): boolean => joinSections(sections).split('\n').length <= FINDING_LINES_MAX;
+  const full = findingSections(report, findings, options);
+  if (options.isVerbose || fits(full)) return [...full, hintLines(findings, options)];
+  const briefly = { ...options, isBrief: true };
+  const brief = findingSections(report, findings, briefly);
+  return [...(fits(brief) ? brief : [brief.flat()]), hintLines(findings, briefly)];
+}
+
+function hintLines(findings: readonly Finding[], { width, isVerbose, isBrief, missing = [] }: TextOptions): string[] {
+  const hasMore = isBrief || findings.some(({ isToReview, settings }) => isToReview || settings.length > 0);
+  const mayIgnore = isBrief && findings.some((finding) => ignoreOffer(finding).length > 0);
+  const hints = [
+    findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
+    mayIgnore ? '--ignore-destination NAME leaves out data that is expendable.' : [],
+    hasMore && !isVerbose ? '--verbose adds details, further advice, and each setting’s documentation.' : [],
+  ].flat();
+  return hints.length === 0 ? [] : [wrap('', hints.join(' '), width)];
+}
+
+function findingSections(report: ResilienceReport, findings: readonly Finding[], options: TextOptions): string[][] {
+  const { width, isVerbose, command = 'orrery resilience .' } = options;
   const { certain = [], toReview = [] } = Object.groupBy(findings, (one) => (one.isToReview ? 'toReview' : 'certain'));
   // The command is not wrapped, so that it can be pasted.
   const check = (...some: Finding[]): string =>
@@ -96,18 +115,13 @@ function findingSections(report: ResilienceReport, options: TextOptions): string
       width,
     );
   };
-  const hasMore = options.isBrief || findings.some(({ isToReview, settings }) => isToReview || settings.length > 0);
   const review =
     toReview.length === 0
       ? []
       : isVerbose
         ? [['To review'], ...toReview.map(full)]
         : [['To review', ...toReview.map(brief), check(...toReview)]];
-  const hints = [
-    findings.length > 0 && missing.length > 0 ? `In a Check command, replace ${GAP} with ${missing.join('; ')}.` : [],
-    hasMore && !isVerbose ? '--verbose adds details, further advice, and each setting’s documentation.' : [],
-  ].flat();
-  return [...certain.map(full), ...review, hints.length === 0 ? [] : [wrap('', hints.join(' '), width)]];
+  return [...certain.map(full), ...review];
 }
 
 function rowLines(finding: Finding, options: TextOptions): string[] {

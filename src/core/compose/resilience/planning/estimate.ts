@@ -26,6 +26,8 @@ type Knowledge = {
   finished: readonly { job: Job; tookMs: number }[];
   memoryBytes: ReadonlyMap<string, number>;
   destinations: readonly Destination[];
+  /** Whether jobs are counted in rows without a mark. */
+  hasJobTables: boolean;
   /** The time that late writes get. */
   arrivalMs: number;
 };
@@ -72,8 +74,9 @@ function extraStartMs({ restarts, usages }: Job, memoryBytes: ReadonlyMap<string
 function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number {
   const { fault, usages } = job;
   const { typicalMs, maxMs } = FAULTS[fault];
-  // Most database drivers have no timeout by default, so their hang usually lasts to its end.
-  if (fault === 'hung' && usages.some(({ protocol }) => isDatabase(protocol))) return OVERDUE_MS;
+  // Most database drivers have no timeout by default, so their hang usually lasts to its end. So does one under writes.
+  if (fault === 'hung' && (job.writes === 'audited' || usages.some(({ protocol }) => isDatabase(protocol))))
+    return OVERDUE_MS;
   const calls = maxOf(usages.flatMap(({ origins }) => origins.map((origin) => origin.calls)));
   const ofCallsMs = Math.min(maxMs, calls * (PER_CALL_MS[fault] ?? 0)) + AROUND_FAULT_MS;
   return Math.max(typicalMs, ofCallsMs) + (fault === 'restarted' ? 2 : 1) * extraStartMs(job, memoryBytes);
@@ -83,7 +86,8 @@ function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number
 const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
-export function expectedMs(job: Job, { finished, memoryBytes, destinations, arrivalMs }: Knowledge): number {
+export function expectedMs(job: Job, knowledge: Knowledge): number {
+  const { finished, memoryBytes, destinations, hasJobTables, arrivalMs } = knowledge;
   if (job.fault === 'twice')
     return FAULTS.twice.typicalMs * [...job.operations].filter((key) => key.startsWith('write ')).length;
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
@@ -93,9 +97,8 @@ export function expectedMs(job: Job, { finished, memoryBytes, destinations, arri
       : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
   const checkMs = Math.max(typicalMs, floorMs(job));
   if (job.writes !== 'audited') return checkMs;
-  const needsCounters =
-    destinations.some(({ counter }) => counter !== null) && !destinations.some(({ states }) => states?.labels.length);
-  const missingMs = needsCounters ? arrivalMs : MISSING_MARKS_MS;
+  const isUnmarked = destinations.every(({ counter }) => counter !== null) || (hasJobTables && isOfWorker(job));
+  const missingMs = isUnmarked ? arrivalMs : MISSING_MARKS_MS;
   return checkMs * (isOfWorker(job) ? 1 + BACKLOG_RATIO : 1) + COUNT_MS + lossRatio(job) * missingMs;
 }
 

@@ -66,3 +66,20 @@ test('a service gets one setting, and not one that it has', () => {
     ['response_header_timeout 10s'],
   ]);
 });
+
+test('many findings fit in 50 lines, each with its rows', () => {
+  const textOf = (count: number, isVerbose = false): string => {
+    const rows = Array.from({ length: count }, (_, index) => {
+      const weaknesses = [weak('caller-ends', logged({ source: `app.js:${index}` }))];
+      const { rows: own } = reportOf(cellOf('refused', { weaknesses }), cellOf('cut', { weaknesses }));
+      return own.map((row) => ({ ...row, port: index + 1 }));
+    });
+    const text = reportText({ ...showing(), rows: rows.flat() }, { width: 110, isVerbose });
+    return /^1\. [^]*Check: .*/m.exec(text)?.[0] ?? '';
+  };
+  expect(textOf(2)).toMatch(/is refused; .* is cut\.\n[^]*\n\n2\. /);
+  expect(textOf(8).split('\n').length).toBeLessThanOrEqual(50);
+  for (const row of [/Seen:/g, /When: .* is refused; \+1 fault\./g, /Log: +app\.js/g, /Fix:/g, /Check: .*refused,cut/g])
+    expect(textOf(8).match(row)).toHaveLength(8);
+  expect(textOf(8, true).split('\n').length).toBeGreaterThan(50);
+});

@@ -115,6 +115,7 @@ export class Runner {
       finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
       memoryBytes: this.#memoryBytes,
       destinations: assessment.audit.destinations,
+      hasJobTables: assessment.audit.jobTables.length > 0,
       arrivalMs: assessment.audit.ledger.arrivalMs,
     };
     const durationOf = (job: Job): number => expectedMs(job, knowledge);

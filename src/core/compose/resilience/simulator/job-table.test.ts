@@ -10,7 +10,7 @@ const STUCK = expect.stringMatching(/^\d+ jobs? \w+ still marked as in progress 
 
 test.each([
   ['dies', 900_000, false, [STUCK]],
-  ['dies', 900_000, true, [expect.stringMatching(/^\d+ of \d+ .* stay in db: exports as active, 60 s after/)]],
+  ['dies', 900_000, true, [expect.stringMatching(/^\d+ of \d+ .* stay in db: exports as active \(waited 60 s\)/)]],
   ['dies', 30_000, false, []],
   ['drains', 900_000, false, []],
 ] as const)(

@@ -63,9 +63,9 @@ export const findingTexts: Record<ResilienceMessage['text'], Text> = {
   ...remedyTexts,
   ...Object.fromEntries(Object.entries(WHEN).map(([fault, text]) => [`resilience.when.${fault}`, withCount(text)])),
   'resilience.when.call': [
-    '{names} is cut at {lost, select, response {the response to } other {}}{name}{after, select, none {} other {, after {after}}}, in {count} of {total, plural, one {# case} other {# cases}}{others, select, none {} other {; also at {others}}}',
-    '{names} est coupée à {lost, select, response {la réponse de } other {}}{name}{after, select, none {} other {, après {after}}}, dans {count} cas sur {total}{others, select, none {} other { ; aussi à {others}}}',
-    '{names} se corta en {lost, select, response {la respuesta de } other {}}{name}{after, select, none {} other {, tras {after}}}, en {count} de {total, plural, one {# caso} other {# casos}}{others, select, none {} other {; también en {others}}}',
+    '{names} is cut at {lost, select, response {the response to } other {}}{name}{after, select, none {} other {, after {after}}}{total, plural, =0 {} one {, in {count} of # case} other {, in {count} of # cases}}{others, select, none {} other {; also at {others}}}',
+    '{names} est coupée à {lost, select, response {la réponse de } other {}}{name}{after, select, none {} other {, après {after}}}{total, plural, =0 {} other {, dans {count} cas sur #}}{others, select, none {} other { ; aussi à {others}}}',
+    '{names} se corta en {lost, select, response {la respuesta de } other {}}{name}{after, select, none {} other {, tras {after}}}{total, plural, =0 {} one {, en {count} de # caso} other {, en {count} de # casos}}{others, select, none {} other {; también en {others}}}',
   ],
   'resilience.when.always': ['even without a fault', 'même sans panne', 'incluso sin fallo'],
   'resilience.log.nothing': [
