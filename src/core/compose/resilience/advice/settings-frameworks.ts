@@ -184,14 +184,7 @@ export const JOB_QUEUES: Framework[] = [
         'connection',
         '@app.task(autoretry_for=(Exception,), retry_backoff=True, max_retries=10)',
         `${CELERY_DOCS}/userguide/tasks.html#automatic-retry-for-known-exceptions`,
-        joinNotes(
-          [
-            'on the failing task',
-            'sur la tâche qui échoue',
-            'en la tarea que falla',
-          ],
-          RUNS_TWICE,
-        ),
+        joinNotes(['on the failing task', 'sur la tâche qui échoue', 'en la tarea que falla'], RUNS_TWICE),
       ),
     ],
   },

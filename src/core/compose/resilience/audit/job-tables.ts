@@ -63,9 +63,7 @@ export const isDrained = (place: Place, { gauges }: Ledger): boolean =>
   !statesIn(gauges, place).some((count) => count.offset > 0 && isPassing(count));
 
 export const jobTablesAmong = (places: readonly Place[], { gauges }: Ledger): JobTable[] =>
-  places.flatMap((place) =>
-    gauges.has(totalKey(place)) || statesIn(gauges, place).length > 0 ? { place, idle: new Map(gauges) } : [],
-  );
+  places.flatMap((place) => (statesIn(gauges, place).length > 0 ? { place, idle: new Map(gauges) } : []));
 
 /** How a period changed the table's rows, apart from those in the states that the learning left. */
 export function changesIn({ place, idle }: JobTable, period: Period, { periods }: Ledger): TableChanges {

@@ -33,9 +33,9 @@ export const auditTexts = {
     'Excluido de la auditoría de {request}, por ser datos que caducan: {names}',
   ],
   'resilience.audit.uneven': [
-    'Left out of the audit of {request}, because only some writes stay there, as when each overwrites the last: {names}',
-    'Exclu de l’audit de {request}, car seules certaines écritures y restent, comme lorsque chacune écrase la précédente : {names}',
-    'Excluido de la auditoría de {request}, porque solo quedan algunas escrituras, como cuando cada una sobrescribe la anterior: {names}',
+    'Left out of the audit of {request}, because only some writes stay there, as when each overwrites the last: {names}. If all should stay, that is lost work',
+    'Exclu de l’audit de {request}, car seules certaines écritures y restent, comme lorsque chacune écrase la précédente : {names}. Si toutes devaient y rester, c’est du travail perdu',
+    'Excluido de la auditoría de {request}, porque solo quedan algunas escrituras, como cuando cada una sobrescribe la anterior: {names}. Si deberían quedar todas, es trabajo perdido',
   ],
   'resilience.audit.coalesced': [
     'Left out of the audit of {request}, because simultaneous writes share a row there, as with a debounced job: {names}',
@@ -184,9 +184,9 @@ export const auditTexts = {
     'no observado: las escrituras no se auditaron',
   ],
   'resilience.said.uncut': [
-    'the cut did not meet {names} both before and after it was served, or met its retry too',
-    'la coupure n’a pas touché {names} à la fois avant et après son traitement, ou a aussi touché son réessai',
-    'el corte no alcanzó a {names} tanto antes como después de atenderse, o alcanzó también su reintento',
+    '{names} could not be tested with both a lost request and a lost response',
+    '{names} n’a pas pu être testé à la fois avec une requête perdue et une réponse perdue',
+    'no se pudo probar {names} tanto con una petición perdida como con una respuesta perdida',
   ],
   'resilience.said.cut-unseen': [
     '{name} succeeds although its call was cut, and its write was not seen; the audit needs it as a --request with a mark, and its result in a store or a --read',

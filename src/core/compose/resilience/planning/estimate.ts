@@ -28,6 +28,8 @@ type Knowledge = {
   destinations: readonly Destination[];
   /** Whether jobs are counted in rows without a mark. */
   hasJobTables: boolean;
+  /** How long the preparing steps of the writes took before the observation. Each check with writes repeats that. */
+  preparationMs: number;
   /** The time that late writes get. */
   arrivalMs: number;
 };
@@ -87,13 +89,13 @@ const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
 export function expectedMs(job: Job, knowledge: Knowledge): number {
-  const { finished, memoryBytes, destinations, hasJobTables, arrivalMs } = knowledge;
+  const { finished, memoryBytes, destinations, hasJobTables, preparationMs, arrivalMs } = knowledge;
   if (job.fault === 'twice')
     return FAULTS.twice.typicalMs * [...job.operations].filter((key) => key.startsWith('write ')).length;
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
   const typicalMs =
     alike.length === 0
-      ? typicalMsOf(job, memoryBytes)
+      ? typicalMsOf(job, memoryBytes) + (job.writes ? preparationMs : 0)
       : alike.reduce((sum, { tookMs }) => sum + tookMs, 0) / alike.length;
   const checkMs = Math.max(typicalMs, floorMs(job));
   if (job.writes !== 'audited') return checkMs;

@@ -63,6 +63,7 @@ export class Runner {
   /** While set, no job starts. The login is renewed once none is running. */
   #needsLogin = false;
   #loggedInMs = 0;
+  #preparationMs = 0;
   isDone = false;
 
   constructor(options: RunnerOptions = {}) {
@@ -116,6 +117,7 @@ export class Runner {
       memoryBytes: this.#memoryBytes,
       destinations: assessment.audit.destinations,
       hasJobTables: assessment.audit.jobTables.length > 0,
+      preparationMs: this.#preparationMs,
       arrivalMs: assessment.audit.ledger.arrivalMs,
     };
     const durationOf = (job: Job): number => expectedMs(job, knowledge);
@@ -139,7 +141,9 @@ export class Runner {
   *#perform(): Procedure {
     const run = this.#run;
     const { audit } = run.assessment;
+    const startMs = run.nowMs;
     yield* prepareWrites(run, run.assessment.faults);
+    this.#preparationMs = run.nowMs - startMs;
     // The numbers in the stores before the observation show which of them the writes move.
     if (audit.writers.length > 0) yield* run.perform({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
