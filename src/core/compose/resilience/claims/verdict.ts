@@ -241,6 +241,8 @@ export function combine(attempts: readonly Attempt[]): Cell | null {
       ({ doubt, isFollowUp, cell }) => doubt?.isContrary || (doubt && isFollowUp && cell.fault === 'start'),
     ) ??
     sound.findLast(({ doubt }) => doubt === null) ??
+    // Each kill is the same test, at another moment.
+    attempts.find(({ doubt, cell }) => doubt === null && cell.fault === 'kill' && cell.counted !== undefined) ??
     sound.at(-1);
   if (chosen === undefined) return null;
   const byKind = Map.groupBy(

@@ -85,7 +85,13 @@ export function remedyOf(project: Project, weakness: Shown): ResilienceMessage {
 }
 
 /** Each of these also saves the jobs that the later ones do. */
-const JOB_REMEDIES = ['queue-loses', 'keep-job', 'retry-job', 'finish-jobs'].map((name) => `resilience.fix.${name}`);
+const JOB_REMEDIES = [
+  'fix.queue-loses',
+  'fix.keep-job',
+  'fix.retry-job',
+  'remedy.lost-work.stuck',
+  'fix.finish-jobs',
+].map((name) => `resilience.${name}`);
 
 export function withoutOverlap(remedies: readonly ResilienceMessage[]): ResilienceMessage[] {
   const [widest] = JOB_REMEDIES.filter((key) => remedies.some(({ text }) => text === key));

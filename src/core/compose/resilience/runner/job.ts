@@ -74,12 +74,16 @@ export function* sequelsOf(run: Run, normal: Normal, job: Job): Procedure<Job[]>
   const doubtful = job.isAlone
     ? []
     : job.subjects.filter((subject) => run.assessment.deservesRepeat(subject, job.fault));
-  if (doubtful.length > 0) sequels.push({ ...jobOf(normal, job.fault, doubtful), isAlone: true });
+  const earlierKills = (job.earlierKills ?? 0) + 1;
+  const kills = job.fault === 'kill' && { earlierKills };
+  if (doubtful.length > 0) sequels.push({ ...jobOf(normal, job.fault, doubtful), isAlone: true, ...kills });
   // A worker may just have been between two jobs, so one kill is not enough to clear it.
   const isWorker = job.subjects.some(({ from }) => !normal.serves(from));
-  const hasPassed = job.subjects.every((subject) => run.assessment.cell(subject, job.fault)?.state === 'fine');
-  const earlierKills = (job.earlierKills ?? 0) + 1;
-  if (job.fault === 'kill' && isWorker && hasPassed && earlierKills < KILL_OFFSETS_MS.length)
+  const isUnharmed = job.subjects.every((subject) => {
+    const cell = run.assessment.cell(subject, job.fault);
+    return cell?.state === 'fine' || cell?.said[0]?.text === 'resilience.said.no-write-cut';
+  });
+  if (kills && isWorker && isUnharmed && doubtful.length === 0 && earlierKills < KILL_OFFSETS_MS.length)
     sequels.push({ ...job, isFollowUp: true, earlierKills });
   if (job.fault === 'start' && !job.isAlone) sequels.push(...(yield* startWithoutNames(run, normal, job)));
   return sequels;
