@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { OwnRequest } from '../recording/events.ts';
-import { checkRequest, invalidatesRun, isFromRedactedRequest, isLoginLocation } from './preflight.ts';
+import { checkRequest, invalidatesRun, isFromRedactedRequest, isLoginLocation, servicesReached } from './preflight.ts';
+import { every, normalOf, query, request, usually } from './traffic.testing.ts';
 
 type RequestEvidence = OwnRequest & { services: string[] | null };
 const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
@@ -56,4 +57,12 @@ test('an operation is matched to its redacted request by method and path', () =>
   const checks = [check({ request: 'GET web:80/orders?id=…', isRedacted: true }).check, check({}).check];
   const names = ['GET /orders', 'POST /orders', 'GET /'];
   expect(names.filter((name) => isFromRedactedRequest({ name }, checks))).toEqual(['GET /orders']);
+});
+
+test('a request reaches a connection that is so busy that only its last calls are linked', () => {
+  const visit = (atMs: number) => [
+    request(atMs, 95, { own: 0 }),
+    every(0.5, atMs + 1, atMs + 90, (ms) => query(ms, 0.2)),
+  ];
+  expect(servicesReached(normalOf(usually(visit, 100)).trees, 0)).toEqual(['api', 'db']);
 });

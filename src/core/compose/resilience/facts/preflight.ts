@@ -1,4 +1,6 @@
 /** Evaluates the user's requests before any fault: which status each gets, and which services it reaches. Pure. */
+import { connectionKey } from '../edge.ts';
+import { maxOf } from './calls.ts';
 import { SKIP_REASONS, type SkipCounts } from '../../workload/har-requests.ts';
 import { translator, type Message } from '../../../shared/texts.ts';
 import type { OwnRequest } from '../recording/events.ts';
@@ -100,9 +102,15 @@ export function servicesReached(trees: CallTrees, own: number): string[] | null 
     .toSorted((a, b) => a.length - b.length || (a[0]?.startMs ?? 0) - (b[0]?.startMs ?? 0));
   const repetitions = (some: typeof paths): number => new Set(some.map((path) => path.at(-1))).size;
   if (paths.length === 0) return null;
-  return [...Map.groupBy(paths, (path) => path[0]?.to ?? '')].flatMap(([service, visits]) =>
-    repetitions(visits) >= MIN_REACH_RATIO * repetitions(paths) ? service : [],
-  );
+  return [...Map.groupBy(paths, (path) => path[0]?.to ?? '')].flatMap(([service, visits]) => {
+    // Only the last calls of a busy connection were linked.
+    const sinceMs = maxOf(
+      (visits[0] ?? []).map((call) => trees.ranges.get(connectionKey(call))?.startMs ?? 0),
+      -Infinity,
+    );
+    const linked = paths.filter((path) => (path.at(-1)?.endMs ?? Infinity) >= sinceMs);
+    return repetitions(visits) >= MIN_REACH_RATIO * repetitions(linked) ? service : [];
+  });
 }
 
 /** Whether the request got no response or was rejected. It then tests nothing, so the run cannot pass. */
