@@ -82,12 +82,13 @@ export const LOSSY_FAULTS: readonly FaultName[] = ['cut', 'refused', 'kill', 'st
 
 /**
  * The worst first: checks that can lose data begin the run, so that the others fill the time that late writes get.
- * Calls that store a write go before those that pass it on, and a repeat waits for all first attempts.
+ * Calls that store a write go before those that pass it on, and a repeat waits for all first attempts. `twice`
+ * follows the cuts, which lose a write most often.
  */
 export function inOrder(jobs: readonly Job[], { destinations }: Audit): Job[] {
   const stores = new Set(destinations.map(({ place }) => place.store));
   const rankOf = (job: Job): number[] => {
-    if (job.fault === 'twice') return [-1];
+    if (job.fault === 'twice') return [0, 0, LOSSY_FAULTS.indexOf('cut'), 2];
     const isSequel = Number(job.isAlone ?? job.isFollowUp ?? false);
     return job.writes === 'audited' && LOSSY_FAULTS.includes(job.fault)
       ? [0, isSequel, LOSSY_FAULTS.indexOf(job.fault), Number(!job.subjects.some(({ to }) => stores.has(to)))]

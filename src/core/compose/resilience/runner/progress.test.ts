@@ -44,7 +44,7 @@ describe('a worker that loses jobs', { tags: ['slow'] }, () => {
   test('is suspected early, in a run whose total does not change', () => {
     const { report, events, updates } = run(LOSES_JOBS, FAULT_NAMES);
     const order = new Set(events.flatMap((event) => (event.type === 'trial' ? event.fault : [])));
-    expect([...order].slice(0, 3)).toEqual(['twice', 'cut', 'refused']);
+    expect([...order].slice(0, 2)).toEqual(['cut', 'refused']);
 
     const suspected = updates.find(({ suspicions = [] }) => suspicions.length > 0);
     expect(suspected?.suspicions?.map(({ said }) => englishText(said))).toEqual([
@@ -70,6 +70,13 @@ describe('a worker that loses jobs', { tags: ['slow'] }, () => {
     const recoveredMs = events.find(({ type }) => type === 'check-ended')?.atMs ?? Infinity;
     expect(trials.map(({ fault }) => fault)).toEqual(['cut', 'slow', 'kill']);
     expect(trials[2]?.atMs).toBeGreaterThanOrEqual(recoveredMs + 60_000);
+  });
+
+  test('meets `twice` only when its late writes are due', () => {
+    const { events } = run(LOSES_JOBS, ['cut', 'twice'], ['worker']);
+    const recoveredMs = events.find(({ type }) => type === 'check-ended')?.atMs ?? Infinity;
+    const twice = events.find((event) => event.type === 'trial' && event.fault === 'twice');
+    expect(twice?.atMs).toBeGreaterThanOrEqual(recoveredMs + 60_000);
   });
 
   test('is not said to lose them at its start', () => {

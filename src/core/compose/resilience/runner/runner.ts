@@ -210,6 +210,7 @@ export class Runner {
       const hasOthers = [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
       const due = this.#waiting
         .filter((one) => !(hasOthers && this.#risksLogin(normal, one)))
+        .filter(({ fault }) => !(fault === 'twice' && this.#suspicions.hasLateWrites(run.nowMs)))
         .filter(({ restarts, writes }) => !(restarts !== null && writes && this.#suspicions.forbidRestarts(run.nowMs)));
       const job = nextJob(due, running, run.restarter !== null);
       if (job === undefined) return;

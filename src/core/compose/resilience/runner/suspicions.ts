@@ -47,6 +47,11 @@ export class Suspicions {
     );
   }
 
+  /** Whether writes may still arrive late, and move a number that another check is reading. */
+  hasLateWrites(nowMs: number): boolean {
+    return [...this.#byTrial.values()].some(({ said, dueMs }) => said !== undefined && nowMs < dueMs);
+  }
+
   /** Whether the last count lacked some of the trial's writes. */
   isPending(trial: number): boolean {
     return this.#byTrial.get(trial)?.said !== undefined;
