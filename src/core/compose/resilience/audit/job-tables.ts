@@ -10,7 +10,10 @@ import type { Gauge, Ledger, Period } from './ledger.ts';
 import { soundsOpen, soundsRunning } from './state-words.ts';
 
 /** Earlier recordings count only two groups of states, under these fields. */
-const LEGACY_STATES: Readonly<Record<string, string>> = { '(in progress)': 'running', '(waiting)': 'waiting' };
+const LEGACY_STATES = new Map([
+  ['(in progress)', 'running'],
+  ['(waiting)', 'waiting'],
+]);
 
 /** `idle` has the gauges as they were once the jobs of the learning had ended. */
 export type JobTable = { place: Place; idle: ReadonlyMap<string, Gauge> };
@@ -29,7 +32,7 @@ type TableChanges = Record<'added' | 'running' | 'unfinished', number> & { state
 
 type StateCount = Gauge & { key: string; state: string };
 
-const stateOf = (field: string | null): string | null => LEGACY_STATES[field ?? ''] ?? stateOfField(field);
+const stateOf = (field: string | null): string | null => LEGACY_STATES.get(field ?? '') ?? stateOfField(field);
 
 export const countsStates = (field: string | null): boolean => field === STATES || stateOf(field) !== null;
 
