@@ -7,6 +7,7 @@ import { maxOf } from '../facts/calls.ts';
 import { numberKey, placeKey, type Place } from '../recording/reading.ts';
 import type { AuditedRequest, Destination } from './destinations.ts';
 import type { Gauge, Ledger, Period } from './ledger.ts';
+import type { PinnedDestination } from './pinned.ts';
 import { soundsOpen, soundsRunning } from './state-words.ts';
 
 /** Earlier recordings count only two groups of states, under these fields. */
@@ -67,6 +68,12 @@ export const isDrained = (place: Place, { gauges }: Ledger): boolean =>
 
 export const jobTablesAmong = (places: readonly Place[], { gauges }: Ledger): JobTable[] =>
   places.flatMap((place) => (statesIn(gauges, place).length > 0 ? { place, idle: new Map(gauges) } : []));
+
+/** The states in which the learning left the table's rows. A defect that has become permanent changes them. */
+export function finalStatesOf({ place, idle }: JobTable, request: string): PinnedDestination[] {
+  const states = statesIn(idle, place).flatMap(({ offset, state }) => (offset > 0 ? state : []));
+  return idle.has(totalKey(place)) ? [{ request, name: totalKey(place), amount: 1, states }] : [];
+}
 
 /** How a period changed the table's rows, apart from those in the states that the learning left. */
 export function changesIn({ place, idle }: JobTable, period: Period, { periods }: Ledger): TableChanges {

@@ -4,6 +4,8 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import type { Audit } from '../audit/audit.ts';
 import type { AuditedCheck } from '../audit/audited-check.ts';
+import { finalStatesOf } from '../audit/job-tables.ts';
+import type { PinnedDestination } from '../audit/pinned.ts';
 import type { Proof } from '../audit/proof.ts';
 import { markOf } from '../recording/reading.ts';
 import { describeCounts, isHonestRecord } from '../audit/basis.ts';
@@ -46,10 +48,11 @@ export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, 
     ({ tally, discrepancy: { lacking } }) => lacking.length === 0 || lacking.some((one) => tally.isOverdue(one)),
   );
   const summary = auditSummaryOf(audit);
+  const jobStates = tallies.flatMap(({ name }) => audit.jobTables.flatMap((table) => finalStatesOf(table, name)));
   const shown = [...Map.groupBy(proven, ({ kind }) => kind).values()].flatMap((group) => group.slice(0, 1));
   const weaknesses = shown.map((finding) => ({
     ...weaknessOf(finding, audit, check),
-    shownBy: { destinations: pinnedBy(finding, summary) },
+    shownBy: { destinations: pinnedBy(finding, summary, jobStates) },
     ...(!seen.some(({ kind }) => kind === finding.kind) && { isCountedOnly: true as const }),
   }));
   const unusual = shown
@@ -75,7 +78,7 @@ export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, 
     said: [...remarks, ...(check.isAudited ? [...basis, ...elsewhere] : basis.filter(isHonestRecord))],
     held: check.isAudited ? cleared : [],
     ruledOut: Object.fromEntries(check.isAudited ? cleared.map((kind) => [kind, ruledOut]) : []),
-    counted: { destinations: destinationsOf(summary), cleared },
+    counted: { destinations: [...destinationsOf(summary), ...jobStates], cleared },
   };
 }
 
@@ -117,18 +120,19 @@ const unfaultedFindings = (tally: Tally): Finding[] =>
   });
 
 /** What a retest must count again: the request's destinations, and above all those that showed the weak spot. */
-function pinnedBy(finding: Finding, summary: AuditSummary | null) {
+function pinnedBy(finding: Finding, summary: AuditSummary | null, jobStates: readonly PinnedDestination[]) {
   const { tally, discrepancy } = finding;
   const usual = destinationsToPin(summary);
   const isStuck = discrepancy.writes.some(({ stuck }) => stuck.length > 0);
-  const involved = destinationsOf(summary).filter(({ name }) => placesOf(finding).some(({ key }) => key === name));
+  const isInvolved = ({ name, request }: PinnedDestination): boolean =>
+    request === tally.name && placesOf(finding).some(({ key }) => key === name);
   const pinned = new Map(usual.flatMap((one) => (one.request === tally.name ? [[one.name, one]] : [])));
-  for (const { states: all = [], ...one } of involved.filter(({ request }) => request === tally.name)) {
+  for (const { states: all = [], ...one } of destinationsOf(summary).filter(isInvolved)) {
     // Flags stand for the state only where there is no state field. A fix may well change them.
     const states = isStuck && !all.some(isOfStateField) ? all : all.filter(isOfStateField);
     pinned.set(one.name, { ...one, ...(states.length > 0 && { states }) });
   }
-  return [...pinned.values()];
+  return [...pinned.values(), ...jobStates.filter(isInvolved)];
 }
 
 /** Why the counts do not clear the check, although they show nothing wrong. */

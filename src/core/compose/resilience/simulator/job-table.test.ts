@@ -1,7 +1,8 @@
 /** Writes that are stored only as jobs, whose worker stores nothing. */
 import { describe, expect, test } from 'vitest';
 import type { FaultName } from '../recording/events.ts';
-import { checksOf } from '../result/report.ts';
+import { fixesOf, withFixes } from '../result/comparison.ts';
+import { checksOf, type ResilienceReport } from '../result/report.ts';
 import { englishText } from '../texts/texts.ts';
 import type { ProjectModel, QueueConsumer, Step } from './model.testing.ts';
 import { simulate } from './simulate.testing.ts';
@@ -43,8 +44,8 @@ const ENGLISH = { taken: 'active', done: 'done', failed: 'failed' };
 const DUTCH = { taken: 'bezig', done: 'klaar', failed: 'mislukt' };
 const DB = { to: 'db', timeoutMs: 2_000 };
 
-/** The verdicts on a worker whose jobs have no mark, beside orders that have one. */
-function verdictsOn(consumer: Partial<QueueConsumer>, fault: FaultName, only: string): string[] {
+/** The report on a worker whose jobs have no mark, beside orders that have one. */
+function reportOn(consumer: Partial<QueueConsumer>, fault: FaultName, only: string): ResilienceReport {
   const insert = (table: string): Step => ({
     ...DB,
     command: `INSERT ${table}`,
@@ -61,7 +62,11 @@ function verdictsOn(consumer: Partial<QueueConsumer>, fault: FaultName, only: st
     requests: [{ to: 'api', command: 'POST /orders', everyMs: 200 }],
     audit: { isMarked: true },
   };
-  return checksOf(simulate(model, { faults: [fault], only: [only] }).report).flatMap(({ cell }) =>
+  return simulate(model, { faults: [fault], only: [only] }).report;
+}
+
+function verdictsOn(...check: Parameters<typeof reportOn>): string[] {
+  return checksOf(reportOn(...check)).flatMap(({ cell }) =>
     cell.state === 'unclear' ? 'inconclusive' : cell.weaknesses.map(({ said }) => englishText(said)),
   );
 }
@@ -91,4 +96,12 @@ test('records of failed attempts are no stuck jobs', { tags: ['slow'] }, () => {
   const deliver = { ...DB, to: 'files', command: 'SELECT pages' };
   const close = { ...DB, command: 'UPDATE attempts', updates: { table: 'attempts', state: 'delivered' } };
   expect(verdictsOn({ steps: [record('tried'), deliver, close] }, 'refused', 'worker -> files')).toEqual([]);
+});
+
+test('jobs that now always fail are not fixed, unlike jobs that are retried', { tags: ['slow'] }, () => {
+  const before = reportOn({ states: DUTCH, retryMs: Infinity }, 'refused', 'worker -> files');
+  const fixesWith = (consumer: Partial<QueueConsumer>) =>
+    fixesOf(withFixes(before, reportOn(consumer, 'refused', 'worker -> files'))).length;
+  const alwaysFails = { states: { ...DUTCH, done: DUTCH.failed }, retryMs: Infinity };
+  expect([fixesWith(alwaysFails), fixesWith({ states: DUTCH, retryMs: 8_000 })]).toEqual([0, 1]);
 });
