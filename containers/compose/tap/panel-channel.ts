@@ -1,9 +1,10 @@
 /** The tap's side of the stdin/stdout protocol with the panel, Orrery's main process (protocol/tap.ts). */
 import { createInterface } from 'node:readline';
 import { messageOf } from '../../shared/protocol/errors.ts';
+import type { TapClockReading, TapClockRequest } from '../../shared/protocol/tap-clock.ts';
 import type { TapCommand, TapMessage, TapRuleCounts } from '../../shared/protocol/tap.ts';
 
-export function send(message: TapMessage, sent?: () => void): void {
+export function send(message: TapMessage | TapClockReading, sent?: () => void): void {
   process.stdout.write(`${JSON.stringify(message)}\n`, sent);
 }
 
@@ -17,7 +18,8 @@ export function serveCommands(
 ): void {
   createInterface({ input: process.stdin })
     .on('line', (line) => {
-      const command = JSON.parse(line) as TapCommand;
+      const command = JSON.parse(line) as TapCommand | TapClockRequest;
+      if (command.type === 'clock') return send({ type: 'clock', atMs: Date.now() });
       let refusal: string | null = null;
       let rules: TapRuleCounts | void = undefined;
       try {

@@ -172,9 +172,9 @@ function engineFor(info: EngineInfo | null): CheckOutcome {
 /** Checks the engine's clock for skew. A virtual machine's clock may lag for a while after the host has slept. */
 async function clock(engine: ContainerEngine): Promise<CheckOutcome> {
   await engine.info();
-  if (engine.time?.isMeasured === false) return unknown(findingMessage('finding.clock.unread'));
-  const behindMs = engine.time?.behindMs ?? 0;
-  if (behindMs === 0) return passed(findingMessage('finding.clock.same'));
+  if (engine.time?.measuredAtMs === null) return unknown(findingMessage('finding.clock.unread'));
+  if (engine.time?.isSkewed !== true) return passed(findingMessage('finding.clock.same'));
+  const { behindMs } = engine.time;
   const seconds = Math.round(Math.abs(behindMs) / 1_000);
   const found = findingMessage(behindMs > 0 ? 'finding.clock.behind' : 'finding.clock.ahead', { seconds });
   return finding(false, found, findingMessage('finding.clock.fix'));

@@ -13,7 +13,7 @@ const MATCH_WINDOW_MS = 1_000;
 
 /**
  * Returns one call per request. One-way messages (outcome `sent`) are skipped.
- * @param untilMs when the requests in flight were last observed, on the engine's clock
+ * @param untilMs when the requests in flight were last observed
  */
 export function observedCalls(requests: readonly ObservedRequest[], untilMs = latestTimeMs(requests)): Call[] {
   const newest = new Map(requests.map((request) => [requestKey(request), request]));

@@ -1,6 +1,6 @@
 /**
  * Buffers the requests that a project's taps (packet capture sidecars) report, and tracks up to which time each tap has
- * reported. Taps report at their own pace, and late on a busy machine. All times are on the engine's clock. Pure.
+ * reported. Taps report at their own pace, and late on a busy machine. Pure.
  */
 import type { ObservedRequest } from '../project/requests.ts';
 import { observedCalls } from './observed-calls.ts';

@@ -17,7 +17,7 @@ export type RequestTree = { call: Call; certainty: Certainty; gap: Gap | null; c
 /** Describes what the packet capture (taps) could observe, so that gaps in a call tree can be explained. */
 export type TapCoverage = {
   isTapped(node: string): boolean;
-  /** The node and time of each tap report that had to omit requests. Times are on the engine's clock. */
+  /** The node and time of each tap report that had to omit requests. */
   leftOut: readonly { node: string; atMs: number }[];
 };
 const FULL_COVERAGE: TapCoverage = { isTapped: () => true, leftOut: [] };

@@ -240,7 +240,7 @@ export class ActionExecutor {
    */
   async #forward(action: Extract<Action, { kind: 'forward-engine-event' }>): Promise<void> {
     // Convert to the engine's clock, because the monitor compares this time with the node's start time.
-    const atMs = action.atMs - (this.#options.engine.time?.behindMs ?? 0);
+    const atMs = this.#options.engine.time?.toEngine(action.atMs) ?? action.atMs;
     this.#note(action.node, 'notification-begun');
     try {
       await this.#options.monitor(action.monitor).sendEngineEvent(action.node, action.type, atMs);

@@ -10,7 +10,7 @@ test('shifts timestamps by the monitor’s clock offset, but not durations or co
   const nothing = { suspicions: [], edges: [], latencies: [], traces: [], gauges: {} };
   const line = { kind: 'sample' as const, sample: { atMs, intervalMs: 250, beats: [beat], ...nothing } };
   const time = new EngineTime();
-  time.record(atMs, atMs + 300);
+  time.record(atMs, atMs, atMs + 300);
   expect(inPanelTime(line, time)).toBe(line);
   time.record(atMs, atMs + HOUR_MS);
   const moved = { atMs: atMs + HOUR_MS, gapMs: 1_000, seq: 1 };

@@ -38,11 +38,14 @@ export class TrialRecorder {
     const other = store.members.find(({ node }) => node !== leader)?.node ?? leader;
     const starts = FAILOVER_CLIENTS.map(async (client) => {
       const writer = writers[client];
-      // Converts the client's timestamps to milliseconds since the start of the trial.
-      const shiftMs = (await writer.clockOffsetMs()) - this.startedAtMs;
       const unsubscribe = writer.subscribe((push) => {
         for (const write of push.type === 'writes' ? push.writes : [])
-          this.writes.push({ ...write, client, startMs: write.startMs + shiftMs, endMs: write.endMs + shiftMs });
+          this.writes.push({
+            ...write,
+            client,
+            startMs: write.startMs - this.startedAtMs,
+            endMs: write.endMs - this.startedAtMs,
+          });
       });
       this.#closing.signal.addEventListener('abort', unsubscribe);
       writer.ended.then((error) => this.#fail(error)).catch(() => undefined);

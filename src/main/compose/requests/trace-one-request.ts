@@ -90,20 +90,17 @@ export async function traceOneRequest(
  */
 class ReportCollector {
   readonly buffer = new RequestBuffer();
-  /** How far the panel's clock is ahead of the engine's. Estimated from the tap report that arrived fastest. */
-  #clockOffsetMs = Infinity;
   #onReport: () => void = () => undefined;
 
   add(report: RequestReport): void {
     this.buffer.add(report);
-    this.#clockOffsetMs = Math.min(this.#clockOffsetMs, Date.now() - report.atMs);
     this.#onReport();
   }
 
   async waitForReports(nodes: readonly string[], signal: AbortSignal): Promise<void> {
-    const engineNowMs = Date.now() - this.#clockOffsetMs;
+    const nowMs = Date.now();
     const { promise, resolve } = Promise.withResolvers<void>();
-    this.#onReport = () => nodes.every((node) => this.buffer.hasReported(node, engineNowMs)) && resolve();
+    this.#onReport = () => nodes.every((node) => this.buffer.hasReported(node, nowMs)) && resolve();
     await Promise.race([promise, delay(REPORT_TIMEOUT_MS, undefined, { signal, ref: false })]);
   }
 }

@@ -5,8 +5,7 @@
 import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { StoreCall, StoreInput, StoreMessage, StoreResult } from '#protocol/store-client.ts';
 import type { StoreClientProcess } from '../../shared/engine/docker/docker-engine-store-clients.ts';
-
-const CLOCK_SAMPLES = 5;
+import { SidecarClock } from '../../shared/engine/sidecar-clock.ts';
 
 export type StorePush = Extract<StoreMessage, { type: 'roles' | 'writes' }>;
 
@@ -14,6 +13,7 @@ export class StoreClient {
   /** Resolves with the reason once the client has exited. */
   readonly ended: Promise<OrreryError>;
   readonly #process: StoreClientProcess;
+  readonly #clock: SidecarClock | undefined;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #listeners = new Set<(push: StorePush) => void>();
   readonly #joined = new Set<string>();
@@ -24,6 +24,7 @@ export class StoreClient {
 
   constructor(process: StoreClientProcess) {
     this.#process = process;
+    this.#clock = process.time && new SidecarClock(process.time, () => this.call('now', {}));
     this.ended = this.#read()
       .then(() => process.errors() || 'it was stopped', messageOf)
       .then((reason) => {
@@ -63,23 +64,7 @@ export class StoreClient {
     return response.promise as Promise<StoreResult<Call>>;
   }
 
-  /**
-   * The offset to add to the client's timestamps to get the panel's time, estimated from the fastest of a few round
-   * trips.
-   */
-  async clockOffsetMs(): Promise<number> {
-    let best = { roundTripMs: Infinity, offsetMs: 0 };
-    for (let sample = 0; sample < CLOCK_SAMPLES; sample += 1) {
-      const sentMs = Date.now();
-      const clientMs = await this.call('now', {});
-      const roundTripMs = Date.now() - sentMs;
-      if (roundTripMs < best.roundTripMs)
-        best = { roundTripMs, offsetMs: Math.round(sentMs + roundTripMs / 2 - clientMs) };
-    }
-    return best.offsetMs;
-  }
-
-  /** Subscribes to the client's role updates and write results. Returns a function that unsubscribes. */
+  /** Subscribes to the client's role updates and write results, in panel time. Returns a function that unsubscribes. */
   subscribe(listener: (push: StorePush) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -90,11 +75,24 @@ export class StoreClient {
     await this.#process.close().catch(() => undefined);
   }
 
+  #inPanelTime(push: StorePush): StorePush {
+    const { time } = this.#process;
+    if (time === undefined || push.type !== 'writes') return push;
+    this.#clock?.follow();
+    const writes = push.writes.map((write) => ({
+      ...write,
+      startMs: time.toPanel(write.startMs),
+      endMs: time.toPanel(write.endMs),
+    }));
+    return { ...push, writes };
+  }
+
   async #read(): Promise<void> {
     for await (const line of this.#process.lines) {
       const message = JSON.parse(line) as StoreMessage;
       if (message.type === 'roles' || message.type === 'writes') {
-        for (const listener of this.#listeners) listener(message);
+        const push = this.#inPanelTime(message);
+        for (const listener of this.#listeners) listener(push);
         continue;
       }
       const response = this.#pending.get(message.id);

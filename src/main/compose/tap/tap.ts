@@ -1,9 +1,11 @@
 /**
  * The panel's client of one tap: a sidecar in a container's network namespace that reports its traffic and injects
  * faults. Both sides write JSON lines. The tap acknowledges each numbered command with a `done` message, whose
- * `refusal` is null on success and otherwise the reason for the failure.
+ * `refusal` is null on success and otherwise the reason for the failure. All times that it passes on are on the
+ * panel's clock.
  */
 import { randomBytes } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import {
   MACHINE,
@@ -15,8 +17,11 @@ import {
   type TapReport,
   type TapRuleCounts,
 } from '#protocol/tap.ts';
+import type { TapClockReading, TapClockRequest } from '#protocol/tap-clock.ts';
 import { EventHub } from '../../shared/engine/event-queue.ts';
+import { SidecarClock } from '../../shared/engine/sidecar-clock.ts';
 import type { TapProcess, TapHost } from '../../shared/engine/tap-host.ts';
+import { lessonInPanelTime, reportInPanelTime } from './tap-times.ts';
 
 export type TapTarget = { host: Pick<TapHost, 'startTap'>; container: string | null };
 
@@ -78,6 +83,8 @@ type UnnumberedCommand<Command = TapCommand> = Command extends { command: number
 
 type Done = Extract<TapMessage, { type: 'done' }>;
 
+const EXITED = new Error('the tap has exited');
+
 class AttachedTap implements Tap {
   readonly started: Promise<void>;
   readonly #process: TapProcess;
@@ -85,6 +92,9 @@ class AttachedTap implements Tap {
   readonly #ready = Promise.withResolvers<void>();
   readonly #pendingCommands = new Map<number, PromiseWithResolvers<Done>>();
   readonly #reports = new EventHub<TapReport>();
+  readonly #clock: SidecarClock | undefined;
+  /** Receivers of the requested clock readings, in order; null once the tap's output has ended. */
+  #clockReaders: PromiseWithResolvers<number>[] | null = [];
   #learning: { listener: LessonListener; end(): void } | null = null;
   #lastCommandNumber = 0;
   /**
@@ -97,6 +107,7 @@ class AttachedTap implements Tap {
   constructor(process: TapProcess, container: string) {
     this.#process = process;
     this.#container = container;
+    this.#clock = process.time && new SidecarClock(process.time, () => this.#readClock());
     this.started = this.#ready.promise;
     this.#read()
       .then(() => this.#process.errors() || 'the tap was killed')
@@ -172,17 +183,50 @@ class AttachedTap implements Tap {
     return response.promise;
   }
 
+  async #readClock(): Promise<number> {
+    // Read the pending output first. If the tap has exited, a write would fail and discard its last messages.
+    await nextTurn();
+    if (this.#clockReaders === null || this.#isExitExpected) throw EXITED;
+    const reading = Promise.withResolvers<number>();
+    this.#clockReaders.push(reading);
+    this.#process.write(JSON.stringify({ type: 'clock' } satisfies TapClockRequest));
+    return reading.promise;
+  }
+
   async #read(): Promise<void> {
-    for await (const line of this.#process.lines) {
-      const message = parseMessage(line);
-      if (message.type === 'ready') this.#ready.resolve();
-      else if (message.type === 'report') this.#reports.publish(message);
-      else if (message.type === 'lesson') this.#learning?.listener.onLesson(message.lesson);
-      else if (message.type === 'end') this.#isExitExpected = true;
-      else {
-        this.#pendingCommands.get(message.command)?.resolve(message);
-        this.#pendingCommands.delete(message.command);
+    // A message may have to wait for a measurement of the clock. Only the readings overtake it.
+    let handled = Promise.resolve();
+    const failure = Promise.withResolvers<never>();
+    const readLines = async (): Promise<void> => {
+      for await (const line of this.#process.lines) {
+        const [message, arrivedMs] = [parseMessage(line), Date.now()];
+        if (message.type === 'clock') this.#clockReaders?.shift()?.resolve(message.atMs);
+        else if (message.type === 'end') this.#isExitExpected = true;
+        else handled = handled.then(() => this.#handle(message, arrivedMs)).catch(failure.reject);
       }
+    };
+    try {
+      await Promise.race([readLines(), failure.promise]);
+    } finally {
+      for (const { reject } of this.#clockReaders ?? []) reject(EXITED);
+      this.#clockReaders = null;
+      await handled;
+    }
+  }
+
+  async #handle(message: Exclude<TapMessage, { type: 'end' }>, arrivedMs: number): Promise<void> {
+    const { time } = this.#process;
+    if (message.type === 'ready') {
+      await this.#clock?.measure();
+      this.#ready.resolve();
+    } else if (message.type === 'report') {
+      await this.#clock?.check(message.atMs, arrivedMs);
+      this.#reports.publish(time ? reportInPanelTime(message, time) : message);
+    } else if (message.type === 'lesson') {
+      this.#learning?.listener.onLesson(time ? lessonInPanelTime(message.lesson, time) : message.lesson);
+    } else {
+      this.#pendingCommands.get(message.command)?.resolve(message);
+      this.#pendingCommands.delete(message.command);
     }
   }
 
@@ -201,9 +245,9 @@ class AttachedTap implements Tap {
 }
 
 /** The error of `JSON.parse` would quote the line, and a lesson that was cut short holds secrets. */
-function parseMessage(line: string): TapMessage {
+function parseMessage(line: string): TapMessage | TapClockReading {
   try {
-    return JSON.parse(line) as TapMessage;
+    return JSON.parse(line) as TapMessage | TapClockReading;
   } catch {
     throw new Error('the tap sent an incomplete message');
   }

@@ -1,28 +1,45 @@
 /**
- * Tracks the offset between an engine's clock and the panel's clock. The offset can change: a virtual machine's clock
- * stops while the computer sleeps, and is corrected seconds or hours later. Earlier offsets are kept, so that older
- * timestamps still convert correctly.
+ * Converts between an engine's clock and the panel's. The offset changes: a virtual machine's clock drifts, stops while
+ * the computer sleeps, and is corrected later. Earlier offsets are kept, so that older timestamps still convert.
+ *
+ * A reading of the engine's clock bounds the offset on both sides, by the times of its request and its response. The
+ * offset moves only as far as a bound demands. A slow reading therefore does no harm, the error shrinks to the fastest
+ * one-way delay, and an engine that shares the panel's clock keeps an offset of exactly 0.
  */
+
+/** Both clocks are read in whole milliseconds. */
+const ROUNDING_MS = 1;
+/** A change of the offset by this much is a step of a clock; a smaller one is drift or a better measurement. */
+const STEP_MS = 100;
+/** From this offset on, programs in containers may notice the difference. */
+const SKEW_MS = 2_000;
+const SPANS_MAX = 10_000;
+const PINS_MAX = 10_000;
 
 /**
- * The clock offset must change by at least this much to count. Smaller changes are measurement error, because engines
- * report their time in whole seconds.
+ * An offset that applies from the engine time `fromMs`, or the panel time `fromPanelMs`, onwards. If the engine's clock was set back, the times up to
+ * `repeatsUntilMs` occur twice.
  */
-const TOLERANCE_MS = 2_000;
+type Span = { fromMs: number; fromPanelMs: number; behindMs: number; repeatsUntilMs?: number };
+type Reading = { engineMs: number; panelMs: number };
 
 export class EngineTime {
-  /** Offset history, oldest first. Each offset (`behindMs`) applies from the engine time `fromMs` onwards. */
-  readonly #spans: { fromMs: number; behindMs: number }[] = [];
-  #last: { engineMs: number; panelMs: number } | null = null;
+  /** Oldest first. */
+  readonly #spans: Span[] = [];
+  /** Panel times by engine time, least recently pinned first. */
+  readonly #pins = new Map<number, number>();
+  /** The last reading that confirmed the offset. */
+  #last: Reading | null = null;
+  #measuredAtMs: number | null = null;
 
   /** How many milliseconds the engine's clock is behind the panel's. Negative if the engine's clock is ahead. */
   get behindMs(): number {
     return this.#spans.at(-1)?.behindMs ?? 0;
   }
 
-  /** Whether the offset has been measured yet. Until it has, `behindMs` is 0. */
-  get isMeasured(): boolean {
-    return this.#last !== null;
+  /** Panel time of the last round trip; null before the first. */
+  get measuredAtMs(): number | null {
+    return this.#measuredAtMs;
   }
 
   /** Whether the two clocks ever showed different times. */
@@ -30,34 +47,73 @@ export class EngineTime {
     return this.#spans.length > 0;
   }
 
-  /** Records a simultaneous reading of both clocks. */
-  record(engineMs: number, panelMs: number): void {
-    const measuredMs = panelMs - engineMs;
-    const hasOffsetChanged = Math.abs(measuredMs - this.behindMs) >= TOLERANCE_MS;
-    if (hasOffsetChanged) {
-      const { engineMs: lastEngineMs, panelMs: lastPanelMs } = this.#last ?? { engineMs, panelMs };
-      // What the engine's clock would show now if it had run normally since the last reading.
-      const expectedEngineMs = lastEngineMs + panelMs - lastPanelMs;
-      // The engine time from which the new offset applies; normally just before this reading. If the engine's clock
-      // jumped forward, use `expectedEngineMs` instead, so that the offset also covers timestamps issued since the
-      // jump.
-      const fromMs = Math.min(engineMs - TOLERANCE_MS, expectedEngineMs);
-      const isInSync = Math.abs(measuredMs) < TOLERANCE_MS;
-      this.#spans.push({ fromMs, behindMs: isInSync ? 0 : measuredMs });
-    }
-    this.#last = { engineMs, panelMs };
+  get isSkewed(): boolean {
+    return Math.abs(this.behindMs) >= SKEW_MS;
   }
 
-  /** Converts a timestamp of the engine, or of one of its nodes, to panel time. */
-  toPanel(engineMs: number): number {
-    return engineMs + (this.#spans.findLast(({ fromMs }) => engineMs >= fromMs)?.behindMs ?? 0);
+  /** Records that the engine's clock showed `engineMs` at some panel time between `sentMs` and `receivedMs`. */
+  record(engineMs: number, sentMs: number, receivedMs = sentMs): void {
+    // The panel's clock was set back during the round trip.
+    if (Number.isNaN(engineMs) || receivedMs < sentMs) return;
+    const expectedMs = engineMs + this.behindMs;
+    const panelMs = Math.min(Math.max(expectedMs, sentMs), receivedMs);
+    if (Math.abs(panelMs - expectedMs) > ROUNDING_MS) this.#change({ engineMs, panelMs });
+    this.#last = { engineMs, panelMs };
+    this.#measuredAtMs = receivedMs;
   }
 
   /**
-   * Whether the clock offset seems to have changed. Converts a fresh engine timestamp to panel time and compares it
-   * with `nowMs`.
+   * Records that a message with the timestamp `engineMs` has arrived, which therefore is not in the future. Returns
+   * false if it seems late: only a round trip can tell a delay from a clock that fell behind.
    */
-  isSkewed(engineMs: number, nowMs: number): boolean {
-    return Math.abs(nowMs - this.toPanel(engineMs)) >= TOLERANCE_MS;
+  receive(engineMs: number, nowMs: number): boolean {
+    const panelMs = Math.min(engineMs + this.#behindAt(engineMs, nowMs), engineMs + this.behindMs);
+    if (nowMs - panelMs >= STEP_MS) return false;
+    if (panelMs - nowMs > ROUNDING_MS) this.#change({ engineMs, panelMs: nowMs });
+    this.#last = { engineMs, panelMs: nowMs };
+    return true;
+  }
+
+  /** Converts a timestamp of the engine, or of one of its containers, to panel time. */
+  toPanel(engineMs: number): number {
+    return this.#pins.get(engineMs) ?? engineMs + this.#behindAt(engineMs);
+  }
+
+  /** Like `toPanel`, for a timestamp that identifies something, such as a run: later readings do not change the result. */
+  pin(engineMs: number): number {
+    const panelMs = this.toPanel(engineMs);
+    this.#pins.delete(engineMs);
+    this.#pins.set(engineMs, panelMs);
+    if (this.#pins.size > PINS_MAX) this.#pins.delete(this.#pins.keys().next().value ?? engineMs);
+    return panelMs;
+  }
+
+  toEngine(panelMs: number): number {
+    return panelMs - (this.#spans.findLast(({ fromPanelMs }) => panelMs >= fromPanelMs)?.behindMs ?? 0);
+  }
+
+  #behindAt(engineMs: number, nowMs?: number): number {
+    // Of a time that occurs twice, the second occurrence is meant unless it is still to come.
+    const applies = ({ fromMs, behindMs, repeatsUntilMs = -Infinity }: Span): boolean =>
+      engineMs >= fromMs && (engineMs > repeatsUntilMs || engineMs + behindMs < (nowMs ?? Date.now()) + STEP_MS);
+    return this.#spans.findLast(applies)?.behindMs ?? 0;
+  }
+
+  #change(reading: Reading): void {
+    const behindMs = reading.panelMs - reading.engineMs;
+    this.#spans.push({ behindMs, ...this.#extentOf(reading, behindMs - this.behindMs) });
+    // The first span stays, for all earlier times.
+    if (this.#spans.length > SPANS_MAX) this.#spans.splice(1, 1);
+  }
+
+  #extentOf({ engineMs, panelMs }: Reading, changeMs: number): Omit<Span, 'behindMs'> {
+    const last = this.#last;
+    if (last === null || this.#measuredAtMs === null) return { fromMs: -Infinity, fromPanelMs: -Infinity };
+    if (Math.abs(changeMs) < STEP_MS) return { fromMs: engineMs, fromPanelMs: panelMs };
+    // The step lies between the two readings. If it skipped times of the engine, the middle is among them.
+    const fromPanelMs = Math.min(panelMs, (last.panelMs + panelMs) / 2);
+    if (engineMs >= last.engineMs) return { fromMs: (last.engineMs + engineMs) / 2, fromPanelMs };
+    const elapsedMs = Math.max(0, panelMs - last.panelMs);
+    return { fromMs: engineMs - elapsedMs, fromPanelMs, repeatsUntilMs: last.engineMs + elapsedMs };
   }
 }

@@ -1,10 +1,13 @@
 /** The engine's side of a tap: starting the sidecar, and the channel to it. */
+import type { EngineTime } from './engine-time.ts';
 
 /** A running tap, as a line-based channel provided by the engine adapter. */
 export type TapProcess = {
   /** The lines of the tap's stdout. The iteration ends when the tap exits. */
   lines: AsyncIterable<string>;
   write(line: string): void;
+  /** The sidecar's clock, if it can differ from the panel's. */
+  time?: EngineTime;
   /** Closes the tap's stdin, which makes it remove its faults and exit. Resolves when its container is gone. */
   close(): Promise<void>;
   /** Returns the last lines of the tap's stderr, which explain why it exited. */

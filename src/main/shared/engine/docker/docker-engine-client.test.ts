@@ -1,6 +1,7 @@
 import http from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { connectDocker } from './docker-engine-client.ts';
 
 test('the debug text that the client builds for every call is short', async () => {
@@ -59,22 +60,28 @@ test('reports the error of a proxy command that cannot reach the engine', async 
   client.close();
 });
 
-test("estimates the engine's clock offset from its fastest response", async () => {
-  const server = http.createServer((_, response) => {
-    response.setHeader('Date', new Date(Date.now() - 3_600_000).toUTCString());
-    response.end('OK');
+test('measures the clock to the millisecond, and again only if the Date header contradicts that', async () => {
+  const nowMs = Date.parse('2026-01-01T00:00:00.250Z');
+  vi.useFakeTimers({ toFake: ['Date'], now: nowMs });
+  onTestFinished(() => void vi.useRealTimers());
+  let behindMs = 470;
+  const paths: string[] = [];
+  const server = http.createServer((request, response) => {
+    const date = new Date(nowMs - behindMs);
+    paths.push(`${request.url}`);
+    response.setHeader('Date', date.toUTCString());
+    response.end(JSON.stringify({ SystemTime: date.toISOString() }));
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const client = connectDocker({
-    host: '127.0.0.1',
-    port: Number(Reflect.get(server.address() ?? {}, 'port')),
-    tls: null,
-  });
-  try {
-    await client.syncClock();
-    expect(Math.round(client.time.behindMs / 2_000)).toBe(1_800);
-  } finally {
+  const client = connectDocker({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, tls: null });
+  onTestFinished(() => {
     client.close();
     server.close();
-  }
+  });
+  await client.syncClock();
+  await client.syncClock();
+  expect([client.time.behindMs, paths.splice(0)]).toEqual([470, ['/info', '/_ping']]);
+  behindMs = -3_600_123;
+  await client.syncClock();
+  expect([client.time.behindMs, paths]).toEqual([behindMs, ['/_ping', '/info']]);
 });

@@ -26,11 +26,13 @@ export type DockerClient = {
   docker: Docker;
   /** Awaits a response with a timeout; throws engine-unavailable, unknown-node, port-taken or engine-failed. */
   call<T>(response: Promise<T>, options?: CallOptions): Promise<T>;
+  /** Requests `/info`, which also measures the engine's clock. */
+  info(): Promise<unknown>;
   /** Converts the engine's timestamps, using the measured clock offset. */
   readonly time: EngineTime;
   /**
-   * Measures the offset between the engine's clock and the panel's. Never rejects, because other requests will report
-   * an unresponsive engine.
+   * Checks the offset between the engine's clock and the panel's, and measures it if it is unknown or has changed.
+   * Never rejects, because other requests will report an unresponsive engine.
    */
   syncClock(): Promise<void>;
   close(): void;
@@ -46,8 +48,16 @@ export function connectDocker(target: DockerTarget): DockerClient {
   const options = { ...addressOptions(target), protocol, agent };
   const docker = new Docker(options);
   const time = new EngineTime();
-  const syncClock = () => callWithTimeout(readClock(docker, time), { limitMs: CLOCK_LIMIT_MS }).catch(() => undefined);
-  return { docker, call: callWithTimeout, time, syncClock, close: () => agent.destroy() };
+  const info = (): Promise<unknown> => callWithTimeout(readInfo(docker, time));
+  let syncing: Promise<unknown> | null = null;
+  const sync = async (): Promise<void> => {
+    if (time.measuredAtMs === null || (await callWithTimeout(hasClockChanged(docker, time)))) await info();
+  };
+  const syncClock = async (): Promise<void> => {
+    syncing ??= sync().finally(() => (syncing = null));
+    await callWithTimeout(syncing, { limitMs: CLOCK_LIMIT_MS }).catch(() => undefined);
+  };
+  return { docker, call: callWithTimeout, info, time, syncClock, close: () => agent.destroy() };
 }
 
 /** Creates the connection pool for a target. */
@@ -67,24 +77,29 @@ function addressOptions(target: DockerTarget): Docker.DockerOptions {
   return { host: target.host, port: target.port, ...target.tls };
 }
 
-/** Timeout for reading the engine's clock. A slower response would make the measured offset too imprecise. */
-const CLOCK_LIMIT_MS = 1_000;
+/** How long other requests wait for a reading of the engine's clock. A later response still counts. */
+const CLOCK_LIMIT_MS = 2_000;
+
+async function readInfo(docker: Docker, time: EngineTime): Promise<unknown> {
+  const sentMs = Date.now();
+  const info: { SystemTime?: string } = await docker.info();
+  time.record(Date.parse(info.SystemTime ?? ''), sentMs, Date.now());
+  return info;
+}
 
 /**
- * Reads the engine's clock from the Date header of `/_ping` and records it in `time`. Avoids `/info`, which would cost
- * Podman half a second of CPU.
+ * Whether the Date header of `/_ping` contradicts the known offset. That is cheap, while `/info` costs Podman half a
+ * second of CPU. It is no measurement: the header has only whole seconds, and a proxy may set it.
  */
-async function readClock({ modem }: Docker, time: EngineTime): Promise<void> {
+async function hasClockChanged({ modem }: Docker, time: EngineTime): Promise<boolean> {
   const sentMs = Date.now();
   const response = await new Promise<http.IncomingMessage>((resolve, reject) => {
     const call = { path: '/_ping', method: 'GET', isStream: true, statusCodes: { 200: true } };
     modem.dial(call, (error, data) => (error ? reject(error) : resolve(data as http.IncomingMessage)));
   });
   response.resume();
-  const nowMs = Date.now();
-  // The Date header is truncated to whole seconds, so add the average truncation error.
-  const engineMs = Date.parse(response.headers.date ?? '') + 500;
-  if (!Number.isNaN(engineMs) && nowMs - sentMs < CLOCK_LIMIT_MS) time.record(engineMs, (sentMs + nowMs) / 2);
+  const secondMs = Date.parse(response.headers.date ?? '') + time.behindMs;
+  return secondMs > Date.now() || secondMs + 1_000 < sentMs;
 }
 
 /**

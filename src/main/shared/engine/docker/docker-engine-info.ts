@@ -32,8 +32,8 @@ export type DockerInfo = { engine: EngineInfo; os: string; processor: string };
  * Reads the engine's version, platform and capabilities from `/info`. Skips `/version` to save time: in Podman, `/info`
  * already takes half a second of CPU. Throws engine-unavailable.
  */
-export async function dockerInfo({ docker, call }: DockerClient, { url }: DockerCandidate): Promise<DockerInfo> {
-  const info = infoSchema.parse(await call(docker.info()));
+export async function dockerInfo(client: DockerClient, { url }: DockerCandidate): Promise<DockerInfo> {
+  const info = infoSchema.parse(await client.info());
   const { ServerVersion: version, NCPU: cpus, CpuCfsQuota: cpuQuota, MemTotal: memoryBytes } = info;
   const product = info.BuildahVersion === undefined ? 'Docker' : 'Podman';
   return {

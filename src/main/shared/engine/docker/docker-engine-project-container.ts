@@ -147,7 +147,7 @@ function expandIpv6(address: string): string {
 /** Converts an engine timestamp to panel time. Returns 0 for "never", which Docker reports as the year 1. */
 const timeOf = (text: string, time: EngineTime): number => {
   const engineMs = Date.parse(text);
-  return engineMs > 0 ? time.toPanel(engineMs) : 0;
+  return engineMs > 0 ? time.pin(engineMs) : 0;
 };
 
 /** Returns a container's published ports. Ports that the image only exposes are omitted, as they may be unused. */

@@ -5,14 +5,17 @@ import { DockerTaps } from './docker-engine-taps.ts';
 test('a tap that cannot be attached to leaves no container behind', async () => {
   const containers = new Set<string>();
   const tap = {
-    attach: () => Promise.reject(new Error('connection lost')),
     remove: async () => containers.delete('tap'),
   };
   const createContainer = async () => {
     containers.add('tap');
     return tap;
   };
-  const client = { docker: { createContainer }, call: (response: unknown) => response } as unknown as DockerClient;
+  const modem = { dial: (_: unknown, done: (error: Error) => void) => done(new Error('connection lost')) };
+  const client = {
+    docker: { createContainer, modem },
+    call: (response: unknown) => response,
+  } as unknown as DockerClient;
   const taps = new DockerTaps({ client, image: async () => 'orrery', labels: {}, hasControlGroups: async () => true });
   await expect(taps.startTap(null)).rejects.toMatchObject({ code: 'engine-unavailable' });
   await expect(taps.takeAddress('net', '172.18.0.2')).rejects.toThrow('connection lost');

@@ -9,6 +9,7 @@ import type Docker from 'dockerode';
 import { OrreryError } from '#protocol/errors.ts';
 import { MACHINE } from '#protocol/tap.ts';
 import type { TapHost, TapProcess } from '../tap-host.ts';
+import { attach } from './docker-attach.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { dockerError, nullIfUnknown } from './docker-errors.ts';
 
@@ -136,8 +137,9 @@ export async function startOrRemove(client: DockerClient, tap: Docker.Container)
   }
 }
 
-async function attachAndStart({ docker, call }: DockerClient, tap: Docker.Container): Promise<TapProcess> {
-  const stream = await call(tap.attach({ stream: true, hijack: true, stdin: true, stdout: true, stderr: true }));
+async function attachAndStart(client: DockerClient, tap: Docker.Container): Promise<TapProcess> {
+  const { docker, call, time } = client;
+  const stream = await call(attach(client, tap.id));
   const output = new PassThrough();
   const errors = new PassThrough();
   let stderrTail = '';
@@ -149,7 +151,11 @@ async function attachAndStart({ docker, call }: DockerClient, tap: Docker.Contai
     // Create the line reader only when iteration begins, so that earlier output stays buffered in the stream instead of
     // being lost.
     lines: { [Symbol.asyncIterator]: () => createInterface({ input: output })[Symbol.asyncIterator]() },
-    write: (line) => void stream.write(`${line}\n`),
+    // A write after the end would destroy the stream, with its unread output.
+    write(line) {
+      if (stream.writable) stream.write(`${line}\n`);
+    },
+    time,
     async close() {
       const gone = tap.wait({ condition: 'removed' }).catch(() => undefined);
       stream.end();

@@ -1,5 +1,6 @@
 /** Shells in containers, and the consoles of their main processes. */
 import type Docker from 'dockerode';
+import { attach } from './docker-attach.ts';
 import type { DockerClient } from './docker-engine-client.ts';
 import { dockerStream } from './docker-engine-streams.ts';
 import { DockerFrames } from './docker-logs.ts';
@@ -93,8 +94,7 @@ export class DockerTerminals {
     const { docker, call } = this.#client;
     const container = docker.getContainer(id);
     const { Config: config } = await call(container.inspect(), { node });
-    const all = { stream: true, hijack: true, stdin: true, stdout: true, stderr: true };
-    const stream = await call(container.attach({ ...all, detachKeys: DETACH_KEYS }), { node });
+    const stream = await call(attach(this.#client, id, { detachKeys: DETACH_KEYS }), { node });
     const resize = async ({ columns, rows }: TerminalSize) => {
       if (config.Tty) await call(container.resize({ w: columns, h: rows }), { node });
     };

@@ -117,8 +117,7 @@ export class DockerEngine implements ContainerEngine {
   }
 
   async info(): Promise<EngineInfo> {
-    const [{ engine }] = await Promise.all([this.#fetchInfo(), this.#client.syncClock()]);
-    return engine;
+    return (await this.#fetchInfo()).engine;
   }
 
   async #hasControlGroups(): Promise<boolean> {
@@ -275,9 +274,8 @@ export class DockerEngine implements ContainerEngine {
     try {
       for await (const event of dockerEvents(this.#client, this.#keys, signal, onListening)) {
         this.#exits.note(event);
-        // If the event's time does not fit the known clock offset, measure the offset again. The engine's virtual
-        // machine may have just resumed from sleep.
-        if (this.time.isSkewed(event.atMs, Date.now())) await this.#client.syncClock();
+        // The engine's virtual machine may have just resumed from sleep.
+        if (!this.time.receive(event.atMs, Date.now())) await this.#client.syncClock();
         yield { ...event, atMs: this.time.toPanel(event.atMs) };
       }
     } finally {
@@ -296,7 +294,7 @@ export class DockerEngine implements ContainerEngine {
         const node = await this.#inspect(id, listed);
         // The container list shows exits late. If an event has already reported the exit, trust the event.
         const exitCode = node.state === 'created' ? null : this.#exits.codeOf(node, node.startedAtMs);
-        const startedAtMs = node.startedAtMs === null ? null : this.time.toPanel(node.startedAtMs);
+        const startedAtMs = node.startedAtMs === null ? null : this.time.pin(node.startedAtMs);
         return { ...node, startedAtMs, ...(exitCode !== null && { state: 'exited' as const, exitCode }) };
       }),
     );
