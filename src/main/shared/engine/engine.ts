@@ -10,6 +10,7 @@
 import type { EngineTime } from './engine-time.ts';
 import type { DockerProjects } from './docker/docker-engine-projects.ts';
 import type { DockerStoreClients } from './docker/docker-engine-store-clients.ts';
+import type { DockerTapsOptions } from './docker/docker-engine-taps.ts';
 import type { DockerTerminals } from './docker/docker-engine-terminals.ts';
 import type { PortName, Role } from '#protocol/roles.ts';
 import type { NodeLimits } from '#core/shared/state/node-limits.ts';
@@ -121,6 +122,8 @@ export interface ContainerEngine {
   readonly environment?: Record<string, string>;
   /** The user's Compose projects, if the engine supports them. */
   readonly projects?: DockerProjects;
+  /** What it takes to start a helper container. */
+  readonly helpers?: Omit<DockerTapsOptions, 'hasControlGroups'>;
   /** Opens shells and consoles. Present only if nodes are containers. */
   readonly terminals?: DockerTerminals;
   /** Starts taps, the sidecars that capture a container's traffic. Present only if the engine supports them. */

@@ -81,6 +81,7 @@ export class DockerEngine implements ContainerEngine {
   readonly taps: DockerTaps;
   readonly storeClients: DockerStoreClients;
   readonly terminals: DockerTerminals;
+  readonly helpers: NonNullable<ContainerEngine['helpers']>;
   readonly time: EngineTime;
   #options: DockerEngineOptions;
   #imageOptions: ImageOptions;
@@ -111,9 +112,9 @@ export class DockerEngine implements ContainerEngine {
     this.#objects = new DockerObjects(this.#client, this.#keys, options.imageFrom !== undefined);
     const image = () => this.#image ?? this.prepare(() => undefined);
     // Helper containers are labelled as members of the pseudo-cluster `taps`.
-    const helpers = { client: this.#client, image, labels: { [this.#keys.cluster]: 'taps' } };
-    this.taps = new DockerTaps({ ...helpers, hasControlGroups: () => this.#hasControlGroups() });
-    this.storeClients = new DockerStoreClients(helpers);
+    this.helpers = { client: this.#client, image, labels: { [this.#keys.cluster]: 'taps' } };
+    this.taps = new DockerTaps({ ...this.helpers, hasControlGroups: () => this.#hasControlGroups() });
+    this.storeClients = new DockerStoreClients(this.helpers);
   }
 
   async info(): Promise<EngineInfo> {
