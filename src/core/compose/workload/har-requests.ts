@@ -1,5 +1,6 @@
 /** Picks the requests that are worth repeating, and safe to repeat, from a browser's HAR file (HTTP Archive 1.2). */
 import { z } from 'zod';
+import { parseJson } from './json-text.ts';
 import { isOwnHost } from '#protocol/own-addresses.ts';
 import { throwUsageError } from '../../shared/input/parse-values.ts';
 import {
@@ -87,14 +88,6 @@ function readEntries(text: string, file: string): HarEntry[] {
   const { data, error } = harFile.safeParse(value);
   const place = error?.issues[0]?.path.join('.') || 'log';
   return data?.log.entries ?? throwUsageError(`${file} is not a HAR file: ${place} is missing or invalid`);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Decides which captured requests can be repeated, and how a learned write is marked. Pure. */
 import type { TapExchange } from '#protocol/tap.ts';
 import { isLoginLocation } from '../resilience/facts/preflight.ts';
-import { compareBody, traitsOf } from '../resilience/recording/response-body.ts';
-import { isThrottled, type HttpResponse } from '../resilience/recording/response-classifier.ts';
+import { compareResponse, isThrottled, type HttpResponse } from '../resilience/recording/response-classifier.ts';
+import { shapeOf } from '../resilience/recording/response-shape.ts';
 import { operationNames } from './graphql-operation.ts';
 import {
   CARRIED,
@@ -100,7 +100,7 @@ export function kindOf(exchange: Captured): LearnedKind | LeftOut {
     if (leadsToLogin(location)) return 'unsuccessful';
   }
   // A form's success is a redirect.
-  if (status >= (isRead && status !== 304 ? 300 : 400) || traitsOf(exchange.response.body ?? '').isError)
+  if (status >= (isRead && status !== 304 ? 300 : 400) || shapeOf(exchange.response.body ?? '').isError)
     return 'unsuccessful';
   return target.length > REQUEST_LIMITS.addressLength ? 'excess' : isRead ? 'read' : 'write';
 }
@@ -210,16 +210,15 @@ export type Rejection =
 
 const depthOf = (location: string): number => URL.parse(location, 'http://host')?.pathname.split('/').length ?? 0;
 
-/** Also true of a GraphQL result of another type, which has none of the original's fields. */
-function bodyRejects({ kind, captured }: Omit<Noted, 'label'>, body: string): boolean {
-  const [original, copy] = [traitsOf(captured.response.body ?? ''), traitsOf(body)];
-  if (kind !== 'write' || captured.response.body === null) return copy.isError;
-  const result = [...original.content].filter((name) => /^data\..+\./.test(name));
-  return (
-    compareBody(copy, original, true) === 'failed' ||
-    (result.length > 0 && !result.some((name) => copy.content.has(name)))
-  );
-}
+const hasEmptyResult = ({ body }: HttpResponse): boolean =>
+  shapeOf(body ?? '').parts.some(({ level, fields }) => level === '.data' && fields.size === 0);
+
+/** Without a fault, a GraphQL result that has become empty is a rejection too. */
+const bodyRejects = ({ kind, captured }: Omit<Noted, 'label'>, copy: HttpResponse): boolean =>
+  kind === 'write'
+    ? compareResponse(copy, [captured.response]) === 'failed' ||
+      (hasEmptyResult(copy) && !hasEmptyResult(captured.response))
+    : shapeOf(copy.body ?? '').isError;
 
 /** Why the application did not treat a copy like the original; null if it did. */
 export function rejectionOf(
@@ -229,13 +228,13 @@ export function rejectionOf(
 ): Rejection | null {
   if (response === null) return 'no-response';
   if (isThrottled(response)) return 'throttled';
-  const [original, { status, body }, location] = [noted.captured, response, String(response.headers['location'] ?? '')];
+  const [original, { status }, location] = [noted.captured, response, String(response.headers['location'] ?? '')];
   const isLogin = status === 401 || (isLoginLocation(location) && !isLoginLocation(original.location));
   const classOf = (code: number): number => (code === 304 ? 2 : Math.floor(code / 100));
   if (!isLogin && classOf(status) === classOf(original.status)) {
     // Ids and slugs vary from copy to copy, but the number of segments does not.
     if (classOf(status) === 3 && depthOf(location) !== depthOf(original.location)) return 'redirect';
-    return body !== null && bodyRejects(noted, body) ? 'body' : null;
+    return bodyRejects(noted, response) ? 'body' : null;
   }
   if (sawLogout && (isLogin || status === 403)) return 'logged-out';
   if (isLogin) return 'session';

@@ -1,111 +1,131 @@
-/** Reads from the body of a response with a successful status whether its request has failed. Pure. */
-
-type Fields = Record<string, unknown>;
-
-/** What a body says about its request. It stays in memory. */
-export type BodyTraits = {
-  /** A JSON-RPC error, or GraphQL errors without a result. */
-  isError: boolean;
-  /** The paths of the GraphQL errors that accompany a result. */
-  errorPaths: Set<string>;
-  /** The booleans and the `__typename` at the top level, and at the top of a GraphQL or JSON-RPC result. */
-  flags: Map<string, unknown>;
-  /** The other fields at those levels that are not empty. A body that is no JSON object has its type in their place. */
-  content: Set<string>;
-};
+/**
+ * Compares the body of a response with those that its request gets when it works. Pure.
+ *
+ * A body has failed if it states an error, or if other content has taken the place of the normal one. A body that only
+ * lacks something, or has something more, still acknowledges its write: an application that swallows an error responds so.
+ */
+import { shapeOf, type BodyShape, type FieldValue, type Part } from './response-shape.ts';
 
 /** `unusual` is still a success. */
-type BodyResult = 'usual' | 'unusual' | 'failed';
+export type BodyResult = 'usual' | 'unusual' | 'failed';
 
-const GRAPHQL_FIELDS = ['data', 'errors', 'extensions'];
-const SUCCESS_FLAG = /(?:^|\.)(?:is_?)?(?:ok|success(?:ful)?|succeeded)$/i;
-const ERROR_FIELD = /(?:^|\.)(?:is_?|has_?)?(?:errors?|failed)$/i;
+/** `value` is undefined if it varies. */
+type NormalField = { level: string; isAlways: boolean; value: FieldValue | undefined };
+/** What the successful responses of a request have in common. `words` are those of a page. */
+export type NormalBody = { errorPaths: Set<string>; fields: Map<string, NormalField>; words: string[] };
 
-const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-const isEmpty = (value: unknown): boolean =>
-  (value ?? '') === '' || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
-const isGraphQl = (value: unknown): value is Fields =>
-  isFields(value) && Object.keys(value).every((name) => GRAPHQL_FIELDS.includes(name));
-/** Version 1.0 does not name itself. */
-const isJsonRpc = (value: unknown): value is Fields =>
-  isFields(value) && ('jsonrpc' in value || Object.keys(value).toSorted().join() === 'error,id,result');
+type Field = { isTop: boolean; name: string; value: FieldValue; normal: NormalField | undefined };
 
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text.trim());
-  } catch {
-    return undefined;
-  }
-}
+const SUCCESS = /^(?:is_?)?(?:ok|success(?:ful)?|succeeded)$/i;
+const ERROR = /^(?:is_?|has_?)?(?:errors?|fail(?:ed|ure)?)$/i;
+const STATUS = /(?:status|code)$/i;
+/** This status promises the work, whatever else its body holds. */
+const ACCEPTED = 202;
 
-export function traitsOf(body: string): BodyTraits {
-  const traits: BodyTraits = { isError: false, errorPaths: new Set(), flags: new Map(), content: new Set() };
-  const value = parseJson(body);
-  if (isFields(value)) addResponse(traits, value, '');
-  else if (Array.isArray(value) && value.length > 0 && (value.every(isGraphQl) || value.every(isJsonRpc)))
-    value.forEach((response, index) => addResponse(traits, response, `${index}.`));
-  else if (typeof value === 'boolean') traits.flags.set('', value);
-  else if (body.trim() !== '') traits.content.add(Array.isArray(value) ? '(list)' : '(text)');
-  return traits;
-}
+const wordsOf = (text: string): Set<string> => new Set(text.match(/\p{L}+/gu));
+const keyOf = (level: string, name: string): string => `${level} ${name}`;
 
-function addResponse(traits: BodyTraits, response: Fields, path: string): void {
-  const { data, errors, error, result } = response;
-  const addFields = (fields: unknown, prefix: string): void => {
-    for (const [name, value] of Object.entries(isFields(fields) ? fields : {}))
-      if (typeof value === 'boolean' || name === '__typename') traits.flags.set(path + prefix + name, value);
-      else if (!isEmpty(value)) traits.content.add(path + prefix + name);
-  };
-  addFields(response, '');
-  if (isJsonRpc(response)) {
-    traits.isError ||= !isEmpty(error);
-    addFields(result, 'result.');
-  }
-  // Some servers add fields of their own, such as a request id.
-  if (!isGraphQl(response) && !('data' in response && Array.isArray(errors))) return;
-  const results = Object.entries(isFields(data) ? data : {}).filter(([name]) => name !== '__typename');
-  addFields(data, 'data.');
-  for (const [name, value] of results) {
-    addFields(value, `data.${name}.`);
-    // Many schemas return a mutation's errors as a part of its result.
-    if (isFields(value) && !isEmpty(value['errors'] ?? value['userErrors'])) traits.errorPaths.add(path + name);
-  }
-  if (!Array.isArray(errors) || errors.length === 0) return;
-  traits.isError ||= results.every(([, value]) => value === null);
-  for (const one of errors) {
-    const steps: unknown[] = isFields(one) && Array.isArray(one['path']) ? one['path'] : [];
-    traits.errorPaths.add(path + steps.filter((step) => typeof step === 'string').join('.'));
-  }
-}
-
-/** What all these bodies have in common; null if there are none. */
-export function commonTraits(samples: readonly BodyTraits[]): BodyTraits | null {
+/** Null if there are no samples. */
+export function normalBodyOf(samples: readonly BodyShape[]): NormalBody | null {
   const [first] = samples;
   if (first === undefined) return null;
-  const inAll = (key: 'errorPaths' | 'content'): Set<string> =>
-    new Set([...first[key]].filter((name) => samples.every((one) => one[key].has(name))));
-  const flags = [...first.flags].filter(([name, value]) => samples.every((one) => one.flags.get(name) === value));
-  return { isError: false, errorPaths: inAll('errorPaths'), flags: new Map(flags), content: inAll('content') };
+  const all = samples.flatMap(({ parts }, sample) =>
+    parts.flatMap(({ level, fields }) =>
+      [...fields].map(([name, value]) => ({ key: keyOf(level, name), level, value, sample })),
+    ),
+  );
+  const fields = [...Map.groupBy(all, ({ key }) => key)].map(([key, same]): [string, NormalField] => {
+    const isAlways = new Set(same.map(({ sample }) => sample)).size === samples.length;
+    const isConstant = new Set(same.map(({ value }) => value)).size === 1;
+    return [key, { level: same[0]?.level ?? '', isAlways, value: isConstant ? same[0]?.value : undefined }];
+  });
+  const errorPaths = [...first.errorPaths].filter((path) => samples.every((one) => one.errorPaths.has(path)));
+  const pages = samples.map(({ text }) => wordsOf(text));
+  return {
+    errorPaths: new Set(errorPaths),
+    fields: new Map(fields),
+    words: [...wordsOf(first.text)].filter((word) => pages.every((page) => page.has(word))),
+  };
 }
 
-/** Compares a body with the normal ones of its request. Without those, only a body that states an error has failed. */
-export function compareBody(body: BodyTraits, normal: BodyTraits | null, isWrite: boolean): BodyResult {
-  const deniesSuccess = [...body.flags].some(([name, value]) => value === false && SUCCESS_FLAG.test(name));
-  if (body.isError || (isWrite && deniesSuccess)) return 'failed';
+const hasChanged = ({ value, normal }: Field): boolean =>
+  normal?.isAlways === true && normal.value !== undefined && normal.value !== value;
+const isFlag = ({ name, value }: Field): boolean => typeof value === 'boolean' || name === '__typename';
+const deniesSuccess = ({ name, value }: Field): boolean => value === false && SUCCESS.test(name);
+const claimsSuccess = ({ name, value }: Field): boolean => value === true && SUCCESS.test(name);
+/** A store has numbered a new row. */
+const hasNewId = ({ name, value, normal }: Field): boolean =>
+  name === 'id' && typeof value === 'number' && value > 0 && normal?.isAlways === true && normal.value === undefined;
+
+/** An error in a field that is normally empty, or in one that normally has a constant value. */
+function statesError(field: Field): boolean {
+  const { name, value, normal } = field;
+  if (ERROR.test(name)) return value !== false && value !== 0 && (!normal?.isAlways || hasChanged(field));
+  if (!hasChanged(field)) return false;
+  if (typeof value === 'string') return ERROR.test(value);
+  if (typeof value !== 'number' || !STATUS.test(name)) return deniesSuccess(field);
+  return (value >= 400 && value < 600 && Number(normal?.value) < 400) || (name === 'code' && normal?.value === 0);
+}
+
+/** Whether an object has fields that no normal response has, and nothing that they have. One that says `true` may mean yes. */
+const isForeign = (fields: readonly Field[]): boolean =>
+  fields.some(({ normal }) => normal === undefined) &&
+  fields.every((field) => (field.normal === undefined ? field.value !== true : hasChanged(field)));
+
+/** How a body differs from the normal ones. `flipped` are the flags at its top that were constant. */
+type Difference = { fields: Field[]; objects: { own: Field[]; isItem: boolean; lacks: boolean }[]; flipped: Field[] };
+
+function writeHasFailed({ fields, objects, flipped }: Difference, status: number): boolean {
+  if (flipped.some(({ name }) => name === '__typename')) return true;
+  if (fields.some(claimsSuccess) && !fields.some(deniesSuccess)) return false;
+  const isReplaced = objects.some(({ own, isItem, lacks }) =>
+    own.some(statesError) ? !isItem || lacks || own.length === 1 : lacks && isForeign(own) && status !== ACCEPTED,
+  );
+  // A flag beside the normal content may report a state, such as low stock, that the writes themselves have changed.
+  const isDenied = flipped.some(({ value }) => value === false) && !fields.some(hasNewId);
+  return isReplaced || isDenied;
+}
+
+/** A read may list things that have failed. One that gets another request's content is a wrong response instead. */
+const readHasFailed = ({ objects }: Difference): boolean =>
+  objects.some(({ own, lacks }) => lacks && own.some(statesError));
+
+function lacksWords({ text }: BodyShape, normal: NormalBody): boolean {
+  const words = wordsOf(text);
+  return normal.words.some((word) => !words.has(word));
+}
+
+/** Without normal bodies, only one that states an error has failed. */
+export function compareBody(body: BodyShape, normal: NormalBody | null, isWrite: boolean, status = 200): BodyResult {
+  const fieldsOf = ({ level, isTop, fields }: Part): Field[] =>
+    [...fields].map(([name, value]) => ({ isTop, name, value, normal: normal?.fields.get(keyOf(level, name)) }));
+  const fields = body.parts.flatMap(fieldsOf);
+  const top = fields.filter(({ isTop }) => isTop);
+  if (body.isError || (isWrite && top.some(deniesSuccess))) return 'failed';
   if (normal === null) return 'usual';
   if ([...body.errorPaths].some((path) => !normal.errorPaths.has(path))) return 'failed';
-  const added = [...body.content].filter((name) => !normal.content.has(name));
-  const lacksContent = [...normal.content].some((name) => !body.content.has(name));
-  const hasError = added.some((name) => ERROR_FIELD.test(name));
-  const changed = [...normal.flags].flatMap(([name, value]) => (body.flags.get(name) === value ? [] : name));
-  // A read that still delivers its content has not failed because it says `cached: false` or `hasMore: true`.
-  const isAboutFailure = (name: string): boolean =>
-    isWrite || lacksContent || normal.content.size === 0 || SUCCESS_FLAG.test(name) || ERROR_FIELD.test(name);
-  if (changed.some((name) => hasError || (body.flags.has(name) && isAboutFailure(name)))) return 'failed';
-  return lacksContent || added.length + changed.length > 0 ? 'unusual' : 'usual';
+  const present = new Set(fields.map((one) => one.normal));
+  const lacking = new Set(
+    [...normal.fields.values()].flatMap((one) => (one.isAlways && !present.has(one) ? one.level : [])),
+  );
+  const objects = body.parts.map((part) => ({
+    own: fieldsOf(part),
+    isItem: part.level.includes('[]'),
+    lacks: lacking.has(part.level),
+  }));
+  const lacks = objects.some((one) => one.lacks);
+  const flipped = top.filter((field) => isFlag(field) && hasChanged(field));
+  const hasOnlyFlags = (lacks || top.every(isFlag)) && !top.some(claimsSuccess);
+  if (flipped.some((field) => hasOnlyFlags || statesError(field))) return 'failed';
+  if ((isWrite ? writeHasFailed : readHasFailed)({ fields, objects, flipped }, status)) return 'failed';
+  const differs =
+    lacks ||
+    flipped.length > 0 ||
+    top.some((field) => field.normal === undefined) ||
+    (isWrite && lacksWords(body, normal));
+  return differs ? 'unusual' : 'usual';
 }
 
 /** Whether the body says that its request failed. `successes` are bodies that the same request got when it worked. */
 export const bodySaysFailure = (body: string, successes: readonly string[] = [], isWrite = true): boolean =>
-  compareBody(traitsOf(body), commonTraits(successes.map(traitsOf)), isWrite) === 'failed';
+  compareBody(shapeOf(body), normalBodyOf(successes.map(shapeOf)), isWrite) === 'failed';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ResponseClassifier, type HttpResponse } from './response-classifier.ts';
+import { compareResponse, ResponseClassifier, type HttpResponse } from './response-classifier.ts';
 
 const ok = (body: unknown, headers = {}): HttpResponse => ({
   status: 200,
@@ -16,6 +16,16 @@ function classify(classifier: ResponseClassifier, normal: HttpResponse[], respon
 const ORDER = { data: { order: { __typename: 'Order', id: 1 } } };
 const PARTIAL = { ...ORDER, errors: [{ message: 'forbidden', path: ['order', 'cost'] }] };
 const RPC = { jsonrpc: '2.0', id: 1 };
+const lines = (...values: unknown[]): string => values.map((json) => `${JSON.stringify({ json })}\n`).join('');
+const HEAD = [{ 0: [[0], [null, 0, 0]] }];
+const BEGUN = [...HEAD, [0, 0, [[{ result: 0 }], ['result', 0, 1]]], [1, 0, [[{ data: 0 }], ['data', 0, 2]]]];
+/** As tRPC 11 streams them. */
+const TRPC = {
+  success: lines(...BEGUN, [2, 0, [[{ name: 'x' }]]]),
+  empty: lines(...BEGUN, [2, 0, [[]]]),
+  failure: lines(...HEAD, [0, 0, [[{ error: { message: 'down', code: -32_603 } }]]]),
+};
+const flight = (result: unknown): string => `0:{"a":"$@1","f":"","b":"dev"}\n1:${JSON.stringify(result)}\n`;
 
 test.each<[string, unknown, unknown, string, string?]>([
   ['GraphQL errors', ORDER, { data: null, errors: [{ message: 'down' }] }, 'isFailed'],
@@ -42,11 +52,60 @@ test.each<[string, unknown, unknown, string, string?]>([
   ['an error in place of a boolean', { saved: true }, { error: 'down' }, 'isFailed'],
   ['a changed boolean and no content', { found: true, items: [1] }, { found: false, items: [] }, 'isFailed'],
   ['a changed boolean and its content', { cached: true, id: 1 }, { cached: false, id: 1 }, 'isFailed', 'isUnusual'],
+  ['an error in place of its result', { edit: { id: 1 } }, { error: { code: 'db' }, servedby: 'a' }, 'isFailed'],
+  ['other fields in place of its result', { id: 1 }, { fehler: 'kaputt' }, 'isFailed', 'isUnusual'],
+  ['other fields in its wrapper', { d: [{ id: 1 }] }, { d: [{ motif: 'x' }] }, 'isFailed', 'isUnusual'],
+  ['another outcome and other fields', { r: 'oui', id: 1 }, { r: 'non', motif: 'x' }, 'isFailed', 'isUnusual'],
+  ['a page in place of JSON', { id: 1 }, '<b>Fatal error</b>', 'isFailed', 'isUnusual'],
+  ['an error in a stream', TRPC.success, TRPC.failure, 'isFailed'],
+  ['a stream without its result', TRPC.success, TRPC.empty, 'isUnusual'],
+  ['an error in one call of a batch', [{ result: 1 }, { result: 1 }], [{ result: 1 }, { error: 'x' }], 'isFailed', ''],
+  ['a status in its body', { type: 'x', status: 204, data: '' }, { type: 'y', status: 500 }, 'isFailed', ''],
+  ['another type of result', { type: 'success', n: 1 }, { type: 'failure', n: 1 }, 'isFailed', ''],
+  ['an error code', { code: 0, data: { id: 1 } }, { code: 7, data: null }, 'isFailed'],
+  ['a denial in a row', flight({ success: true }), flight({ success: false }), 'isFailed'],
+  ['an error in a row', flight('$undefined'), flight({ error: 'down' }), 'isFailed', 'isUnusual'],
+  ['a new state beside its success', { ok: true, lowStock: false }, { ok: true, lowStock: true }, 'isUnusual'],
+  ['a lost state beside its success', { ok: true, inStock: true }, { ok: true, inStock: false }, 'isUnusual'],
+  ['a new state beside its content', { id: 1, lowStock: false }, { id: 2, lowStock: true }, 'isUnusual'],
+  ['a new word beside its content', { id: 1, stock: 'ok' }, { id: 2, stock: 'low' }, ''],
+  ['a success without its content', { ok: true, id: 1 }, { ok: true, warning: 'down' }, 'isUnusual'],
+  ['a constant and other fields', { status: 'ok', id: 1 }, { status: 'ok', note: 'later' }, 'isUnusual'],
+  ['a promise in place of its content', { id: 1 }, { queued: true }, 'isUnusual'],
+  ['other ids as keys', { a1: { n: 1 } }, { b2: { n: 1 } }, ''],
+  ['other words on its page', '<p>Saved 1</p>', '<p>Sorry 1</p>', 'isUnusual', ''],
   ['other values', { id: 1, user: { isNew: true } }, { id: 2, user: { isNew: false } }, ''],
   ['a missing field', { id: 1 }, {}, 'isUnusual'],
 ])('a body with %s', (_, normal, body, ofWrite, ofRead = ofWrite) => {
   const results = [true, false].map((isWrite) => classify(new ResponseClassifier(isWrite), [ok(normal)], ok(body)));
   expect(results).toEqual([ofWrite, ofRead]);
+});
+
+test('a new id shows that a write worked, whatever state has changed beside it', () => {
+  const normal = [1, 2].map((id) => ok({ id, inStock: true }));
+  const results = [3, null].map((id) => compareResponse(ok({ id, inStock: false }), normal));
+  expect(results).toEqual(['unusual', 'failed']);
+});
+
+test('status 202 acknowledges a write with any body but an error', () => {
+  const bodies = [{ ticket: 'a' }, { error: 'a' }];
+  expect(bodies.map((body) => compareResponse({ ...ok(body), status: 202 }, [ok({ id: 1 })]))).toEqual([
+    'unusual',
+    'failed',
+  ]);
+});
+
+test.each([
+  ['usual', ['/orders/1', '/orders/2'], '/orders/3'],
+  ['usual', ['/posts/a', '/posts/b'], '/posts/c'],
+  ['usual', ['/posts/a'], '/posts/c'],
+  ['failed', ['/thanks', '/thanks'], '/cart'],
+  ['failed', ['/orders/1'], '/cart'],
+  ['failed', ['/thanks'], null],
+])('a response is %s if successes redirect to %j, and it to %s', (result, normal, location) => {
+  const to = (path: string | null): HttpResponse =>
+    path === null ? ok('') : { ...ok('', { location: path }), status: 302 };
+  expect(compareResponse(to(location), normal.map(to))).toBe(result);
 });
 
 test('a boolean that varies without a fault says nothing', () => {

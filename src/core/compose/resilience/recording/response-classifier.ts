@@ -1,5 +1,6 @@
 /** Learns the normal responses of one of the user's requests, and says of each response whether it is a failure. Pure. */
-import { commonTraits, compareBody, traitsOf, type BodyTraits } from './response-body.ts';
+import { compareBody, normalBodyOf, type BodyResult, type NormalBody } from './response-body.ts';
+import { shapeOf, type BodyShape } from './response-shape.ts';
 
 /** `body` is null if it is too large or cannot be decoded. Header names are in lower case. */
 export type HttpResponse = {
@@ -13,6 +14,8 @@ export type ResponseFlags = { isFailed?: true; isUnusual?: true; isThrottled?: t
 /** Fewer responses cannot show that a field is constant. */
 const MIN_SAMPLES = 3;
 const MAX_SAMPLES = 200;
+/** Bounds the memory of the samples. */
+const PAGE_LENGTH_MAX = 200_000;
 const ENTITIES: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Text without the escapes of JSON, HTML and URLs, and without white space, which people do not copy exactly. */
@@ -31,6 +34,37 @@ const plain = (text: string): string =>
 export const isThrottled = ({ status, headers }: Pick<HttpResponse, 'status' | 'headers'>): boolean =>
   status === 429 || (status === 403 && (headers['x-ratelimit-remaining'] ?? headers['ratelimit-remaining']) === '0');
 
+/** The segments of the path to which a response redirects, without those that have a number; none if it does not. */
+function targetOf({ status, headers }: HttpResponse): string[] {
+  const url = status < 300 || status === 304 ? null : URL.parse(String(headers['location'] ?? ''), 'http://host');
+  return url?.pathname.split('/').map((segment) => (/\d/.test(segment) ? '*' : segment)) ?? [];
+}
+
+/** One success cannot show which segments are constant: a slug varies from copy to copy. */
+function leadsElsewhere(response: HttpResponse, successes: readonly HttpResponse[]): boolean {
+  const [own, normal] = [targetOf(response), successes.map(targetOf)];
+  const alike = normal.filter(({ length }) => length === own.length);
+  const differs = (segment: string, at: number): boolean =>
+    alike.every((other) => other[at] === alike[0]?.[at] && other[at] !== '*' && other[at] !== segment);
+  return normal.length > 0 && (alike.length === 0 || (alike.length > 1 && own.some(differs)));
+}
+
+/**
+ * Compares one response with those that the same request got when it worked; one of them is enough. It has failed by its
+ * status, by a redirect elsewhere, or by its body.
+ */
+export function compareResponse(
+  response: HttpResponse,
+  successes: readonly HttpResponse[],
+  isWrite = true,
+): BodyResult {
+  if (response.status >= 400 || leadsElsewhere(response, successes)) return 'failed';
+  const shapes = successes.flatMap(({ body }) => (body === null ? [] : shapeOf(body)));
+  return response.body === null
+    ? 'usual'
+    : compareBody(shapeOf(response.body), normalBodyOf(shapes), isWrite, response.status);
+}
+
 export class ResponseClassifier {
   readonly #isWrite: boolean;
   readonly #expected: readonly string[];
@@ -39,8 +73,8 @@ export class ResponseClassifier {
    * matters from then on: `Saved` must not match `Not saved`.
    */
   readonly #matched = new Map<string, boolean>();
-  #samples: BodyTraits[] = [];
-  #normal: BodyTraits | null = null;
+  #samples: BodyShape[] = [];
+  #normal: NormalBody | null = null;
   #isFrozen = false;
 
   /** An `expected` text applies only if this write's normal responses contain it. */
@@ -61,11 +95,13 @@ export class ResponseClassifier {
   classify(response: HttpResponse, mark = ''): ResponseFlags {
     if (isThrottled(response)) return { isThrottled: true };
     if (response.status >= 400 || response.body === null) return {};
-    if (this.#isFrozen && this.#samples.length >= MIN_SAMPLES) this.#normal ??= commonTraits(this.#samples);
-    const traits = traitsOf(response.body);
-    const result = compareBody(traits, this.#normal, this.#isWrite);
-    if (traits.isError || !(this.#isExpected(response, mark) ?? result !== 'failed')) return { isFailed: true };
-    if (this.#normal === null) this.#samples = [...this.#samples.slice(1 - MAX_SAMPLES), traits];
+    if (this.#isFrozen && this.#samples.length >= MIN_SAMPLES) this.#normal ??= normalBodyOf(this.#samples);
+    const shape = shapeOf(response.body);
+    const result = compareBody(shape, this.#normal, this.#isWrite, response.status);
+    if (shape.isError || !(this.#isExpected(response, mark) ?? result !== 'failed')) return { isFailed: true };
+    // Only the words of a write's page are compared.
+    const text = this.#isWrite && shape.text.length <= PAGE_LENGTH_MAX ? shape.text : '';
+    if (this.#normal === null) this.#samples = [...this.#samples.slice(1 - MAX_SAMPLES), { ...shape, text }];
     return result === 'usual' ? {} : { isUnusual: true };
   }
 
