@@ -1,7 +1,8 @@
 /** Says from a request's calls whether it stores or overwrites data, before any copy of it is sent. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
 import type { ObservedRequest } from '../project/requests.ts';
-import { methodOf, operationsOf, pathOf, type Captured } from './learned-requests.ts';
+import { methodOf, pathOf, type Captured } from './learned-requests.ts';
+import { actionOf } from './write-action.ts';
 
 type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write'>;
 
@@ -11,7 +12,8 @@ const SESSION_TABLE = /(?:^|[\s._])(?:sessions?|cache)(?:_?(?:data|store|entries
 /** Columns that say when or from where a login was last used. */
 const TOUCH_COLUMN = /last|seen|access|expir|updated|modified|used|activity/i;
 const CHANGE = /^(?:update|delete|replace|findAndModify)\b/i;
-const CHANGE_NAME = /(?:^|[/_-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
+const DELETE_NAME = /(?:^|[/_.-])(?:delete|remove)|[a-z]Delete$/i;
+const CHANGE_NAME = /(?:^|[/_.-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
 
 function touchesSession({ command, statement = '' }: Call): boolean {
   if (SESSION_TABLE.test(command ?? '')) return true;
@@ -52,12 +54,20 @@ export function accessLogOf(byRead: readonly (readonly Call[])[]): Call['command
   });
 }
 
+export const beginsByDeleting = (calls: readonly Call[]): boolean =>
+  /^delete\b/i.test(storingCalls(calls)[0]?.command ?? '');
+
+export const deletes = (captured: Captured, calls: readonly Call[]): boolean =>
+  methodOf(captured) === 'DELETE' ||
+  [pathOf(captured), ...actionOf(captured).names].some((name) => DELETE_NAME.test(name)) ||
+  beginsByDeleting(calls);
+
 /** Whether copies of this write replace or delete what exists, instead of adding to it. */
 export function overwrites(captured: Captured, calls: readonly Call[]): boolean {
   const stored = storingCalls(calls);
   return (
     /^(?:PUT|PATCH|DELETE)$/.test(methodOf(captured)) ||
-    [pathOf(captured), ...operationsOf(captured)].some((name) => CHANGE_NAME.test(name)) ||
+    [pathOf(captured), ...actionOf(captured).names].some((name) => CHANGE_NAME.test(name)) ||
     // An edit may add a line to a history afterwards, and a creation may update a total.
     stored.slice(0, 1).some(({ command, write }) => CHANGE.test(command ?? '') && write === 'idempotent')
   );

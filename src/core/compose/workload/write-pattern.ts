@@ -1,13 +1,17 @@
-/** The patterns of `--write`: `POST /orders/*`, `POST web:8000/orders`, a URL, or a GraphQL operation's name. Pure. */
+/** The patterns of `--write`: `POST /orders/*`, `POST web:8000/orders`, a URL, or the name of an action. Pure. */
 
 /** One way to name a request. `target` is its path and query, and `names` tell apart the requests that share those. */
 type WriteName = { method: string; hosts: string[]; target: string; names: string[] };
 
-const REQUEST = /^([a-z]+)\s+(?:https?:\/\/)?([\w.-]+(?::\d+)?)?(\/[^\s?#]*)(\?[^\s#]*)?(?:(?:\s+#?|#)([\w*]+))?$/i;
-const OPERATION = /^(?:mutation\s+|#)?(?!(?:get|post|put|patch|delete)$)([a-z_][\w*]*)$/i;
+const REQUEST = /^([a-z]+)\s+(?:https?:\/\/)?([\w.-]+(?::\d+)?)?(\/[^\s?#]*)(\?[^\s#]*)?(?:(?:\s+#?|#)([\w*.-]+))?$/i;
+const OPERATION = /^(?:mutation\s+|#)?(?!(?:get|post|put|patch|delete)$)([a-z_][\w*.-]*)$/i;
 
 export const isWritePattern = (pattern: string): boolean =>
   [REQUEST, OPERATION].some((form) => form.test(pattern.trim()));
+
+/** The action that a pattern names; undefined if it names only an address. */
+export const actionIn = (pattern: string): string | undefined =>
+  OPERATION.exec(pattern.trim())?.[1] ?? REQUEST.exec(pattern.trim())?.[5];
 
 const decoded = (text: string): string =>
   text.replaceAll(/(?:%(?!2f)[\da-f]{2})+/gi, (bytes) => new URLSearchParams(`v=${bytes}`).get('v') ?? '').normalize();

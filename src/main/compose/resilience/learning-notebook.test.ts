@@ -63,6 +63,42 @@ test('a path as sent selects its own capture among those with one label', () => 
   expect(labels.map((label) => notebook.requests.get(label)?.captured.target)).toEqual(['/webhook/xq1']);
 });
 
+const WIKI = ['submit wpText=a&wpSave=1', 'submit wpNewTitle=b&wpMove=1', 'delete wpReason=c'].map((line, startUs) => {
+  const [action, body = ''] = line.split(' ');
+  return captured(`POST /index.php?title=A&action=${action}`, { body, startUs });
+});
+
+test.each([
+  ['POST web:80/index.php?title=… #submit.wpSave', [0]],
+  ['POST web:80/index.php?title=… #submit.wpMove', [1]],
+  ['POST /index.php #delete', [2]],
+  ['POST /index.php?title=*&action=delete', [2]],
+  ['POST web:80/index.php?title=…', [0]],
+  ['POST /index.php #submit', [1]],
+  ['POST /index.php #*', [0, 1, 2]],
+])('of three writes at one path, %s allows %j', (pattern, indexes) => {
+  const notebook = notebookOf(WIKI);
+  const allowed = notebook.match([pattern]).flat();
+  expect(allowed.map((label) => WIKI.indexOf(notebook.requests.get(label)?.captured as Captured))).toEqual(indexes);
+});
+
+test('equal requests are two writes if only one deletes', () => {
+  const requests = [SPAN, { startUs: 30, endUs: 40 }].map((span) => captured('POST /likes', { body: 'id=1', ...span }));
+  const notebook = notebookOf(requests, [INSERT, { command: 'DELETE likes', write: 'idempotent', askedUs: 35 }]);
+  const allowed = notebook.match(['POST /likes']).flat();
+  expect(allowed.map((label) => notebook.requests.get(label)?.captured)).toEqual(requests.slice(0, 1));
+  expect([...notebook.requests.keys()]).toContain('POST web:80/likes #deletes');
+});
+
+test.each([
+  [WIKI.slice(0, 2), WIKI.slice(1, 2), '#submit.wpMove'],
+  [WIKI.slice(0, 1), WIKI.slice(0, 2), '#submit #submit.wpMove'],
+])('a later login keeps the labels of the first capture', (first, again, actions) => {
+  const later = notebookOf(again);
+  later.labelLike(notebookOf(first));
+  expect([...later.requests.keys()].map((label) => label.replace(/.* /, '')).join(' ')).toBe(actions);
+});
+
 test('an operation is named by its name, its field or its hash', () => {
   const queries = ['mutation Pay { addPayment { id } }', 'mutation { refund { id } }'];
   const notebook = notebookOf(queries.map((query) => captured('POST /graphql', { body: JSON.stringify({ query }) })));

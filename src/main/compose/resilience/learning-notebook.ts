@@ -12,13 +12,21 @@ import {
   type LeftOut,
   type Noted,
   isReadRequest,
+  operationsOf,
 } from '#core/compose/workload/learned-requests.ts';
-import { documentOf, operationNames } from '#core/compose/workload/graphql-operation.ts';
+import { documentOf } from '#core/compose/workload/graphql-operation.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { callsDuring, withoutBackground } from '#core/compose/resilience/planning/propose-requests.ts';
-import { accessLogOf, storingCalls } from '#core/compose/workload/request-effects.ts';
+import { accessLogOf, beginsByDeleting, deletes, storingCalls } from '#core/compose/workload/request-effects.ts';
 import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
-import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
+import {
+  actionOf,
+  identityOf,
+  labelWrites,
+  plainLabelOf,
+  type AddressedWrite,
+} from '#core/compose/workload/write-action.ts';
+import { actionIn, matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import { ProjectRequest } from './project-request.ts';
 
@@ -33,12 +41,15 @@ export class Notebook {
   /** The captures in order, among which the steps of a write are found. */
   readonly history: Noted[] = [];
   readonly #calls = new WeakMap<Noted, ObservedRequest[]>();
+  readonly #addressed = new WeakMap<Noted, AddressedWrite>();
   /** By label, the calls with which a read has stored something. */
   readonly #stored = new Map<string, string>();
   readonly #steps = new Map<string, Noted[]>();
   readonly #spans: { startUs: number; endUs: number; isRead: boolean }[] = [];
   #accessLog: ObservedRequest['command'][] = [];
   #patterns: readonly string[] = [];
+  /** The labels of the writes beyond the limit. A pattern can still name them. */
+  #unlisted: string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
     static: 0,
     stream: 0,
@@ -56,8 +67,15 @@ export class Notebook {
 
   get notes(): ResilienceMessage[] {
     const { logout, ...counts } = this.#leftOut;
-    const leftOut = message('resilience.learn.left-out', { ...counts, login: counts.login + logout });
-    return [...this.#unreadable.values(), ...(Object.values(this.#leftOut).some(Boolean) ? [leftOut] : [])];
+    const leftOut = message('resilience.learn.left-out', {
+      ...counts,
+      login: counts.login + logout,
+      excess: counts.excess + this.#unlisted.length,
+    });
+    return [
+      ...this.#unreadable.values(),
+      ...(Object.values(this.#leftOut).some(Boolean) || this.#unlisted.length > 0 ? [leftOut] : []),
+    ];
   }
 
   /** The last successful request with credentials on the same port. */
@@ -68,15 +86,53 @@ export class Notebook {
   add(captured: Captured): void {
     const kind = kindOf(captured);
     if (kind === 'static' || kind === 'stream' || kind === 'excess') return void (this.#leftOut[kind] += 1);
-    const label = labelOf({ kind, captured });
-    if (label === null) return void (this.#leftOut.excess += 1);
+    const address = addressOf({ kind, captured });
+    if (address === null) return void (this.#leftOut.excess += 1);
+    const addressed = { address, action: actionOf(captured) };
+    const label = plainLabelOf(addressed);
     const noted: Noted = { label, kind: kind === 'read' && this.#stored.has(label) ? 'write' : kind, captured };
+    this.#addressed.set(noted, addressed);
     this.#remember(noted);
     if (kind !== 'read' && kind !== 'write') return void (this.#leftOut[kind] += 1);
     if (isAuthenticated(captured)) this.#authenticated.set(`${captured.node}:${captured.port}`, captured);
+    if (kind === 'write') return this.#relabel();
     const isFull = [...this.requests.values()].filter((one) => one.kind === kind).length >= REQUESTS_MAX[kind];
     if (isFull && !this.requests.has(label)) this.#leftOut.excess += 1;
     else this.requests.set(label, noted);
+  }
+
+  /** Every capture of a write, except the reads that store. */
+  get #writes(): Noted[] {
+    return [...new Set([...this.requests.values(), ...this.history])]
+      .filter(({ kind, captured }) => kind === 'write' && !isReadRequest(captured))
+      .toSorted((a, b) => a.captured.startUs - b.captured.startUs);
+  }
+
+  #writeOf(noted: Noted): AddressedWrite {
+    return { ...(this.#addressed.get(noted) as AddressedWrite), deletes: beginsByDeleting(this.callsOf(noted)) };
+  }
+
+  /** A write's label depends on the other writes at its address. Those that `earlier` has keep their label from there. */
+  #relabel(earlier?: Notebook): void {
+    const [listed, writes] = [[...this.requests.values()], this.#writes];
+    const known = earlier === undefined ? [] : earlier.#writes.map((one) => earlier.#writeOf(one));
+    const labels = labelWrites([...known, ...writes.map((one) => this.#writeOf(one))]);
+    const before = labelWrites(known);
+    const kept = new Map(known.map((one, index) => [identityOf(one), before[index]]));
+    for (const [index, one] of writes.entries())
+      one.label = kept.get(identityOf(this.#writeOf(one))) ?? labels[known.length + index] ?? '';
+    const all = [...new Set(writes.map(({ label }) => label))];
+    this.#unlisted = all.slice(REQUESTS_MAX.write);
+    this.requests.clear();
+    for (const one of [...listed, ...writes])
+      if (!this.#unlisted.includes(one.label)) this.requests.set(one.label, one);
+    this.#steps.clear();
+  }
+
+  /** Gives the writes of a later capture the labels that they had in the first. */
+  labelLike(earlier: Notebook): void {
+    this.#relabel(earlier);
+    this.match(earlier.#patterns);
   }
 
   #remember(noted: Noted): void {
@@ -117,6 +173,7 @@ export class Notebook {
       );
       this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
     }
+    this.#relabel();
   }
 
   /** Turns a read into a write if these calls of it store something. Returns whether it did. */
@@ -153,17 +210,14 @@ export class Notebook {
     return steps;
   }
 
-  get patterns(): readonly string[] {
-    return this.#patterns;
-  }
-
   /**
-   * The labels of the writes that each pattern names. Masking can give `/hooks/lead` and `/hooks/purge` one label, so
+   * The labels of the writes that each pattern allows. Masking can give `/hooks/lead` and `/hooks/purge` one label, so
    * captures that the patterns tell apart get labels of their own.
    */
   match(patterns: readonly string[]): string[][] {
     this.#patterns = patterns;
     const writesIn = (all: Iterable<Noted>): Noted[] => [...all].filter(({ kind }) => kind === 'write');
+    const actions = new Map(writesIn([...this.requests.values(), ...this.history]).map((one) => [one, one.label]));
     for (const [label, same] of Map.groupBy(writesIn(this.history), (one) => one.label)) {
       const groups = [...Map.groupBy(same, (one) => patterns.map((pattern) => isNamed(pattern, one)).join()).values()];
       for (const [index, group] of groups.entries())
@@ -173,8 +227,31 @@ export class Notebook {
         }
     }
     this.#steps.clear();
-    const writes = writesIn(this.requests.values());
-    return patterns.map((pattern) => writes.filter((one) => isNamed(pattern, one)).map(({ label }) => label));
+    return patterns.map((pattern) => {
+      const named = this.namedBy(pattern);
+      const byAddress = Map.groupBy(
+        named,
+        (one) => `${this.#addressed.get(one)?.address} ${operationsOf(one.captured)[0]}`,
+      );
+      const meant = [...byAddress.values()].map((same) => actions.get(this.#meantBy(pattern, same)));
+      const isWildcard = actionIn(pattern)?.includes('*');
+      return named.flatMap((one) => (isWildcard || meant.includes(actions.get(one)) ? one.label : []));
+    });
+  }
+
+  /** The writes that fit a pattern. Of several at one address, `match` allows only one. */
+  namedBy(pattern: string): Noted[] {
+    return [...this.requests.values()].filter((one) => one.kind === 'write' && isNamed(pattern, one));
+  }
+
+  /** The write whose label the pattern spells out. Else the last, unless it deletes or stores nothing and another does not. */
+  #meantBy(pattern: string, same: readonly Noted[]): Noted {
+    const inOrder = same.toSorted((a, b) => a.captured.startUs - b.captured.startUs);
+    const safe = [...inOrder.slice(-1), ...inOrder].filter((one) => !deletes(one.captured, this.callsOf(one)));
+    const exact = same.find(({ label }) => label.split(' #')[1]?.toLowerCase() === actionIn(pattern)?.toLowerCase());
+    return (
+      exact ?? safe.find((one) => storingCalls(this.callsOf(one)).length > 0) ?? safe[0] ?? (inOrder.at(-1) as Noted)
+    );
   }
 
   addUnreadable(node: string, { port, problem }: TapUnreadable): void {
@@ -183,26 +260,24 @@ export class Notebook {
   }
 }
 
-/** As in a report, with the name of the operation for GraphQL. Null if the request cannot be repeated. */
-function labelOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
+/** As in a report. Null if the request cannot be repeated. */
+function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
   try {
     const spec = { ...specOf({ kind, captured }), method: methodOf(captured) };
-    const { label } = new ProjectRequest(spec, { service: captured.node, port: captured.port }, []);
-    const [name] = operationNames(headerOf(captured, 'content-type'), captured.body);
-    return name === undefined ? label : `${label} #${name}`;
+    return new ProjectRequest(spec, { service: captured.node, port: captured.port }, []).label;
   } catch {
     return null;
   }
 }
 
-/** A pattern may name the path as it was sent or as it is shown, and an operation by its name or its hash. */
+/** A pattern may name the path as it was sent or as it is shown, and an action by its name or, in GraphQL, its hash. */
 function isNamed(pattern: string, { label, captured }: Noted): boolean {
-  const [, method = '', host = '', shown = '', suffix = ''] = /^(\S+) ([^/]*)(\S*)(?: #(\w+))?$/.exec(label) ?? [];
+  const [, method = '', host = '', shown = '', suffix = ''] = /^(\S+) ([^/]*)(\S*)(?: #(\S+))?$/.exec(label) ?? [];
   const type = headerOf(captured, 'content-type');
   // Arguments may be written into the operation.
   const document = documentOf(type, captured.body).replaceAll(/\([^)]*\)/g, '');
   const hash = document && createHash('sha256').update(document).digest('hex').slice(0, 6);
-  const names = [suffix, hash, ...operationNames(type, captured.body)].filter(Boolean);
+  const names = [suffix, hash, ...actionOf(captured).names].filter(Boolean);
   const hosts = [host, headerOf(captured, 'host')];
   return [shown, captured.target].some((target) => matchesWrite(pattern, { method, hosts, target, names }));
 }

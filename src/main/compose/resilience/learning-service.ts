@@ -118,7 +118,7 @@ export class LearningService {
   /** Null if no request is chosen. Throws `run-in-progress` while requests are being learned. */
   workload(): LearnedWorkload | null {
     this.#requireIdle();
-    const [results, { patterns }] = [this.#results, this.#notebook];
+    const [results, notebook] = [this.#results, this.#notebook];
     const chosen = results.ofChosen.map((result) => ({ ...result, spec: requestOf(result) }));
     if (chosen.length === 0) return null;
     return {
@@ -128,7 +128,7 @@ export class LearningService {
       reads: chosen.flatMap(({ lookup }) => lookup ?? []),
       renew: async (signal) => {
         const later = await this.#awaitLogin(signal);
-        later?.match(patterns);
+        later?.labelLike(notebook);
         return later && results.renew(later);
       },
     };

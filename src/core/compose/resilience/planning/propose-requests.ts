@@ -87,8 +87,8 @@ export function proposeRequests<Candidate extends Reach & { label: string }>(
   preferred: readonly string[] = [],
 ): Candidate[] {
   const chosen = candidates.filter(({ label }) => preferred.includes(label));
-  // A baseline does not say which GraphQL operations were sent, only how many.
-  const addresses = candidates.map(({ label }) => label.replace(/ #\w+$/, ''));
+  // A baseline does not say which actions were sent, only how many.
+  const addresses = candidates.map(({ label }) => label.replace(/ #\S+$/, ''));
   const inBaseline = preferred.filter((label) => addresses.includes(label)).length;
   const isEnough = (): boolean =>
     inBaseline > 0
