@@ -25,11 +25,19 @@ const send = (message: StoreMessage): void => void process.stdout.write(`${JSON.
 /** The function that stops each role watch, by watch id. */
 const watches = new Map<number, () => void>();
 let stopWrites: (() => Promise<void>) | null = null;
+let isAuditing = false;
 
 const calls: { [Call in StoreCall]: (input: StoreInput<Call>) => Promise<StoreResult<Call> | void> } = {
   identify: async (input) => identify(await adapterOf(input.system), input),
   probe: async (input) => probeServer(await readerOf(input.system), input),
-  read: async (input) => readServer(await readerOf(input.system), input),
+  async read(input) {
+    isAuditing = true;
+    return readServer(await readerOf(input.system), input);
+  },
+  async track(input) {
+    if (isAuditing) throw new Error('a client that reads for the audit never tracks a store');
+    return (await import('./trackers/track-server.ts')).trackServer(input);
+  },
   now: async () => Date.now(),
   async roles({ target }) {
     const adapter = await adapterOf(target.system);

@@ -2,6 +2,7 @@
  * Messages between the panel and a store client: newline-delimited JSON over the client's stdin and stdout. A store
  * client is a container in the networks of a Compose project that talks to its databases with their usual libraries.
  */
+import type { TrackingCalls } from './store-changes.ts';
 import type { ReadingCalls } from './store-reading.ts';
 
 export const STORE_SYSTEMS = ['redis', 'etcd', 'postgres', 'mongodb'] as const;
@@ -136,7 +137,9 @@ export type WriterSpec = StoreLeader & { key: string; prefix: string; home: stri
 export type StoreLeader = { target: StoreTarget; leader: string };
 
 /** The calls of a store client, each with its input and result. */
-export type StoreCalls = ReadingCalls & {
+export type StoreCalls = ReadingCalls & TrackingCalls & FailoverCalls;
+
+type FailoverCalls = {
   /**
    * Checks whether a server of `system` listens on a port. `otherPorts` are the container's other listening ports. The
    * result's `login` is the index of the accepted login.

@@ -23,6 +23,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
+import { isTrackingName } from './table-names.ts';
 import { readTables, type Catalog, type Table, type TableContent, type Wanted } from './tables.ts';
 
 const SYSTEM_DATABASES = new Set(['admin', 'config', 'local']);
@@ -228,7 +229,7 @@ const catalog: Catalog = {
   async databases(server) {
     const command = { listDatabases: 1, nameOnly: true, authorizedDatabases: true };
     const { databases } = await admin<{ databases: { name: string }[] }>(server, command);
-    return databases.map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
+    return databases.map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name) && !isTrackingName(name));
   },
   async tables(server, database) {
     const list = (options: Document): Promise<Listed[]> =>

@@ -26,7 +26,8 @@ import { StoreClient } from './store-client.ts';
 
 /** The parts of a project session that `ProjectStores` needs. */
 export type StoreProject = {
-  readonly project: { name: string };
+  /** `copy` is set if the containers are those of a disposable copy. */
+  readonly project: { name: string; copy?: string | undefined };
   readonly engine: ContainerEngine;
   readonly containers: readonly { node: string; container: ProjectContainer }[];
   readonly taps: {

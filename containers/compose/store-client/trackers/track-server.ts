@@ -1,0 +1,72 @@
+/** Serves the call `track`, whatever the system. */
+import type { TrackingRequest, TrackingResult } from '../../../shared/protocol/store-changes.ts';
+import type { Login, StoreServer } from '../../../shared/protocol/store-client.ts';
+import type { ReadableSystem } from '../../../shared/protocol/store-reading.ts';
+import { readerOf } from '../readers/read-server.ts';
+import { explain, FORBIDDEN, LOCKED } from '../readers/reader.ts';
+import {
+  BUSY,
+  NOT_PERMITTED,
+  refusal,
+  type TableChange,
+  type Target,
+  type TrackedSystem,
+  type Tracker,
+} from './tracker.ts';
+
+const MODULES: Partial<Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>>> = {
+  postgres: () => import('./postgres.ts'),
+};
+
+/** By system and store. */
+const started = new Map<string, { target: Target; tracker: Tracker; states: Set<number> }>();
+
+async function mostPrivileged(system: TrackedSystem, server: StoreServer, logins: Login[]): Promise<StoreServer> {
+  for (const login of [server.login, ...logins])
+    if (await system.isAdministrator({ ...server, login }).catch(() => false)) return { ...server, login };
+  return server;
+}
+
+async function perform(system: TrackedSystem, request: TrackingRequest): Promise<TableChange[]> {
+  const { server, home, action } = request;
+  const id = `${request.system} ${request.store}`;
+  if (action.type === 'start') {
+    const target = { server: await mostPrivileged(system, server, action.logins), home };
+    started.set(id, { target, tracker: await system.start(target), states: new Set() });
+    return [];
+  }
+  const entry = started.get(id);
+  if (entry === undefined) throw refusal("Orrery's store client was restarted, and has lost the saved states");
+  const { target, tracker, states } = entry;
+  target.server = { ...server, login: target.server.login };
+  if (action.type === 'changes') return tracker.changes();
+  if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);
+  // A save is repeated if its response was lost.
+  if (action.type === 'restore' || !states.has(action.state)) await tracker[action.type](action.state);
+  states.add(action.state);
+  return [];
+}
+
+export async function trackServer(request: TrackingRequest): Promise<TrackingResult> {
+  const [module, reader] = await Promise.all([MODULES[request.system]?.(), readerOf(request.system)]);
+  if (module === undefined) return { status: 'refused', cause: 'its changes cannot be tracked' };
+  const { system } = module;
+  try {
+    const changes = await perform(system, request);
+    return { status: 'done', changes: changes.map((change) => ({ store: request.store, ...change })) };
+  } catch (error) {
+    const problem = explain(reader, error);
+    const { reach, message } = problem === FORBIDDEN ? NOT_PERMITTED : problem === LOCKED ? BUSY : problem;
+    // A former primary responds, but rejects writes.
+    const isPrimary = () =>
+      reader.role(request.server).then(
+        ({ status }) => status === 'primary',
+        () => false,
+      );
+    if (reach === 'place' && (await isPrimary())) return { status: 'refused', cause: message };
+    // A pooled connection may predate a restart of the server.
+    system.closeIdle();
+    reader.closeIdle();
+    return { status: 'failed', cause: message };
+  }
+}

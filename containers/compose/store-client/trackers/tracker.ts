@@ -1,0 +1,50 @@
+/** What the sandbox needs from each system. Unlike a reader, a tracker writes to its store. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RowChange } from '../../../shared/protocol/store-changes.ts';
+import type { StoreServer } from '../../../shared/protocol/store-client.ts';
+import { Unreadable } from '../readers/reader.ts';
+
+/** Covers the first copy of a large table. */
+export const WORK_TIMEOUT_MS = 600_000;
+/** How long a restore waits for the application's transactions, and for replicas. */
+export const WAIT_MS = 3_000;
+const POLL_INTERVAL_MS = 5;
+/** More rows than this would not fit into the store client's memory. */
+export const CHANGED_ROWS_MAX = 100_000;
+
+export const refusal = (cause: string): Unreadable => new Unreadable('place', cause);
+
+export const BUSY = refusal(`a transaction or lock of the application was open for more than ${WAIT_MS / 1_000} s`);
+export const TOO_MANY_CHANGES = refusal(`more than ${CHANGED_ROWS_MAX.toLocaleString('en')} rows have changed`);
+export const LOG_LOST = refusal('it has lost its data, including the saved states');
+export const NOT_PERMITTED = refusal(
+  "the user may not track its changes; give an administrator's login in ORRERY_STORE_USER and ORRERY_STORE_PASSWORD",
+);
+export const REPLICA_BEHIND = refusal(`a replica did not catch up within ${WAIT_MS / 1_000} s`);
+export const schemaChanged = (tables: readonly string[]): Unreadable =>
+  refusal(`all was restored except what has been dropped or altered since: ${tables.join(', ')}`);
+
+export type TableChange = Omit<RowChange, 'store'>;
+
+/** The caller replaces `server` when the store has a new address or primary. */
+export type Target = { server: StoreServer; readonly home: string | null };
+
+/** Its methods are called one at a time. State numbers grow with each save. */
+export type Tracker = {
+  changes(): Promise<TableChange[]>;
+  save(state: number): Promise<void>;
+  restore(state: number): Promise<void>;
+};
+
+export type TrackedSystem = {
+  isAdministrator(server: StoreServer): Promise<boolean>;
+  /** Replaces whatever an earlier tracker has left in the store. */
+  start(target: Target): Promise<Tracker>;
+  closeIdle(): void;
+};
+
+/** Throws `failure` if the condition does not hold within `WAIT_MS`. */
+export async function waitUntil(holds: () => Promise<boolean>, failure: Unreadable): Promise<void> {
+  for (const endsAtMs = Date.now() + WAIT_MS; !(await holds()); await delay(POLL_INTERVAL_MS))
+    if (Date.now() > endsAtMs) throw failure;
+}

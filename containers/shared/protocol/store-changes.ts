@@ -1,0 +1,43 @@
+/** The store client's call that saves, restores and compares a store's state. It writes, so it is only for a disposable copy. */
+import type { Login, StoreServer } from './store-client.ts';
+import type { ReadableSystem, ReadFailure } from './store-reading.ts';
+
+/** Numeric types are numbers where that is exact. Long or binary values are a prefix and a digest; the rest is stable text. */
+export type Cell = string | number | boolean | null;
+export type Row = Record<string, Cell>;
+
+export type RowChange = {
+  /** The service's name, as in the audit. */
+  store: string;
+  /** The table, collection or key pattern, as in the audit. */
+  table: string;
+  /** The names of the key columns; empty if it has none. */
+  key: string[];
+  before: Row | null;
+  after: Row | null;
+};
+
+/** The schema or database that holds the change logs, or else the beginning of their names. The audit's readers skip it. */
+export const TRACKING_NAMESPACE = 'orrery_tracking';
+
+export type TrackingAction =
+  /** If the server's own login is no administrator's, the first of `logins` that is one takes its place. */
+  | { type: 'start'; data: 'disposable'; logins: Login[] }
+  | { type: 'changes' }
+  | { type: 'save' | 'restore'; state: number };
+
+export type TrackingRequest = {
+  system: ReadableSystem;
+  store: string;
+  server: StoreServer;
+  home: string | null;
+  action: TrackingAction;
+};
+
+/** `refused`: the server was reached, so that a search for its new address or primary would not help. */
+export type TrackingResult =
+  | { status: 'done'; changes: RowChange[] }
+  | { status: 'refused'; cause: string }
+  | ReadFailure;
+
+export type TrackingCalls = { track: [TrackingRequest, TrackingResult] };

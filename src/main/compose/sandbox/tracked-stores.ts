@@ -1,0 +1,83 @@
+/** Saves, restores and compares the state of a project's stores. This writes to them, so it is only for a disposable copy. */
+import { OrreryError } from '#protocol/errors.ts';
+import type { RowChange, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
+import type { Login } from '#protocol/store-client.ts';
+import type { ReadableSystem } from '#protocol/store-reading.ts';
+import type { ReadableProject } from '../store-client/readable-servers.ts';
+import { StoreDirectory, type Store } from '../store-client/store-directory.ts';
+
+/** Calls run in turn. One that fails on some store rejects with `store-call-failed`, after it has ended on the others. */
+export type TrackedStores = {
+  stores: { name: string; system: ReadableSystem; nodes: string[] }[];
+  /** The stores that were found but cannot be tracked, and why. */
+  untracked: { service: string; cause: string }[];
+  /** Names the present state. It is also allowed after a restore, so the states form a tree. */
+  save(): Promise<number>;
+  /** Returns to any saved state, with its sequences and auto-increments. */
+  restore(state: number): Promise<void>;
+  /** The net committed changes since the last save or restore. */
+  changes(): Promise<RowChange[]>;
+  /** Leaves the triggers and change logs in the stores. */
+  close(): Promise<void>;
+};
+
+function send(directory: StoreDirectory, store: Store, action: TrackingAction): Promise<TrackingResult> {
+  const { name, home, primary } = store;
+  return directory.onPrimary(store, (client, server) =>
+    client.call('track', { system: primary.server.system, store: name, server, home, action }),
+  );
+}
+
+async function startAll(directory: StoreDirectory): Promise<{ tracked: Store[] } & Pick<TrackedStores, 'untracked'>> {
+  await directory.search();
+  const untracked = [...directory.problems].map(([service, cause]) => ({ service, cause }));
+  const started = directory.stores.map(async (store) => {
+    const { logins } = store.primary.server;
+    const result = await send(directory, store, { type: 'start', data: 'disposable', logins });
+    if (result.status === 'done') return [store];
+    untracked.push({ service: store.name, cause: result.cause });
+    return [];
+  });
+  return { tracked: (await Promise.all(started)).flat(), untracked };
+}
+
+export async function trackStores(project: ReadableProject, login: Login): Promise<TrackedStores> {
+  if (project.project.copy === undefined)
+    throw new OrreryError('store-call-failed', { reason: `${project.project.name} is not a disposable copy` });
+  const directory = new StoreDirectory(project, login);
+  const { tracked, untracked } = await startAll(directory).catch(async (error: unknown) => {
+    await directory.close();
+    throw error;
+  });
+  const sendToAll = async (action: TrackingAction): Promise<RowChange[]> => {
+    const results = await Promise.all(tracked.map((store) => send(directory, store, action)));
+    const causes = results.flatMap((result, index) =>
+      result.status === 'done' ? [] : `${tracked[index]?.name}: ${result.cause}`,
+    );
+    if (causes.length > 0) throw new OrreryError('store-call-failed', { reason: causes.join('; ') });
+    return results.flatMap((result) => (result.status === 'done' ? result.changes : []));
+  };
+  let previous: Promise<unknown> = Promise.resolve();
+  const inTurn = (action: TrackingAction): Promise<RowChange[]> => {
+    const result = previous.then(() => sendToAll(action));
+    previous = result.catch(() => undefined);
+    return result;
+  };
+  let lastState = 0;
+  return {
+    stores: tracked.map(({ name, primary, members }) => ({
+      name,
+      system: primary.server.system,
+      nodes: members.map(({ node }) => node),
+    })),
+    untracked,
+    async save() {
+      const state = (lastState += 1);
+      await inTurn({ type: 'save', state });
+      return state;
+    },
+    restore: async (state) => void (await inTurn({ type: 'restore', state })),
+    changes: () => inTurn({ type: 'changes' }),
+    close: () => directory.close(),
+  };
+}

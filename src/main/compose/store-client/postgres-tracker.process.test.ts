@@ -1,0 +1,201 @@
+/**
+ * @module-tag postgres
+ */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import pg from 'pg';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { TestPostgres } from '../../cluster/weather/postgres.testing.ts';
+import { readOrThrow } from './reader.testing.ts';
+import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
+
+const SCHEMA = `
+  CREATE SCHEMA billing;
+  CREATE TABLE users (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, name text UNIQUE DEFERRABLE INITIALLY DEFERRED,
+    size int GENERATED ALWAYS AS (length(name)) STORED, boss int REFERENCES users ON DELETE SET NULL);
+  CREATE TABLE billing.orders (id bigserial PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE, price numeric(30, 2),
+    ratio float8, at timestamptz, details json, tags text[], file bytea, paid bool);
+  CREATE TABLE "a.""log" (t text, count int, image point);
+  CREATE TABLE events (n int PRIMARY KEY, user_id int REFERENCES users ON DELETE CASCADE) PARTITION BY RANGE (n);
+  CREATE TABLE events_low PARTITION OF events FOR VALUES FROM (0) TO (10);
+  CREATE TABLE events_high PARTITION OF events DEFAULT;
+  CREATE SEQUENCE tickets CACHE 20;
+  CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO public."a.""log" VALUES (TG_OP, 1); RETURN NULL; END $$;
+  CREATE TRIGGER note AFTER INSERT OR DELETE ON billing.orders FOR EACH ROW EXECUTE FUNCTION note();
+  CREATE TRIGGER note AFTER DELETE ON users FOR EACH ROW EXECUTE FUNCTION note();
+  ALTER TABLE users ENABLE ALWAYS TRIGGER note;
+  INSERT INTO users (name) VALUES ('ann'), ('bob');`;
+
+let postgres: TestPostgres;
+let databases = 0;
+
+beforeAll(async () => {
+  postgres = await TestPostgres.create();
+  await postgres.start();
+  await promisify(execFile)('psql', [postgres.url, '-c', 'CREATE USER app; CREATE USER clerk']);
+});
+afterAll(() => postgres.remove());
+
+async function connect(database: string, user = 'app') {
+  const client = new pg.Client({ host: '127.0.0.1', port: postgres.port, user, database });
+  await client.on('error', () => undefined).connect();
+  onTestFinished(() => client.end());
+  return client;
+}
+
+async function createDatabase(): Promise<string> {
+  const database = `shop${(databases += 1)}`;
+  const psql = (text: string) => promisify(execFile)('psql', [postgres.url, '-c', text]);
+  await psql(`CREATE DATABASE ${database} OWNER app`);
+  onTestFinished(async () => void (await psql(`DROP DATABASE ${database} WITH (FORCE)`)));
+  return database;
+}
+
+async function setUp(users = ['orrery']) {
+  const database = await createDatabase();
+  const app = await connect(database);
+  await app.query(`${SCHEMA} SET TimeZone = 'Asia/Kolkata'; SET DateStyle = German; SET extra_float_digits = -5`);
+  const store = { system: 'postgres', port: postgres.port } as const;
+  const logins = users.map((user) => ({ user, database }));
+  const dump = async () => {
+    const url = postgres.url.replace(/postgres$/, database);
+    const { stdout } = await promisify(execFile)('pg_dump', [url, '--data-only', '--inserts', '-N', 'orrery_tracking']);
+    return stdout
+      .split('\n')
+      .filter((line) => /^(INSERT|SELECT)/.test(line))
+      .toSorted();
+  };
+  return { database, app, store, dump, tracked: await track(store, logins, database) };
+}
+
+function randomStatement(draw: Draw): string {
+  const user = `(SELECT id FROM users ORDER BY id OFFSET ${draw(3)} LIMIT 1)`;
+  const statements = [
+    `INSERT INTO users (name, boss) VALUES ('u${draw(1e6)} "\\,()''', ${user})`,
+    `INSERT INTO users (name) VALUES ('t' || nextval('tickets') || '-${draw(1e6)}')`,
+    `UPDATE users u SET name = (SELECT name FROM users o WHERE o.id = (SELECT min(id) + max(id) FROM users) - u.id) WHERE id IN (SELECT min(id) FROM users UNION SELECT max(id) FROM users)`,
+    `DELETE FROM users WHERE id = ${user}`,
+    `INSERT INTO billing.orders VALUES (DEFAULT, ${user}, ${draw(999)}.5, 1 / 3.0, now(), '{"b": 1,  "a": null}', '[2:3]={"",NULL}', '\\x00ff', true)`,
+    `UPDATE billing.orders SET ratio = ratio / 7, details = 'null' WHERE id % 2 = ${draw(2)}`,
+    `INSERT INTO events VALUES (${draw(20)}, ${user}) ON CONFLICT (n) DO UPDATE SET user_id = NULL`,
+    `UPDATE events SET n = n + 20 WHERE n = (SELECT min(n) FROM events) AND n + 20 NOT IN (SELECT n FROM events)`,
+    `INSERT INTO "a.""log" VALUES ('', ${draw(2)}, '(1,2)'), ('', 0, '(1,2)')`,
+    `DELETE FROM "a.""log" WHERE ctid = (SELECT min(ctid) FROM "a.""log")`,
+    `BEGIN; INSERT INTO users (name) VALUES ('gone'); ROLLBACK`,
+    [`TRUNCATE events, "a.""log"`, 'TRUNCATE users RESTART IDENTITY CASCADE', 'VACUUM FULL "a.""log"'][draw(3)],
+  ];
+  return statements[draw(statements.length)] ?? '';
+}
+
+test.for(['orrery', 'app'])('as %s, every restored state has the dump of the saved one', async (user) => {
+  const { app, tracked, dump } = await setUp([user]);
+  await expectExactRestores(tracked, { write: (draw) => app.query(randomStatement(draw)), dump, rounds: 25 });
+  await expect(app.query('INSERT INTO events VALUES (999, 999)')).rejects.toThrow('foreign key');
+});
+
+test('changes are net, committed, typed, and named as in the audit', async () => {
+  const { app, tracked, database, store } = await setUp();
+  await app.query(`INSERT INTO events VALUES (1, 1), (2, 2)`);
+  await tracked.save();
+  await app.query(`
+    INSERT INTO billing.orders VALUES (9007199254740993, 1, 1.50, 0.1, '2030-01-02 03:04:05Z', '{"a": "\\\\"}', '{x}', '\\x00ff', true);
+    UPDATE users SET name = 'x'; UPDATE users SET name = CASE id WHEN 1 THEN 'ann' ELSE '' END;
+    UPDATE events SET user_id = NULL WHERE n = 1; DELETE FROM events WHERE n = 2`);
+  await (await connect(database)).query(`BEGIN; INSERT INTO users (name) VALUES ('uncommitted')`);
+  const changes = await tracked.changes();
+  expect(changes.find(({ table }) => table === 'billing.orders')).toEqual({
+    store: 'db',
+    table: 'billing.orders',
+    key: ['id'],
+    before: null,
+    after: {
+      id: '9007199254740993',
+      user_id: 1,
+      price: 1.5,
+      ratio: 0.1,
+      at: '2030-01-02 03:04:05+00',
+      details: '{"a": "\\\\"}',
+      tags: '{x}',
+      file: '0x00ff',
+      paid: true,
+    },
+  });
+  expect(summaryOf(changes.filter(({ table }) => table !== 'billing.orders'))).toEqual([
+    '"a.""log": ∅ → INSERT,1,',
+    'events: 1,1 → 1,',
+    'events: 2,2 → ∅',
+    'users: 2,bob,3, → 2,,0,',
+  ]);
+  const { numbers, unread } = await readOrThrow(store, { user: 'orrery', database }, 'all');
+  expect(numbers.map(({ name }) => name)).toEqual(expect.arrayContaining(changes.map(({ table }) => table)));
+  expect(unread).toEqual([]);
+});
+
+test('the application sees the same counts, ids and permissions, and no new conflict', async () => {
+  const { app, tracked, database } = await setUp(['clerk', 'orrery']);
+  await app.query('GRANT INSERT ON users TO clerk');
+  const [state, clerk] = [await tracked.save(), await connect(database, 'clerk')];
+  for (const round of [1, 2]) {
+    for (const client of [clerk, app]) await client.query('BEGIN ISOLATION LEVEL SERIALIZABLE');
+    expect((await clerk.query(`INSERT INTO users (name) VALUES ('c'), ('d')`)).rowCount).toBe(2);
+    expect((await app.query(`INSERT INTO users (name) VALUES ('e') RETURNING id`)).rows, `round ${round}`).toEqual([
+      { id: 5 },
+    ]);
+    expect((await app.query('SELECT lastval()::int')).rows).toEqual([{ lastval: 5 }]);
+    for (const client of [clerk, app]) await client.query('COMMIT');
+    await tracked.restore(state);
+  }
+});
+
+test('a user who does not own the tables is refused', async () => {
+  await expect(setUp(['clerk'])).rejects.toThrow("give an administrator's login");
+});
+
+test('later tables and databases are tracked, and a dropped or altered table is named', async () => {
+  const { app, tracked } = await setUp();
+  const first = await tracked.save();
+  const other = await createDatabase();
+  const late = 'CREATE TABLE late (n serial PRIMARY KEY); INSERT INTO late DEFAULT VALUES';
+  for (const client of [app, await connect(other)]) await client.query(late);
+  expect(summaryOf(await tracked.changes())).toEqual(['late: ∅ → 1', `${other}.public.late: ∅ → 1`]);
+  const second = await tracked.save();
+  await tracked.restore(first);
+  expect((await app.query('INSERT INTO late DEFAULT VALUES; TABLE late')) as unknown).toMatchObject([
+    {},
+    { rows: [{ n: 1 }] },
+  ]);
+  await app.query('DROP TABLE late; ALTER TABLE events DROP user_id; DELETE FROM users');
+  await expect(tracked.restore(second)).rejects.toThrow('dropped or altered since: events, late');
+  expect((await app.query('TABLE users')).rowCount).toBe(2);
+});
+
+test('an open transaction fails a restore, which works after it and after a crash', async () => {
+  const { app, tracked, dump } = await setUp();
+  const [state, content] = [await tracked.save(), await dump()];
+  await app.query(`BEGIN; DELETE FROM users`);
+  await expect(tracked.restore(state)).rejects.toThrow('a transaction or lock of the application was open');
+  await app.query('COMMIT');
+  await postgres.stop('crash');
+  await postgres.start();
+  await tracked.restore(state);
+  expect(await dump()).toEqual(content);
+});
+
+test('a restore keeps the transactions of a background writer whole', async () => {
+  const { app, tracked, dump, database } = await setUp();
+  await app.query('INSERT INTO events VALUES (100, 1)');
+  const [state, content, observer] = [await tracked.save(), await dump(), await connect(database)];
+  const stop = new AbortController();
+  const writing = (async () => {
+    while (!stop.signal.aborted) await app.query(`UPDATE events SET n = n + 1; INSERT INTO users DEFAULT VALUES`);
+  })();
+  for (let round = 0; round < 10; round += 1) {
+    await tracked.restore(state);
+    const { rows } = await observer.query('SELECT n - (SELECT count(*)::int FROM users) AS gap FROM events');
+    expect(rows).toEqual([{ gap: 98 }]);
+  }
+  stop.abort();
+  await writing;
+  await tracked.restore(state);
+  expect(await dump()).toEqual(content);
+});

@@ -1,0 +1,66 @@
+/** For tests: runs the store client's trackers in this process, against a server on loopback. */
+import { expect } from 'vitest';
+import { trackServer } from '#containers/compose/store-client/trackers/track-server.ts';
+import type { RowChange, TrackingAction } from '#protocol/store-changes.ts';
+import type { Login } from '#protocol/store-client.ts';
+import type { ReadableSystem } from '#protocol/store-reading.ts';
+import type { TrackedStores } from '../sandbox/tracked-stores.ts';
+
+export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes'>;
+
+/** The first login is the accepted one. Like the panel, it repeats a call that has `failed`. */
+export async function track(
+  { system, port }: { system: ReadableSystem; port: number },
+  [login = {}, ...logins]: Login[],
+  home: string | null,
+): Promise<Tracked> {
+  const server = { node: 'db', addresses: ['127.0.0.1'], port, login };
+  const send = async (action: TrackingAction): Promise<RowChange[]> => {
+    const attempt = () => trackServer({ system, store: 'db', server, home, action });
+    const result = await attempt().then((first) => (first.status === 'failed' ? attempt() : first));
+    if (result.status !== 'done') throw new Error(result.cause);
+    return result.changes;
+  };
+  await send({ type: 'start', data: 'disposable', logins });
+  let lastState = 0;
+  return {
+    save: () => send({ type: 'save', state: (lastState += 1) }).then(() => lastState),
+    restore: async (state) => void (await send({ type: 'restore', state })),
+    changes: () => send({ type: 'changes' }),
+  };
+}
+
+/** Returns an integer from 0 to below `limit`. */
+export type Draw = (limit: number) => number;
+
+/** Mixes random writes with saves and restores. `dump` reads the whole store without the tracker. */
+export async function expectExactRestores(
+  tracked: Tracked,
+  { write, dump, rounds }: { write(draw: Draw): Promise<unknown>; dump(): Promise<unknown>; rounds: number },
+): Promise<void> {
+  let seed = Number(process.env['SEED'] ?? 1);
+  const draw: Draw = (limit) => (seed = (seed * 48_271) % 2_147_483_647) % limit;
+  const saved = [{ state: await tracked.save(), content: await dump() }];
+  for (let round = 0; round < rounds; round += 1) {
+    for (let left = draw(12); left >= 0; left -= 1) {
+      await write(draw);
+      if (draw(4) === 0) await tracked.changes();
+    }
+    const target = draw(5) < 2 ? undefined : saved[draw(saved.length)];
+    if (target === undefined) saved.push({ state: await tracked.save(), content: await dump() });
+    else {
+      await tracked.restore(target.state);
+      expect(await dump(), `round ${round}`).toEqual(target.content);
+    }
+    expect(await tracked.changes(), `round ${round}`).toEqual([]);
+  }
+}
+
+/** Such as `orders: 1,a → 1,b`, sorted. */
+export const summaryOf = (changes: readonly RowChange[]): string[] =>
+  changes
+    .map(
+      ({ table, before, after }) =>
+        `${table}: ${[before, after].map((row) => (row ? Object.values(row).join() : '∅')).join(' → ')}`,
+    )
+    .toSorted();
