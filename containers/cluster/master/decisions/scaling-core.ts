@@ -25,7 +25,7 @@ import type { MasterOutbox } from './outbox.ts';
 import { tune } from './tuning-core.ts';
 import { SCALING_RULES } from '../scaling/comparisons.ts';
 import { keepForBacklog, nextTrigger, type ScalingChoice, type ScalingInputs } from '../scaling/policy.ts';
-import { isActive, slowMeasurements, Scaling } from '../scaling/state.ts';
+import { isActive, restartServiceByLoad, slowMeasurements, Scaling } from '../scaling/state.ts';
 import type { TaskQueue } from '../queue/queue-state.ts';
 import { asyncBacklogOf, inFlightOf, oldestSyncMs } from '../queue/task-queue.ts';
 
@@ -135,12 +135,13 @@ function evaluate(out: MasterOutbox, isTick: boolean): void {
   const { scaling } = state;
   const settings = state.settings.autoscaler;
   scaling.evaluatedAtMs = nowMs;
-  const before = scaling.memory.desired;
+  const { desired: before, contention } = scaling.memory;
   const inputs = inputsOf(state, nowMs);
   const rule = scaling.rule ?? SCALING_RULES[settings.policy];
   const choice =
     clampToBounds(out, inputs) ??
     keepForBacklog(rule(inputs, scaling.memory, settings), before, inputs, scaling.memory, settings);
+  if (scaling.memory.contention !== contention) restartServiceByLoad(scaling);
   scaling.verdict = choice.verdict;
   scaling.need = choice.need;
   const hasChanged = choice.desired !== before;

@@ -23,6 +23,7 @@ import {
 import { isPastDeadline, missDeadline, expireRequest, shedOnArrival, rejectExpired } from './overload-core.ts';
 import { retryAtMs, recordWorkerOutcome, requeueElsewhere } from './retry-core.ts';
 import { abandon, asyncBacklogOf, addTask, complete, depth, findLease, inFlightOf } from '../queue/task-queue.ts';
+import { classOf } from '../scaling/service-by-load.ts';
 import { completeTakeOver, recordServiceTime } from '../scaling/state.ts';
 import { isDemo, isFinal, isRequest, isSameTask, type TaskRow, type TaskSpec } from '../queue/task-row.ts';
 import { bytesOfSpec } from '../queue/task-rows.ts';
@@ -200,8 +201,10 @@ export function applyOutcome(out: MasterOutbox, row: TaskRow, outcome: TaskOutco
     // A failure that no retry can fix, such as a division by zero, does not count against the worker.
     const isWorkerError = !outcome.ok && outcome.retry;
     recordWorkerOutcome(out, row.lease, isWorkerError ? 'error' : 'ok');
-    if (row.lane === 'sync' && !isDemo(row))
-      recordServiceTime(scaling, { worker, heldMs: nowMs - sinceMs, concurrency: queue.leasedCount }, nowMs);
+    if (row.lane === 'sync' && !isDemo(row)) {
+      const served = { worker, taskClass: classOf(row), heldMs: nowMs - sinceMs, concurrency: queue.leasedCount };
+      recordServiceTime(scaling, served, nowMs);
+    }
     // If this is a newly promoted worker's first result, report how long that took.
     out.publish(completeTakeOver(scaling, worker, nowMs));
   }

@@ -15,36 +15,55 @@ const ARRIVAL_SLOTS = 600;
 const SERVICE_SPAN_S = 30;
 const RESPONSE_SPAN_S = 10;
 
+/**
+ * The newest service times are of another mix of tasks if their mean differs from the earlier ones' by this factor more
+ * than CPU contention could explain.
+ */
+const MIX_FACTOR = 3;
+const MIX_SIGMAS = 3;
+const MIX_COUNT_MIN = 10;
+const MIX_SPAN_MS = 2_000;
+
 /** Columns of the `#services` ring. */
 const COUNT = 0;
 const SUM = 1;
 const SQUARES = 2;
+const CONCURRENCY = 3;
 
-export type Mean = { count: number; meanMs: number; cv2: number };
+/** Sums over tasks: of 1, the service time, its square, and the number of tasks that ran at once. */
+export type ServiceSums = { count: number; sum: number; squares: number; concurrency: number };
 
-/** Computes the mean and squared coefficient of variation (`cv2`). `squares` is the sum of the squared samples. */
-export function meanOf({ count, sum, squares }: { count: number; sum: number; squares: number }): Mean {
-  if (sum === 0) return { count, meanMs: 0, cv2: 0 };
+export type Mean = { count: number; meanMs: number; cv2: number; concurrency: number };
+
+/** Computes the mean service time, its squared coefficient of variation (`cv2`) and the mean concurrency. */
+export function meanOf({ count, sum, squares, concurrency }: ServiceSums): Mean {
+  if (sum === 0) return { count, meanMs: 0, cv2: 0, concurrency: 0 };
   const meanMs = sum / count;
-  return { count, meanMs, cv2: Math.max(0, squares / count - meanMs * meanMs) / (meanMs * meanMs) };
+  const cv2 = Math.max(0, squares / count - meanMs * meanMs) / (meanMs * meanMs);
+  return { count, meanMs, cv2, concurrency: concurrency / count };
 }
 
+/** Standard error of the mean. */
+export const standardError = ({ meanMs, cv2, count }: Mean): number => meanMs * Math.sqrt(cv2 / count);
+
 export class LoadWindow {
-  readonly sinceMs: number;
+  /** Arrivals and service times from before this time are ignored. */
+  #sinceMs: number;
   readonly #arrivals = new Ring(ARRIVAL_SLOT_MS, ARRIVAL_SLOTS);
-  readonly #services = new Ring(1_000, SERVICE_SPAN_S, 3);
+  readonly #services = new Ring(1_000, SERVICE_SPAN_S, 4);
   readonly #serviceBuckets = new Ring(1_000, SERVICE_SPAN_S, BUCKETS);
   readonly #responseBuckets = new Ring(1_000, RESPONSE_SPAN_S, BUCKETS);
 
   constructor(sinceMs: number) {
-    this.sinceMs = sinceMs;
+    this.#sinceMs = sinceMs;
   }
 
   arrived(nowMs: number): void {
     this.#arrivals.add(nowMs, 0, 1);
   }
 
-  served(nowMs: number, tookMs: number): void {
+  served(nowMs: number, tookMs: number, concurrency: number): void {
+    this.#services.add(nowMs, CONCURRENCY, concurrency);
     this.#services.add(nowMs, COUNT, 1);
     this.#services.add(nowMs, SUM, tookMs);
     this.#services.add(nowMs, SQUARES, tookMs * tookMs);
@@ -55,16 +74,37 @@ export class LoadWindow {
     this.#responseBuckets.add(nowMs, bucketOf(tookMs), 1);
   }
 
-  /** Returns arrivals per second over the span, or over the time since the window was created if that is shorter. */
+  /**
+   * Forgets the earlier arrivals and service times if the mix of tasks has changed. Otherwise many short tasks would
+   * hide the long ones that follow, and their rate would be multiplied by the wrong service time.
+   */
+  followMix(nowMs: number): void {
+    const all = this.#sums(nowMs, SERVICE_SPAN_S * 1_000);
+    const newest = this.#sums(nowMs, MIX_SPAN_MS);
+    const recent = meanOf(newest);
+    const earlier = meanOf({
+      count: all.count - newest.count,
+      sum: all.sum - newest.sum,
+      squares: all.squares - newest.squares,
+      concurrency: all.concurrency - newest.concurrency,
+    });
+    if (Math.min(recent.count, earlier.count) < MIX_COUNT_MIN) return;
+    const [short, long] = recent.meanMs < earlier.meanMs ? [recent, earlier] : [earlier, recent];
+    const marginMs = MIX_SIGMAS * Math.hypot(standardError(recent), standardError(earlier));
+    const factor = MIX_FACTOR * Math.max(1, long.concurrency / short.concurrency);
+    if (long.meanMs > factor * short.meanMs && long.meanMs - short.meanMs > marginMs)
+      this.#sinceMs = (Math.floor(nowMs / 1_000) + 1) * 1_000 - MIX_SPAN_MS;
+  }
+
+  /** Returns arrivals per second over the span, or over the time of the current mix if that is shorter. */
   rate(nowMs: number, spanMs: number): number {
-    const coveredMs = Math.max(1_000, Math.min(spanMs, nowMs - this.sinceMs));
+    const coveredMs = Math.max(1_000, Math.min(spanMs, nowMs - this.#sinceMs));
     return (this.#arrivals.sum(nowMs, coveredMs) * 1_000) / coveredMs;
   }
 
   /** Returns the count, mean and variability of the service times in the last `spanMs` (at most 30 s). */
   service(nowMs: number, spanMs: number): Mean {
-    const [count = 0, sum = 0, squares = 0] = this.#services.sums(nowMs, spanMs);
-    return meanOf({ count, sum, squares });
+    return meanOf(this.#sums(nowMs, spanMs));
   }
 
   /** Shape of the distribution of service times in the last 30 s. */
@@ -72,7 +112,7 @@ export class LoadWindow {
     const { count, meanMs, cv2 } = this.service(nowMs, SERVICE_SPAN_S * 1_000);
     // Each part is a service time in ms and the fraction of tasks that took about that long.
     const parts: [number, number][] = [];
-    this.#serviceBuckets.sums(nowMs, SERVICE_SPAN_S * 1_000).forEach((bucketCount, bucket) => {
+    this.#serviceBuckets.sums(nowMs, this.#ofMix(nowMs, SERVICE_SPAN_S * 1_000)).forEach((bucketCount, bucket) => {
       if (bucketCount > 0) parts.push([middleMs(bucket), bucketCount / count]);
     });
     return { meanMs: Math.max(meanMs, LOWEST_MS), cv2, parts };
@@ -86,6 +126,17 @@ export class LoadWindow {
     if (total === 0) return null;
     let cumulative = 0;
     return middleMs(sums.findIndex((count) => (cumulative += count) >= total * 0.95));
+  }
+
+  #sums(nowMs: number, spanMs: number): ServiceSums {
+    const [count = 0, sum = 0, squares = 0, concurrency = 0] = this.#services.sums(nowMs, this.#ofMix(nowMs, spanMs));
+    return { count, sum, squares, concurrency };
+  }
+
+  /** Shortens a span to the whole seconds of the current mix. */
+  #ofMix(nowMs: number, spanMs: number): number {
+    const seconds = 1 + Math.floor(nowMs / 1_000) - Math.floor(this.#sinceMs / 1_000);
+    return Math.min(spanMs, Math.max(1, seconds) * 1_000);
   }
 }
 

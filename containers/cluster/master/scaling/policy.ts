@@ -5,7 +5,8 @@
  */
 import { lateWithoutQueueing, rateSustained, serversNeeded, type ServiceShape } from '../../algorithms/erlang.ts';
 import type { AutoscalerSettings, NextTrigger, ScalingVerdict } from '../../../shared/protocol/autoscaler.ts';
-import { NO_CONTENTION, boundOf, contentionAfter, type ServiceAt } from './contention.ts';
+import { NO_CONTENTION, boundOf, contentionAfter } from './contention.ts';
+import type { ServiceAt } from './service-by-load.ts';
 
 export type ScalingInputs = {
   nowMs: number;
@@ -144,8 +145,9 @@ function sizeForThroughput(
   const hasScaledDown = choice.desired < current;
   const isIdle = busyWorkers === 0 && inputs.queued === 0;
   if (hasScaledDown || isIdle) return choice;
-  const bound = contentionBound(inputs, memory, false);
-  return bound <= current ? capForContention(memory, settings, bound, null) : { ...choice, verdict: 'unachievable' };
+  const bound = contentionBound(inputs, memory);
+  const isCapped = memory.contention.phase === 'capped' && bound <= current;
+  return isCapped ? capForContention(memory, settings, bound, null) : { ...choice, verdict: 'unachievable' };
 }
 
 /**
@@ -183,8 +185,8 @@ function sizeForLatency(
   else if (extra > 0) scaleUpReason = 'late';
   // Hysteresis: the pool is smaller than `need`, but not by enough to trigger a scale-up.
   if (scaleUpReason === null) return { ...scaleDown(memory, inputs, settings), need };
-  if (current >= maximum) return { desired: current, verdict: 'at-maximum', need };
-  const bound = contentionBound(inputs, memory, true);
+  const bound = contentionBound(inputs, memory);
+  if (current >= maximum && bound >= maximum) return { desired: current, verdict: 'at-maximum', need };
   if (bound <= current) return capForContention(memory, settings, bound, need);
   return { ...scaleUp(memory, inputs, Math.min(maximum, bound, need), scaleUpReason), need };
 }
@@ -211,25 +213,15 @@ export function keepForBacklog(
  * Updates the CPU contention state in `memory`. Returns the maximum worker count that it allows, or Infinity if there
  * is no cap.
  */
-function contentionBound(
-  { nowMs, slots, serviceAt }: ScalingInputs,
-  memory: ScalingRuleState,
-  needsMoreWorkers: boolean,
-): number {
+function contentionBound({ nowMs, slots, serviceAt }: ScalingInputs, memory: ScalingRuleState): number {
   const { desired, contention } = memory;
-  memory.contention = contentionAfter(contention, {
-    nowMs,
-    desired,
-    concurrency: desired * slots,
-    serviceAt,
-    needsMoreWorkers,
-  });
-  return boundOf(memory.contention) ?? Number.POSITIVE_INFINITY;
+  memory.contention = contentionAfter(contention, { nowMs, desired, concurrency: desired * slots, serviceAt });
+  return boundOf(memory.contention, nowMs);
 }
 
 /**
  * Lowers the desired worker count to `bound`, the most that CPU contention allows. This also removes workers that were
- * added on trial and did not help.
+ * added on trial and did not help. Contention is reported only once a trial has confirmed it.
  */
 function capForContention(
   memory: ScalingRuleState,
@@ -238,7 +230,7 @@ function capForContention(
   need: number | null,
 ): ScalingChoice {
   memory.desired = Math.max(settings.minimum, Math.min(memory.desired, bound));
-  return { desired: memory.desired, verdict: 'contention', need };
+  return { desired: memory.desired, verdict: memory.contention.phase === 'capped' ? 'contention' : 'learning', need };
 }
 
 /**

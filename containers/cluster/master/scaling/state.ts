@@ -1,9 +1,9 @@
 /** The autoscaler's state, with its measurements of requests. It is not persisted. */
 import type { AutoscalerSettings, NextTrigger, ScalingVerdict } from '../../../shared/protocol/autoscaler.ts';
-import { ServiceByLoad } from './contention.ts';
 import { LoadWindow } from './load-window.ts';
 import type { Members, WorkerMember } from '../workers/worker-member.ts';
 import type { MonitorEvent } from '../../../shared/protocol/stream.ts';
+import { ServiceByLoad } from './service-by-load.ts';
 import { ScalingRuleState, type ScalingInputs, type ScalingRule } from './policy.ts';
 
 /**
@@ -14,6 +14,7 @@ export type PromotionTiming = { neededAtMs: number; wasStandby: boolean; firstDi
 
 export class Scaling {
   window: LoadWindow;
+  /** Service times since `memory.contention` entered its current phase. */
   byLoad = new ServiceByLoad();
   /** State that the scaling rule keeps between decisions, including the desired worker count. */
   memory: ScalingRuleState;
@@ -64,23 +65,33 @@ const SERVICE_COUNT_MIN = 10;
 const RECOMPUTE_EVERY_MS = 250;
 const SERVICE_SPAN_MS = 30_000;
 
-/** Records how long a request occupied its worker. `concurrency`: number of tasks that were leased when it ended. */
+/** `concurrency` is the number of tasks that were leased when the task ended. */
+type ServedTask = { worker: string; taskClass: string; heldMs: number; concurrency: number };
+
+/** Records how long a request occupied its worker. */
 export function recordServiceTime(
   { window, byLoad, served }: Scaling,
-  { worker, heldMs, concurrency }: { worker: string; heldMs: number; concurrency: number },
+  { worker, taskClass, heldMs, concurrency }: ServedTask,
   nowMs: number,
 ): void {
   const servedBefore = served.get(worker) ?? 0;
   served.set(worker, servedBefore + 1);
   if (servedBefore < COLD_REQUESTS) return;
-  window.served(nowMs, heldMs);
-  byLoad.add(concurrency, heldMs, nowMs);
+  window.served(nowMs, heldMs, concurrency);
+  byLoad.add(taskClass, concurrency, heldMs, nowMs);
+}
+
+/** Discards the service times by load, when the test for contention enters a new phase. */
+export function restartServiceByLoad(scaling: Scaling): void {
+  scaling.byLoad = new ServiceByLoad();
+  scaling.slow.serviceAt = [];
 }
 
 /** Returns the slow-changing measurements, recomputing them if stale. */
 export function slowMeasurements(scaling: Scaling, nowMs: number): Scaling['slow'] {
   if (nowMs - scaling.slow.atMs < RECOMPUTE_EVERY_MS) return scaling.slow;
   const { window } = scaling;
+  window.followMix(nowMs);
   scaling.slow = {
     atMs: nowMs,
     rate60: window.rate(nowMs, 60_000),

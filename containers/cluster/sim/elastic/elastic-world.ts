@@ -5,6 +5,8 @@
 import { createRandom } from '../../../shared/algorithms/seeded-random.ts';
 import { autoscalerDefaults } from '../../../shared/protocol/autoscaler.ts';
 import type { AutoscalerSettings, ScalingDecision } from '../../../shared/protocol/autoscaler.ts';
+import { TASK_KINDS, type TaskKind, type WorkPayload } from '../../../shared/protocol/tasks.ts';
+import { drawServiceMs } from '../../worker/kinds/work.ts';
 import type { LeaseToken, TaskAssignment } from '../../protocol/compute-messages.ts';
 import { NO_VITALS } from '../../../shared/protocol/heartbeat.testing.ts';
 import { rebuildState, stepMaster } from '../../master/decisions/core.ts';
@@ -16,12 +18,20 @@ import { defaultSettings } from '../../master/queue/settings.ts';
 import { inFlightOf } from '../../master/queue/task-queue.ts';
 import { SimEventQueue } from '../event-queue.ts';
 
+/** A kind of task, and the time that it takes on an idle machine. */
+export type SimTask = { kind: TaskKind; serviceMs: number; distribution: WorkPayload['distribution'] };
+
 export type ElasticOptions = {
   seed: number;
   seconds: number;
   /** Arrivals per second, `s` seconds into the run. */
   rateAt(s: number): number;
+  /** Mean of the exponentially distributed service times, unless `taskAt` is given. */
   serviceMs: number;
+  /** The task that arrives `s` seconds into the run. */
+  taskAt?(s: number): SimTask;
+  /** Mean time by which other programs on the machine delay a task that starts `s` seconds into the run. */
+  delayMsAt?(s: number): number;
   /** Mean time from launching a worker until it connects. Each launch varies by up to ± 30 %. */
   startMs: number;
   autoscaler: Partial<AutoscalerSettings>;
@@ -126,8 +136,12 @@ export class ElasticWorld {
 
   isPanelAway(): boolean {
     const { panelDown } = this.options;
-    const s = (this.nowMs - START_MS) / 1_000;
+    const s = this.#seconds();
     return panelDown !== undefined && s >= panelDown.fromS && s < panelDown.toS;
+  }
+
+  #seconds(): number {
+    return (this.nowMs - START_MS) / 1_000;
   }
 
   #every(ms: number, run: () => void): void {
@@ -148,7 +162,7 @@ export class ElasticWorld {
       this.#events.add(atMs, () => {
         // To get a varying arrival rate, draw arrivals at the peak rate and keep each with the probability current rate
         // / peak rate (thinning).
-        if (arrivals.chance(rateAt((this.nowMs - START_MS) / 1_000) / peak)) this.#submit();
+        if (arrivals.chance(rateAt(this.#seconds()) / peak)) this.#submit();
         next();
       });
     };
@@ -159,7 +173,10 @@ export class ElasticWorld {
     this.#lastRequest += 1;
     const request = this.#lastRequest;
     this.#inFlight.set(request, this.nowMs);
-    const spec = { id: `r${request}`, kind: 'work' as const, form: 'kind' as const, payload: {}, keyed: false };
+    const { serviceMs, taskAt } = this.options;
+    const { kind, ...times } = taskAt?.(this.#seconds()) ?? { kind: 'work', serviceMs, distribution: 'exponential' };
+    const payload: WorkPayload = { ...times, as: 'sleep' };
+    const spec = { id: `r${request}`, kind, form: 'kind' as const, payload, keyed: false };
     this.#dispatch({ kind: 'submit', request, spec, wait: true, queue: true });
   }
 
@@ -208,11 +225,13 @@ export class ElasticWorld {
     else if (message.t === 'tasks') for (const assignment of message.tasks) this.#runTask(worker, assignment);
   }
 
-  #runTask(worker: ElasticWorker, { task, token }: TaskAssignment): void {
-    const { serviceMs: meanMs, cores = Number.POSITIVE_INFINITY } = this.options;
+  #runTask(worker: ElasticWorker, { task, token, payload }: TaskAssignment): void {
+    const { delayMsAt, cores = Number.POSITIVE_INFINITY } = this.options;
     let concurrency = 1;
     for (const { running } of this.workers.values()) concurrency += running.size;
-    const serviceMs = this.#random.exponential(meanMs) * Math.max(1, concurrency / cores) + DISPATCH_MS;
+    const idleMs = drawServiceMs(payload as WorkPayload, this.#random.next);
+    const delayMs = delayMsAt === undefined ? 0 : this.#random.exponential(delayMsAt(this.#seconds()));
+    const serviceMs = idleMs * Math.max(1, concurrency / cores) + delayMs + DISPATCH_MS;
     worker.running.set(String(token), token);
     this.#later(worker, serviceMs, () => {
       // The task was cancelled in the meantime.
@@ -279,7 +298,7 @@ export class ElasticWorld {
     this.#lastLink += 1;
     worker.link = this.#lastLink;
     const { node, standby, incarnation, link, running } = worker;
-    const info = { capacity: 1, kinds: ['work'], probe: node, standby, holding: [...running.values()] };
+    const info = { capacity: 1, kinds: [...TASK_KINDS], probe: node, standby, holding: [...running.values()] };
     this.#dispatch({ kind: 'hello', link, node, incarnation, info });
     this.#beat(worker);
   }

@@ -70,9 +70,9 @@ describe('service times that rise with the number of workers', () => {
     const { decisions } = ran({ ...jump, seed, cores: 3, autoscaler });
     const first = decisions.findIndex(({ verdict }) => verdict === 'contention');
     expect(first).toBeGreaterThan(0);
-    const { to: ceiling = 0, facts, from } = decisions[first] ?? {};
-    expect(from).toBe(ceiling);
-    expect(facts?.need).toBeGreaterThan(ceiling);
+    const { to: ceiling = 0, from } = decisions[first] ?? {};
+    // The workers of the trial that confirmed it are removed.
+    expect(from).toBeGreaterThan(ceiling);
     // Later attempts scale up by 50% and are rolled back.
     expect(Math.max(...decisions.slice(first).map(({ to }) => to))).toBeLessThanOrEqual(Math.ceil(ceiling * 1.5));
     expect(ceiling).toBeLessThan(40);
