@@ -38,3 +38,16 @@ test('the autoscaler keeps a standby, promotes it under load and logs the reason
     await expect(page.getByRole('table', { name: 'Decisions' })).toContainText('fewer workers have been enough');
   });
 });
+
+test('Run a step load turns the autoscaler on, and the pool grows after short tasks', async ({ own, openWindow }) => {
+  const { panel, api } = await own.start({ args: ['--workers', '1', '--datanodes', '1'] });
+  for (let sent = 0; sent < 100; sent++) await api.calculate('1 + 2');
+  const window = await openWindow(panel);
+  await window.open('Autoscaling');
+  const { page } = window;
+  await page.getByRole('button', { name: 'Run a step load' }).click();
+  await expect(page.getByRole('switch', { name: 'Autoscaler' })).toBeChecked();
+  await expect(page.getByRole('table', { name: 'Decisions' })).toContainText(/1 → \d+ workers: /);
+  await page.getByRole('button', { name: 'Stop the test' }).click();
+  await expect(page.getByRole('button', { name: 'Run a step load' })).toBeEnabled();
+});

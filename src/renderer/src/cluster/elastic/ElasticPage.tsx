@@ -1,5 +1,5 @@
 /** Autoscaling page: worker count, scaling decisions, load balancing and the autoscaler's settings. */
-import { Progress, Select } from '@mantine/core';
+import { Button, Progress, Select } from '@mantine/core';
 import { useMemo } from 'react';
 import {
   autoscalerBody,
@@ -13,6 +13,10 @@ import type { BalancerState, WorkerLoad } from '#protocol/stream.ts';
 import { fixed, formatElapsed, formatCount, formatMs, formatRate, formatPercent } from '#core/shared/format.ts';
 import { formatClock } from '../../shared/ui/format-clock.ts';
 import { callPanel } from '../../shared/actions.ts';
+import { presetDraft } from '../../shared/features/load/draft.ts';
+import { loadStore, startDraft } from '../../shared/features/load/load-store.ts';
+import { StopTest, useRunningTest } from '../../shared/parts/RunningTest.tsx';
+import { useIsLive } from '../../shared/player/playback.ts';
 import { t } from '../messages/i18n.ts';
 import { NodeChip } from '../../shared/parts/NodeChip.tsx';
 import { ParametersForm } from '../parts/ParametersForm.tsx';
@@ -23,7 +27,7 @@ import {
   describeCurrentVerdict,
   isChange,
 } from '../../shared/parts/describe-scaling.ts';
-import { fireAndForget } from '../../shared/event-handlers.ts';
+import { fireAndForget, onSingleClick } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { elasticNow, trafficFractions, type ExplainedTrace } from '../../shared/stores/elastic-store.ts';
 import { useEvents, useNode } from '../../shared/stores/cluster-store.ts';
@@ -47,7 +51,7 @@ export function ElasticPage() {
       aside={autoscaler && <AutoscalerToggle autoscaler={autoscaler} />}
     >
       <div className="split">
-        <Section title={t('elastic.over-time')}>
+        <Section title={t('elastic.over-time')} aside={autoscaler && <StepLoad />}>
           {autoscaler && <CurrentVerdict autoscaler={autoscaler} />}
           <WorkerCharts />
         </Section>
@@ -82,6 +86,25 @@ function AutoscalerToggle({ autoscaler: { active, settings } }: { autoscaler: Au
         onChange={(checked) => fireAndForget(callPanel('autoscaler.set', { enabled: checked }))}
       />
     </>
+  );
+}
+
+/** Turns the autoscaler on and runs the Load page's step load, which needs more workers with each step. */
+async function runStepLoad(): Promise<void> {
+  if ((await callPanel('autoscaler.set', { enabled: true })) === undefined) return;
+  const draft = presetDraft('steps');
+  loadStore.setState({ draft });
+  await startDraft(draft, null);
+}
+
+function StepLoad() {
+  const running = useRunningTest();
+  const isLive = useIsLive();
+  if (running === 'load') return <StopTest test="load" />;
+  return (
+    <Button variant="filled" disabled={running !== undefined || !isLive} onClick={onSingleClick(runStepLoad)}>
+      {t('elastic.step-load')}
+    </Button>
   );
 }
 

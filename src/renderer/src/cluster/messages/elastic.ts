@@ -25,10 +25,11 @@ export const elastic = {
     'Gráficos de los workers: las flechas mueven el cursor',
   ],
   'elastic.no-load': [
-    'Turn it on and start a load test. Demo traffic does not count here.',
-    'Activez-le et lancez un test de charge. Le trafic de démo ne compte pas ici.',
-    'Enciéndalo e inicie una prueba de carga. El tráfico de demo no cuenta aquí.',
+    'A step load turns it on and sends 20, 50, then 100 requests/s. Demo traffic does not count here.',
+    'Une charge par paliers l’active et envoie 20, 50, puis 100 requêtes par seconde. Le trafic de démo ne compte pas ici.',
+    'Una carga por escalones lo enciende y envía 20, 50 y luego 100 peticiones por segundo. El tráfico de demo no cuenta aquí.',
   ],
+  'elastic.step-load': ['Run a step load', 'Lancer une charge par paliers', 'Lanzar una carga por escalones'],
   'elastic.cursor-none': [
     'Hover over a chart to read its values. Dotted lines are decisions.',
     'Survolez un graphique pour lire ses valeurs. Les lignes pointillées sont des décisions.',

@@ -18,14 +18,14 @@ export const loadOutcome = {
     'Superada: el 95 % de las {offered} peticiones se respondió en {p95}.',
   ],
   'load.summary.fail': [
-    'Too slow or too many errors: {ok} of {offered} succeeded, p95 {p95}.',
-    'Trop lent ou trop d’erreurs : {ok} réponses sur {offered}, p95 {p95}.',
-    'Demasiado lento o con demasiados errores: {ok} de {offered} respondidas, p95 {p95}.',
+    'Too slow or too many errors: {ok} of {offered} succeeded{p95, select, none {} other {, p95 {p95}}}.',
+    'Trop lent ou trop d’erreurs : {ok} réponses sur {offered}{p95, select, none {} other {, p95 {p95}}}.',
+    'Demasiado lento o con demasiados errores: {ok} de {offered} respondidas{p95, select, none {} other {, p95 {p95}}}.',
   ],
   'load.summary.inconclusive': [
-    'Inconclusive: {ok} of {offered} requests succeeded, p95 {p95}.',
-    'Non concluant : {ok} requêtes réussies sur {offered}, p95 {p95}.',
-    'No concluyente: {ok} de {offered} peticiones correctas, p95 {p95}.',
+    'Inconclusive: {ok} of {offered} requests succeeded{p95, select, none {} other {, p95 {p95}}}.',
+    'Non concluant : {ok} requêtes réussies sur {offered}{p95, select, none {} other {, p95 {p95}}}.',
+    'No concluyente: {ok} de {offered} peticiones correctas{p95, select, none {} other {, p95 {p95}}}.',
   ],
   'load.summary.invalid': [
     'Invalid: the results do not reflect the target.',
@@ -33,9 +33,9 @@ export const loadOutcome = {
     'No válida: los resultados no reflejan el objetivo.',
   ],
   'load.summary.none': [
-    '{ok} of {offered} requests succeeded, 95 % within {p95}.',
-    '{ok} requêtes sur {offered} ont reçu leur réponse, 95 % en {p95}.',
-    'Se respondieron {ok} de {offered} peticiones, el 95 % en {p95}.',
+    '{ok} of {offered} requests succeeded{p95, select, none {} other {, 95 % within {p95}}}.',
+    '{ok} requêtes sur {offered} ont reçu leur réponse{p95, select, none {} other {, 95 % en {p95}}}.',
+    'Se respondieron {ok} de {offered} peticiones{p95, select, none {} other {, el 95 % en {p95}}}.',
   ],
   'load.summary.all-failed': [
     'All {offered} requests failed.',

@@ -30,7 +30,7 @@ import {
   type Preset,
 } from './draft.ts';
 import { translateReport } from './export-run.ts';
-import { changeDraft, loadStore, startLoad, useLoad } from './load-store.ts';
+import { changeDraft, loadStore, startDraft, useLoad } from './load-store.ts';
 import { fitToProject, portTargets, type PortTarget } from './project-targets.ts';
 
 export function PlanForm() {
@@ -47,8 +47,7 @@ export function PlanForm() {
   const host = plan === null ? null : remoteHost(plan.target);
   const needsCluster = draft.target !== 'http' && !hasCluster;
   const start = (): void => {
-    const seededPlan = readDraft(draft, crypto.randomUUID().slice(0, 8)).plan;
-    if (seededPlan !== null) fireAndForget(startLoad(seededPlan, draft.name, host === null ? null : typedHost));
+    fireAndForget(startDraft(draft, host === null ? null : typedHost));
   };
   return (
     <form className="stack scroll" aria-label={t('load.set-up')} onSubmit={onFormSubmit(start)}>
@@ -71,8 +70,8 @@ export function PlanForm() {
             <DraftInput fields={fields} name="name" label={t('field.name')} placeholder={t('load.name-hint')} />
           </div>
         </details>
-        <Button variant="subtle" onClick={openLesson}>
-          {t('load.lesson')}
+        <Button variant="subtle" onClick={openScenario}>
+          {t('load.scenario')}
         </Button>
       </div>
       <div className="pad">
@@ -93,7 +92,7 @@ export function PlanForm() {
 }
 
 /** Opens the built-in scenario on coordinated omission. */
-function openLesson(): void {
+function openScenario(): void {
   choose('coordinated-omission.yaml');
   openPage('scenarios');
 }
@@ -144,9 +143,7 @@ function Presets({ presets }: { presets: readonly Preset[] }) {
   return (
     <div className="choices" role="group" aria-label={t('load.cards')}>
       {presets.map((name) => {
-        const preset = presetDraft(name);
-        // In a Compose project, a preset keeps the chosen target.
-        const fitted = isProject ? { ...preset, target: draft.target, url: draft.url } : preset;
+        const fitted = presetDraft(name, isProject ? draft : undefined);
         const card = BEGINNER_PRESETS.find((other) => other === name);
         return (
           <button
@@ -156,7 +153,7 @@ function Presets({ presets }: { presets: readonly Preset[] }) {
             onClick={() => loadStore.setState({ draft: fitted })}
           >
             <strong>{t(`load.preset.${name}`)}</strong>
-            {card && <span className="small dim full">{t(`load.card.${card}`)}</span>}
+            {card && <span className="small dim full">{t(`load.card.${card}`, { rate: fitted.rate })}</span>}
           </button>
         );
       })}

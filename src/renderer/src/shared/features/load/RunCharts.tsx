@@ -30,7 +30,7 @@ type Basis = (typeof BASES)[number];
 
 const OVERVIEW_QUANTILES = [0.5, 0.95];
 
-/** The latencies that the thresholds apply to, with failing seconds shaded and each incident labelled. */
+/** The throughput, and the latencies that the thresholds apply to. Failing seconds are shaded and incidents labelled. */
 export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: readonly EventImpact[] }) {
   const { plan, seconds } = run;
   const [cursor, setCursor] = useState<number | null>(null);
@@ -45,6 +45,7 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
       })),
     [incidents],
   );
+  const unlabelledMarks = useMemo(() => marks.map(({ second, colour }) => ({ second, colour })), [marks]);
   const chosen = useMemo(() => {
     const limited = plan.thresholds.flatMap((limit) => (limit.metric === 'latency' ? limit.quantile : []));
     const shown = [...OVERVIEW_QUANTILES, ...limited];
@@ -54,7 +55,8 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
   const span = useMemo(() => ({ from, to }), [from, to]);
   const view = { run, points, cursor, chosen, basis: basisOf(plan) };
   const legend = (
-    <span className="row end small dim">
+    <span className="row">
+      {translateReport('latency')}
       {[...chosen].map((q) => (
         <span key={q} className="drawn" style={legendStyle(quantileColour(q))}>
           {quantileLabel(q)}
@@ -64,12 +66,14 @@ export function OverviewChart({ run, incidents }: { run: LoadRun; incidents: rea
     </span>
   );
   return (
-    <Section title={t('load.chart.overview')} aside={legend}>
+    <Section title={t('load.chart.overview')}>
+      <RateChart {...{ span, marks, points, cursor }} onPoint={setCursor} />
       <LatencyChart
         {...view}
-        {...{ span, marks, failures }}
+        {...{ span, failures }}
+        marks={unlabelledMarks}
         onPoint={setCursor}
-        caption={null}
+        caption={legend}
         formatTime={axisSeconds}
       />
       <Readout {...view} faults={faultSpans(run.marks)} />
@@ -133,7 +137,6 @@ export function RunCharts({ run, workers }: { run: LoadRun; workers: readonly st
     >
       <Readout run={run} points={points} faults={faults} cursor={cursor} chosen={chosen} basis={runBasis} />
       <LatencyChart {...shared} points={filtered} chosen={chosen} caption={caption} basis={latencyBasis} run={run} />
-      <RateChart {...shared} points={points} />
       <FaultStrip
         spans={faults}
         {...span}
@@ -226,7 +229,7 @@ function LatencyChart({ points, chosen, basis, run, ...shared }: LatencyProps) {
       {...shared}
       seconds={useSeconds(points)}
       label={t('load.chart.latest', { chart: title, values: latest.join(', ') || '–' })}
-      height={230}
+      height={180}
       lines={lines}
       limits={limits}
       axis="log"

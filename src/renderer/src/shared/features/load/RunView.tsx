@@ -57,11 +57,8 @@ const Results = memo(function Results({ run }: { run: LoadRun }) {
   const [showsDetails, setShowsDetails] = useState(false);
   return (
     <>
-      {isOver(state) ? (
-        <RunResult run={run} summary={summary} rerun={rerun} />
-      ) : (
-        <Figures summary={summary} plan={plan} />
-      )}
+      {isOver(state) && <RunResult run={run} summary={summary} rerun={rerun} />}
+      <Figures summary={summary} plan={plan} />
       <OverviewChart run={run} incidents={incidents.rows} />
       {incidents.rows.length > 0 && <IncidentImpactTable {...incidents} />}
       {run.cleanedUp && <p className="hint">{t('load.cleaned-up', run.cleanedUp)}</p>}
@@ -273,7 +270,9 @@ function verdictSentence({ plan, seconds }: LoadRun, summary: LoadSummary): stri
   const isRamp = plan.loop.kind === 'open' && plan.loop.shape.kind === 'ramp';
   const saturatedAt = isRamp && verdict !== 'all-failed' ? saturationRate(seconds) : null;
   if (saturatedAt !== null) return t('load.broke', { rate: formatRate(saturatedAt) });
-  return t(`load.summary.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95: formatMs(p95Ms) });
+  // There is no p95 if more than 5 % of the requests failed.
+  const p95 = p95Ms === null ? 'none' : formatMs(p95Ms);
+  return t(`load.summary.${verdict}`, { ok: formatCount(ok), offered: formatCount(offered), p95 });
 }
 
 /** The most frequent redirect target, if redirects invalidated the run. */

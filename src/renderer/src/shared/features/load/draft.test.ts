@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { loadPlan } from '#core/shared/load/plan-schema.ts';
+import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
+import { peakRate } from '#core/shared/load/arrival-schedule.ts';
 import {
   BEGINNER_PRESETS,
   draftOf,
@@ -9,6 +11,7 @@ import {
   readDraft,
   SHAPES,
   TARGETS,
+  type Preset,
 } from './draft.ts';
 
 describe('a draft', () => {
@@ -39,6 +42,11 @@ describe('a draft', () => {
     if (plan !== null) expect(readDraft(draftOf(plan), 'seed').plan).toEqual(plan);
   });
 
+  test('of a run of calculations has no service time', () => {
+    const { plan } = readDraft({ ...FIRST_DRAFT, work: '' }, 'seed');
+    expect(plan && draftOf(plan).work).toBe('');
+  });
+
   test('reports an error for each invalid field', () => {
     const wrong = { ...FIRST_DRAFT, duration: 'long', thresholds: 'p95', work: '5', shape: 'sine' as const };
     const { plan, problems } = readDraft({ ...wrong, shapeArguments: { ...wrong.shapeArguments, sine: 'x' } }, 'seed');
@@ -51,5 +59,31 @@ describe('a draft', () => {
     expect(readDraft(idle, 'seed')).toMatchObject({ plan: null, problems: { rate: { reason: 'no requests' } } });
     const rising = { ...FIRST_DRAFT.shapeArguments, ramp: '50' };
     expect(readDraft({ ...idle, shape: 'ramp', shapeArguments: rising }, 'seed').plan).not.toBeNull();
+  });
+});
+
+describe('the presets', () => {
+  /** Number of workers that a preset keeps busy at its peak. */
+  function busyWorkers(preset: Preset): number {
+    const { plan } = readDraft(presetDraft(preset), 'seed');
+    if (plan?.target.kind !== 'sync' || plan.loop.kind !== 'open') throw new Error(`${preset} submits no tasks`);
+    return (peakRate(plan.loop, plan.durationMs) * (plan.target.work?.serviceMs ?? 0)) / 1_000;
+  }
+
+  test('the smoke test fits one worker', () => {
+    expect(busyWorkers('gentle')).toBeLessThan(0.7);
+  });
+
+  test('the load test needs every worker of the default cluster, so that a killed one shows', () => {
+    expect(Math.ceil(busyWorkers('busy'))).toBe(DEFAULT_NODES.workers);
+  });
+
+  test.each(['steps', 'break', 'spike'] as const)('%s needs more workers than the default cluster has', (preset) => {
+    expect(busyWorkers(preset)).toBeGreaterThan(DEFAULT_NODES.workers);
+  });
+
+  test('in a project, keep its target and use rates for HTTP', () => {
+    const target = { target: 'http', url: 'http://localhost:9/' } as const;
+    expect(presetDraft('busy', target)).toMatchObject({ ...target, rate: '200' });
   });
 });

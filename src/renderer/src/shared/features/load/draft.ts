@@ -62,9 +62,15 @@ export type Draft = {
   quitAtEnd: boolean;
 };
 
+/**
+ * The presets' task takes as long as the demo traffic's, on average. A worker finishes 19 a second, so the rates below
+ * are sized for the default cluster: `gentle` fits one worker, `busy` needs all three, and `steps` needs more.
+ */
+const PRESET_WORK = '50ms,exponential';
+
 export const FIRST_DRAFT: Draft = {
   target: 'sync',
-  work: '',
+  work: PRESET_WORK,
   url: 'http://127.0.0.1:8080/',
   method: 'GET',
   headers: '',
@@ -72,15 +78,15 @@ export const FIRST_DRAFT: Draft = {
   isBase64: false,
   insecure: false,
   loop: 'open',
-  rate: '20',
+  rate: '10',
   shape: 'poisson',
   shapeArguments: {
     constant: '',
     poisson: '',
-    step: '200@10s,300@20s',
-    ramp: '2000',
-    spike: '500@20s+5s',
-    sine: '50@20s',
+    step: '50@10s,100@20s',
+    ramp: '120',
+    spike: '100@20s+5s',
+    sine: '5@20s',
   },
   users: '1',
   think: '0ms',
@@ -99,6 +105,7 @@ export const OTHER_PRESETS = ['row', 'row-quit', 'steps', 'spike', 'records'] as
 export type Preset = (typeof BEGINNER_PRESETS | typeof OTHER_PRESETS)[number];
 
 const SEQUENTIAL: Partial<Draft> = {
+  work: '',
   loop: 'closed',
   requests: '1000',
   duration: '10min',
@@ -108,12 +115,11 @@ const SEQUENTIAL: Partial<Draft> = {
 
 const PRESET_DRAFTS: Record<Preset, Partial<Draft>> = {
   gentle: {},
-  busy: { rate: '200', duration: '60s' },
-  break: { rate: '20', shape: 'ramp', duration: '60s', warmup: '0s', thresholds: '' },
+  busy: { rate: '45', duration: '60s' },
+  break: { shape: 'ramp', duration: '60s', warmup: '0s', thresholds: '' },
   row: SEQUENTIAL,
   'row-quit': { ...SEQUENTIAL, quitAtEnd: true },
   steps: {
-    work: '50ms',
     rate: '20',
     shape: 'step',
     duration: '90s',
@@ -121,11 +127,21 @@ const PRESET_DRAFTS: Record<Preset, Partial<Draft>> = {
     thresholds: 'p95<500ms',
     shapeArguments: { ...FIRST_DRAFT.shapeArguments, step: '50@30s,100@60s' },
   },
-  spike: { rate: '50', shape: 'spike', duration: '60s', thresholds: 'p95<250ms, p99<1s, errors<1%' },
+  spike: { rate: '20', shape: 'spike', duration: '60s' },
   records: { target: 'record-put', rate: '200', duration: '60s' },
 };
 
-export const presetDraft = (preset: Preset): Draft => ({ ...FIRST_DRAFT, ...PRESET_DRAFTS[preset] });
+/** A project's endpoint is usually much faster than the presets' task. */
+const PROJECT_RATES: Partial<Record<Preset, Partial<Draft>>> = {
+  busy: { rate: '200' },
+  break: { shapeArguments: { ...FIRST_DRAFT.shapeArguments, ramp: '2000' } },
+};
+
+/** In a Compose project, a preset keeps the chosen target, `inProject`. */
+export function presetDraft(preset: Preset, inProject?: Pick<Draft, 'target' | 'url'>): Draft {
+  const draft = { ...FIRST_DRAFT, ...PRESET_DRAFTS[preset] };
+  return inProject ? { ...draft, ...PROJECT_RATES[preset], target: inProject.target, url: inProject.url } : draft;
+}
 
 /**
  * A field's validation error. For an ambiguous number such as `1,000`, `readings` holds its value as a whole number and
@@ -235,9 +251,9 @@ export function draftOf(plan: LoadPlan): Draft {
   return {
     ...FIRST_DRAFT,
     target: target.kind === 'record' ? `record-${target.action}` : target.kind,
-    ...('work' in target && target.work !== null
-      ? { work: `${formatDuration(target.work.serviceMs)},${target.work.distribution}` }
-      : {}),
+    ...('work' in target && {
+      work: target.work === null ? '' : `${formatDuration(target.work.serviceMs)},${target.work.distribution}`,
+    }),
     ...(target.kind === 'http'
       ? {
           url: target.url,

@@ -19,7 +19,7 @@ import { getClient } from '../../bridge.ts';
 import { fireAndForget } from '../../event-handlers.ts';
 import { addFeed, keepReading } from '../../stores/feeds.ts';
 import { openStopDialog } from '../../stores/navigation-store.ts';
-import { FIRST_DRAFT, type Draft } from './draft.ts';
+import { FIRST_DRAFT, readDraft, type Draft } from './draft.ts';
 
 type LoadState = {
   draft: Draft;
@@ -196,6 +196,12 @@ export async function startLoad(
   const started = await callPanel('load.start', { plan, name: name === '' ? null : name, allowRemote });
   if (started) loadStore.setState({ shown: null, comparing: false, quitAfter: quitAtEnd ? started.run : null });
   return started?.run ?? null;
+}
+
+/** Starts a run of a valid draft, with a new seed. */
+export async function startDraft(draft: Draft, allowRemote: string | null): Promise<void> {
+  const { plan } = readDraft(draft, crypto.randomUUID().slice(0, 8));
+  if (plan !== null) await startLoad(plan, draft.name, allowRemote);
 }
 
 export const pauseLoad = (paused: boolean): Promise<unknown> => callPanel('load.pause', { paused });

@@ -185,16 +185,16 @@ export function IncidentImpactTable({ rows, omitted }: ReturnType<typeof inciden
   );
 }
 
-/** The headline figures of a run that has no verdict yet. */
+/** The headline figures of a run. */
 export function Figures({ summary, plan }: { summary: LoadSummary; plan: LoadPlan }) {
   const { offered, failed } = summary;
   const headline = summary[basisOf(plan)];
   // Failed requests have no latency and rank as the slowest. A percentile that falls on a failed request is null.
   const ms = (value: number | null): string =>
     value === null && failed > 0 ? translateReport('among-failed') : formatMs(value);
+  const succeeded = t('load.succeeded', { ok: formatCount(summary.ok), offered: formatCount(offered) });
   const figures = [
-    [translateReport('offered'), formatCount(offered), formatRate(summary.offeredPerSecond)],
-    [translateReport('ok'), formatCount(summary.ok), formatRate(summary.okPerSecond)],
+    [t('load.throughput'), formatRate(summary.okPerSecond), succeeded],
     [translateReport('failed'), formatCount(failed), offered === 0 ? '' : `${fixed((failed / offered) * 100, 2)} %`],
     ['p95', ms(headline.p95Ms), `p50 ${ms(headline.p50Ms)}`],
     ['p99', ms(headline.p99Ms), `${translateReport('max')} ${ms(headline.maxMs)}`],
