@@ -47,23 +47,6 @@ test('the Records page lists a record with its replicas, and deletes it', async 
   expect((await api.records()).records.map(({ key }) => key)).not.toContain('fruit/apple');
 });
 
-test('Go to key stays within the typed prefix', async ({ window, shared: { api } }) => {
-  for (const key of ['go/apple', 'go/berry', 'went/cherry']) await api.put(key, 'sweet');
-  await window.open('Records');
-  const type = (name: string, text: string) => window.page.getByRole('textbox', { name, exact: true }).fill(text);
-  const goTo = async (key: string) => {
-    await type('Go to key', key);
-    await window.page.getByRole('button', { name: 'Go to key' }).click();
-  };
-  await type('Prefix', 'go/');
-  await goTo('go/berry');
-  await expect(window.records.row('go/apple')).toBeHidden();
-  await expect(window.records.row('go/berry')).toBeVisible();
-  await goTo('went/cherry');
-  await expect(window.records.row('go/berry')).toBeHidden();
-  await expect(window.records.row('went/cherry')).toBeHidden();
-});
-
 test('an invalid key shows an error, and the copied curl command reads the record @curl', async ({ window }) => {
   const { record } = window;
   const put = record.form.getByRole('button', { name: 'Put' });

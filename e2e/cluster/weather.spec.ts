@@ -45,7 +45,16 @@ test('a worker looks up a city, datanodes store it, and the window shows the tra
   });
 });
 
-test('several cities are compared, on the chart, the map and in the table', async ({ window }) => {
+test('a misspelt city is not found, which is no outage', async ({ window }) => {
+  await window.open('Weather');
+  const weather = new WeatherPage(window.page);
+  await weather.choose('Demo data');
+  await weather.lookUp('Xyzzyville');
+  await expect(weather.current).toContainText('City not found');
+  await expect(weather.current.getByRole('button', { name: 'Try again' })).toBeHidden();
+});
+
+test('several cities are compared, on the chart and in the table', async ({ window }) => {
   await window.open('Weather');
   const weather = new WeatherPage(window.page);
   await weather.choose('Demo data');
@@ -70,7 +79,6 @@ test('several cities are compared, on the chart, the map and in the table', asyn
   await expect(weather.comparing('Nairobi')).toBeChecked();
   await expect(weather.historyFrom).toContainText(/ of (1 stored value|\d+ stored values), from the records/);
   await expect(window.page.getByRole('img', { name: /^Stored temperatures of .*Nairobi/ })).toBeVisible();
-  await expect(weather.map).toContainText('Nairobi');
   await weather.comparing('Nairobi').click();
   await expect(window.page.getByRole('img', { name: /^Stored temperatures of .*Nairobi/ })).toBeHidden();
   await expectAccessible(window.page, 'what was found');

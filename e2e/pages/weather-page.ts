@@ -11,7 +11,6 @@ export class WeatherPage {
   readonly age: Locator;
   readonly way: Locator;
   readonly table: Locator;
-  readonly map: Locator;
   readonly historyFrom: Locator;
   readonly mirrorState: Locator;
   readonly #page: Page;
@@ -27,7 +26,6 @@ export class WeatherPage {
     this.age = this.current.getByTestId('weather-age');
     this.way = page.getByRole('region', { name: 'Request path' });
     this.table = page.getByRole('table', { name: 'Cities looked up' });
-    this.map = page.getByRole('img', { name: /^Map of the cities/ });
     this.historyFrom = page.getByTestId('history-from');
     this.mirrorState = page.getByTestId('mirror-state');
   }

@@ -84,7 +84,7 @@ test('a teacher opens a lesson, corrects it, opens it again, and shows it to a c
 test('a lesson recorded in the window contains the user’s request', async ({ window }) => {
   const { page, calculator } = window;
   await window.open('Scenarios');
-  await page.getByRole('button', { name: 'Record a lesson' }).click();
+  await page.getByRole('button', { name: 'Record this run' }).click();
   const bar = page.getByRole('region', { name: 'Recording' });
   await bar.getByRole('textbox', { name: 'Name' }).fill('Six times seven');
   await window.open('Topology');

@@ -1,14 +1,14 @@
 /** Top bar: cluster and engine status, active faults, the running test, start and stop, and the command palette button. */
 import { Button, Kbd, Popover } from '@mantine/core';
 import { IconBolt, IconChevronDown, IconPlayerPlay, IconPlayerStop, IconSearch } from 'virtual:icons';
-import { hasFinished } from '#core/shared/state/cluster-snapshot.ts';
+import { hasFinished, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { closeProject, startCluster } from '../../shared/actions.ts';
 import { healFaults } from '../../shared/fault-actions.ts';
 import { t } from '../../shared/messages/i18n.ts';
 import { usePage } from '../pages.ts';
 import { ActiveFaults } from '../../shared/parts/ActiveFaults.tsx';
-import { isNodeDown } from '../../shared/parts/display-state.ts';
+import { displayStateOf, isNodeDown, isNodeUp } from '../../shared/parts/display-state.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { useIsLive } from '../../shared/player/playback.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
@@ -52,9 +52,9 @@ export function TopBar() {
 
 function Phase() {
   const { phase, name, nodes, engineLost, startingSinceMs, readyTookMs } = useCluster((snapshot) => snapshot);
-  const ready = nodes.filter((node) => node.state === 'ready').length;
+  const ready = nodes.filter(isNodeUp).length;
   const readySinceMs = startingSinceMs === null || readyTookMs === null ? null : startingSinceMs + readyTookMs;
-  const down = nodes.filter(isNodeDown).map(({ node }) => node);
+  const down = nodes.filter(isNodeDown);
   const isActive = phase === 'running' || phase === 'starting';
   // Show the state as starting during engine detection and the image build, although the cluster does not exist yet.
   const isPreparing = useProgress() !== null && (phase === 'none' || phase === 'stopped');
@@ -96,15 +96,16 @@ function RunningFor({ sinceMs }: { sinceMs: number }) {
  * Button that shows which nodes are down. A click selects them in the inspector, which shows the cause and a Respawn
  * button.
  */
-function DownNodes({ nodes }: { nodes: readonly string[] }) {
+function DownNodes({ nodes }: { nodes: readonly NodeSnapshot[] }) {
+  const [only] = nodes.length === 1 ? nodes : [];
   const show = (): void => {
     openPage('topology');
-    selectNodes(nodes);
+    selectNodes(nodes.map(({ node }) => node));
     showTab('overview');
   };
   return (
     <Button className="outcome" data-tone="retry" onClick={show} data-testid="nodes-down">
-      {nodes.length === 1 ? t('bar.one-down', { node: nodes[0] ?? '' }) : t('bar.down', { count: nodes.length })}
+      {only ? `${only.node} ${t(`state.${displayStateOf(only)}`)}` : t('bar.down', { count: nodes.length })}
     </Button>
   );
 }

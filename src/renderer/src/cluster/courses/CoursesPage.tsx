@@ -145,17 +145,20 @@ function CourseCard({ course }: { course: Course }) {
         {hasCluster && !isOpen && (
           <p className="dim">{t('courses.restarts', { node: course === 'sockets' ? 'headnode' : 'master' })}</p>
         )}
-        <ul className="stack" aria-label={t('courses.curls', { course: t(`course.${course}`) })}>
-          {curlsOf(course, addresses).map((curl) => (
-            <li key={curl}>
-              <code className="mono">
-                <CommandText text={curl} />
-              </code>
-              {/* Show the copy button only while the course's port is open. */}
-              {isReachable && <CopyCurl curl={curl} />}
-            </li>
-          ))}
-        </ul>
+        <details>
+          <summary>{t('courses.curls')}</summary>
+          <ul className="stack">
+            {curlsOf(course, addresses).map((curl) => (
+              <li key={curl}>
+                <code className="mono">
+                  <CommandText text={curl} />
+                </code>
+                {/* Show the copy button only while the course's port is open. */}
+                {isReachable && <CopyCurl curl={curl} />}
+              </li>
+            ))}
+          </ul>
+        </details>
         {course === 'salad' && hasCluster && <MasterSwitch setting="native" />}
         {course === 'elastic' && hasCluster && <MasterSwitch setting="quit-stops" />}
         <div className="row">

@@ -28,7 +28,7 @@ import { Page, Section } from '../../shared/ui/layout.tsx';
 import { NodeSuspicion } from './NodeSuspicion.tsx';
 import { PhiGauge } from './PhiGauge.tsx';
 import { beatTicks, missedBeats } from './beat-scale.ts';
-import { latestCountdown } from './countdown.ts';
+import { isOverdue, latestCountdown } from './countdown.ts';
 import styles from './heartbeats.module.css';
 import { verdictsIn, type MonitorVerdict } from './verdicts.ts';
 
@@ -113,7 +113,7 @@ function phiOf({ phi, threshold }: MonitorVerdict): string {
 }
 
 /**
- * Table of each node's heartbeats, with the time left until it would be suspected and until it would be probed to
+ * Table of each node's heartbeats, with the time left until an overdue node is suspected and until it is probed to
  * confirm its death.
  */
 function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
@@ -129,10 +129,11 @@ function MemberTable({ members }: { members: readonly NodeSnapshot[] }) {
     title: t(`heartbeats.${which}-in`),
     hint: t(`hint.${which}-in`),
     cell: (node) => {
-      const deadline = latestCountdown(node)?.[which];
-      if (deadline === undefined) return null;
-      const left = node.state === 'dead' ? '–' : formatElapsed(deadline.leftMs);
-      return <PhiGauge {...deadline} label={label} text={left} />;
+      const countdown = latestCountdown(node);
+      if (countdown === undefined) return null;
+      const deadline = countdown[which];
+      const isCounting = node.state !== 'dead' && isOverdue(countdown);
+      return <PhiGauge {...deadline} label={label} text={isCounting ? formatElapsed(deadline.leftMs) : '–'} />;
     },
   });
   return (

@@ -23,7 +23,7 @@ import { legendStyle } from '../../shared/ui/canvas.ts';
 import { Section } from '../../shared/ui/layout.tsx';
 import { GUTTER, RIGHT } from '../../shared/ui/plot.ts';
 import { phiMax, STRIP_SPAN_MS } from './beat-scale.ts';
-import { latestCountdown, parametersOf, type Countdown } from './countdown.ts';
+import { isOverdue, latestCountdown, parametersOf, type Countdown } from './countdown.ts';
 import { gapHistogram } from './gap-histogram.ts';
 
 export function NodeSuspicion({ node }: { node: NodeSnapshot }) {
@@ -74,7 +74,7 @@ function Deadlines({ countdown }: { countdown: Countdown }) {
         properties={DEADLINES.map((which) => {
           const { afterMs, leftMs } = countdown[which];
           const left = leftMs === 0 ? t('countdown.due') : formatElapsed(leftMs);
-          const text = `${left}, ${t('countdown.after', { after: formatMs(afterMs) })}`;
+          const text = isOverdue(countdown) ? `${left}, ${t('countdown.after', { after: formatMs(afterMs) })}` : '–';
           return [t(`heartbeats.${which}-in`), text, t(`hint.${which}-in`)];
         })}
       />

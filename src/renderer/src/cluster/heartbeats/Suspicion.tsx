@@ -5,7 +5,7 @@ import { t } from '../messages/i18n.ts';
 import { useSamplesTick } from '../../shared/stores/samples-store.ts';
 import { PropertyList } from '../../shared/ui/PropertyList.tsx';
 import { PhiGauge } from './PhiGauge.tsx';
-import { latestCountdown } from './countdown.ts';
+import { isOverdue, latestCountdown } from './countdown.ts';
 
 /**
  * Shows the time left until the node would be suspected and until it would be probed to confirm its death. Renders
@@ -23,7 +23,7 @@ export function Suspicion({ node }: { node: NodeSnapshot }) {
           key={which}
           {...countdown[which]}
           label={t(which === 'suspect' ? 'heartbeats.phi-route' : 'heartbeats.phi-dead')}
-          text={formatElapsed(countdown[which].leftMs)}
+          text={isOverdue(countdown) ? formatElapsed(countdown[which].leftMs) : '–'}
         />,
         t(`hint.${which}-in`),
       ])}

@@ -46,6 +46,9 @@ export function countdownOf(suspicion: Suspicion, parameters: Thresholds): Count
   };
 }
 
+/** Whether the next heartbeat is later than its normal variation explains. */
+export const isOverdue = ({ silentMs, meanMs, sigmaMs }: Countdown): boolean => silentMs > meanMs + sigmaMs;
+
 /**
  * Returns the failure detector parameters of the node's monitor (master or headnode), or undefined until that monitor
  * has reported them.

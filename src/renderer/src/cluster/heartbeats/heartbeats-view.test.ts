@@ -4,7 +4,7 @@ import type { MonitorEvent } from '#protocol/stream.ts';
 import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
 import { recordSample } from '../../shared/stores/samples-store.ts';
 import { missedBeats, phiMax } from './beat-scale.ts';
-import { countdownOf, latestCountdown } from './countdown.ts';
+import { countdownOf, isOverdue, latestCountdown } from './countdown.ts';
 import { gapHistogram } from './gap-histogram.ts';
 import { verdictsIn } from './verdicts.ts';
 
@@ -17,6 +17,11 @@ describe('countdown', () => {
     expect(silentMs).toBe(400);
     expect(phi(silentMs + suspect.leftMs, 1_000, 200)).toBeCloseTo(8, 1);
     expect(phi(silentMs + dead.leftMs, 3_000, 200)).toBeCloseTo(12, 1);
+  });
+
+  test('is shown only once a heartbeat is overdue', () => {
+    const after = (lastBeatAgoMs: number) => isOverdue(countdownOf({ ...suspicion, lastBeatAgoMs }, parameters));
+    expect([400, 1_100, 1_300].map(after)).toEqual([false, false, true]);
   });
 
   test('stops at zero', () => {

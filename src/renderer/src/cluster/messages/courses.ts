@@ -30,11 +30,7 @@ export const courses = {
     'une fois les ports publiés',
     'cuando se publiquen sus puertos',
   ],
-  'courses.curls': [
-    'Example requests for {course}',
-    'Exemples de requêtes pour {course}',
-    'Peticiones de ejemplo para {course}',
-  ],
+  'courses.curls': ['Example requests', 'Exemples de requêtes', 'Peticiones de ejemplo'],
   'courses.open-page': ['{page} page', 'Page {page}', 'Página {page}'],
   'courses.start': ['Start', 'Démarrer', 'Iniciar'],
   'courses.start-of': ['Start {course}', 'Démarrer {course}', 'Iniciar {course}'],

@@ -48,9 +48,9 @@ export const repairs = {
     '{copies, plural, one {# transferencia iniciada} other {# transferencias iniciadas}}',
   ],
   'repair.step.finished': [
-    '{copies, plural, one {# transfer} other {# transfers}} finished: {records} records, {bytes}',
-    '{copies, plural, one {# transfert terminé} other {# transferts terminés}} : {records} enregistrements, {bytes}',
-    '{copies, plural, one {# transferencia terminada} other {# transferencias terminadas}}: {records} registros, {bytes}',
+    '{copies, plural, one {# transfer} other {# transfers}} finished: {count, plural, one {{records} record} other {{records} records}}, {bytes}',
+    '{copies, plural, one {# transfert terminé} other {# transferts terminés}} : {count, plural, one {{records} enregistrement} other {{records} enregistrements}}, {bytes}',
+    '{copies, plural, one {# transferencia terminada} other {# transferencias terminadas}}: {count, plural, one {{records} registro} other {{records} registros}}, {bytes}',
   ],
   'repair.step.abandoned': [
     '{copies, plural, one {# transfer} other {# transfers}} aborted: {reason}',

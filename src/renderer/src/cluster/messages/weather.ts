@@ -40,6 +40,7 @@ export const weather = {
     'Busque una ciudad. Su clima aparece aquí, con el camino de la consulta por el clúster.',
   ],
   'weather.last-known': ['Last known', 'Dernière valeur connue', 'Último valor conocido'],
+  'weather.not-found': ['City not found', 'Ville introuvable', 'Ciudad no encontrada'],
   'weather.refused': ['Currently unavailable', 'Indisponible pour l’instant', 'No disponible por ahora'],
   'weather.retry-at': ['Try again at {time}.', 'Réessayez à {time}.', 'Inténtelo de nuevo a las {time}.'],
   'weather.quota': [
@@ -87,12 +88,6 @@ export const weather = {
     'L’historique ne peut pas être lu.',
     'No se puede leer el historial.',
   ],
-  'weather.map': [
-    'Map of the cities looked up; the table lists them all',
-    'Carte des villes cherchées ; le tableau les liste toutes',
-    'Mapa de las ciudades buscadas; la tabla las lista todas',
-  ],
-  'weather.map-title': ['Map', 'Carte', 'Mapa'],
   'weather.cities': ['Cities looked up', 'Villes cherchées', 'Ciudades buscadas'],
   'weather.compare': ['Compare {city}', 'Comparer {city}', 'Comparar {city}'],
   'weather.compare-head': ['Chart', 'Graphique', 'Gráfico'],

@@ -30,9 +30,9 @@ export function CalculatorBox() {
       aria-label={t('calculator.title')}
       onSubmit={onFormSubmit(() => expression.trim() !== '' && fireAndForget(calculate(expression)))}
     >
-      <div className="row">
+      <div className="row bottom">
         <TextBox
-          aria-label={t('calculator.expression')}
+          label={t('calculator.expression')}
           value={expression}
           onChange={setExpression}
           maxLength={1_000}
@@ -78,9 +78,9 @@ function RecordBox() {
       aria-label={t('record.title')}
       onSubmit={onFormSubmit(() => canSend && fireAndForget(putRecord(key, value)))}
     >
-      <div className="row">
-        <TextBox aria-label={t('record.key')} value={key} onChange={setKey} w="clamp(90px, 10vw, 130px)" mono />
-        <TextBox aria-label={t('record.value')} value={value} onChange={setValue} w="clamp(100px, 12vw, 150px)" />
+      <div className="row bottom">
+        <TextBox label={t('record.key')} value={key} onChange={setKey} w="clamp(90px, 10vw, 130px)" mono />
+        <TextBox label={t('record.value')} value={value} onChange={setValue} w="clamp(100px, 12vw, 150px)" />
         <Button type="submit" disabled={!canSend}>
           {t('record.put')}
         </Button>

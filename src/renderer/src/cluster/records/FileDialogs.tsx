@@ -1,7 +1,7 @@
 /** Dialogs for exporting records to a file, and for importing them with a preview and per-row results. */
 import { Button, Group, Progress, SegmentedControl, Select } from '@mantine/core';
 import { useMemo, useRef, useState } from 'react';
-import { toOrreryError } from '#protocol/errors.ts';
+import { toOrreryError, type OrreryError } from '#protocol/errors.ts';
 import {
   decodeText,
   detectEncoding,
@@ -14,7 +14,7 @@ import { FILE_FORMATS, type FileFormat } from '#core/cluster/records/record-file
 import { readRecordFile, type ImportRow } from '#core/cluster/records/record-import.ts';
 import { formatBytes, formatCount } from '#core/shared/format.ts';
 import { getClient } from '../../shared/bridge.ts';
-import { describeFailure, failureText } from '../../shared/messages/describe-error.ts';
+import { failureText } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { OpenFile } from '../../shared/parts/buttons.tsx';
 import { fireAndForget } from '../../shared/event-handlers.ts';
@@ -25,6 +25,7 @@ import { Table } from '../../shared/ui/Table.tsx';
 import { TextBox, CheckboxField } from '../../shared/ui/fields.tsx';
 import { Dialog } from '../../shared/ui/layout.tsx';
 import { recordsChanged } from './record-writes.ts';
+import styles from './records.module.css';
 import { exportRecords, importRows, type ExportProgress, type RowOutcome } from './transfer.ts';
 
 type ExportRun = {
@@ -94,7 +95,12 @@ type ExportStatusProps = { state: ExportRun; name: string; isFullExport: boolean
  */
 function ExportStatus({ state: { status, progress, text }, name, isFullExport }: ExportStatusProps) {
   const all = isFullExport ? gaugeOf('headnode', 'records') : undefined;
-  const values = { done: formatCount(progress.records), bytes: formatBytes(progress.bytes), name };
+  const values = {
+    count: progress.records,
+    done: formatCount(progress.records),
+    bytes: formatBytes(progress.bytes),
+    name,
+  };
   return (
     <div className="stack" style={{ minHeight: 40, paddingTop: 12 }} role="status">
       {status === 'running' && all !== undefined && all > 0 && (
@@ -111,6 +117,10 @@ function ExportStatus({ state: { status, progress, text }, name, isFullExport }:
     </div>
   );
 }
+
+/** The message of `unprocessable` speaks of a request's body, so only its reason applies to a file. */
+const reasonOf = ({ code, details, message }: OrreryError): string =>
+  code === 'unprocessable' ? String(details['reason']) : message.replace(/\.$/, '');
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** Number of keys whose current version the preview looks up. */
@@ -154,7 +164,7 @@ function useImport() {
       const { rows, ignored } = readRecordFile(text, /^\s*[[{]/.test(text) ? 'json' : 'csv');
       update({ chosen: { name: file.name, rows, ignored, versions: await versionsOf(rows) } });
     } catch (error) {
-      update({ failed: describeFailure(toOrreryError(error, 'headnode')).what });
+      update({ failed: t('import.unreadable', { reason: reasonOf(toOrreryError(error, 'headnode')) }) });
     }
   };
   const write = async (rows: readonly ImportRow[]): Promise<void> => {
@@ -218,7 +228,7 @@ export function ImportDialog({ onClose }: { onClose: () => void }) {
             loading={run?.status === 'running'}
             onClick={() => fireAndForget(write(chosen.rows))}
           >
-            {t('import.do', { count: formatCount(validCount) })}
+            {t('import.do', { count: validCount, rows: formatCount(validCount) })}
           </Button>
         )}
       </Group>
@@ -355,7 +365,7 @@ function ImportTable(props: ImportTableProps) {
         },
         {
           title: t(outcomes === null ? 'import.would' : 'field.outcome'),
-          wide: true,
+          className: styles['action'],
           cell: (row) => {
             const { status, text } = describeRow(row, props);
             return (
@@ -375,7 +385,7 @@ type RowStatus = { status: RowOutcome['status'] | 'write' | 'edited'; text: stri
 
 function describeRow(row: ImportRow, { versions, outcomes }: ImportTableProps): RowStatus {
   if (row.error) {
-    return { status: 'refused', text: t('import.refused', { reason: describeFailure(row.error).what }) };
+    return { status: 'refused', text: t('import.refused', { reason: reasonOf(row.error) }) };
   }
   if (outcomes !== null) {
     const { status, ...outcomeFields }: RowOutcome = outcomes.get(row) ?? { status: 'waiting' };

@@ -1,7 +1,7 @@
 /** Record list on the left, the selected record on the right. */
 import { ActionIcon, Button, CloseButton } from '@mantine/core';
 import { useCallback, useEffect, useRef, useState } from 'react';
-import { IconArrowRight, IconDownload, IconPlus, IconRefresh, IconTrash, IconUpload } from 'virtual:icons';
+import { IconDownload, IconPlus, IconRefresh, IconTrash, IconUpload } from 'virtual:icons';
 import { toOrreryError } from '#protocol/errors.ts';
 import type { RecordSummary } from '#containers/cluster/protocol/records.ts';
 import type { RecordContent } from '#contract/inputs.ts';
@@ -11,7 +11,7 @@ import { getClient } from '../../shared/bridge.ts';
 import { failureText } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';
 import { NodeChips } from '../../shared/parts/NodeChip.tsx';
-import { fireAndForget, onFormSubmit, onSingleClick } from '../../shared/event-handlers.ts';
+import { fireAndForget, onSingleClick } from '../../shared/event-handlers.ts';
 import { useNowMs } from '../../shared/stores/clock-store.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { useRecordsVersion } from '../../shared/stores/requests-store.ts';
@@ -24,7 +24,7 @@ import { RecordPanel, type RecordSelection } from './RecordPanel.tsx';
 import { addExampleRecords, deleteRecord, restoreRecord } from './record-writes.ts';
 
 export function RecordsTab() {
-  const [query, setQuery] = useState<RecordQuery>({ prefix: '', contains: '', from: null });
+  const [query, setQuery] = useState<RecordQuery>({ prefix: '', contains: '' });
   const [shown, setShown] = useState<RecordSelection | null>(null);
   const [dialog, setDialog] = useState<'export' | 'import' | null>(null);
   const listing = useRecords(query);
@@ -122,7 +122,7 @@ function ListMessage({ listing, query }: { listing: Records; query: RecordQuery 
     );
   }
   if (!loaded || records.length > 0) return null;
-  const isFiltered = query.prefix !== '' || query.contains !== '' || query.from !== null;
+  const isFiltered = query.prefix !== '' || query.contains !== '';
   if (isFiltered) return <p className="pad dim">{t('records.no-match')}</p>;
   return (
     <EmptyState title={t('records.none')} text={t('records.none-text')}>
@@ -136,9 +136,8 @@ function ListMessage({ listing, query }: { listing: Records; query: RecordQuery 
 type FilterProps = { query: RecordQuery; onChange: (query: RecordQuery) => void; refresh: () => void };
 
 function Filters({ query, onChange, refresh }: FilterProps) {
-  const [startKey, setStartKey] = useState('');
   return (
-    <form className="row toolbar" onSubmit={onFormSubmit(() => onChange({ ...query, from: startKey || null }))}>
+    <div className="row toolbar">
       <TextBox
         w={180}
         inside={t('records.prefix')}
@@ -151,26 +150,10 @@ function Filters({ query, onChange, refresh }: FilterProps) {
         value={query.contains}
         onChange={(contains) => onChange({ ...query, contains })}
       />
-      <TextBox w={180} inside={t('records.jump')} value={startKey} onChange={setStartKey} />
-      <ActionIcon type="submit" aria-label={t('records.jump')}>
-        <IconArrowRight size={15} />
-      </ActionIcon>
-      {query.from !== null && (
-        <Button
-          variant="subtle"
-          title={t('records.from-start')}
-          onClick={() => {
-            onChange({ ...query, from: null });
-            setStartKey('');
-          }}
-        >
-          {`${t('records.from', { key: query.from })} ×`}
-        </Button>
-      )}
       <ActionIcon className="push" aria-label={t('action.refresh')} onClick={refresh}>
         <IconRefresh size={15} />
       </ActionIcon>
-    </form>
+    </div>
   );
 }
 
@@ -256,18 +239,13 @@ type RecordQuery = {
   prefix: string;
   /** List only keys that contain this text. */
   contains: string;
-  /**
-   * Start the list at the first key that is equal to or greater than this one. Null starts at the first key with the
-   * prefix.
-   */
-  from: string | null;
 };
 
 /**
  * Loads the records that match a query, page by page. `more` appends the next page, and `serves` is false while the
  * store is unavailable.
  */
-function useRecords({ prefix, contains, from }: RecordQuery) {
+function useRecords({ prefix, contains }: RecordQuery) {
   const [listing, setListing] = useState(EMPTY_LISTING);
   const version = useRecordsVersion();
   /**
@@ -283,16 +261,9 @@ function useRecords({ prefix, contains, from }: RecordQuery) {
       const requestId = (latestRequest.current += 1);
       busy.current = true;
       try {
-        const startsAtKey = loadedRecords.length === 0 && from?.startsWith(prefix) === true;
-        const exactMatch = startsAtKey ? await fetchExactKey(from, contains) : [];
-        const response = await getClient().call('records.list', {
-          prefix,
-          contains,
-          after: after ?? from,
-          limit: PAGE_SIZE,
-        });
+        const response = await getClient().call('records.list', { prefix, contains, after, limit: PAGE_SIZE });
         if (requestId !== latestRequest.current) return;
-        const records = [...loadedRecords, ...exactMatch, ...response.records];
+        const records = [...loadedRecords, ...response.records];
         setListing({ records, next: response.next, failed: null, loaded: true });
       } catch (error) {
         if (requestId !== latestRequest.current) return;
@@ -301,7 +272,7 @@ function useRecords({ prefix, contains, from }: RecordQuery) {
         if (requestId === latestRequest.current) busy.current = false;
       }
     },
-    [prefix, contains, from],
+    [prefix, contains],
   );
   useEffect(() => {
     const timer = setTimeout(() => fireAndForget(read(null, [])), DEBOUNCE_MS);
@@ -312,13 +283,4 @@ function useRecords({ prefix, contains, from }: RecordQuery) {
     if (next !== null && !busy.current) fireAndForget(read(next, records));
   }, [read, next, records]);
   return { ...listing, more, refresh: () => fireAndForget(read(null, [])), serves: isStoreAvailable };
-}
-
-/**
- * Fetches the record with exactly this key. Returns it in an array, which is empty if there is no match. Paging returns
- * only the keys after the cursor, so a list that starts at a key needs this extra request.
- */
-async function fetchExactKey(key: string, contains: string): Promise<RecordSummary[]> {
-  const { records } = await getClient().call('records.list', { prefix: key, contains, after: null, limit: 1 });
-  return records.filter((record) => record.key === key);
 }

@@ -311,7 +311,12 @@ function describe(step: RepairStep): string {
       });
     case 'finished': {
       const { transfers, records, bytes } = step;
-      return t('repair.step.finished', { copies: transfers, records: formatCount(records), bytes: formatBytes(bytes) });
+      return t('repair.step.finished', {
+        copies: transfers,
+        count: records,
+        records: formatCount(records),
+        bytes: formatBytes(bytes),
+      });
     }
     case 'abandoned':
       return t('repair.step.abandoned', { copies: step.transfers, reason: describeReason(step.reason) });

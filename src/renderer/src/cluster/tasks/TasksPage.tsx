@@ -1,4 +1,4 @@
-/** Tasks page: the calculator, fruit orders, and the task list with each task's history. */
+/** Tasks page: the calculator, the task list with each task's history, and fruit orders. */
 import { Button, Group } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { useEffect, useState } from 'react';
@@ -18,7 +18,6 @@ import { Dialog, Page, Section } from '../../shared/ui/layout.tsx';
 import { OrderForm, Orders } from './Orders.tsx';
 import { TaskAttempts, TaskFilters, TaskTable } from './TaskTable.tsx';
 import { NO_FILTER, payloadText, queryOf, taskCriteria, type Filter } from './task-view.ts';
-import styles from './tasks.module.css';
 
 export function TasksPage() {
   const [filter, setFilter] = useState(NO_FILTER);
@@ -27,39 +26,35 @@ export function TasksPage() {
   const [redriving, setRedriving] = useState<PendingRedrive | null>(null);
   return (
     <Page title={t('page.tasks')} text={t('tasks.text')}>
-      <div className={styles['work']}>
-        <div className={`split ${styles['senders'] ?? ''}`}>
-          <div className="stack">
-            <Section title={t('calculator.title')}>
-              <div className="pad">
-                <CalculatorBox />
-              </div>
-            </Section>
-            <Section title={t('order.title')}>
-              <div className="pad">
-                <OrderForm onOrdered={setOrder} />
-              </div>
-            </Section>
+      <Section title={t('calculator.title')}>
+        <div className="pad">
+          <CalculatorBox />
+        </div>
+      </Section>
+      <div className="detailed">
+        <TaskList
+          filter={filter}
+          onFilter={setFilter}
+          chosen={chosen}
+          onChoose={setChosen}
+          onRedrive={() => fireAndForget(previewRedrive(filter).then((results) => setRedriving(results ?? null)))}
+        />
+        {chosen !== null && <TaskAttempts key={chosen} id={chosen} onClose={() => setChosen(null)} />}
+      </div>
+      <div className="split">
+        <Section title={t('order.title')}>
+          <div className="pad">
+            <OrderForm onOrdered={setOrder} />
           </div>
-          <Section title={t('orders.title')}>
-            <Orders
-              chosen={order}
-              onChoose={setOrder}
-              onItem={setChosen}
-              onTable={(batch) => setFilter({ ...NO_FILTER, batch })}
-            />
-          </Section>
-        </div>
-        <div className="detailed">
-          <TaskList
-            filter={filter}
-            onFilter={setFilter}
-            chosen={chosen}
-            onChoose={setChosen}
-            onRedrive={() => fireAndForget(previewRedrive(filter).then((results) => setRedriving(results ?? null)))}
+        </Section>
+        <Section title={t('orders.title')}>
+          <Orders
+            chosen={order}
+            onChoose={setOrder}
+            onItem={setChosen}
+            onTable={(batch) => setFilter({ ...NO_FILTER, batch })}
           />
-          {chosen !== null && <TaskAttempts key={chosen} id={chosen} onClose={() => setChosen(null)} />}
-        </div>
+        </Section>
       </div>
       {redriving && <RedriveDialog redriving={redriving} onClose={() => setRedriving(null)} />}
     </Page>

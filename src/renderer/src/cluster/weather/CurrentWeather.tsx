@@ -58,6 +58,14 @@ type OutcomeProps = { query: WeatherLookupInput; result: WeatherLookupResult; at
 
 function Outcome({ query, result: { answer, refusal, request }, atMs }: OutcomeProps) {
   if (answer !== null) return <Weather answer={answer} atMs={atMs} />;
+  if (refusal?.code === 'unknown-city') {
+    return (
+      <div className="pad" role="status">
+        <h3>{t('weather.not-found')}</h3>
+        <p className="dim">{`${refusal.error} ${refusal.todo}`}</p>
+      </div>
+    );
+  }
   // Without a structured error, show the request's own response text.
   const text = refusal === null ? request.answer : refusal.error;
   return <LookupFailure query={query} text={text} refusal={refusal} atMs={atMs} />;

@@ -29,7 +29,6 @@ import { CheckboxField } from '../../shared/ui/fields.tsx';
 import { Page, Section } from '../../shared/ui/layout.tsx';
 import { CurrentWeather, LookupTrace } from './CurrentWeather.tsx';
 import { HistoryChart } from './HistoryChart.tsx';
-import { WorldMap } from './WorldMap.tsx';
 import { skyOf } from './sky.ts';
 import { formatTemperature } from './temperature.ts';
 
@@ -58,7 +57,6 @@ export function WeatherPage() {
             </div>
           </Section>
           <LookupTrace />
-          <WorldMap />
         </div>
         <div className="stack">
           {hasCities && <HistoryChart />}

@@ -1,10 +1,8 @@
 import { expect, test } from 'vitest';
 import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
 import { chartRows, columnOf } from './chart-rows.ts';
-import { placeLabels } from './map-labels.ts';
 import { skyOf } from './sky.ts';
 import { formatTemperature } from './temperature.ts';
-import { MAP_HEIGHT, MAP_WIDTH, project, WORLD_PATH } from './world-outline.ts';
 
 const point = (atMs: number, temperature_c: number): WeatherPoint => ({
   key: String(atMs),
@@ -49,32 +47,4 @@ test('formats temperatures in Celsius and Fahrenheit', () => {
   expect(formatTemperature(-3.25, 'C')).toBe('−3.3 °C');
   expect(formatTemperature(-0.04, 'C')).toBe('0.0 °C');
   expect(formatTemperature(20, 'F')).toBe('68.0 °F');
-});
-
-test('extreme coordinates project inside the map, and its outline is small', () => {
-  for (const [longitude, latitude] of [
-    [-180, 90],
-    [180, -90],
-    [0, 0],
-  ] as const) {
-    const { x, y } = project(longitude, latitude);
-    expect(x).toBeGreaterThanOrEqual(0);
-    expect(x).toBeLessThanOrEqual(MAP_WIDTH);
-    expect(y).toBeGreaterThanOrEqual(0);
-    expect(y).toBeLessThanOrEqual(MAP_HEIGHT);
-  }
-  expect(WORLD_PATH).not.toContain('NaN');
-  expect(WORLD_PATH.length).toBeLessThan(20_000);
-});
-
-test('map labels do not overlap or leave the map', () => {
-  const dot = (slug: string, x: number, y: number) => ({ slug, city: slug, x, y });
-  const labels = placeLabels([
-    dot('london', 100, 50),
-    dot('paris', 104, 56),
-    dot('suva', 715, 90),
-    dot('lone', 300, 90),
-  ]);
-  expect(Object.fromEntries(labels)).toEqual({ london: 'right', paris: 'left', suva: 'left', lone: 'right' });
-  expect(placeLabels([dot('aa', 100, 50), dot('bb', 100, 50), dot('cc', 100, 50)]).has('cc')).toBe(false);
 });

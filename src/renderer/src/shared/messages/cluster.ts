@@ -193,7 +193,7 @@ export const cluster = {
   'state.unhealthy': ['unhealthy', 'en mauvaise santé', 'en mal estado'],
   'state.finished': ['finished', 'terminé', 'terminado'],
   'state.crashed': ['crashed', 'planté', 'falló'],
-  'state.unheard': ['silent', 'silencieux', 'sin señal'],
+  'state.unheard': ['declared dead', 'déclaré mort', 'declarado muerto'],
   'cluster.data-kept': [
     'Its data is kept as {name}.',
     'Ses données sont conservées sous le nom {name}.',

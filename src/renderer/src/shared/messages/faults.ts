@@ -182,9 +182,9 @@ export const faults = {
   'action.cut-responses': ['Cut responses', 'Couper les réponses', 'Cortar respuestas'],
   'action.cut-halfway': ['Cut responses halfway', 'Couper les réponses à mi-chemin', 'Cortar respuestas a la mitad'],
   'action.cut-in-turn': ['Cut calls in turn', 'Couper les appels tour à tour', 'Cortar llamadas por turnos'],
-  'action.cut': ['Cut both ways', 'Couper dans les deux sens', 'Cortar en ambos sentidos'],
-  'action.cut-there': ['Cut {from} → {to}', 'Couper {from} → {to}', 'Cortar {from} → {to}'],
-  'action.cut-back': ['Cut {to} → {from}', 'Couper {to} → {from}', 'Cortar {to} → {from}'],
+  'action.cut': ['Block both ways', 'Bloquer dans les deux sens', 'Bloquear en ambos sentidos'],
+  'action.cut-there': ['Block {from} → {to}', 'Bloquer {from} → {to}', 'Bloquear {from} → {to}'],
+  'action.cut-back': ['Block {to} → {from}', 'Bloquer {to} → {from}', 'Bloquear {to} → {from}'],
   'action.on-several': ['{action} {count}', '{action} {count}', '{action} {count}'],
   'hint.respawn': [
     'Restarts it with its existing data, if any.',

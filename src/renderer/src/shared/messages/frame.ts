@@ -103,7 +103,6 @@ export const frame = {
   ],
   'palette.actions': ['Node actions', 'Actions sur un nœud', 'Acciones sobre un nodo'],
   'bar.down': ['{count} down', '{count} en panne', '{count} fuera de servicio'],
-  'bar.one-down': ['{node} down', '{node} en panne', '{node} fuera de servicio'],
   'playback.title': ['Playback', 'Lecture', 'Reproducción'],
   'playback.text': [
     '{name}: replay (read-only).',
@@ -130,7 +129,7 @@ export const frame = {
     'Rejouez une exécution réelle avec ses pannes, sur toutes les pages. Docker n’est pas nécessaire.',
     'Reproduzca una ejecución real con sus fallos, en todas las páginas. No necesita Docker.',
   ],
-  'recorder.start': ['Record a lesson', 'Enregistrer une leçon', 'Grabar una lección'],
+  'recorder.start': ['Record this run', 'Enregistrer cette exécution', 'Grabar esta ejecución'],
   'recorder.start-hint': [
     'Record this run to a file that Orrery can replay without Docker.',
     'Enregistrer cette exécution dans un fichier qu’Orrery peut rejouer sans Docker.',
@@ -145,7 +144,7 @@ export const frame = {
   'recorder.room': ['Maximum length: {age}.', 'Durée maximale : {age}.', 'Duración máxima: {age}.'],
   'recorder.save': ['Stop and save', 'Arrêter et enregistrer', 'Detener y guardar'],
   'recorder.discard': ['Discard', 'Abandonner', 'Descartar'],
-  'recorder.unnamed': ['Lesson', 'Leçon', 'Lección'],
+  'recorder.unnamed': ['Recording', 'Enregistrement', 'Grabación'],
   'recorder.full': ['The recording is full', 'L’enregistrement est plein', 'La grabación está llena'],
   'recorder.full-text': [
     'It reached the playback size limit and is being saved.',

@@ -62,9 +62,9 @@ export const projects = {
   'projects.updated.started': ['Started {names}.', 'Démarré : {names}.', 'Iniciado: {names}.'],
   'projects.updated.removed': ['Removed {names}.', 'Supprimé : {names}.', 'Eliminado: {names}.'],
   'projects.updated.unchecked': [
-    'The mounted files of {names} are too many or unreadable. If you edited them, choose Restart.',
-    'Les fichiers montés de {names} sont trop nombreux ou illisibles. Si vous les avez modifiés, choisissez « Redémarrer ».',
-    'Los archivos montados de {names} son demasiados o ilegibles. Si los editó, elija «Reiniciar».',
+    'The mounted files of {names} are too many or unreadable. If you edited them, restart {names} on the Topology page.',
+    'Les fichiers montés de {names} sont trop nombreux ou illisibles. Si vous les avez modifiés, redémarrez {names} sur la page Topologie.',
+    'Los archivos montados de {names} son demasiados o ilegibles. Si los editó, reinicie {names} en la página Topología.',
   ],
   'projects.update-hint': [
     'Rebuilds and restarts the services that changed.',

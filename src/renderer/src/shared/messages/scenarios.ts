@@ -102,7 +102,7 @@ export const scenarios = {
     'Su proyecto {project} se busca desde ahí. Un navegador no dice dónde está un archivo.',
   ],
   'scenario.right-choice': ['Right choice', 'Bonne réponse', 'Respuesta correcta'],
-  'scenario.new-lesson': ['New lesson', 'Nouvelle leçon', 'Nueva lección'],
+  'scenario.create': ['New scenario', 'Nouveau scénario', 'Nuevo escenario'],
   'scenario.present': ['Present', 'Présenter', 'Presentar'],
   'scenario.present-end': ['End the presentation', 'Terminer la présentation', 'Terminar la presentación'],
   'scenario.vote': [

@@ -10,9 +10,9 @@ export const topology = {
     'Grafo del clúster. Las flechas desplazan, Intro selecciona, E selecciona el siguiente enlace, K mata, R relanza, F abre los fallos.',
   ],
   'topology.fault-hint': [
-    'Right-click a node or an edge to kill, delay or cut it',
-    'Clic droit sur un nœud ou un lien pour le tuer, le retarder ou le couper',
-    'Clic derecho en un nodo o enlace para matarlo, retrasarlo o cortarlo',
+    'Right-click a node or an edge to kill, delay or block it',
+    'Clic droit sur un nœud ou un lien pour le tuer, le retarder ou le bloquer',
+    'Clic derecho en un nodo o enlace para matarlo, retrasarlo o bloquearlo',
   ],
   'topology.show-monitoring-links': [
     'Show monitoring traffic ({count})',

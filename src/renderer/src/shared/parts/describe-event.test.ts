@@ -26,6 +26,16 @@ describe('event descriptions', () => {
     expect(told({ type: 'node-exited', node: 'worker-2', cause: 'removed', exitCode: 0, atMs: 0 })?.tone).toBe('plain');
   });
 
+  test.each([
+    ['unknown-city', 'plain'],
+    ['too-large', 'plain'],
+    ['weather-unavailable', 'error'],
+  ])('a request that failed with %s has the tone %s', (code, tone) => {
+    const sent = { id: 'r', subject: 'Pariss', answer: '', worker: null, replicas: [], tookMs: 1, curl: '' };
+    const request = { ...sent, kind: 'weather' as const, outcome: 'error' as const, code };
+    expect(told({ type: 'request-sent', request })?.tone).toBe(tone);
+  });
+
   test('a monitor event is described from its own fields', () => {
     const event = { type: 'member-suspect', node: 'datanode-1', incarnation: 7, phi: 8.31, silentMs: 2_640 } as const;
     expect(told({ type: 'monitor-event', monitor: 'headnode', hlc: '1', event })).toMatchObject({

@@ -2,6 +2,7 @@
  * Describes a journal event as a sentence, with its node and severity. Each function handles one family of events and
  * returns null for any other event.
  */
+import { isErrorCode, OrreryError } from '#protocol/errors.ts';
 import { UNKNOWN_EXIT_CODE } from '#core/shared/state/exit-cause.ts';
 import type { JournalBody, JournalEvent } from '#core/shared/state/journal.ts';
 import type { MonitorEvent, StoreReason } from '#protocol/stream.ts';
@@ -95,8 +96,8 @@ function describeCluster(body: JournalBody): EventText | null {
     case 'monitor-lost':
       return describe('retry', body.type, {}, body.monitor);
     case 'request-sent': {
-      const { id, kind, outcome, worker } = body.request;
-      const tone = outcome === 'ok' ? 'plain' : outcome === 'error' ? 'error' : 'retry';
+      const { id, kind, outcome, worker, code } = body.request;
+      const tone = outcome === 'ok' || isInputError(code) ? 'plain' : outcome === 'error' ? 'error' : 'retry';
       const values = { ...valuesOf(body.request), what: t(`request.${kind}`), outcome: t(`outcome.${outcome}`) };
       return { ...describe(tone, body.type, values, worker), request: id };
     }
@@ -324,4 +325,11 @@ function describeStore(event: MonitorEvent): EventText | null {
     default:
       return null;
   }
+}
+
+const INPUT_ERROR_STATUSES: ReadonlySet<number> = new Set([400, 404, 413, 422]);
+
+/** Whether a request was rejected for its input, such as a misspelt city. The cluster itself worked. */
+function isInputError(code: string | undefined): boolean {
+  return isErrorCode(code) && INPUT_ERROR_STATUSES.has(new OrreryError(code).status);
 }

@@ -24,6 +24,9 @@ export function displayStateOf({ state, engineState, tombstone, trouble }: NodeS
 /** States in which a node does no work and needs intervention to recover. */
 export const DOWN_STATES: ReadonlySet<DisplayState> = new Set(['dead', 'crashed', 'unheard', 'paused']);
 
+/** A standby is as healthy as a ready node; it only gets no work yet. */
+export const isNodeUp = ({ state }: NodeSnapshot): boolean => state === 'ready' || state === 'standby';
+
 export const isNodeDown = (node: NodeSnapshot): boolean => DOWN_STATES.has(displayStateOf(node));
 
 /** Returns a host's display name. The local host has no name, so it gets a translated label. */

@@ -41,6 +41,10 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
   const faults = useFaults(events, fromMs);
   const timeSteps = useMemo(() => steps(history, fromMs, toMs), [history, fromMs, toMs]);
   const chartMarks = useMemo(() => marks.map(({ atMs, colour }) => ({ second: atMs / 1_000, colour })), [marks]);
+  const labelledMarks = useMemo(
+    () => marks.map(({ atMs, colour, description }) => ({ second: atMs / 1_000, colour, label: description.text })),
+    [marks],
+  );
   const { seconds, percentiles, rate } = useLines(timeSteps, stepMs, quantiles);
   const times = useMemo(() => timeText(toMs - fromMs), [fromMs, toMs]);
   const columns = useMemo(() => heatColumns(history), [history]);
@@ -57,6 +61,7 @@ export function Charts({ title, history, quantiles, fromMs, toMs, sinceMs }: Pro
       <TimeChart
         {...shared}
         seconds={seconds}
+        marks={labelledMarks}
         caption={t('latency.percentiles')}
         label={t('latency.chart-label', { series: title })}
         height={200}

@@ -77,8 +77,8 @@ function FileActions() {
   const isRecording = useRecorder() !== null;
   return (
     <div className="row push">
-      <Button variant="default" onClick={() => fireAndForget(saveNewScenario('lesson', LESSON_TEMPLATE))}>
-        {t('scenario.new-lesson')}
+      <Button variant="default" onClick={() => fireAndForget(saveNewScenario('scenario', LESSON_TEMPLATE))}>
+        {t('scenario.create')}
       </Button>
       <OpenFile variant="default" accept=".yaml,.yml" onOpen={(file) => fireAndForget(openFile(file))}>
         {t('scenario.open-file')}

@@ -1,4 +1,4 @@
-/** The initial text for "New lesson": a complete lesson that runs without changes. */
+/** The initial text for "New scenario": a complete scenario with a lesson that runs without changes. */
 export const LESSON_TEMPLATE = `name: A frozen worker
 open: { workers: 2, datanodes: 1 }
 load: { rate: 50, duration: 10s }

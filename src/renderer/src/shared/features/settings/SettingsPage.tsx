@@ -325,9 +325,12 @@ function verdictOf({ ok }: MachineCheck): keyof typeof VERDICT_ICONS {
 
 /** Lists the results of the environment checks, with a suggested fix for each problem. */
 function CheckList({ checks, isRunning = false }: { checks: readonly MachineCheck[]; isRunning?: boolean }) {
+  // The runtime is listed only if it is not the Docker of the line above it.
+  const docker = JSON.stringify(checks.find(({ id }) => id === 'docker')?.found);
+  const listed = checks.filter(({ id, found }) => id !== 'engine' || JSON.stringify(found) !== docker);
   return (
     <ul className="stack pad checks">
-      {checks.map((check) => {
+      {listed.map((check) => {
         const verdict = verdictOf(check);
         const { icon: Icon, tone } = VERDICT_ICONS[verdict];
         return (

@@ -8,7 +8,7 @@ import type { Role } from '#protocol/roles.ts';
 import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { nodeNumber } from '#core/shared/state/node-names.ts';
 import { t } from '../../messages/i18n.ts';
-import { displayStateOf, type DisplayState } from '../../parts/display-state.ts';
+import { displayStateOf, isNodeUp, type DisplayState } from '../../parts/display-state.ts';
 import { useNodes } from '../../stores/cluster-store.ts';
 import { selectNodes, toggleNode, useSelection } from '../../stores/selection-store.ts';
 import { GROUP_SIZE } from './cluster-layout.ts';
@@ -37,7 +37,7 @@ export const GroupView = memo(function GroupView({ id, data }: NodeProps) {
   const { role, members, slots } = data as GroupData;
   const nodes = useNodes(members);
   const { nodes: selected } = useSelection();
-  const ready = nodes.filter((node) => node.state === 'ready').length;
+  const ready = nodes.filter(isNodeUp).length;
   const dead = nodes.filter((node) => hasEnded(displayStateOf(node))).length;
   const numbers = nodes.map((node) => nodeNumber(node.node));
   const range = `${Math.min(...numbers)}–${Math.max(...numbers)}`;

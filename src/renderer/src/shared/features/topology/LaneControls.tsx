@@ -7,9 +7,9 @@ import { HOME_HOST } from '#core/shared/state/node-names.ts';
 import { selectRole, spawnNodes } from '../../actions.ts';
 import { getClient } from '../../bridge.ts';
 import { t } from '../../messages/i18n.ts';
-import { hostName } from '../../parts/display-state.ts';
+import { hostName, isNodeUp } from '../../parts/display-state.ts';
 import { usePolled } from '../../parts/use-polled.ts';
-import { readyNodes, useCluster } from '../../stores/cluster-store.ts';
+import { useCluster } from '../../stores/cluster-store.ts';
 import styles from './lanes.module.css';
 import { RepairLink, useRepairStatus } from './RepairLink.tsx';
 import { fireAndForget, onFormSubmit } from '../../event-handlers.ts';
@@ -43,7 +43,7 @@ function useHosts(): string[] {
 }
 
 function LaneTitle({ role, hasControls }: { role: SpawnableRole; hasControls: boolean }) {
-  const ready = useCluster((snapshot) => readyNodes(role, snapshot).length);
+  const ready = useCluster(({ nodes }) => nodes.filter((node) => node.role === role && isNodeUp(node)).length);
   const all = useCluster(({ nodes }) => nodes.filter((node) => node.role === role).length);
   return (
     <div className={styles['laneTitle']}>
