@@ -18,6 +18,20 @@ newer_docker() {
   return 1
 }
 
+# Installs packages of conda-forge into /opt/orrery-tests/NAME, with the client that the machine has: GitHub's runners have conda.
+from_conda_forge() {
+  local prefix=/opt/orrery-tests/$1 client
+  shift
+  [ "$(cat "$prefix/.packages" 2>/dev/null)" != "$*" ] || return 0
+  client=$(command -v micromamba || command -v mamba || command -v conda) || client=false
+  rm -rf "$prefix"
+  if "$client" create --quiet --yes --prefix "$prefix" --override-channels --channel conda-forge "$@" >/dev/null; then
+    echo "$*" >"$prefix/.packages"
+  else
+    echo "could not install $*, which needs micromamba or conda; its tests are reported as skipped" >&2
+  fi
+}
+
 need=()
 get_needed() {
   [ ${#need[@]} -gt 0 ] || return 0
@@ -80,6 +94,7 @@ command -v makensis >/dev/null || need+=(nsis)
 command -v fakeroot >/dev/null || need+=(fakeroot)
 command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
 get_needed
+for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
 wait "$image_build"
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.

@@ -1,21 +1,20 @@
 /**
  * Installs Orrery in each way that npm offers, as an ordinary user, and runs a cluster and a network fault. Node 24 has the
- * newest npm, or the version in `ORRERY_TEST_NPM`. An older Node, which the newest npm does not support, has the system's.
+ * newest npm, or the version in `ORRERY_TEST_NPM`. Node 20 has its own.
  * @module-tag docker
  * @module-tag slow
  * @module-tag registry
+ * @module-tag stock-node
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
   cpSync,
-  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
   rmSync,
   statSync,
   symlinkSync,
@@ -29,11 +28,12 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { build } from '../../scripts/launcher/build.mjs';
 import { addPackages } from '../../scripts/launcher/install.mjs';
+import { stockNodeFolder } from '../../scripts/test/requirements.mjs';
 import { exampleFiles } from './examples.ts';
+import { copyWorkingTree } from './working-tree.ts';
 
 const run = promisify(execFile);
 const ROOT = path.resolve(import.meta.dirname, '../..');
-const OLDER = '20.20.1';
 /** When run as root, the tests switch to an unprivileged id, in the group that may use Docker. */
 const user =
   process.getuid?.() === 0
@@ -43,8 +43,8 @@ const work = mkdtempSync(path.join(os.tmpdir(), 'orrery-install-'));
 const home = path.join(work, 'home');
 const prefix = path.join(work, 'global');
 const repository = path.join(work, 'repository');
-/** For each Node version, a folder that contains only `node`, `npm` and `npx`. */
-const nodes = { current: path.join(work, 'node'), older: path.join(work, 'older') };
+/** For each Node version, the folder with its `node`, `npm` and `npx`. */
+const nodes = { current: path.join(work, 'node'), older: stockNodeFolder(20) };
 type NodeName = keyof typeof nodes;
 let tarball = '';
 
@@ -74,36 +74,19 @@ async function asUser(node: NodeName, args: string[], cwd = home): Promise<strin
   return stdout;
 }
 
-/** The system's Node if it is older than Orrery requires; otherwise one from the registry. */
-async function olderNode(): Promise<string> {
-  const system = '/usr/bin/node';
-  const { stdout } = await run(system, ['--version']).catch(() => ({ stdout: '' }));
-  if (/^v(18|20|22)\./.test(stdout)) return system;
-  expect(await addPackages(path.join(work, 'old'), { [`node-linux-${process.arch}`]: OLDER })).toBe(0);
-  return path.join(work, 'old/node_modules/.bin/node');
-}
-
 beforeAll(async () => {
   chmodSync(work, 0o777);
-  for (const folder of [home, prefix, ...Object.values(nodes)]) mkdirSync(folder);
+  for (const folder of [home, prefix, nodes.current]) mkdirSync(folder);
   cpSync(process.execPath, path.join(nodes.current, 'node'));
-  symlinkSync(await olderNode(), path.join(nodes.older, 'node'));
   for (const name of ['registry', 'cafile', 'https-proxy']) {
     const value = (await run('npm', ['config', 'get', name])).stdout.trim();
     if (value !== 'null') network[`npm_config_${name.replace('-', '_')}`] = value;
   }
   expect(await addPackages(path.join(work, 'npm'), { npm: process.env['ORRERY_TEST_NPM'] ?? 'latest' })).toBe(0);
-  for (const name of ['npm', 'npx']) {
+  for (const name of ['npm', 'npx'])
     symlinkSync(path.join(work, 'npm/node_modules/.bin', name), path.join(nodes.current, name));
-    symlinkSync(
-      realpathSync((await run('sh', ['-c', `command -v ${name}`])).stdout.trim()),
-      path.join(nodes.older, name),
-    );
-  }
   // The current working tree, as a Git repository that the user can read.
-  const { stdout } = await run('git', ['ls-files', '-z', '--cached', '--others', '--exclude-standard'], { cwd: ROOT });
-  for (const file of stdout.split('\0').filter((name) => name !== '' && existsSync(path.join(ROOT, name))))
-    cpSync(path.join(ROOT, file), path.join(repository, file));
+  copyWorkingTree(ROOT, repository);
   const git = (...args: string[]) =>
     run('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: repository });
   await git('init', '--quiet');

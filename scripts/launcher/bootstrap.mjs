@@ -5,8 +5,8 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { become } from './become.mjs';
-import { addPackages, installDependencies, nodePackages } from './install.mjs';
-import { stopWithNpm } from './stop-with-npm.mjs';
+import { addPackages, installDependencies, nodeBinary, PLATFORM_NODE, pinnedNodeVersion } from './install.mjs';
+import { isOwnScript, restoreUserEnvironment, stopWithNpm } from './npm-script.mjs';
 
 const NODE_NEEDED = 24;
 export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
@@ -27,27 +27,33 @@ export const extrasFolder = isClone
 export const compiledFolder = path.join(root, 'node_modules', '.cache', 'orrery', 'compiled');
 
 const bin = path.join(extrasFolder, 'node_modules', '.bin');
-/** The environment in which the tools of node_modules, its Node among them, come first. */
-export const toolEnvironment = { ...process.env, PATH: `${bin}${path.delimiter}${process.env.PATH || ''}` };
+const node = nodeBinary(extrasFolder);
+/** The environment of development tools: Orrery's own Node and the tools of node_modules come first. */
+export const toolEnvironment = {
+  ...process.env,
+  PATH: [path.dirname(node), bin, process.env.PATH ?? ''].join(path.delimiter),
+};
 
 /**
  * Installs missing dependencies. Returns on Node 24 or later; on an older Node it reruns the script on Node 24 and exits
- * with its code.
+ * with its code. Either way the script gets the user's PATH, which the user's commands inherit.
  */
 export async function underNode24() {
-  stopWithNpm(root);
+  if (isOwnScript(root)) {
+    stopWithNpm();
+    restoreUserEnvironment();
+  }
   const isOld = Number(process.versions.node.split('.')[0]) < NODE_NEEDED;
-  const name = `node-${process.platform}-${process.arch}`;
-  const version = nodePackages(root)[name];
-  if (isOld && version === undefined) fail('Install it from https://nodejs.org, then try again.');
-  const node = path.join(bin, 'node');
+  if (isOld && pinnedNodeVersion === undefined) fail('Install it from https://nodejs.org, then try again.');
   if (isClone) await installDependencies(root, { node: isOld });
   else if (isOld && !existsSync(node)) {
-    process.stderr.write(`fetching Node ${version}, 190 MB unpacked (once)\n`);
-    if ((await addPackages(extrasFolder, { [name]: version })) !== 0) fail('Install it, then try again.');
+    process.stderr.write(`fetching Node ${pinnedNodeVersion}, 190 MB unpacked (once)\n`);
+    await addPackages(extrasFolder, { [PLATFORM_NODE]: pinnedNodeVersion });
   }
   if (isClone && process.platform === 'win32') putExecOnPath();
-  if (isOld) process.exit(await become(node, process.argv.slice(1), { env: toolEnvironment }));
+  if (!isOld) return;
+  if (!existsSync(node)) fail('npm could not fetch it. Try again, or install it from https://nodejs.org.');
+  process.exit(await become(node, process.argv.slice(1)));
 }
 
 /**

@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { isClone, root, underNode24 } from './bootstrap.mjs';
 import { withLock } from './folder-lock.mjs';
@@ -141,7 +142,7 @@ function makeOut() {
   }
 }
 
-if (import.meta.filename === process.argv[1]) {
+if (fileURLToPath(import.meta.url) === process.argv[1]) {
   await underNode24();
   await build();
 }

@@ -7,8 +7,9 @@ import path from 'node:path';
  * shell, so this runs the script behind it.
  */
 export function npmCommand(args, { env = process.env, platform = process.platform, execPath = process.execPath } = {}) {
-  // pnpm and Yarn set this variable too.
-  if (env.npm_execpath?.endsWith('npm-cli.js')) return { program: execPath, args: [env.npm_execpath, ...args] };
+  // pnpm and Yarn set these variables too. npm stays on the Node that it came with.
+  if (env.npm_execpath?.endsWith('npm-cli.js'))
+    return { program: env.npm_node_execpath ?? execPath, args: [env.npm_execpath, ...args] };
   if (platform !== 'win32') return { program: 'npm', args };
   const script = [path.dirname(execPath), ...(env.PATH ?? '').split(';')]
     .map((folder) => path.join(folder, 'node_modules', 'npm', 'bin', 'npm-cli.js'))

@@ -22,6 +22,11 @@ test.each([
   expect(npmCommand(['ci'], { platform: 'win32', execPath, env })).toEqual({ program: execPath, args: [script, 'ci'] });
 });
 
+test('npm stays on its own Node when Orrery has moved to another', () => {
+  const env = { npm_execpath: script, npm_node_execpath: besideNpm };
+  expect(npmCommand([], { platform: 'linux', execPath: elsewhere, env }).program).toBe(besideNpm);
+});
+
 test('a missing npm is reported by name', () => {
   expect(() => npmCommand([], { platform: 'win32', execPath: elsewhere, env: {} })).toThrow('npm was not found');
 });

@@ -11,6 +11,7 @@ const [, , program, ...rest] = process.argv;
 if (program.endsWith('.ts')) {
   const { build } = await import('./build.mjs');
   await build();
+  process.env.PATH = toolEnvironment.PATH;
   process.argv = [process.argv[0], path.resolve(program), ...rest];
   await import(pathToFileURL(path.resolve(program)).href);
 } else process.exitCode = await become(process.execPath, [toolScript(program), ...rest], { env: toolEnvironment });

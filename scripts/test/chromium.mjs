@@ -5,6 +5,7 @@ import { chmodSync, createReadStream, existsSync, mkdirSync, writeFileSync } fro
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { root } from '../launcher/bootstrap.mjs';
+import { npmCommand } from '../launcher/npm.mjs';
 
 /** The headless shell first: a window costs half as much there. */
 const INSTALLED = [
@@ -33,9 +34,9 @@ async function fetchForLinux() {
   const launcher = path.join(folder, 'chromium.sh');
   if (existsSync(launcher)) return launcher;
   mkdirSync(folder, { recursive: true });
-  const npm = process.env.npm_execpath ? [process.execPath, process.env.npm_execpath] : ['npm'];
   const install = ['install', '--prefix', folder, '--no-save', '--no-audit', '--no-fund', '--loglevel=error', PACKAGE];
-  if (!runs([...npm, ...install])) return null;
+  const { program, args } = npmCommand(install);
+  if (!runs([program, ...args])) return null;
   const packed = path.join(folder, 'node_modules', '@sparticuz', 'chromium', 'bin', 'chromium.br');
   const hash = createHash('sha256');
   await pipeline(createReadStream(packed), hash);

@@ -8,7 +8,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** By project, the first part of each file's name. The summary of a full run lists the slowest files of each stage. */
 const LONGEST: Record<string, string[]> = {
   unit: ['properties', 'conditions', 'runner', 'recovery', 'audit', 'recordings'],
-  process: ['install', 'deb', 'run-scenario', 'elastic', 'mid-scale'],
+  process: ['fresh-clone', 'install', 'deb', 'run-scenario', 'elastic', 'mid-scale'],
   docker: ['sentinel', 'etcd', 'stores', 'projects', 'docker-engine', 'faults', 'tap'],
   resilience: ['mill', 'real-apps-wordpress', 'library', 'harbour', 'real-apps-celery', 'tower', 'ferry', 'club'],
 };

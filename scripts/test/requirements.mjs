@@ -4,6 +4,9 @@ import { existsSync } from 'node:fs';
 
 /** Where scripts/ci-setup.sh starts Podman's API. */
 export const PODMAN_SOCKET = '/run/orrery-podman.sock';
+/** The major versions of Node that scripts/ci-setup.sh installs, each with its own npm. */
+export const STOCK_NODES = [18, 20, 22, 24];
+export const stockNodeFolder = (major) => `/opt/orrery-tests/node-${major}/bin`;
 
 const answers = (command, ...args) => spawnSync(command, args, { stdio: 'ignore' }).status === 0;
 
@@ -63,6 +66,10 @@ export const REQUIREMENTS = {
   registry: {
     present: () => answers('npm', 'ping', '--fetch-retries=0', '--fetch-timeout=5000') && answers('git', '--version'),
     remedy: 'let npm reach its registry, and install git',
+  },
+  'stock-node': {
+    present: () => STOCK_NODES.every((major) => existsSync(`${stockNodeFolder(major)}/npm`)),
+    remedy: 'install micromamba or conda, and run scripts/ci-setup.sh',
   },
   nsis: { present: () => answers('makensis', '-VERSION'), remedy: 'install nsis' },
   'debian-packages': {
