@@ -22,6 +22,30 @@ const contact = GITHUB_REPOSITORY
   ? `${GITHUB_REPOSITORY.split('/')[0]}@users.noreply.github.com`
   : 'orrery@localhost.invalid';
 
+/**
+ * The files of the application on `platform`; electron-builder's macro of that name is the machine that builds. Patterns
+ * outside a `filter` cannot include anything of node_modules.
+ */
+const filesFor = (platform) => [
+  {
+    filter: [
+      'out/**',
+      '!out/{.built-from,.bundled}',
+      'package.json',
+      'examples/**',
+      'build/icons/{32x32,512x512}.png',
+      'containers/Dockerfile',
+      'containers/base/**',
+      // All packages are bundled into out/, but for the one with native code.
+      '!**/node_modules/**',
+      'node_modules/better-sqlite3/{package.json,LICENSE,lib/**}',
+      `node_modules/better-sqlite3/prebuilds/${platform}-\${arch}.node`,
+    ],
+  },
+  // The base of the image, which needs no network (scripts/release/offline-base.ts).
+  { from: 'build/base', to: 'containers/base', filter: ['linux-*'] },
+];
+
 export default {
   appId: 'dev.orrery.panel',
   productName: 'Orrery',
@@ -45,21 +69,6 @@ export default {
     // Changing fuses invalidates Electron's signature, and electron-builder does not sign in pull requests.
     resetAdHocDarwinSignature: isAdHocSigned,
   },
-  files: [
-    'out/**',
-    '!out/{.built-from,.bundled}',
-    'package.json',
-    'examples/**',
-    'build/icons/{32x32,512x512}.png',
-    // The build context of the image, with the base that needs no network (scripts/release/offline-base.ts).
-    'containers/Dockerfile',
-    'containers/base/**',
-    { from: 'build/base', to: 'containers/base', filter: ['linux-*'] },
-    // All packages are bundled into out/, but for the one with native code.
-    '!**/node_modules/**',
-    'node_modules/better-sqlite3/{package.json,LICENSE,lib/**}',
-    'node_modules/better-sqlite3/prebuilds/${platform}-${arch}.node',
-  ],
   asarUnpack: ['**/better-sqlite3/prebuilds/**'],
   extraResources: [{ from: 'dist/licences.txt', to: 'licences.txt' }],
   fileAssociations: [
@@ -79,6 +88,7 @@ export default {
   // Needs no FUSE 2, which Ubuntu has not installed since 22.04.
   toolsets: { appimage: '1.0.3' },
   linux: {
+    files: filesFor('linux'),
     // Packages for Linux carry no signature that an updater could check.
     publish: null,
     target: ['AppImage', 'deb'],
@@ -127,6 +137,7 @@ export default {
     ],
   },
   win: {
+    files: filesFor('win32'),
     target: ['nsis'],
     icon: 'build/icon.ico',
     // installer.nsh adds bin to the PATH.
@@ -134,6 +145,7 @@ export default {
   },
   nsis: { oneClick: false, perMachine: false, include: 'build/windows/installer.nsh' },
   mac: {
+    files: filesFor('darwin'),
     target: [
       { target: 'dmg', arch: ['x64', 'arm64'] },
       { target: 'zip', arch: ['x64', 'arm64'] },

@@ -32,6 +32,18 @@ export function windowObstacle(env, platform, userId) {
   return userId === 0 ? 'Electron does not run as root' : null;
 }
 
+/** The environment in which Electron starts as an application. */
+export function electronEnvironment(env) {
+  // The terminals of some editors export this, which would make Electron a plain Node.
+  const { ELECTRON_RUN_AS_NODE: _asNode, ...others } = env;
+  // The image of the containers is made from a Node of this machine, which Electron is not.
+  return { ...others, ORRERY_NODE_BINARY: process.execPath };
+}
+
+/** The likely cause when the system refuses to load Electron's native code, as the end of a sentence. */
+export const blockedHint = (platform) =>
+  platform === 'win32' ? '; Smart App Control blocks unsigned programs (Windows Security, App & browser control)' : '';
+
 /**
  * Command that gives Electron its sandbox where Linux forbids user namespaces to ordinary programs, as Ubuntu does; null where
  * it has one.
@@ -51,8 +63,11 @@ export function sandboxRemedy(executable) {
  * Downloads the binary, with no overall timeout. Resolves to null on success, else to a short reason. An interrupted
  * download resumes on the next attempt.
  */
-export function fetchElectron(modules) {
+export async function fetchElectron(modules, platform = process.platform) {
   const folder = path.join(modules, 'electron');
+  // install.js would find this out only after the download, at every start.
+  const unzipper = spawnSync(process.execPath, ['-e', "require('@electron-internal/extract-zip')"], { cwd: folder });
+  if (unzipper.status !== 0) return `its unzipper cannot be loaded${blockedHint(platform)}`;
   const cache = path.join(modules, '.cache', 'orrery');
   const args = ['--import', new URL('resuming-fetch.mjs', import.meta.url).href, path.join(folder, 'install.js')];
   const env = {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { electronPath, windowObstacle } from './electron-binary.mjs';
+import { electronEnvironment, electronPath, windowObstacle } from './electron-binary.mjs';
 
 let modules = '';
 let folder = '';
@@ -43,4 +43,9 @@ test.each([
   [{}, 'win32', undefined, null],
 ])('with %j on %s as user %s, the reason why no window can open is: %s', (env, platform, userId, expected) => {
   expect(windowObstacle(env, platform, userId)).toBe(expected);
+});
+
+test("Electron does not inherit an editor's ELECTRON_RUN_AS_NODE", () => {
+  const env = electronEnvironment({ ELECTRON_RUN_AS_NODE: '1', PATH: '/bin' });
+  expect(env).toEqual({ PATH: '/bin', ORRERY_NODE_BINARY: process.execPath });
 });

@@ -106,12 +106,20 @@ test('the download works without Content-Length', async () => {
 
 test('a failed download reports the reason, and the next attempt resumes it', async () => {
   [bytesEach, connections] = [120_000, 1];
-  expect(await fetchElectron(modules)).toMatch(/^127\.0\.0\.1:\d+ does not answer \(\w+/);
+  expect(await fetchElectron(modules)).toMatch(/^127\.0\.0\.1:\d+ does not answer \(\w+.*HTTPS_PROXY/);
   expect(electronPath(modules)).toBeNull();
   [asked, bytesEach, connections] = [[], Infinity, Infinity];
   expect(await fetchElectron(modules)).toBeNull();
   expectInstalled();
   expect(asked).toEqual([expect.stringMatching(/ [1-9]\d+$/)]);
+});
+
+test('a blocked unzipper is named before any download, and no proxy is blamed', async () => {
+  vi.stubEnv('NODE_OPTIONS', '--no-addons');
+  const reason = await fetchElectron(modules, 'win32');
+  expect(reason).toMatch(/^its unzipper cannot be loaded; Smart App Control/);
+  expect(reason).not.toMatch(/proxy/i);
+  expect(asked).toEqual([]);
 });
 
 test('the download uses a proxy when only the proxy can reach the mirror', async () => {

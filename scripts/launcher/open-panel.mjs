@@ -4,7 +4,14 @@ import path from 'node:path';
 import { become } from './become.mjs';
 import { extrasFolder, root } from './bootstrap.mjs';
 import { build } from './build.mjs';
-import { electronPath, fetchElectron, sandboxRemedy, windowObstacle } from './electron-binary.mjs';
+import {
+  blockedHint,
+  electronEnvironment,
+  electronPath,
+  fetchElectron,
+  sandboxRemedy,
+  windowObstacle,
+} from './electron-binary.mjs';
 import { addPackages } from './install.mjs';
 
 /** A failure within this time counts as a failure to start, such as a missing library. */
@@ -37,9 +44,7 @@ async function getElectron() {
   if (modules !== path.join(root, 'node_modules') && (await addPackages(extrasFolder, { electron: version })) !== 0)
     return 'Electron could not be installed';
   const reason = await fetchElectron(modules);
-  return (
-    reason && `Electron could not be fetched: ${reason}. Behind a proxy set HTTPS_PROXY; the next start tries again`
-  );
+  return reason && `Electron could not be fetched: ${reason}. The next start tries again`;
 }
 
 /** Ends the process as Electron ends; resolves to the reason when it cannot run here. */
@@ -48,10 +53,10 @@ async function runElectron(args, env) {
   const remedy = sandboxRemedy(electron);
   if (remedy !== null) return `Electron needs its sandbox helper to belong to root here, once: ${remedy}\nUntil then`;
   const startedMs = Date.now();
-  // The image of the containers is made from a Node of this machine, which Electron is not.
-  const code = await become(electron, [root, ...args], {
-    env: { ...process.env, ...env, ORRERY_NODE_BINARY: process.execPath },
-  });
+  const code = await become(electron, [root, ...args], { env: { ...electronEnvironment(process.env), ...env } }).catch(
+    (error) => error,
+  );
+  if (code instanceof Error) return `Electron could not be started: ${code.message}${blockedHint(process.platform)}`;
   if (code === 0 || Date.now() - startedMs > EARLY_MS) process.exit(code);
   return code === 127
     ? 'Electron lacks a system library (see above; on Debian and Ubuntu: sudo apt install libgtk-3-0 libnss3 libgbm1 libasound2)'

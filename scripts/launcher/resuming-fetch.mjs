@@ -39,7 +39,9 @@ async function request(url, offset) {
   } catch (error) {
     clearTimeout(watch);
     const reason = error.cause?.code ?? error.cause?.message ?? error.message;
-    throw new Error(`${new URL(url).host} does not answer (${reason})`, { cause: error });
+    throw new Error(`${new URL(url).host} does not answer (${reason}); behind a proxy, set HTTPS_PROXY`, {
+      cause: error,
+    });
   }
 }
 
