@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
@@ -78,6 +79,26 @@ test('translates the paths of Docker Desktop', () => {
   expect(hostPathOf('/host_mnt/Users/a/shop', 'darwin')).toBe('/Users/a/shop');
   expect(hostPathOf('/run/desktop/mnt/host/c/shop', 'win32')).toBe('C:/shop');
   expect(hostPathOf('C:\\shop\\api', 'win32')).toBe('C:/shop/api');
+});
+
+test.each([
+  ['.', 'api/src/serve.mjs'],
+  ['api/', 'api/src/serve.mjs'],
+  ['api/src/serve.mjs', 'api/src/serve.mjs'],
+  ['../common', '../common/serve.mjs'],
+])('finds %s by the hash that Docker Desktop reports in WSL', async (source, file) => {
+  write('shop/compose.yaml', path.join('shop', file));
+  const project = path.join(folder, 'shop');
+  const containerOf = (node: string, mounted: string) => {
+    const hash = createHash('sha256').update(path.join(project, mounted)).digest('hex');
+    const hashed = `/run/desktop/mnt/host/wsl/docker-desktop-bind-mounts/Ubuntu/${hash}`;
+    return { node, startedAtMs: 1, mounts: [{ source: hashed, target: '/app', isWritable: false }] };
+  };
+  const containers = [containerOf('api', source), containerOf('far', '../elsewhere/app')];
+  expect(await findChangedMounts(containers, { folder: project, files: ['compose.yaml'] })).toEqual({
+    restarted: [{ node: 'api', file: expect.stringMatching(/(^api\/src|\/common)\/serve\.mjs$/) }],
+    unchecked: ['far'],
+  });
 });
 
 const listed = (node: string, id: string, startedAtMs: number) => ({ node, container: { id, startedAtMs } });

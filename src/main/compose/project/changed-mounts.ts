@@ -12,6 +12,7 @@ import {
 import type { MountScan } from '#core/compose/project/update.ts';
 import type { BindMount } from '#core/shared/services/container.ts';
 import type { ProjectLocation } from './compose-tool.ts';
+import { findHashedSources } from './wsl-mounts.ts';
 
 /** Maximum number of files and folders that are examined in one mount. */
 const ENTRIES_MAX = 20_000;
@@ -63,8 +64,12 @@ export async function findChangedMounts(
   entriesMax = ENTRIES_MAX,
 ): Promise<MountScan> {
   const projectFolder = withSlashes(folder);
+  const sources = containers.flatMap((container) => container.mounts.map(({ source }) => source));
+  const hashed = await findHashedSources(sources, folder, entriesMax);
   const relevantMounts = (container: MountingContainer): BindMount[] =>
-    container.mounts.map((one) => ({ ...one, source: hostPathOf(one.source) })).filter((one) => !isHostState(one));
+    container.mounts
+      .map((one) => ({ ...one, source: hostPathOf(hashed.get(one.source) ?? one.source) }))
+      .filter((one) => !isHostState(one));
   const mounts = containers.flatMap(relevantMounts);
   // Compose itself applies changes of its files, and only to the services concerned.
   const composeFiles = files.map((file) => withSlashes(path.resolve(folder, file)));
