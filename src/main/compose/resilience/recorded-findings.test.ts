@@ -39,7 +39,7 @@ test('the strip shows the unsafe stretch between the two commits', () => {
 });
 
 test.each([
-  ['silent', {}, 'gitea logged nothing unusual'],
+  ['silent', {}, 'gitea printed nothing unusual'],
   ['unreadable', { isSkipping: true }, ''],
 ] as const)('a log that is %s changes no verdict', (_, change, note) => {
   const report = replay(

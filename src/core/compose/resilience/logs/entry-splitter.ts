@@ -1,4 +1,5 @@
 /** Joins the lines of one output stream into log entries, so that a stack trace stays with its message. Pure. */
+import { BoxedTraceback, TRACEBACK } from './boxed-traceback.ts';
 import { isPythonFrame } from './frames.ts';
 
 export type RawEntry = { atMs: number; lines: string[] };
@@ -12,13 +13,15 @@ const LINE_LENGTH_MAX = 65_536;
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu;
 const CONTINUES =
-  /^(?:\s|$|[}\]"]+,?\s*$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|.*:in [`'][^']*'$)/;
+  /^(?:\s|$|[}\]"]+,?\s*$|\):?$|Caused by|During handling of|The above exception|Stack trace:|\[stacktrace\]|#\d+ |goroutine \d+ \[|\[signal |created by |Emitted 'error' event|[\w./*()[\]@-]+\((?:[{.0].*)?\)$|.*:in [`'][^']*'$)/;
 const COMPLAINT = /^[^{]{0,60}\b(?:WARN(?:ING)?|ERROR|CRITICAL)\b/;
 const PREFIXED = /^\{|^.{0,60}(?:\d\d:\d\d:\d\d|\b(?:DEBUG|INFO|WARN(?:ING)?|ERROR|CRITICAL|FATAL)\b)/;
 const SAME_WRITE_MS = 5;
-const TRACEBACK = 'Traceback (most recent call last):';
+/** Rails repeats its tags, such as the request's id, on each line of an exception, even on the blank ones. */
+const ONLY_TAGS = /^(?:[A-Z], \[.{1,60} -- : )?(?:\[[^\]]{1,100}\] ){1,8}\s*$/;
 
 export class EntrySplitter {
+  readonly #boxes = new BoxedTraceback();
   #open: RawEntry | null = null;
   #lastMs = 0;
   /** Python's message follows its frames. */
@@ -27,7 +30,8 @@ export class EntrySplitter {
 
   /** Returns the entry that this line has ended. */
   push(raw: string, atMs: number): RawEntry | null {
-    const text = raw.slice(0, LINE_LENGTH_MAX).replaceAll(COLOUR, '').trimEnd();
+    const line = raw.slice(0, LINE_LENGTH_MAX).replaceAll(COLOUR, '');
+    const text = ONLY_TAGS.test(line) ? '' : this.#boxes.unbox(line.trimEnd());
     const ended = this.flush(this.#continues(text) || this.#wraps(text, atMs) ? atMs : Infinity);
     if (/^\S/.test(text)) this.#awaitsMessage = false;
     else this.#awaitsMessage ||= isPythonFrame(text);

@@ -21,6 +21,7 @@ test.each([
   ['node', '/app/orders.mjs:4', 'Error: read ECONNRESET', 'pg-pool'],
   ['node-json', '/app/orders.mjs:4', 'order not saved: Error: read ECONNRESET', 'pg-pool'],
   ['python', '/app/orders.py:4', 'redis.exceptions.ConnectionError: Error 2', 'redis'],
+  ['python-rich', '/srv/app/orders.py:4', 'ConnectionError: server has gone away', 'store'],
   ['go-panic', '/app/main.go:4', 'panic: runtime error', null],
   ['go-http', '/app/main.go:4', 'http: panic serving', null],
   ['go-log', 'main.go:7', 'order not saved: unexpected EOF', null],
@@ -30,6 +31,8 @@ test.each([
   ['jvm-logger', 'shop/Orders.java:5', 'IllegalStateException: order not saved', null],
   ['ruby', 'orders.rb:2', 'Cannot parse nil as CSV', 'csv'],
   ['ruby-logger', 'orders.rb:2', 'Cannot parse nil as CSV', 'csv'],
+  ['rails', 'app/controllers/orders_controller.rb:3', 'EOFError (server has gone away', null],
+  ['rails-logger', 'app/controllers/orders_controller.rb:3', 'EOFError (server has gone away', null],
   ['php', '/app/orders.php:2', 'RuntimeException: server has gone away', 'acme/db'],
   ['dotnet', '/app/cs/Orders.cs:3', 'System.FormatException', null],
 ])('%s leads to %s', (name, source, message, library) => {
@@ -41,6 +44,14 @@ test.each([
     expect(located).toEqual([[source, 'error', expect.stringContaining(message), library]]);
     expect(entries.at(-1)).toMatchObject({ message: 'INFO listening', level: 'info' });
   }
+});
+
+test('the source lines and variables in a boxed traceback are no entries', () => {
+  expect(entriesIn(fixture('python-rich'))).toHaveLength(1);
+});
+
+test.each(['[Error: server has gone away]', '[failed]', '│ failed │'])('%s alone is an entry', (line) => {
+  expect(entriesIn(line)).toMatchObject([{ message: line, level: 'error' }]);
 });
 
 test('recognizes an error event without a listener', () => {

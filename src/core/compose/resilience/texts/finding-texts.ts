@@ -69,9 +69,9 @@ export const findingTexts: Record<ResilienceMessage['text'], Text> = {
   ],
   'resilience.when.always': ['even without a fault', 'même sans panne', 'incluso sin fallo'],
   'resilience.log.nothing': [
-    '{names} logged nothing unusual',
-    'Rien d’inhabituel dans le journal de {names}',
-    'Nada inusual en el registro de {names}',
+    '{names} printed nothing unusual',
+    'Rien d’inhabituel dans la sortie de {names}',
+    'Nada inusual en la salida de {names}',
   ],
   'resilience.log.codes': [
     'Error codes from {names}: {codes}',
