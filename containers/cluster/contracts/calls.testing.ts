@@ -190,5 +190,6 @@ export const CALLS = {
   // These releases added no route, and the earlier calls are pinned above.
   c42178da: callsB7882f45,
   '2c20a8f8': callsB7882f45,
+  '1a7a61bd': callsB7882f45,
 };
 export type Release = keyof typeof CALLS;

@@ -23,6 +23,7 @@ const CHANGED: Record<Release, RegExp[]> = {
   '9c288f00': [/settings\.maximum: /],
   c42178da: [],
   '2c20a8f8': [],
+  '1a7a61bd': [],
 };
 
 /** The calls inject a random loss of 1%, which now and then drops a heartbeat. */

@@ -15,6 +15,8 @@ const WEAK_SPOTS: Record<string, Record<'reported' | 'missed', string[]>> = {
   c42178da: { reported: ['no-timeout', 'drops-requests'], missed: [] },
   // An API that inserts an order, and then with one retry a row of `print_jobs`.
   '2c20a8f8': { reported: ['partial-write'], missed: ['repeated-write'] },
+  // examples/tickets, audited through `--read`.
+  '1a7a61bd': { reported: ['repeated-write', 'no-timeout'], missed: [] },
 };
 
 test('every recording has its weak spots listed', () => {
