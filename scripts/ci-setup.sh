@@ -95,6 +95,8 @@ command -v fakeroot >/dev/null || need+=(fakeroot)
 command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
 get_needed
 for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
+from_conda_forge mysql mysql-server
+from_conda_forge mongodb mongodb
 wait "$image_build"
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.

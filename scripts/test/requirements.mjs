@@ -63,6 +63,14 @@ export const REQUIREMENTS = {
   },
   etcd: { present: () => answers('etcd', '--version'), remedy: 'install etcd (etcd-server)' },
   redis: { present: () => answers('redis-server', '--version'), remedy: 'install Redis (redis-server)' },
+  mysql: {
+    present: () => existsSync('/opt/orrery-tests/mysql/bin/mysqld'),
+    remedy: 'install micromamba or conda, and run scripts/ci-setup.sh',
+  },
+  mongodb: {
+    present: () => existsSync('/opt/orrery-tests/mongodb/bin/mongod'),
+    remedy: 'install micromamba or conda, and run scripts/ci-setup.sh',
+  },
   registry: {
     present: () => answers('npm', 'ping', '--fetch-retries=0', '--fetch-timeout=5000') && answers('git', '--version'),
     remedy: 'let npm reach its registry, and install git',
