@@ -56,6 +56,10 @@ test('drift does not change earlier timestamps', () => {
   time.record(100_000, 100_500);
   time.record(101_000, 101_520);
   expect([time.toPanel(100_999), time.toPanel(101_000)]).toEqual([101_499, 101_520]);
+  // It is measured more often while it lasts.
+  expect(time.isMeasurementDue(101_600)).toBe(true);
+  time.record(102_000, 102_520);
+  expect([time.isMeasurementDue(102_600), time.isMeasurementDue(103_600)]).toEqual([false, true]);
 });
 
 test('a message from the future moves the offset at once, and a late one needs a round trip', () => {

@@ -7,12 +7,17 @@
  * one-way delay, and an engine that shares the panel's clock keeps an offset of exactly 0.
  */
 
-/** Both clocks are read in whole milliseconds. */
+/**
+ * Both clocks are read in whole milliseconds, so the bounds can cross by this much. The lower one wins: a call must not
+ * seem to begin before the request that caused it.
+ */
 const ROUNDING_MS = 1;
 /** A change of the offset by this much is a step of a clock; a smaller one is drift or a better measurement. */
 const STEP_MS = 100;
 /** From this offset on, programs in containers may notice the difference. */
 const SKEW_MS = 2_000;
+/** Time between round trips. For this long after the offset has changed, another one is always due. */
+const MEASUREMENT_INTERVAL_MS = 1_000;
 const SPANS_MAX = 10_000;
 const PINS_MAX = 10_000;
 
@@ -51,13 +56,19 @@ export class EngineTime {
     return Math.abs(this.behindMs) >= SKEW_MS;
   }
 
+  isMeasurementDue(nowMs: number): boolean {
+    const isRecent = (atMs: number | null | undefined): boolean =>
+      Math.abs(nowMs - (atMs ?? -Infinity)) < MEASUREMENT_INTERVAL_MS;
+    return !isRecent(this.#measuredAtMs) || isRecent(this.#spans.at(-1)?.fromPanelMs);
+  }
+
   /** Records that the engine's clock showed `engineMs` at some panel time between `sentMs` and `receivedMs`. */
   record(engineMs: number, sentMs: number, receivedMs = sentMs): void {
     // The panel's clock was set back during the round trip.
     if (Number.isNaN(engineMs) || receivedMs < sentMs) return;
     const expectedMs = engineMs + this.behindMs;
     const panelMs = Math.min(Math.max(expectedMs, sentMs), receivedMs);
-    if (Math.abs(panelMs - expectedMs) > ROUNDING_MS) this.#change({ engineMs, panelMs });
+    if (panelMs > expectedMs || panelMs < expectedMs - ROUNDING_MS) this.#change({ engineMs, panelMs });
     this.#last = { engineMs, panelMs };
     this.#measuredAtMs = receivedMs;
   }

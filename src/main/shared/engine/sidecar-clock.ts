@@ -3,8 +3,6 @@ import type { EngineTime } from './engine-time.ts';
 
 /** Round trips of a full measurement. The fastest one counts. */
 const ROUND_TRIPS = 3;
-/** Age of the last measurement, by any sidecar, from which another one is due. Bounds the error from drift. */
-const MEASUREMENT_INTERVAL_MS = 1_000;
 
 export class SidecarClock {
   readonly #time: EngineTime;
@@ -38,8 +36,7 @@ export class SidecarClock {
 
   /** Measures in the background if that is due. */
   follow(): void {
-    const ageMs = Math.abs(Date.now() - (this.#time.measuredAtMs ?? -Infinity));
-    if (this.#isFollowing || ageMs < MEASUREMENT_INTERVAL_MS) return;
+    if (this.#isFollowing || !this.#time.isMeasurementDue(Date.now())) return;
     this.#isFollowing = true;
     this.measure(1)
       .finally(() => (this.#isFollowing = false))
