@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import type { ProjectContainer } from '#core/shared/services/container.ts';
+import { readGracePeriods } from '#core/shared/services/grace-period.ts';
 import { hasHooks, mayHaveHooks, readHooks, type Hook } from '#core/shared/services/hooks.ts';
 import type { ContainerAction } from '../../shared/engine/docker/docker-engine-projects.ts';
 import { ServiceHooks, type HookOptions } from './service-hooks.ts';
@@ -25,7 +27,8 @@ async function stepsOf(action: ContainerAction, setup: Setup): Promise<string> {
       return name in exits ? (exits[name] ?? null) : 0;
     },
   };
-  const load = () => (isUnreadable ? Promise.reject(new Error('unreadable')) : Promise.resolve(HOOKS));
+  const load = () =>
+    isUnreadable ? Promise.reject(new Error('unreadable')) : Promise.resolve({ hooks: HOOKS, graceMsOf: () => null });
   await new ServiceHooks(docker, load)
     .act('api', { id: '1', service: 'api', oneOff }, action, options)
     .catch((error: Error & { code?: string }) => steps.push(`(${error.code ?? error.message})`));
@@ -67,4 +70,23 @@ test.each([
   ['services:\n  api:\n    # pre_stop:', false, false],
 ])('%j has hooks: %s, or may have: %s', (file, has, may) => {
   expect([hasHooks(file), mayHaveHooks(file)]).toEqual([has, may]);
+});
+
+test.each<[string, number, number]>([
+  ['unset', 1_000, 10_000],
+  ['long', 1_000, 3_690_000],
+  ['short', 0, 0],
+  ['short', 60_000, 60_000],
+  ['of-another-file', 1_000, 1_000],
+])('the service %s, whose container has %i ms to stop, gets %i ms', async (service, containerMs, expectedMs) => {
+  const services = { unset: {}, long: { stop_grace_period: '1h1m30.5s' }, short: { stop_grace_period: '500ms' } };
+  const periods = readGracePeriods([JSON.stringify({ services })]);
+  const act = vi.fn<ConstructorParameters<typeof ServiceHooks>[0]['act']>();
+  const hooks = new ServiceHooks({ act, runHook: async () => 0 }, async () => ({
+    hooks: new Map(),
+    graceMsOf: (name) => periods.get(name),
+  }));
+  const listed = { id: '1', service, facts: { service, lifecycle: { graceMs: containerMs } } } as ProjectContainer;
+  for (const container of await hooks.withGracePeriods([listed])) await hooks.act(service, container, 'stop');
+  expect(act.mock.calls).toEqual([[service, '1', 'stop', { kills: false, graceMs: expectedMs }]]);
 });

@@ -1,27 +1,32 @@
-/** Stops and starts a project's containers as Compose does: with their `pre_stop` and `post_start` hooks. */
+/** Stops and starts a project's containers as Compose does: with their hooks and grace periods. */
 import { readFileSync } from 'node:fs';
 import { OrreryError } from '#protocol/errors.ts';
 import type { ProjectContainer } from '#core/shared/services/container.ts';
+import { gracePeriodMs, hasGracePeriod, readGracePeriods } from '#core/shared/services/grace-period.ts';
 import { hasHooks, mayHaveHooks, readHooks, type HookKind, type Hooks } from '#core/shared/services/hooks.ts';
 import type { ActionOptions, ContainerAction } from '../../shared/engine/docker/docker-engine-projects.ts';
 import { ComposeRunner, type ProjectEngine } from './compose-runner.ts';
 import { locationFromLabels } from './compose-tool.ts';
 import { isStart } from './container-actions.ts';
 
-export type HookOptions = ActionOptions & { skips?: readonly HookKind[] };
-type HooksByService = ReadonlyMap<string, Hooks>;
-type Container = Pick<ProjectContainer, 'id' | 'service' | 'oneOff'>;
+export type HookOptions = Pick<ActionOptions, 'kills'> & { skips?: readonly HookKind[] };
+/** What the Compose files say about stops and starts. `graceMsOf` is null if they set none, and undefined if unknown. */
+type Settings = { hooks: ReadonlyMap<string, Hooks>; graceMsOf(service: string): number | null | undefined };
+type Container = Pick<ProjectContainer, 'id' | 'service' | 'oneOff'> & Partial<Pick<ProjectContainer, 'facts'>>;
 
 const NO_HOOKS: Hooks = { pre_stop: [], post_start: [] };
+const UNKNOWN: Settings = { hooks: new Map(), graceMsOf: () => undefined };
 
 export class ServiceHooks {
   /** Awaited between a container's start and its `post_start` hooks. */
   afterStart: ((id: string) => Promise<void>) | null = null;
   readonly #docker: Pick<ProjectEngine['docker'], 'act' | 'runHook'>;
-  readonly #load: () => Promise<HooksByService>;
-  #loaded: Promise<HooksByService> | null = null;
+  readonly #load: () => Promise<Settings>;
+  #loaded: Promise<Settings> | null = null;
+  /** The last attempt to load, even if it failed. */
+  #attempt: Promise<Settings> | null = null;
 
-  constructor(docker: Pick<ProjectEngine['docker'], 'act' | 'runHook'>, load: () => Promise<HooksByService>) {
+  constructor(docker: Pick<ProjectEngine['docker'], 'act' | 'runHook'>, load: () => Promise<Settings>) {
     this.#docker = docker;
     this.#load = load;
   }
@@ -32,15 +37,30 @@ export class ServiceHooks {
   }
 
   /** A failure is not cached, because the user may fix the files. */
-  #startLoading(): Promise<HooksByService> {
+  #startLoading(): Promise<Settings> {
     const loaded = this.#load();
     loaded.catch(() => (this.#loaded = null));
+    this.#attempt = loaded;
     return (this.#loaded = loaded);
   }
 
   /** Throws `compose-failed` if the files have hooks, but Compose rejects them. */
   async of({ service, oneOff }: Container): Promise<Hooks> {
-    return (oneOff ? undefined : (await (this.#loaded ?? this.#startLoading())).get(service)) ?? NO_HOOKS;
+    return (oneOff ? undefined : (await (this.#loaded ?? this.#startLoading())).hooks.get(service)) ?? NO_HOOKS;
+  }
+
+  /** Replaces the runtime's stop timeouts by the configured grace periods, where those are known. */
+  async withGracePeriods(containers: readonly ProjectContainer[]): Promise<ProjectContainer[]> {
+    // Without containers, the project's files cannot be found.
+    if (containers.length === 0) return [];
+    const settings = await (this.#attempt ?? this.#startLoading()).catch(() => UNKNOWN);
+    return containers.map((container) => {
+      const { service, lifecycle } = container.facts;
+      const configuredMs = service === '' ? undefined : settings.graceMsOf(service);
+      if (lifecycle === undefined || configuredMs === undefined) return container;
+      const graceMs = gracePeriodMs(configuredMs, lifecycle.graceMs);
+      return { ...container, facts: { ...container.facts, lifecycle: { ...lifecycle, graceMs } } };
+    });
   }
 
   /** As in Compose, the grace period begins after the `pre_stop` hooks, and one that fails prevents a stop. */
@@ -57,7 +77,8 @@ export class ServiceHooks {
         throw error;
       }
     }
-    const hasActed = await this.#docker.act(node, container.id, action, { kills });
+    const graceMs = container.facts?.lifecycle?.graceMs;
+    const hasActed = await this.#docker.act(node, container.id, action, { kills, graceMs });
     if (hasActed && isStart(action)) await this.afterStart?.(container.id);
     if (hasActed && isStart(action) && !skips.includes('post_start')) await this.run(node, container, 'post_start');
   }
@@ -74,24 +95,26 @@ export class ServiceHooks {
 
 /** Containers have no label for their hooks, so these come from the files that the project was started from. */
 export const hooksOfProject = (target: ProjectEngine, name: string): ServiceHooks =>
-  new ServiceHooks(target.docker, () => loadHooks(target, name));
+  new ServiceHooks(target.docker, () => loadSettings(target, name));
 
-async function loadHooks(target: ProjectEngine, name: string): Promise<HooksByService> {
+async function loadSettings(target: ProjectEngine, name: string): Promise<Settings> {
   const found = (await target.docker.projects()).find((project) => project.name === name);
   const place = found === undefined ? null : locationFromLabels(found);
   const texts = place?.files.map((file) => readFileSync(file, 'utf8')) ?? [];
-  if (place === null || !texts.some(mayHaveHooks)) return new Map();
-  const read = async (profiles: string[]): Promise<HooksByService> => {
+  if (place === null) return UNKNOWN;
+  if (!texts.some((text) => mayHaveHooks(text) || hasGracePeriod(text))) return { ...UNKNOWN, graceMsOf: () => null };
+  const read = async (profiles: string[]): Promise<Settings> => {
     const lines: string[] = [];
     const compose = new ComposeRunner((line) => lines.push(line));
     await compose.run({ ...target, name, place: { ...place, profiles } }, ['config', '--format', 'json']);
-    return readHooks(lines);
+    const periods = readGracePeriods(lines);
+    return { hooks: readHooks(lines), graceMsOf: (service) => periods.get(service) };
   };
   try {
     // A profile that is not in use may be invalid on this machine.
     return await read(['*']).catch(() => read([]));
   } catch (error) {
     if (texts.some(hasHooks)) throw error;
-    return new Map();
+    return UNKNOWN;
   }
 }

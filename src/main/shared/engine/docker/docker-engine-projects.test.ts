@@ -3,16 +3,21 @@ import type { DockerClient } from './docker-engine-client.ts';
 import { DockerProjects } from './docker-engine-projects.ts';
 
 test.each([
-  ["do not override the project's grace period", false, []],
-  ['that kill skip the stop signal and the grace period', true, [{ signal: 'SIGKILL', t: 0 }]],
-])('a stop and a restart %s', async (_, kills, parameters) => {
+  ['leave the timeout to the runtime if the grace period is unknown', {}, [{}]],
+  ['pass the grace period on', { graceMs: 10_000 }, [{ t: 10 }]],
+  [
+    'that kill skip the stop signal and the grace period',
+    { kills: true, graceMs: 10_000 },
+    [{ signal: 'SIGKILL', t: 0 }],
+  ],
+])('a stop and a restart %s', async (_, action, parameters) => {
   const asked: unknown[][] = [];
   const take = (...options: unknown[]) => Promise.resolve(void asked.push(options));
   const docker = { getContainer: () => ({ stop: take, restart: take }) };
   const client = { docker, call: (response: Promise<unknown>) => response } as unknown as DockerClient;
   const projects = new DockerProjects(client, () => Promise.resolve(true));
-  await projects.act('db', 'id', 'stop', { kills });
-  await projects.act('db', 'id', 'restart', { kills });
+  await projects.act('db', 'id', 'stop', action);
+  await projects.act('db', 'id', 'restart', action);
   expect(asked).toEqual([parameters, parameters]);
 });
 

@@ -30,8 +30,8 @@ const imageOrigin = z.object({ Identity: z.object({ Pull: origins, Build: origin
 
 export type ContainerAction = 'kill' | 'stop' | 'start' | 'restart' | 'pause' | 'unpause';
 
-/** `kills`: a stop or restart sends SIGKILL at once. */
-export type ActionOptions = { kills?: boolean };
+/** A stop or restart sends SIGKILL at once if `kills` is set, and otherwise after `graceMs` or the runtime's timeout. */
+export type ActionOptions = { kills?: boolean; graceMs?: number | undefined };
 
 /** Runtimes without the `signal` parameter (Podman, Docker before API 1.42) kill at the timeout `t`, in seconds. */
 const KILL_AT_ONCE = { signal: 'SIGKILL', t: 0 };
@@ -214,16 +214,18 @@ export class DockerProjects {
    * Kills, stops, starts, restarts, pauses or unpauses a container. Resolves with false if it was already in that state.
    * Throws `unknown-node`, `engine-failed`, `engine-unavailable`.
    */
-  async act(node: string, id: string, action: ContainerAction, { kills }: ActionOptions = {}): Promise<boolean> {
+  async act(node: string, id: string, action: ContainerAction, options: ActionOptions = {}): Promise<boolean> {
+    const { kills, graceMs } = options;
+    const timeout = kills ? KILL_AT_ONCE : graceMs === undefined ? {} : { t: Math.ceil(graceMs / 1_000) };
     const container = this.#client.docker.getContainer(id);
     if (action === 'pause' && !(await this.#hasControlGroups()))
       throw new OrreryError('engine-failed', { reason: CANNOT_PAUSE });
     const acts: Record<ContainerAction, () => Promise<unknown>> = {
       kill: () => container.kill({ signal: 'SIGKILL' }),
-      stop: () => (kills ? container.stop(KILL_AT_ONCE) : container.stop()),
+      stop: () => container.stop(timeout),
       start: () => container.start(),
       // One call, so the runtime completes it even if Orrery dies, and suspends the restart policy meanwhile.
-      restart: () => (kills ? container.restart(KILL_AT_ONCE) : container.restart()),
+      restart: () => container.restart(timeout),
       pause: () => pauseWithRetries(container),
       unpause: () => container.unpause(),
     };
