@@ -43,12 +43,12 @@ export const statesOf = ({ rows }: ResilienceReport, caller: string): Record<str
     rows.filter(({ from }) => from === caller).flatMap(({ cells }) => cells.map(({ fault, state }) => [fault, state])),
   );
 
-export async function openWeakProject(project: string): Promise<WeakProject> {
+export async function openWeakProject(project: string, parent = PROJECTS): Promise<WeakProject> {
   const home = mkdtempSync(path.join(os.tmpdir(), `orrery-${project}-`));
   // Compose names a project after its folder.
   const name = path.basename(home).toLowerCase();
   const folder = path.join(home, name);
-  cpSync(path.join(PROJECTS, project), folder, { recursive: true });
+  cpSync(path.join(parent, project), folder, { recursive: true });
   shareCache(path.join(home, 'panel'));
   const panel = await createPanel({ home: path.join(home, 'panel'), host: 'web' });
   const client = localClient(panel.handlers);
