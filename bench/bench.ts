@@ -21,6 +21,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   'public-bugs': () => import('./public-bugs.ts'),
   requests: () => import('./requests.ts'),
   readers: () => import('./readers.ts'),
+  copy: () => import('./copy.ts'),
 };
 /** Benchmarks that accept arguments. */
 const WITH_ARGUMENTS = new Set(['public-bugs', 'readers', 'requests', 'tap-idle']);

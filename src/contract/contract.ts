@@ -27,6 +27,7 @@ import type { Machine, SuggestedSize } from '#core/shared/doctor/preflight.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { clusterOptions, coursePorts, type KeptCluster } from './cluster-schema.ts';
 import { clusterMethods } from './cluster-methods.ts';
+import { copyMethods } from './copy-schema.ts';
 import * as inputs from './inputs.ts';
 import { learningMethods } from './learning-schema.ts';
 import { outsideMethods } from './outside-schema.ts';
@@ -133,17 +134,7 @@ export type DiscoveredProject = {
   running: number;
   containers: number;
 };
-export type OpenProjectInput = z.infer<typeof openProjectInput>;
-const names = z.array(z.string().min(1).max(200)).max(100).optional();
-/**
- * Identifies a project by its folder, its file or its Compose name. `profiles` lists the Compose profiles to enable.
- * `asked` lists the containers that the caller will send requests to. The project is started only if it has all of
- * them. `project` takes the place of COMPOSE_PROJECT_NAME.
- */
-const openProjectInput = z.union([
-  z.strictObject({ path: z.string().min(1).max(4_096), project: z.string().optional(), profiles: names, asked: names }),
-  z.strictObject({ name: z.string().min(1).max(200), profiles: names, asked: names }),
-]);
+export type OpenProjectInput = z.infer<typeof inputs.openProjectInput>;
 /**
  * The result of opening a project. `tookMs` is the time it took to discover the containers once the project was up.
  * `updated` and `changes` are set if the project was already open.
@@ -212,7 +203,7 @@ export const contract = {
   /** The folder to open for an example. An installed package first copies the example into the data folder. */
   'projects.example-folder': call<string>()(z.strictObject({ name: z.string().max(100) })),
   /** Opens a Compose project, starting it if needed. A running built-in cluster is then stopped, and its data kept. */
-  'projects.open': call<OpenedProject>()(openProjectInput),
+  'projects.open': call<OpenedProject>()(inputs.openProjectInput),
   /** Closes the open project. `as-before` returns it to the state it was in before Orrery opened it. */
   'projects.close': call<ClosedProject>()(z.strictObject({ then: z.enum(['leave', 'down', 'as-before']) })),
   /** Starts the missing services of the open project. */
@@ -260,6 +251,7 @@ export const contract = {
   ...resilienceMethods,
   ...learningMethods,
   ...outsideMethods,
+  ...copyMethods,
 
   /**
    * Streams the journal's events after `afterSeq`, then new ones as they occur. With `afterSeq: null`, it starts at the

@@ -218,3 +218,14 @@ export type FaultsHealed = {
   checks: Measure[];
   down: string[];
 };
+
+const names = z.array(z.string().min(1).max(200)).max(100).optional();
+/**
+ * Identifies a project by its folder, its file or its Compose name. `profiles` lists the Compose profiles to enable.
+ * `asked` lists the containers that the caller will send requests to. The project is started only if it has all of
+ * them. `project` takes the place of COMPOSE_PROJECT_NAME.
+ */
+export const openProjectInput = z.union([
+  z.strictObject({ path: z.string().min(1).max(4_096), project: z.string().optional(), profiles: names, asked: names }),
+  z.strictObject({ name: z.string().min(1).max(200), profiles: names, asked: names }),
+]);

@@ -52,6 +52,21 @@ export const PANEL_ERRORS = {
     what: 'Calls that leave the project cannot be blocked: {reason}.',
     todo: 'Point the application at a test double, such as a mail catcher, and run without the block.',
   },
+  'sandbox-refused': {
+    status: 409,
+    what: '{project} cannot be tested on a copy: {reason}.',
+    todo: 'Change that, or stop the service if the test does not need it. Your data was not changed.',
+  },
+  'sandbox-failed': {
+    status: 500,
+    what: 'The copy could not be made: {reason}.',
+    todo: 'Fix the cause and try again. Your data was not changed.',
+  },
+  'original-not-started': {
+    status: 500,
+    what: 'The copy has ended, but {project} did not start again: {reason}.',
+    todo: 'Fix the cause, then run docker compose start. Your data was not changed.',
+  },
   'project-not-found': {
     status: 404,
     what: 'There is no Compose project at {path}: {reason}.',

@@ -2,10 +2,10 @@
 export const ROLES = ['master', 'worker', 'headnode', 'datanode'] as const;
 export type Role = (typeof ROLES)[number];
 /**
- * The programs in the container image: the node roles, plus the tap (packet capture) and the store client (database
- * access) for Compose projects.
+ * The programs in the container image: the node roles, plus the tap (packet capture), the store client (database
+ * access) and the copier (a sandbox's data) for Compose projects.
  */
-export const IMAGE_PROGRAMS = [...ROLES, 'tap', 'store-client'] as const;
+export const IMAGE_PROGRAMS = [...ROLES, 'tap', 'store-client', 'copier'] as const;
 
 /** A program's entry file, relative to the repository. */
 export const sourceOf = (program: string): string =>

@@ -1,7 +1,8 @@
 /**
  * Entry point of the watchdog process for one pause fault. The last argument is the lease file. When the lease expires,
  * the watchdog resumes the nodes and exits. If the panel resumes them first, it deletes the file, and the watchdog just
- * exits. Failover trials and staged restarts also use a watchdog, to start a container if the panel dies.
+ * exits. Failover trials and staged restarts also use a watchdog, to start a container if the panel dies, and so does
+ * a project's copy, to bring the original back.
  */
 import { existsSync, rmSync, writeSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -26,7 +27,7 @@ const lease = readLease(file);
 if (lease !== null) await hold(lease);
 
 async function hold(lease: PauseLease): Promise<void> {
-  const { engine: kind, home, killed, stopped } = lease;
+  const { engine: kind, home, killed, stopped, copy } = lease;
   // The panel pauses the nodes once it reads HELD. Connect to the engine first, so that nodes are paused only if the
   // watchdog can resume them. With `onWaiting`, the search waits for a busy engine instead of skipping it.
   const engine = await findEngine(kind, { home, bundlesFolder: findBundlesFolder(), onWaiting: () => undefined });
@@ -40,7 +41,7 @@ async function hold(lease: PauseLease): Promise<void> {
   const unusedAtMs = Date.now() + UNUSED_LEASE_MS;
   const hasExpired = (): boolean => Date.now() >= (readEnd() ?? unusedAtMs) + PANEL_GRACE_MS;
   // A container that is down is started as soon as the panel has exited. Paused nodes wait until the lease expires.
-  const panelPid = (killed ?? stopped)?.panelPid;
+  const panelPid = (killed ?? stopped ?? copy)?.panelPid;
   const isAbandoned = (): boolean => panelPid !== undefined && !isRunning(panelPid);
   while (!isTerminated && !isReleased() && !hasExpired() && !isAbandoned()) await delay(POLL_MS);
   // The fault was never applied, so there is nothing to undo. Its nodes may be paused by another fault.
@@ -50,6 +51,10 @@ async function hold(lease: PauseLease): Promise<void> {
     await restartAbandoned(engine, killed as KilledMember).catch(() => undefined);
   }
   if (stopped !== undefined && !isReleased()) await restartStopped(engine, stopped).catch(() => undefined);
+  if (copy !== undefined && !isReleased()) {
+    const { restoreAfterKill } = await import('../compose/sandbox/copy/restore.ts');
+    await restoreAfterKill(engine, copy.name);
+  }
   const giveUpAtMs = Date.now() + GIVE_UP_MS;
   while (!isReleased()) {
     const isNothingPaused = await resumeLeasedNodes(engine, lease);

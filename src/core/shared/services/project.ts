@@ -9,6 +9,8 @@ export type ProjectInfo = {
   before: 'running' | 'stopped' | 'absent';
   /** Set if its folder does not identify it, as after `docker compose -p`. */
   needsName?: true;
+  /** Set while a disposable copy runs in the project's place: that copy's Compose project name. */
+  copy?: string;
 };
 
 /** The project as a saved scenario names it. `.` works on any machine, once the file is in the project's folder. */

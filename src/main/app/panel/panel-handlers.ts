@@ -49,6 +49,7 @@ import { OutsideGuard } from '../../compose/outside/outside-guard.ts';
 import { runResilience } from '../../compose/resilience/run-resilience.ts';
 import { LearningService } from '../../compose/resilience/learning-service.ts';
 import { ResilienceService } from '../../compose/resilience/resilience-service.ts';
+import { CopyService } from '../../compose/sandbox/copy/copy-service.ts';
 import { storeHandlers } from '../../compose/store-client/store-handlers.ts';
 import type { ScenarioService } from '../../shared/scenario/scenario-service.ts';
 import type { Journal } from '../../shared/store/journal.ts';
@@ -164,7 +165,7 @@ export function panelHandlers(services: PanelServices): Handlers {
 function testHandlers(
   services: PanelServices,
   connect: () => Client,
-): HandlersOf<'resilience' | 'learning' | 'outside' | 'failover'> {
+): HandlersOf<'resilience' | 'learning' | 'outside' | 'failover' | 'copy'> {
   const { projects, host, leases } = services;
   const guard = new OutsideGuard(() => projects.required().session, { leases, home: host.dataFolder });
   const resilience = new ResilienceService(connect, host.dataFolder, (run) => runResilience({ ...run, guard }));
@@ -173,7 +174,8 @@ function testHandlers(
   resilience.learned = () => learning.workload();
   const failover = new FailoverService(services, connect);
   projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget()));
-  return { ...resilience.handlers, ...learning.handlers, ...guard.handlers, ...failover.handlers };
+  const copy = new CopyService({ projects, guard, leases, home: host.dataFolder });
+  return { ...resilience.handlers, ...learning.handlers, ...guard.handlers, ...copy.handlers, ...failover.handlers };
 }
 
 function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {

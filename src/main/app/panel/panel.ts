@@ -29,6 +29,7 @@ import type { ContainerEngine, Leftovers } from '../../shared/engine/engine.ts';
 import { findEngine, searchDocker, type FindEngineOptions } from '../find-engine.ts';
 import { projectSystem } from '../../compose/project/project-system.ts';
 import { Projects } from '../../compose/project/projects.ts';
+import { removeAbandonedCopies } from '../../compose/sandbox/copy/restore.ts';
 import { scenarioProjects } from '../../compose/project/scenario-projects.ts';
 import { createLatencyService } from '../../shared/system/latency-service.ts';
 import { FaultService } from '../../shared/faults/fault-service.ts';
@@ -303,6 +304,7 @@ export async function cleanEverything(folder: string, { all = false } = {}): Pro
       for (const choice of ['docker', 'process'] as const) {
         const engine = await engineFor(choice).catch(unlessUnavailable);
         if (engine === null) continue;
+        await removeAbandonedCopies(engine);
         const own = files.all().map(({ cluster }) => cluster);
         const removed = await engine.clean(all ? undefined : own);
         for (const kind of ['nodes', 'networks', 'volumes'] as const) total[kind] += removed[kind];

@@ -53,6 +53,7 @@ export class FleetEngine implements ContainerEngine {
   readonly environment?: Record<string, string>;
   readonly hosts: FleetHosts;
   readonly projects?: DockerProjects;
+  readonly helpers?: NonNullable<ContainerEngine['helpers']>;
   readonly terminals?: DockerTerminals;
   readonly taps?: TapHost;
   readonly storeClients?: NonNullable<ContainerEngine['storeClients']>;
@@ -66,8 +67,8 @@ export class FleetEngine implements ContainerEngine {
     this.#home = home;
     this.kind = home.kind;
     this.hosts = hosts;
-    const { environment, projects, terminals, taps, storeClients, time } = home;
-    Object.assign(this, { environment, projects, terminals, taps, storeClients, time });
+    const { environment, projects, terminals, taps, storeClients, helpers, time } = home;
+    Object.assign(this, { environment, projects, terminals, taps, storeClients, helpers, time });
     hosts.onBack = (host) => this.#completeRemovals(host);
   }
 

@@ -39,19 +39,30 @@ export class OutsideGuard {
   /** Begins a period in which writes are sent. Throws `no-project` or `outside-not-blocked`. */
   visit(policy: OutsidePolicy | undefined, signal: AbortSignal): Promise<Visit> {
     const session = this.#session();
+    const isCopy = session.project.copy !== undefined;
     return Visit.begin({
       session,
-      policy,
+      policy: isCopy ? 'block' : policy,
       signal,
       consent: this.#consent,
       ask: (messages) => this.#ask(messages, signal),
       block: async (undo) => {
         const block = this.#blockOf(session);
         undo.use(await block.hold());
-        undo.use(await gateStarts(session, block, this.#context));
+        if (!isCopy) undo.use(await gateStarts(session, block, this.#context));
         return block;
       },
     });
+  }
+
+  /** Blocks the outside for the open copy's whole life, so that visits need no gate. Throws `outside-not-blocked`. */
+  async blockCopy(): Promise<AsyncDisposable> {
+    const session = this.#session();
+    await using undo = new AsyncDisposableStack();
+    const block = this.#blockOf(session);
+    undo.use(await block.hold());
+    undo.use(await gateStarts(session, block, this.#context));
+    return undo.move();
   }
 
   /** Forgets the answers, and which writes were tried. */

@@ -23,25 +23,39 @@ export type ProjectEngine = { engine: ContainerEngine; docker: DockerProjects };
 export type RunTarget = ProjectEngine & { place: ProjectLocation; name?: string | undefined };
 
 export class ComposeRunner {
-  readonly #onLine: (line: string) => void;
+  readonly onLine: (line: string) => void;
   /** The installed Compose, cached because detecting its version takes half a second. */
   #tool: ComposeTool | null = null;
 
   constructor(onLine: (line: string) => void) {
-    this.#onLine = onLine;
+    this.onLine = onLine;
   }
 
   /** Runs one Compose command on the project. Rejects with the errors of `ComposeTool.run`. */
   async run({ engine, place, name }: RunTarget, args: readonly string[], signal?: AbortSignal): Promise<void> {
     const tool = await this.#findTool();
     const env = await toolEnvironment(engine, place);
-    await tool.run(place, args, { onLine: this.#onLine, env, signal, ...(name !== undefined && { project: name }) });
+    await tool.run(place, args, { onLine: this.onLine, env, signal, ...(name !== undefined && { project: name }) });
   }
 
   /** The project's resolved configuration; null if Compose cannot provide it. */
   async config({ engine, place, name }: RunTarget, signal: AbortSignal): Promise<ComposeConfig | null> {
     const env = await toolEnvironment(engine, place);
     return (await this.#findTool()).config(place, { env, signal, ...(name !== undefined && { project: name }) });
+  }
+
+  /** The resolved configuration as Compose prints it, secrets included. Rejects with the errors of `ComposeTool.run`. */
+  async configLines(
+    { engine, place, name }: RunTarget,
+    variables: Record<string, string>,
+    signal: AbortSignal,
+  ): Promise<string[]> {
+    const lines: string[] = [];
+    const env = { ...variables, ...(await toolEnvironment(engine, place)) };
+    const options = { env, signal, ...(name !== undefined && { project: name }) };
+    const tool = await this.#findTool();
+    await tool.run(place, ['config', '--format', 'json'], { ...options, onLine: (line) => lines.push(line) });
+    return lines;
   }
 
   /**

@@ -14,6 +14,7 @@ import { findChangedMounts } from './changed-mounts.ts';
 import type { ComposeRunner, ProjectEngine, RunTarget } from './compose-runner.ts';
 import { NO_LOCATION, serviceArguments, type ProjectLocation } from './compose-tool.ts';
 import { withContainerLogs } from './failure-logs.ts';
+import type { ResolvedProject } from './find-project.ts';
 import { ProjectSession } from './project-session.ts';
 
 export type OpenProjectOptions = {
@@ -22,7 +23,25 @@ export type OpenProjectOptions = {
   samples: SampleHub;
   onProgress(progress: ProgressState): void;
 };
+/** What it takes to open a project again. */
+export type SuspendedProject = { project: ProjectInfo; place: ProjectLocation | null };
+/** The disposable copy that runs in a project's place. */
+export type OpenCopy = {
+  /** The original's folder and files. */
+  place: ProjectLocation;
+  wasRunning: boolean;
+  /** Set if the original was open. */
+  original: SuspendedProject | null;
+  /** Brings the user's current files into the copy's Compose file and volumes. Returns the nodes that mount an edit. */
+  applyEdits(session: ProjectSession, signal: AbortSignal): Promise<MountScan['restarted']>;
+  sourceRoots(service: string): SourceRoots;
+  /** Ends the copy's programs. Call it while they still have their taps. */
+  kill(): Promise<void>;
+  /** Deletes the copy, and starts what ran before. */
+  remove(): Promise<void>;
+};
 type OpenProjectState = {
+  copy?: OpenCopy | undefined;
   project: ProjectInfo;
   /** The project's folder and Compose files; null if they are unknown. */
   place: ProjectLocation | null;
@@ -37,6 +56,7 @@ type ComposeOperation = (target: RunTarget, closing: AbortSignal) => Promise<voi
 
 export class OpenProject {
   readonly session: ProjectSession;
+  readonly copy: OpenCopy | null;
   readonly #compose: ComposeRunner;
   readonly #options: OpenProjectOptions;
   readonly #closing = new AbortController();
@@ -49,12 +69,13 @@ export class OpenProject {
 
   constructor(
     { engine, docker }: ProjectEngine,
-    { project, place, detachedCluster }: OpenProjectState,
+    { project, place, detachedCluster, copy }: OpenProjectState,
     compose: ComposeRunner,
     options: OpenProjectOptions,
   ) {
     const { journal, clock, samples } = options;
     this.session = new ProjectSession({ project, engine, docker, journal, clock, samples });
+    this.copy = copy ?? null;
     this.#compose = compose;
     this.#options = options;
     this.#location = place;
@@ -69,10 +90,24 @@ export class OpenProject {
     await this.session.open();
   }
 
-  /** Whether the given folder and Compose files belong to this project. */
-  isAt({ folder, files }: ProjectLocation): boolean {
-    const current = this.#location;
-    return folder === current?.folder && files.every((file) => current.files.includes(file));
+  get suspended(): SuspendedProject {
+    return { project: this.session.project, place: this.#location };
+  }
+
+  /** A project without containers is compared by its location too, because another folder can have the same name. */
+  isSameAs({ name, found, place }: ResolvedProject): boolean {
+    const current = this.copy?.place ?? this.#location;
+    const isThere = place?.folder === current?.folder && place?.files.every((file) => current?.files.includes(file));
+    return name === this.session.project.name && (found !== undefined || isThere === true);
+  }
+
+  /** Starts a project whose containers were only created. Throws `compose-failed`, `port-taken`. */
+  async start(signal: AbortSignal): Promise<void> {
+    const tapDependencies = (): Promise<void> => this.session.measureDependencies(signal);
+    await this.#run(async (target) =>
+      this.#compose.up(target, await this.#compose.config(target, signal), signal, tapDependencies),
+    );
+    await this.markReady();
   }
 
   /** Starts the services that are not running, without recreating any container. Throws `compose-failed`. */
@@ -93,9 +128,10 @@ export class OpenProject {
     let scan: MountScan = { restarted: [], unchecked: [] };
     await this.#runUp(async (target, closing) => {
       const combined = AbortSignal.any([signal, closing]);
+      const edited = (await this.copy?.applyEdits(this.session, combined)) ?? [];
       const config = await this.#compose.config(target, combined);
       // Restart first: `up` fails on an unhealthy dependency, which the edit may be meant to fix.
-      scan = await this.#restartEdited(target.place);
+      scan = await this.#restartEdited(this.copy?.place ?? target.place, edited);
       await this.#compose.up(target, config, combined);
     });
     return changesBetween(before, this.#services(), scan);
@@ -104,6 +140,7 @@ export class OpenProject {
   /** Where the host may have the source files of a container. */
   async sourceRoots(node: string): Promise<SourceRoots> {
     const { id, service } = this.session.container(node);
+    if (this.copy !== null) return this.copy.sourceRoots(service);
     this.#config ??= this.#location && this.#compose.config(this.#target(this.#location), this.#closing.signal);
     const config = await this.#config?.catch(() => null);
     const context = config?.services.find((one) => one.service === service)?.context ?? null;
@@ -115,7 +152,7 @@ export class OpenProject {
     return this.session.containers.filter(({ container }) => !container.oneOff && container.facts.service !== '');
   }
 
-  async #restartEdited(place: ProjectLocation): Promise<MountScan> {
+  async #restartEdited(place: ProjectLocation, edited: MountScan['restarted']): Promise<MountScan> {
     const { session } = this;
     const containers = await Promise.all(
       this.#services().map(async ({ node, container: { id, state, startedAtMs } }) => ({
@@ -126,6 +163,7 @@ export class OpenProject {
       })),
     );
     const scan = await findChangedMounts(containers, place);
+    scan.restarted.push(...edited.filter(({ node }) => !scan.restarted.some((other) => other.node === node)));
     const nodes = scan.restarted.map(({ node }) => node);
     const failed = (await session.act(nodes, 'restart', 'user')).find(({ ok }) => !ok);
     if (failed === undefined) return scan;
@@ -186,7 +224,7 @@ export class OpenProject {
   async recordFailedStart(cause: unknown): Promise<unknown> {
     const { session } = this;
     const { name } = session.project;
-    const error = toOrreryError(await withContainerLogs(cause, session.docker, name), 'Orrery');
+    const error = toOrreryError(await withContainerLogs(cause, session.docker, session.composeName), 'Orrery');
     const { code, error: reason, todo } = error.toBody();
     this.#options.journal.record({ type: 'cluster-not-started', code, reason, todo, project: name });
     await session.measure();
@@ -207,7 +245,8 @@ export class OpenProject {
     try {
       // Wait for pending operations, because one of them could restart containers that are being taken down.
       await this.#pendingOperations;
-      await session.close();
+      await this.copy?.kill();
+      await session.close().finally(() => this.copy?.remove());
       const isNew = session.project.before === 'absent';
       if (end !== 'leave') await this.#compose.end(this.#target(this.#location ?? NO_LOCATION), end, isNew);
       if (end !== 'down') return undefined;
@@ -221,8 +260,8 @@ export class OpenProject {
   }
 
   #target(place: ProjectLocation): RunTarget {
-    const { engine, docker, project } = this.session;
-    return { engine, docker, place, name: project.name };
+    const { engine, docker, composeName } = this.session;
+    return { engine, docker, place, name: composeName };
   }
 
   /** Runs a Compose operation, then refreshes the containers. */

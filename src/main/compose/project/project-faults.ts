@@ -90,7 +90,7 @@ async function withStartLease(
   work: () => Promise<NodeOutcome[]>,
 ): Promise<NodeOutcome[]> {
   const containers = nodes.map((node) => project.container(node).id);
-  const stopped = { panelPid: process.pid, project: project.project.name, containers };
+  const stopped = { panelPid: process.pid, project: project.composeName, containers };
   await leases.hold(fault, { engine: 'docker', home, nodes: [], stopped });
   leases.setEnd(fault, clock.nowMs() + START_LEASE_MS);
   return work().finally(() => leases.release(fault));

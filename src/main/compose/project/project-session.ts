@@ -44,6 +44,8 @@ export type ProjectSessionOptions = {
 
 export class ProjectSession {
   readonly project: ProjectInfo;
+  /** The name in the containers' labels. */
+  readonly composeName: string;
   readonly engine: ContainerEngine;
   readonly docker: DockerProjects;
   readonly taps: ProjectTaps;
@@ -78,11 +80,11 @@ export class ProjectSession {
     // Containers that started before `#openedAtMs` count as already running. Use 0 if Orrery starts the project itself:
     // then none counts as already running, even if it starts before this session is created.
     this.#openedAtMs = project.before === 'running' ? clock.nowMs() : 0;
-    this.project = project;
+    [this.project, this.composeName] = [project, project.copy ?? project.name];
     this.engine = engine;
     this.docker = docker;
     this.storeMonitor = new StoreMonitor(this, journal);
-    this.hooks = hooksOfProject({ engine, docker }, project.name);
+    this.hooks = hooksOfProject({ engine, docker }, this.composeName);
     this.faultLock = new FaultLock(journal);
     this.taps = new ProjectTaps({
       attach: host
@@ -265,12 +267,11 @@ export class ProjectSession {
 
   async #watch(onListening: () => void): Promise<void> {
     const { signal } = this.#closing;
-    const { docker, project } = this;
     const timer = setInterval(() => this.#refreshInBackground(), RESYNC_MS);
     signal.addEventListener('abort', () => clearInterval(timer));
     while (!signal.aborted) {
       try {
-        await docker.watch(project.name, signal, () => this.#refreshInBackground(), onListening);
+        await this.docker.watch(this.composeName, signal, () => this.#refreshInBackground(), onListening);
       } catch (cause) {
         this.#engineLost(cause);
       }
@@ -289,7 +290,7 @@ export class ProjectSession {
       this.#needsRefresh = false;
       try {
         this.taps.ignoreAddresses(await this.docker.storeClientAddresses(this.project.name));
-        const containers = await this.docker.containers(this.project.name);
+        const containers = await this.docker.containers(this.composeName);
         if (this.#closing.signal.aborted) return;
         if (this.#isEngineLost) this.#options.journal.record({ type: 'engine-back' });
         this.#isEngineLost = false;

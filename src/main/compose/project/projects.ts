@@ -6,7 +6,7 @@
  * remembered, so that closing can restore it.
  */
 import path from 'node:path';
-import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import { OrreryError } from '#protocol/errors.ts';
 import { missingServiceError } from '#core/compose/project/images.ts';
 import type { ClosedProject, DiscoveredProject, OpenedProject, OpenProjectInput } from '#contract/contract.ts';
 import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
@@ -14,7 +14,8 @@ import type { ProjectInfo } from '#core/shared/services/project.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import { pause } from '../../shared/engine/concurrency.ts';
 import type { DetachedCluster } from '../../shared/system/open-system.ts';
-import { ComposeRunner, type ProjectEngine, type RunTarget } from './compose-runner.ts';
+import { checkNotCopied, removeAbandonedCopies } from '../sandbox/copy/restore.ts';
+import { ComposeRunner, type ProjectEngine } from './compose-runner.ts';
 import { NOTHING_STARTED, locationFromLabels, type ProjectLocation } from './compose-tool.ts';
 import {
   isSameFolder,
@@ -24,13 +25,11 @@ import {
   stateBefore,
   type ResolvedProject,
 } from './find-project.ts';
-import { withContainerLogs } from './failure-logs.ts';
 import { findOrphanedProject } from './orphaned-project.ts';
-import { OpenProject, type OpenProjectOptions } from './open-project.ts';
+import { OpenProject, type OpenCopy, type OpenProjectOptions, type SuspendedProject } from './open-project.ts';
+import { firstRunning, rollBack } from './project-start.ts';
 import type { ProjectSession } from './project-session.ts';
 
-/** Poll interval for a starting project's first running container. */
-const POLL_MS = 300;
 /** Maximum wait for the first running container. After that, the dependent services are started anyway. */
 const FIRST_CONTAINER_TIMEOUT_MS = 3_000;
 
@@ -50,7 +49,7 @@ type End = 'leave' | 'down' | 'as-before';
  * An `open` call in progress. If the call is cancelled, the project is closed in the way that `then` specifies, and the
  * result is stored in `closed`.
  */
-type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
+export type Opening = { cancelling: AbortController; done: Promise<unknown>; then: End; closed: ClosedProject | null };
 type BringUpOptions = {
   resolved: ResolvedProject;
   /** Whether the caller chose the name, so that Compose must not derive it from this process's variables. */
@@ -65,7 +64,7 @@ type BringUpOptions = {
 
 export class Projects {
   readonly #options: ProjectsOptions;
-  readonly #compose: ComposeRunner;
+  readonly compose: ComposeRunner;
   #open: OpenProject | null = null;
   /**
    * The project that a killed Orrery process left open. The next `open` call resets this field to null. If that call is
@@ -75,11 +74,12 @@ export class Projects {
   #opening: Opening | null = null;
   /** The close in progress, during which no other project can be opened. */
   #closing: Promise<unknown> | null = null;
+  #sweep: Promise<void> | null = null;
   #prepareClosing = (): Promise<unknown> => Promise.resolve();
 
   constructor(options: ProjectsOptions) {
     this.#options = options;
-    this.#compose = new ComposeRunner((text) => {
+    this.compose = new ComposeRunner((text) => {
       const step = this.#opening === null ? 'compose' : 'opening';
       options.onProgress({ step, done: 0, total: null, text });
     });
@@ -94,8 +94,8 @@ export class Projects {
     const { project, phase } = previous.snapshot;
     if (project === null || phase === 'stopped') return;
     try {
-      const target = await this.#engine();
-      const found = await findOrphanedProject(target, previous);
+      const target = await this.engine();
+      const found = project.copy === undefined ? await findOrphanedProject(target, previous) : null;
       if (found !== null) {
         await this.#startSession(target, { ...project, before: found.before }, locationFromLabels(found.project));
         if (phase === 'running' && found.project.running > 0) {
@@ -124,7 +124,7 @@ export class Projects {
 
   /** The projects that have containers on this engine. */
   async list(): Promise<DiscoveredProject[]> {
-    return (await this.#engine()).docker.projects();
+    return (await this.engine()).docker.projects();
   }
 
   /**
@@ -139,9 +139,7 @@ export class Projects {
     const isResolvedFirst = this.#orphan !== null || (this.#open !== null && 'path' in request);
     const resolved = isResolvedFirst ? resolveProject(await this.list(), request) : null;
     const matchesRequest = (open: OpenProject): boolean =>
-      resolved === null
-        ? 'name' in request && request.name === open.session.project.name
-        : isSameProject(open, resolved);
+      resolved === null ? 'name' in request && request.name === open.session.project.name : open.isSameAs(resolved);
     const isBusy = this.#opening !== null || this.#closing !== null;
     const openOrphan = this.#orphan === this.#open ? this.#orphan : null;
     if (openOrphan !== null && !isBusy && !matchesRequest(openOrphan)) await this.#close('as-before');
@@ -158,13 +156,23 @@ export class Projects {
         changes,
       };
     }
-    if (this.#open !== null || isBusy) throw new OrreryError('project-open');
+    if (this.#open !== null) throw new OrreryError('project-open');
+    return this.opening(request, signal, (aborted, opening) => this.#openProject(request, opening, aborted));
+  }
+
+  /** Runs `work` as the one opening in progress, which `close` cancels. Throws `project-open` if there is another. */
+  async opening<Result>(
+    request: OpenProjectInput,
+    signal: AbortSignal,
+    work: (signal: AbortSignal, opening: Opening) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#opening !== null || this.#closing !== null) throw new OrreryError('project-open');
     const { promise: done, resolve } = Promise.withResolvers<void>();
     const opening: Opening = { cancelling: new AbortController(), done, then: 'as-before', closed: null };
     this.#opening = opening;
     this.#options.onProgress({ step: 'opening', done: 0, total: null });
     try {
-      return await this.#openProject(request, opening, AbortSignal.any([signal, opening.cancelling.signal]));
+      return await work(AbortSignal.any([signal, opening.cancelling.signal]), opening);
     } catch (cause) {
       if (this.#open === null)
         opening.closed ??= { project: 'path' in request ? path.basename(request.path) : request.name, end: 'down' };
@@ -177,7 +185,7 @@ export class Projects {
   }
 
   async #openProject(request: OpenProjectInput, opening: Opening, signal: AbortSignal): Promise<OpenedProject> {
-    const target = await this.#engine();
+    const target = await this.engine();
     // Start building the tap image in the background, because its first build is slow. A failure is reported later,
     // when the taps start.
     target.engine.prepare(() => undefined).catch(() => undefined);
@@ -229,14 +237,53 @@ export class Projects {
     await this.#closing;
   }
 
-  /** Closes the open project, and tracks that in `#closing` so that no other project opens meanwhile. */
-  async #close(then: End): Promise<ClosedProject> {
-    const closing = this.#closeNow(then);
+  /** Closes the open project, if any, and leaves it running, so that a copy can take its place. */
+  async suspend(): Promise<SuspendedProject | null> {
+    const suspended = this.#open?.suspended ?? null;
+    if (suspended !== null) await this.#close('leave');
+    return suspended;
+  }
+
+  /** Makes a copy, whose containers exist, the open project. */
+  async attachCopy(info: ProjectInfo, place: ProjectLocation, copy: OpenCopy): Promise<OpenProject> {
+    await this.#startSession(await this.engine(), info, place, copy);
+    return this.required();
+  }
+
+  /** Deletes the open copy, or `unattached`, and opens the original again if it was open. */
+  async closeCopy(unattached?: OpenCopy): Promise<void> {
+    await this.#closing;
+    const copy = unattached ?? this.#open?.copy;
+    if (copy) await this.#asClosing(this.#leaveCopy(copy).finally(() => this.#open?.markReady()));
+  }
+
+  async #leaveCopy(copy: OpenCopy): Promise<void> {
+    try {
+      if (this.#open?.copy !== copy) return await copy.remove();
+      await this.#prepareClosing();
+      const open = this.required();
+      this.#open = null;
+      await open.close('leave');
+    } finally {
+      if (copy.original) await this.#startSession(await this.engine(), copy.original.project, copy.original.place);
+    }
+  }
+
+  #close(then: End): Promise<ClosedProject> {
+    return this.#asClosing(this.#closeNow(then));
+  }
+
+  /** Tracks a close in `#closing`, so that no other project opens meanwhile. */
+  #asClosing<Result>(closing: Promise<Result>): Promise<Result> {
     this.#closing = closing.finally(() => (this.#closing = null)).catch(() => undefined);
     return closing;
   }
 
   async #closeNow(then: End): Promise<ClosedProject> {
+    const { copy = null, session } = this.#open ?? {};
+    if (copy !== null) await this.#leaveCopy(copy);
+    if (copy?.original === null)
+      return { project: session?.project.name ?? '', end: copy.wasRunning ? 'leave' : 'down' };
     await this.#prepareClosing();
     const open = this.required();
     const { name, before } = open.session.project;
@@ -255,11 +302,16 @@ export class Projects {
     return this.#open;
   }
 
-  async #startSession(target: ProjectEngine, info: ProjectInfo, place: ProjectLocation | null): Promise<void> {
+  async #startSession(
+    target: ProjectEngine,
+    info: ProjectInfo,
+    place: ProjectLocation | null,
+    copy?: OpenCopy,
+  ): Promise<void> {
     const project: ProjectInfo = needsName(await target.docker.projects(), info) ? { ...info, needsName: true } : info;
     const { title } = await target.engine.info();
     const detachedCluster = await this.#options.detachCluster();
-    this.#open = new OpenProject(target, { project, place, detachedCluster }, this.#compose, this.#options);
+    this.#open = new OpenProject(target, { project, place, detachedCluster, copy }, this.compose, this.#options);
     await this.#open.show(title);
   }
 
@@ -274,11 +326,12 @@ export class Projects {
   ): Promise<void> {
     const { docker } = target;
     const runTarget = { ...target, place, name: isNamed ? resolved.name : undefined };
-    const config = await this.#compose.config(runTarget, signal);
+    const config = await this.compose.config(runTarget, signal);
     const missingService = config && missingServiceError(config, called);
     if (missingService !== null) throw new OrreryError('bad-usage', { reason: missingService });
     // Compose 1 does not report the name.
     const name = config?.name ?? resolved.name;
+    await checkNotCopied(target.engine, name);
     const before = stateBefore(await docker.projects(), { found: resolved.found, place, name });
     const findProject = async () => (await docker.projects()).find((project) => project.name === name);
     const startSessionFor = (discovered: DiscoveredProject) => {
@@ -304,7 +357,7 @@ export class Projects {
         await Promise.race([sessionStart, pause(FIRST_CONTAINER_TIMEOUT_MS, signal)]);
         await this.#open?.session.measureDependencies(signal);
       };
-      await this.#compose.up(runTarget, config, signal, tapDependencies).finally(() => upFinished.abort());
+      await this.compose.up(runTarget, config, signal, tapDependencies).finally(() => upFinished.abort());
       await sessionStart;
       if (this.#open !== null) return;
       // `up` succeeded before any container was seen running, so start the session now.
@@ -322,51 +375,20 @@ export class Projects {
       // No session has started, so roll back whatever `up` has created.
       const partlyStarted = await findProject().catch(() => undefined);
       const end = endOf(opening.then, before);
-      const error = await this.#rollBack(cause, runTarget, { partlyStarted, end });
+      const error = await rollBack(this.compose, cause, runTarget, { partlyStarted, end });
       opening.closed = { project: partlyStarted?.name ?? path.basename(place.folder), end };
       throw error;
     }
   }
 
-  /** Rolls back a failed start. Returns the error to throw, extended with container logs or the missing profiles. */
-  async #rollBack(
-    cause: unknown,
-    target: RunTarget,
-    { partlyStarted, end }: { partlyStarted: DiscoveredProject | undefined; end: ClosedProject['end'] },
-  ): Promise<unknown> {
-    const error =
-      partlyStarted === undefined ? cause : await withContainerLogs(cause, target.docker, partlyStarted.name);
-    if (end !== 'leave') await this.#compose.run(target, [end]).catch(() => undefined);
-    const isNothingStarted = String(toOrreryError(cause).details['reason']).startsWith(NOTHING_STARTED);
-    const profileNames = isNothingStarted ? await this.#compose.profiles(target.place) : [];
-    return profileNames.length === 0
-      ? error
-      : new OrreryError('profiles-needed', { profiles: profileNames.join(', ') });
-  }
-
-  async #engine(): Promise<ProjectEngine> {
+  /** The first call restores the projects whose copies a killed process has left. */
+  async engine(): Promise<ProjectEngine> {
     const engine = await this.#options.docker();
     if (engine.projects === undefined)
       throw new OrreryError('engine-unavailable', { reason: `${engine.kind} cannot run Compose projects` });
+    await (this.#sweep ??= removeAbandonedCopies(engine).catch(() => undefined));
     return { engine, docker: engine.projects };
   }
-}
-
-/** A project without containers is compared by its location too, because another folder can have the same name. */
-const isSameProject = (open: OpenProject, { name, found, place }: ResolvedProject): boolean =>
-  name === open.session.project.name && (found !== undefined || (place !== null && open.isAt(place)));
-
-/** Polls until one of the project's containers is running. Returns the project, or null if `signal` aborts first. */
-async function firstRunning(
-  findProject: () => Promise<DiscoveredProject | undefined>,
-  signal: AbortSignal,
-): Promise<DiscoveredProject | null> {
-  while (!signal.aborted) {
-    const discovered = await findProject().catch(() => undefined);
-    if (discovered !== undefined && discovered.running > 0) return discovered;
-    await pause(POLL_MS, signal);
-  }
-  return null;
 }
 
 const endOf = (then: End, before: ProjectInfo['before']): ClosedProject['end'] =>

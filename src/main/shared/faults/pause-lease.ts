@@ -31,6 +31,8 @@ const pauseLease = z.strictObject({
   stopped: z
     .strictObject({ panelPid: z.number(), project: z.string().optional(), containers: z.array(z.string()) })
     .optional(),
+  /** A copy that runs in a project's place. The watchdog restores the original as soon as the panel is gone. */
+  copy: z.strictObject({ panelPid: z.number(), name: z.string() }).optional(),
   /** Null until the fault is applied. */
   endsAtMs: z.number().nullable(),
 });

@@ -1,7 +1,9 @@
-/** Notes on the calls that leave a project. They are part of `resilienceTexts`. Pure. */
+/** Notes on what a run does beyond the project: its outside calls and its copy. They are part of `resilienceTexts`. Pure. */
 import type { Text } from '../../../shared/texts.ts';
+import { copyTexts } from '../../sandbox/copy/texts.ts';
 
 export const outsideTexts = {
+  ...copyTexts,
   'resilience.outside.calls': [
     'After one {request}, {service} called {host}, outside the project. Expect about {count} such calls, which may send real mail or payments',
     'Après un {request}, {service} a appelé {host}, hors du projet. Prévoyez environ {count} appels, qui peuvent envoyer de vrais courriels ou paiements',

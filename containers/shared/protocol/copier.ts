@@ -1,0 +1,26 @@
+/** What the panel and the copier exchange. The copier prints one line of JSON, or its error on stderr. */
+
+/** The n-th source is mounted read-only at `/from/n`, and the volume that receives it at `/to/n`. */
+export const COPIER_FOLDERS = { from: '/from', to: '/to' } as const;
+/** The name under which a volume holds a source that is a single file. */
+export const SINGLE_FILE = 'file';
+
+/** When a job began to read and when it had finished writing, on the engine's clock. */
+export type CopyTimes = { sinceMs: number; copiedAtMs: number };
+
+export type CopierJob =
+  | { kind: 'measure' }
+  /** `shared`: the indexes of the sources whose owners are made up by Docker Desktop's file sharing. */
+  | { kind: 'copy'; shared: number[] }
+  /** Applies what changed in the sources since the `last` job, and keeps all else. */
+  | { kind: 'sync'; shared: number[]; last: CopyTimes }
+  /** Reads the TCP sockets of the network namespace that the copier has joined. */
+  | { kind: 'sockets' };
+
+export type CopierResults = {
+  measure: { sources: { bytes: number; kind: 'folder' | 'file' | 'special' }[]; freeBytes: number };
+  copy: { times: CopyTimes };
+  /** `changed` has the paths within each source, each with a leading slash; empty for the source itself. */
+  sync: { times: CopyTimes; changed: string[][] };
+  sockets: { listening: number[]; called: { peer: string; port: number }[] };
+};

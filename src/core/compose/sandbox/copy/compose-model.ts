@@ -1,0 +1,77 @@
+/** The output of `docker compose config`, as far as a copy has to understand it. All other keys are carried along. Pure. */
+import { configJson } from '../../../shared/services/tool-output.ts';
+
+export type VolumeEntry = {
+  type: string;
+  source?: string;
+  target: string;
+  read_only?: boolean;
+  volume?: { nocopy?: boolean; subpath?: string };
+  bind?: { selinux?: string };
+};
+export type PortEntry = { target: number; published?: string; host_ip?: string; protocol?: string };
+
+export type ServiceModel = {
+  image?: string;
+  build?: { context?: string; labels?: Record<string, string>; tags?: unknown; cache_to?: unknown } | null;
+  pull_policy?: string;
+  command?: string[] | null;
+  entrypoint?: string[] | null;
+  environment?: Record<string, string | null>;
+  labels?: Record<string, string>;
+  container_name?: string;
+  hostname?: string;
+  volumes?: VolumeEntry[];
+  volumes_from?: string[];
+  secrets?: { source: string; target?: string }[];
+  configs?: { source: string; target?: string }[];
+  ports?: PortEntry[];
+  networks?: Record<string, { aliases?: string[]; ipv4_address?: string } | null>;
+  network_mode?: string;
+  extra_hosts?: string[] | Record<string, unknown>;
+  links?: string[];
+  depends_on?: Record<string, unknown>;
+  healthcheck?: { test?: string[] };
+  scale?: number;
+  deploy?: { replicas?: number };
+  logging?: { driver?: string };
+  pid?: string;
+  ipc?: string;
+  uts?: string;
+  privileged?: boolean;
+  devices?: unknown[];
+  use_api_socket?: boolean;
+  provider?: unknown;
+  profiles?: unknown;
+  develop?: unknown;
+};
+
+export type NetworkModel = {
+  name?: string;
+  external?: boolean;
+  driver?: string;
+  driver_opts?: Record<string, string>;
+  labels?: Record<string, string>;
+  ipam?: { config?: { subnet?: string }[] };
+};
+export type VolumeModel = { name?: string; external?: boolean; driver?: string; driver_opts?: Record<string, string> };
+
+export type ComposeModel = {
+  name: string;
+  services: Record<string, ServiceModel>;
+  networks?: Record<string, NetworkModel>;
+  volumes?: Record<string, VolumeModel>;
+};
+
+/** Compose prints `$` as `$$`, so that its output can be read again. */
+export const readModel = (output: readonly string[]): ComposeModel =>
+  configJson(output.map((line) => line.replaceAll('$$', '$'))) as ComposeModel;
+
+/** Compose interpolates values, but not keys. */
+export const modelText = (model: ComposeModel): string =>
+  JSON.stringify(model, (_, value: unknown) => (typeof value === 'string' ? value.split('$').join('$$') : value), 2);
+
+export const mapValues = <From, To>(
+  record: Record<string, From>,
+  map: (value: From, key: string) => To,
+): Record<string, To> => Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]));

@@ -1,0 +1,246 @@
+import { describe, expect, test } from 'vitest';
+import type { DataMount, OriginalContainer } from '../../../shared/services/original.ts';
+import { englishText } from '../../resilience/texts/texts.ts';
+import { modelText, readModel, type ComposeModel, type ServiceModel } from './compose-model.ts';
+import { buildFile, copyFile } from './copy-file.ts';
+import { copyMounts, sourcesToCopy, type CopyVolume } from './layout.ts';
+import { planOf } from './plan.ts';
+import { refusalsOf } from './refusals.ts';
+import { copiedServices, launchOf, portsOf, type CopiedService, type Original } from './services.ts';
+
+const container = (service: string, facts: Partial<OriginalContainer> = {}): OriginalContainer => ({
+  id: service,
+  name: `shop-${service}-1`,
+  service,
+  isOneOff: false,
+  state: 'running',
+  isRemovedAtStop: false,
+  imageName: 'node',
+  imageId: 'sha256:1',
+  hostname: 'c0ffee',
+  env: {},
+  command: [],
+  entrypoint: [],
+  healthTest: [],
+  graceMs: 10_000,
+  mounts: [],
+  tmpfs: [],
+  ports: [],
+  addresses: [],
+  dependsOn: [],
+  joins: [],
+  ...facts,
+});
+const originalOf = (model: Omit<ComposeModel, 'name'>, found: Partial<Original> = {}): Original => ({
+  model: { name: 'shop', ...model },
+  containers: [],
+  volumes: [],
+  networks: [],
+  isAsRunning: false,
+  ...found,
+});
+const folder = (source: string, target: string, isWritable = true): DataMount => ({
+  kind: 'folder',
+  source,
+  target,
+  isWritable,
+});
+const refusals = (original: Original): string[] => refusalsOf(original, copiedServices(original)).map(englishText);
+const only = (model: ServiceModel, running: OriginalContainer): CopiedService => ({
+  name: 'web',
+  model,
+  image: 'node',
+  replicas: 1,
+  containers: [running],
+  single: running,
+  mounts: [],
+});
+
+test('dollar signs survive reading and writing a model', () => {
+  const model: ComposeModel = { name: 'shop', services: { web: { command: ['echo $$ $HOME ${A}'] } } };
+  expect(modelText(model)).toContain('echo $$$$ $$HOME $${A}');
+  expect(readModel(modelText(model).split('\n'))).toEqual(model);
+});
+
+describe('the layout', () => {
+  const layout = (mounts: DataMount[][], missing: string[] = []) => {
+    const volumes = sourcesToCopy(mounts.flat(), ({ source }) => !missing.includes(source)).map(
+      (source, index): CopyVolume => ({
+        ...source,
+        name: `v${index}`,
+        content: missing.includes(source.source) ? 'missing' : 'folder',
+      }),
+    );
+    return mounts.map((own) =>
+      copyMounts(own, volumes).map(
+        ({ source, subpath = '', target, isWritable }) => `${source}:${subpath}:${target}:${isWritable ? 'rw' : 'ro'}`,
+      ),
+    );
+  };
+
+  test('containers that share files still do', () => {
+    expect(
+      layout([[folder('/p', '/app')], [folder('/p/uploads', '/www', false)], [folder('/p2', '/x', false)]]),
+    ).toEqual([['v0::/app:rw'], ['v0:uploads:/www:ro'], ['/p2::/x:ro']]);
+    expect(layout([[folder('/p', '/app', false)], [folder('/p/data', '/data')]])).toEqual([
+      ['/p::/app:ro', 'v0::/app/data:ro'],
+      ['v0::/data:rw'],
+    ]);
+  });
+
+  test('a folder that Docker would create is an empty volume, and a device is never writable', () => {
+    expect(
+      layout([[folder('/p', '/app'), folder('/p/new', '/new', false), folder('/dev/null', '/app/.env')]], ['/p/new']),
+    ).toEqual([['v0::/app:rw', 'v1::/new:ro', '/dev/null::/app/.env:ro']]);
+  });
+
+  test('a folder that Docker Desktop reports as a hash is taken from the file', () => {
+    const web: ServiceModel = { volumes: [{ type: 'bind', source: '/p', target: '/app' }] };
+    const mounts = [folder('/run/desktop/mnt/host/wsl/docker-desktop-bind-mounts/Ubuntu/c0ffee', '/app')];
+    const original = originalOf(
+      { services: { web } },
+      { containers: [container('web', { mounts })], isAsRunning: true },
+    );
+    expect(copiedServices(original)[0]?.mounts).toEqual([folder('/p', '/app')]);
+  });
+
+  test('a volume that is a folder of the host is copied from there before it exists', () => {
+    const volumes = { data: { name: 'shop_data', driver_opts: { type: 'none', o: 'bind', device: '/srv/data' } } };
+    const original = originalOf({
+      services: { db: { volumes: [{ type: 'volume', source: 'data', target: '/d/' }] } },
+      volumes,
+    });
+    expect(copiedServices(original)[0]?.mounts).toMatchObject([folder('/srv/data', '/d')]);
+  });
+});
+
+describe('refusals', () => {
+  const bind = (source: string, read_only: boolean): ServiceModel => ({
+    volumes: [{ type: 'bind', source, target: '/x', read_only }],
+  });
+  test.each<[ServiceModel, string]>([
+    [{ network_mode: 'host' }, 'web uses network_mode: host'],
+    [{ pid: 'container:other' }, 'pid: container:other'],
+    [{ privileged: true }, 'privileged'],
+    [{ devices: [{}] }, 'devices'],
+    [{ volumes_from: ['container:old'] }, 'volumes_from: container:old'],
+    [bind('/var/run/docker.sock', true), 'web mounts /var/run/docker.sock'],
+    [bind('/run/postgresql', true), 'web mounts /run/postgresql'],
+    [bind('/', false), 'web mounts /,'],
+    [{ environment: { URL: 'postgres://me:s@cret@db.example.com:5432/a' } }, 'a store at db.example.com (URL)'],
+    [{ environment: { URL: 'jdbc:mysql://host.docker.internal/a' } }, 'host.docker.internal'],
+    [{ environment: { URL: 'mongodb://db:1,10.1.2.3:2/a' } }, '10.1.2.3'],
+    [{ environment: { WORDPRESS_DB_HOST: 'a.example.com:3306' } }, 'a.example.com'],
+    [{ environment: { PGHOST: 'central' }, networks: { outer: null } }, 'a store at central'],
+  ])('%j', (web, expected) => {
+    const original = originalOf({ services: { web, db: {} }, networks: { outer: { external: true } } });
+    expect(refusals(original)).toEqual([expect.stringContaining(expected)]);
+  });
+
+  test.each<ServiceModel>([
+    { network_mode: 'service:db' },
+    bind('/proc', true),
+    bind('/var/log/shop', false),
+    {
+      environment: {
+        A: 'postgres://me@db/a',
+        B: 'redis://localhost',
+        C: 'redis://unused',
+        D: 'mysql://db.internal',
+        E: null,
+      },
+    },
+    { environment: { SMTP_HOST: 'mail.example.com', API: 'https://api.example.com', DB_HOST: '/tmp/sockets' } },
+  ])('none for %j', (web) => {
+    const db = { networks: { default: { aliases: ['db.internal'] } } };
+    expect(refusals(originalOf({ services: { web, db } }))).toEqual([]);
+  });
+
+  test('containers that a stop would remove or change, and volumes that cannot be read yet', () => {
+    const web: ServiceModel = { volumes: [{ type: 'volume', source: 'nfs', target: '/d' }] };
+    const containers = [
+      container('web', { state: 'paused' }),
+      container('gone'),
+      container('web', { name: 'run', isOneOff: true }),
+    ];
+    const original = originalOf(
+      { services: { web }, volumes: { nfs: { name: 'nfs', driver_opts: { type: 'nfs' } } } },
+      { containers },
+    );
+    expect(refusals(original).map((line) => line.split(/[,.]/)[0])).toEqual([
+      'shop-web-1 is paused',
+      'shop-gone-1 runs in the project',
+      'run runs in the project',
+      'The volume nfs of web does not exist yet',
+    ]);
+  });
+});
+
+test('the plan names what a stop loses, and refuses a small disk', () => {
+  const redis = (name: string, ...command: string[]) => container(name, { command: ['redis-server', ...command] });
+  const containers = [
+    redis('cache', '--save', ''),
+    redis('queue', '--save', '', '--appendonly', 'yes'),
+    redis('plain'),
+    container('db', { tmpfs: ['/data'] }),
+  ];
+  const processes = new Map(['cache', 'queue', 'plain'].map((id) => [id, ['redis-server *:6379']]));
+  const plan = (freeBytes: number) =>
+    planOf(originalOf({ services: {} }, { containers }), [], { bytes: 1e9, freeBytes, processes, refusals: [] });
+  expect(plan(2e9).notes.map(englishText)).toEqual([
+    'shop is stopped while its copy runs, and is started again afterwards: cache, db, plain, queue',
+    'cache has no persistence, so the stop loses its data',
+    'The stop empties the tmpfs of db: /data',
+    'The copy of shop takes 1.00 GB, and is deleted afterwards',
+  ]);
+  expect(plan(2e9).refusals).toEqual([]);
+  expect(plan(1.1e9).refusals.map(englishText)).toEqual([
+    'The copy needs 1.36 GB on Docker’s disk, which has 1.10 GB free',
+  ]);
+});
+
+test('the copy runs what runs, or after an update what the file says, even on a snapshot', () => {
+  const base = { id: '', layers: '', env: { PATH: '/bin' }, command: ['serve'], entrypoint: [] };
+  const running = container('web', { env: { PATH: '/bin', MODE: 'old', REMOVED: '1' }, command: ['debug'] });
+  const launch = (isAsRunning: boolean) =>
+    launchOf(only({ environment: { MODE: 'new', ADDED: '1' } }, running), { name: '', base }, isAsRunning);
+  expect(launch(true)).toEqual({
+    environment: { MODE: 'old', REMOVED: '1', ADDED: null },
+    command: ['debug'],
+    entrypoint: null,
+  });
+  expect(launch(false)).toEqual({
+    environment: { MODE: 'new', REMOVED: null, ADDED: '1' },
+    command: ['serve'],
+    entrypoint: null,
+  });
+});
+
+test('the copy takes the ports that the original has', () => {
+  const has = (target: number, published: string) => ({ target, protocol: 'tcp', published, isRandom: false });
+  const service = only(
+    { ports: [{ target: 80 }, { target: 81, published: '8001' }] },
+    container('web', { ports: [has(80, '32770'), has(81, '9001')] }),
+  );
+  expect(portsOf(service, true).map(({ published }) => published)).toEqual(['32770', '9001']);
+  expect(portsOf(service, false).map(({ published }) => published)).toEqual(['32770', '8001']);
+});
+
+test('the copy’s file shares no name with the original, and a build overwrites none of its tags', () => {
+  const web: ServiceModel = {
+    container_name: 'web',
+    image: 'shop',
+    build: { tags: ['shop:1'] },
+    logging: { driver: 'awslogs' },
+    networks: { default: null },
+  };
+  const original = originalOf(
+    { services: { web }, networks: { default: { name: 'shop_net' } } },
+    { networks: ['shop_net'] },
+  );
+  const parts = { name: 'copy', labels: {}, services: copiedServices(original), volumes: [], mountPoints: null };
+  const file = copyFile(original, { ...parts, images: new Map([['web', { name: 'copy/web', base: null }]]) });
+  expect(modelText(file)).not.toMatch(/shop|container_name|awslogs|build/);
+  expect(file.services['web']?.networks).toEqual({ default: { aliases: ['web'] } });
+  expect(JSON.stringify(buildFile(original, parts, new Map([['web', 'copy/web']])).services)).not.toContain('shop');
+});

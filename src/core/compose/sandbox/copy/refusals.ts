@@ -1,0 +1,108 @@
+/** Finds what a copy cannot isolate from the original or from the world. Pure. */
+import type { DataMount } from '../../../shared/services/original.ts';
+import { message, type ResilienceMessage } from '../../resilience/message.ts';
+import type { ServiceModel } from './compose-model.ts';
+import { isHarmlessDevice } from './layout.ts';
+import { isUp, type CopiedService, type Original } from './services.ts';
+
+/** The default ports of databases and brokers, also behind the poolers of hosting providers. */
+const STORE_PORTS = new Set([
+  1433, 1521, 2379, 3306, 3307, 4222, 5432, 5433, 5671, 5672, 5984, 6379, 6380, 6432, 6543, 7687, 9042, 9092, 9200,
+  11211, 25060, 26257, 27017, 27018, 27019,
+]);
+const STORE_URL =
+  /\b(?:postgres(?:ql)?|postgis|mysql2?|mariadb|mongodb|rediss?|valkeys?|amqps?|sqlserver|mssql)(?:\+\w+)?:\/\/(?:[^\s/]*@)?([^\s/?;]+)/gi;
+const STORE_HOST_VARIABLE = /(^|_)(DB|DATABASE|PG|POSTGRES(QL)?|MYSQL|MARIADB|MONGO(DB)?|REDIS|VALKEY)_*HOST(NAME)?$/i;
+const LOCAL_HOST = /^(localhost|127\.[\d.]+|0\.0\.0\.0|\[?::1?\]?)$/;
+/** Where the host's daemons have their sockets, which a read-only mount does not protect. */
+const SOCKET_FOLDER = /^(\/var)?\/run(\/(?!media\/|desktop\/|secrets\/)|$)|^\/+\.\/pipe\/|\.sock$/;
+const SYSTEM_FOLDER = /^\/($|(proc|sys|dev|var\/lib\/(docker|containers))(\/|$))/;
+
+export const isStorePort = (port: number): boolean => STORE_PORTS.has(port);
+
+export function refusalsOf(original: Original, services: readonly CopiedService[]): ResilienceMessage[] {
+  return [
+    ...original.containers.filter(isUp).flatMap(({ name, service, state, isOneOff, isRemovedAtStop }) => {
+      if (state === 'paused') return message('resilience.copy.paused', { name });
+      const isKnown = !isOneOff && !isRemovedAtStop && service in original.model.services;
+      return isKnown ? [] : message('resilience.copy.stray', { name });
+    }),
+    ...services.flatMap((one) => [
+      ...unsafeSettings(one.model).map((setting) => message('resilience.copy.setting', { service: one.name, setting })),
+      ...one.mounts.flatMap((mount) => mountRefusals(one.name, mount, original)),
+      ...hostedStores(one, services, original),
+    ]),
+  ];
+}
+
+function unsafeSettings(model: ServiceModel): string[] {
+  const outside = (key: 'network_mode' | 'pid' | 'ipc'): string[] =>
+    /^(host$|container:)/.test(model[key] ?? '') ? [`${key}: ${model[key]}`] : [];
+  const entries = model.volumes?.filter(({ type }) => !['bind', 'volume', 'tmpfs', 'image'].includes(type)) ?? [];
+  return [
+    ...(['network_mode', 'pid', 'ipc'] as const).flatMap(outside),
+    ...(['privileged', 'use_api_socket', 'provider'] as const).filter((key) => model[key]),
+    ...(model.devices?.length ? ['devices'] : []),
+    ...(model.volumes_from ?? [])
+      .filter((from) => from.startsWith('container:'))
+      .map((from) => `volumes_from: ${from}`),
+    ...entries.map(({ type, target }) => `${type}: ${target}`),
+  ];
+}
+
+function mountRefusals(service: string, mount: DataMount, original: Original): ResilienceMessage[] {
+  const { kind, source, isWritable } = mount;
+  if (kind === 'folder') {
+    const reachesHost =
+      SOCKET_FOLDER.test(source) || (isWritable && SYSTEM_FOLDER.test(source) && !isHarmlessDevice(source));
+    return reachesHost ? [message('resilience.copy.host-mount', { service, source })] : [];
+  }
+  const volume = original.volumes.find(({ name }) => name === source);
+  if (volume === undefined) {
+    const declared = Object.values(original.model.volumes ?? {}).find(({ name }) => name === source);
+    const { external, driver = 'local', driver_opts: { type = 'tmpfs' } = {} } = declared ?? {};
+    // Such a volume may have data that only its creation would show.
+    const isElsewhere = external || driver !== 'local' || type !== 'tmpfs';
+    return isElsewhere ? [message('resilience.copy.no-volume', { service, volume: source })] : [];
+  }
+  return volume.users
+    .filter(({ id }) => isWritable && !original.containers.some((container) => container.id === id))
+    .map(({ name }) => message('resilience.copy.shared-volume', { volume: source, name }));
+}
+
+/** The databases outside the project that a service's variables name. Values can be secret, so only hosts are shown. */
+function hostedStores(service: CopiedService, all: readonly CopiedService[], original: Original): ResilienceMessage[] {
+  const { model, containers } = service;
+  const env = (original.isAsRunning ? containers[0]?.env : model.environment) ?? {};
+  const inside = new Set(all.flatMap(namesOf).map((name) => name.toLowerCase()));
+  const networks = Object.keys(model.networks ?? {}).map((key) => original.model.networks?.[key]);
+  const extraHosts = Array.isArray(model.extra_hosts) ? model.extra_hosts : Object.keys(model.extra_hosts ?? {});
+  // A name without a dot means nothing in the project's own networks, unless it is a service's.
+  const resolves = (host: string): boolean =>
+    /[.:]/.test(host) ||
+    networks.some((network) => network?.external) ||
+    extraHosts.some((entry) => entry.split(/[=:]/)[0]?.toLowerCase() === host);
+  return Object.entries(env).flatMap(([variable, value]) => {
+    const isHost = STORE_HOST_VARIABLE.test(variable) && /^[\w.-]+(:\d+)?$/.test(value ?? '');
+    const lists = isHost ? [value] : Array.from((value ?? '').matchAll(STORE_URL), ([, list]) => list);
+    const hosts = lists.flatMap((list) => list?.split(',') ?? []).map((one) => one.replace(/:\d*$/, '').toLowerCase());
+    const host = hosts.find(
+      (one) => /^[\w.:[\]-]+$/.test(one) && !inside.has(one) && !LOCAL_HOST.test(one) && resolves(one),
+    );
+    return host === undefined
+      ? []
+      : message('resilience.copy.hosted-variable', { service: service.name, host, variable });
+  });
+}
+
+function namesOf({ name, model, containers }: CopiedService): string[] {
+  const endpoints = Object.values(model.networks ?? {});
+  return [
+    name,
+    model.container_name ?? [],
+    model.hostname ?? [],
+    ...containers.map((container) => container.name),
+    ...(model.links ?? []).map((link) => link.split(':').at(-1) ?? []),
+    ...endpoints.flatMap((endpoint) => [...(endpoint?.aliases ?? []), endpoint?.ipv4_address ?? []]),
+  ].flat();
+}

@@ -1,0 +1,40 @@
+/** What the engine knows of a project that is to be copied. */
+import type { Dependency } from './project.ts';
+
+/** `source` is a volume's name or a path of the host; empty for an anonymous volume that does not exist yet. */
+export type DataMount = {
+  kind: 'volume' | 'folder';
+  source: string;
+  target: string;
+  isWritable: boolean;
+  subpath?: string | undefined;
+};
+
+export type Launch = { env: Record<string, string>; command: string[]; entrypoint: string[] };
+/** Two builds of the same source have the same `layers`, but different labels and ids. */
+export type ImageFacts = Launch & { id: string; layers: string };
+
+export type OriginalContainer = Launch & {
+  id: string;
+  name: string;
+  service: string;
+  isOneOff: boolean;
+  /** A container that Docker is about to restart counts as running. */
+  state: 'created' | 'running' | 'paused' | 'exited';
+  isRemovedAtStop: boolean;
+  graceMs: number;
+  imageName: string;
+  imageId: string;
+  hostname: string;
+  healthTest: string[];
+  mounts: DataMount[];
+  tmpfs: string[];
+  ports: { target: number; protocol: string; published: string; isRandom: boolean }[];
+  addresses: string[];
+  dependsOn: Dependency[];
+  /** The ids of the containers whose namespaces it shares. */
+  joins: string[];
+};
+
+/** `users`: the running containers that can write to it. */
+export type VolumeFacts = { name: string; isInMemory: boolean; users: { id: string; name: string }[] };

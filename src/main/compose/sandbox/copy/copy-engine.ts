@@ -1,0 +1,23 @@
+/** The parts of the engine that copy a project. */
+import { OrreryError } from '#protocol/errors.ts';
+import type { CopierJob } from '#protocol/copier.ts';
+import { runCopier, type CopierOptions } from '../../../shared/engine/docker/docker-engine-copier.ts';
+import { DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
+import type { ContainerEngine } from '../../../shared/engine/engine.ts';
+
+export type CopyEngine = ReturnType<typeof copyEngine>;
+
+/** Throws `engine-unavailable` for an engine without Compose projects. */
+export function copyEngine(engine: ContainerEngine) {
+  const { projects: docker, helpers } = engine;
+  if (docker === undefined || helpers === undefined)
+    throw new OrreryError('engine-unavailable', { reason: `${engine.kind} cannot run Compose projects` });
+  return {
+    engine,
+    docker,
+    originals: new DockerOriginals(helpers.client),
+    copies: new DockerCopies(helpers),
+    copier: <Job extends CopierJob>(job: Job, options: CopierOptions) => runCopier(helpers, job, options),
+  };
+}

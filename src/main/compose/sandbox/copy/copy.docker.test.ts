@@ -1,0 +1,209 @@
+/** A copy of every layout, on real containers: it has the original's data, and the original is never written. */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { Client } from '#contract/contract.ts';
+import { englishText } from '#core/compose/resilience/texts/texts.ts';
+import { copyLabels, DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import { docker } from '../../tap/tapped-project.testing.ts';
+import { Layouts, PLACES } from './layouts.testing.ts';
+import { scriptEnvironment } from './script-environment.ts';
+
+const project = new Layouts(1);
+const { name, request } = project;
+
+async function openPanel(): Promise<Client> {
+  const { panel, client } = await project.openPanel();
+  onTestFinished(() => panel.close());
+  return client;
+}
+
+beforeAll(() => project.createExternals());
+afterAll(() => project.remove());
+afterEach(() => void vi.restoreAllMocks());
+
+test('a project that was never created is copied without creating anything of it', async () => {
+  rmSync(path.join(project.folder, 'folder'), { recursive: true });
+  const client = await openPanel();
+  const { plan } = await client.call('copy.open', request);
+  expect(plan.stops).toEqual([]);
+  expect(await project.send('POST', '/copy')).toMatch(/\/named\/seeds .* seeded$/m);
+  expect(await client.call('projects.close', { then: 'leave' })).toEqual({ project: name, end: 'down' });
+  expect([await project.containers(), await project.leftovers()]).toEqual([[''], '']);
+  expect(await docker('volume', 'ls', '--quiet', '--filter', `name=${name}`)).toBe(`${name}-external`);
+  expect(['folder', 'source/data'].filter((file) => existsSync(path.join(project.folder, file)))).toEqual([]);
+});
+
+describe('a running project', () => {
+  let before: { data: string; containers: string[] } | undefined;
+  const original = async () => ({ data: await project.send('GET', '/?exact'), containers: await project.containers() });
+  async function expectUntouched(): Promise<void> {
+    await expect.poll(() => project.leftovers()).toBe('');
+    await expect.poll(original).toEqual(before);
+  }
+
+  beforeEach(async () => {
+    if (before !== undefined) return;
+    const { panel, client } = await project.openPanel();
+    process.env['COPY_TEST_GREETING'] = 'as started';
+    await client.call('projects.open', request.project).finally(() => delete process.env['COPY_TEST_GREETING']);
+    await client.call('projects.close', { then: 'leave' });
+    await panel.close();
+    await expect.poll(() => project.send('GET', '/greeting')).toBe('hello as started');
+    await project.send('POST', '/original');
+    before = await original();
+  });
+
+  test('its copy takes its place, with all its data, and gives it back', async () => {
+    const client = await openPanel();
+    await client.call('projects.open', request.project);
+    const data = await project.send('GET', '/');
+    const { plan, script } = await client.call('copy.open', request);
+    expect(plan.notes.map(englishText)[0]).toMatch(/is stopped while its copy runs.*: app, reader$/);
+    const { project: open, nodes } = await client.call('cluster.picture', undefined);
+    expect(open).toMatchObject({ name, copy: expect.stringContaining('-copy-') });
+    expect(nodes.map(({ node }) => node).sort()).toEqual(['app', 'reader']);
+    // The seed job has not run again, and the variable is not set here.
+    expect([await project.send('GET', '/'), await project.send('GET', '/greeting')]).toEqual([
+      data,
+      'hello as started',
+    ]);
+
+    const written = (await project.send('POST', '/copy')).split('\n').filter((line) => line.endsWith('/original/copy'));
+    expect(written).toHaveLength(PLACES.length);
+    expect(await project.send('GET', '/call?reader:8000')).toContain('/original/copy');
+    expect(await project.send('GET', `/call?${name}-app:8000/greeting`)).toBe('hello as started');
+
+    const read = `/usr/local/bin/node -p 'fs.readFileSync("/layer/data", "utf8")'`;
+    const commands = [
+      'docker compose exec -T app',
+      `docker compose -p ${name} -f compose.yaml exec -T app`,
+      `docker exec -u 0 ${name}-app`,
+    ];
+    const env = scriptEnvironment(script, process.env);
+    for (const command of commands) {
+      const { stdout } = await promisify(execFile)('sh', ['-c', `${command} ${read}`], { cwd: project.folder, env });
+      expect(stdout.trim(), command).toBe('/original/copy');
+    }
+
+    const other = await openPanel();
+    await expect(other.call('copy.open', request)).rejects.toMatchObject({ code: 'run-in-progress' });
+    await expect(other.call('projects.open', request.project)).rejects.toMatchObject({ code: 'run-in-progress' });
+
+    await client.call('copy.close', undefined);
+    expect((await client.call('cluster.picture', undefined)).project).toEqual({
+      name,
+      folder: project.folder,
+      before: 'running',
+    });
+    await expectUntouched();
+  });
+
+  test('a container of another project is out of reach, and is named if it shares a volume', async () => {
+    const image = await docker('inspect', '--format', '{{.Config.Image}}', `${name}-app`);
+    const serve = ['-e', 'http.createServer((_, response) => response.end("reached")).listen(80)'];
+    const start = async (other: string, ...options: string[]): Promise<void> => {
+      onTestFinished(async () => void (await docker('rm', '--force', other)));
+      await docker('run', '--detach', '--user', '0', '--name', other, ...options, image, ...serve);
+    };
+    await start(`${name}-mail`, '--network', `${name}-shared`);
+    await expect.poll(() => project.send('GET', `/call?${name}-mail`)).toBe('reached');
+    const client = await openPanel();
+    await client.call('copy.open', request);
+    expect(await project.send('GET', `/call?${name}-mail`)).toBe('refused');
+    await client.call('copy.close', undefined);
+
+    await start(`${name}-backup`, '--volume', `${name}-external:/data`);
+    await expect(client.call('copy.open', request)).rejects.toMatchObject({
+      code: 'sandbox-refused',
+      message: expect.stringContaining(`${name}-backup, which is not part of the project, can write to the volume`),
+    });
+    await expectUntouched();
+  });
+
+  test('an exit while the copy is made, as after Ctrl-C, brings it back', async () => {
+    const { panel, client } = await project.openPanel();
+    const opening = client.call('copy.open', request).catch((error: unknown) => error);
+    for await (const state of client.stream('cluster.progress', undefined, new AbortController().signal))
+      if (state?.text?.startsWith('copying')) break;
+    await panel.close('exit');
+    expect(await opening).toMatchObject({ code: 'compose-cancelled' });
+    expect(await project.leftovers()).toBe('');
+    await expectUntouched();
+  });
+
+  test('a disk that fills up brings it back', async () => {
+    const { createVolume } = DockerCopies.prototype;
+    vi.spyOn(DockerCopies.prototype, 'createVolume').mockImplementation(async function (this: DockerCopies, ...args) {
+      const labels = Object.entries({ ...copyLabels(args[0]), ...args[2] }).flatMap((pair) => [
+        '--label',
+        pair.join('='),
+      ]);
+      await docker(
+        'volume',
+        'create',
+        ...labels,
+        ...['type=tmpfs', 'device=tmpfs', 'o=size=4k'].flatMap((one) => ['--opt', one]),
+        args[1],
+      );
+      return createVolume.apply(this, args);
+    });
+    const client = await openPanel();
+    await expect(client.call('copy.open', request)).rejects.toThrow(/could not be made: ENOSPC/);
+    await expectUntouched();
+  });
+
+  async function killAt(stage: string, ...options: string[]): Promise<void> {
+    const owner = path.join(import.meta.dirname, 'copy-owner.testing.ts');
+    const child = spawn(process.execPath, [owner, project.newHome(), project.folder, stage, ...options], {
+      stdio: 'inherit',
+    });
+    expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
+  }
+
+  test.each(['^stopping', '^copying', 'Creat', 'written', '^deleting'])(
+    'after SIGKILL at "%s" it comes back by itself',
+    async (stage) => {
+      await killAt(stage);
+      await expectUntouched();
+    },
+  );
+
+  test('if the watchdog is gone too, the next Orrery brings it back', async () => {
+    await killAt('written', 'without-watchdog');
+    await expect
+      .poll(() =>
+        docker(
+          'ps',
+          '--quiet',
+          '--filter',
+          'label=dev.orrery.copy.keeper',
+          '--filter',
+          `label=dev.orrery.copy.original=${name}`,
+        ),
+      )
+      .toBe('');
+    await (await openPanel()).call('projects.list', undefined);
+    await expectUntouched();
+  });
+
+  test('an update reaches the edits in a copied folder, and keeps the copy’s data', async () => {
+    const app = readFileSync(path.join(project.folder, 'source/app.mjs'), 'utf8');
+    const client = await openPanel();
+    await client.call('copy.open', { ...request, update: true });
+    expect(await project.send('GET', '/greeting')).toBe('hello $default');
+    await project.send('POST', '/copy');
+    project.write('source/app.mjs', app.replace('hello ', 'edited '));
+    const { changes } = await client.call('projects.open', { name });
+    expect(changes?.restarted).toContainEqual({ node: 'app', file: 'source/app.mjs' });
+    await expect.poll(() => project.send('GET', '/greeting')).toBe('edited $default');
+    expect((await project.send('GET', '/')).match(/\/original\/copy$/gm)).toHaveLength(PLACES.length);
+    await client.call('copy.close', undefined);
+    await expect.poll(() => project.send('GET', '/greeting')).toBe('edited as started');
+    expect(await project.containers()).toEqual(before?.containers);
+    expect(await project.send('GET', '/')).not.toContain('/original/copy');
+  });
+});

@@ -1,0 +1,242 @@
+/** One copy of a project: its images, volumes and Compose file, and the original's stop and return. */
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { CopyTimes } from '#protocol/copier.ts';
+import type { ScriptSettings } from '#contract/copy-schema.ts';
+import { imagesToBuild, readConfig } from '#core/compose/project/images.ts';
+import { modelText, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
+import { buildFile, copyFile } from '#core/compose/sandbox/copy/copy-file.ts';
+import { isSameSource, type CopyVolume } from '#core/compose/sandbox/copy/layout.ts';
+import { isUp, type CopiedService, type CopyImage } from '#core/compose/sandbox/copy/services.ts';
+import { settleAll } from '../../../shared/engine/concurrency.ts';
+import { copyLabels, type CopyRecord } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import type { TapProcess } from '../../../shared/engine/tap-host.ts';
+import type { LeaseHolder } from '../../../shared/faults/pause-lease.ts';
+import type { ComposeRunner, RunTarget } from '../../project/compose-runner.ts';
+import { serviceArguments } from '../../project/compose-tool.ts';
+import type { CopyEngine } from './copy-engine.ts';
+import { stopOriginal } from './original.ts';
+import { checkNotCopied, restoreOriginal } from './restore.ts';
+import { prepareScripts } from './script-environment.ts';
+import type { Survey } from './survey.ts';
+
+export type CopyContext = {
+  target: CopyEngine;
+  compose: ComposeRunner;
+  leases: LeaseHolder;
+  home: string;
+  onProgress(text: string): void;
+};
+
+/** The lease ends with the process, not with time. */
+const LEASE_MS = 365 * 24 * 3_600_000;
+
+/** Valid in the name of a project, a volume and an image. */
+const plain = (name: string): string =>
+  name
+    .toLowerCase()
+    .split(/[^a-z\d]+/)
+    .filter(Boolean)
+    .join('-');
+
+export class ProjectCopy {
+  readonly name: string;
+  /** Where Compose finds the copy. */
+  readonly runTarget: RunTarget;
+  readonly #context: CopyContext;
+  readonly #record: CopyRecord & { folder: string };
+  readonly #volumes: CopyVolume[] = [];
+  readonly #mountPoints = new Map<string, string>();
+  /** The ids of the original containers whose own files were saved. */
+  readonly #snapshots = new Set<string>();
+  /** The images that were built for the copy, by service. */
+  #built = new Map<string, string>();
+  #keeper: TapProcess | null = null;
+  #lastCopy: CopyTimes | null = null;
+  #removal: Promise<void> | null = null;
+
+  constructor(original: string, context: CopyContext) {
+    this.name = `${plain(original)}-copy-${randomBytes(3).toString('hex')}`;
+    const folder = path.join(context.home, 'copies', this.name);
+    this.#context = context;
+    this.#record = { name: this.name, original, folder, stopped: [] };
+    this.runTarget = {
+      ...context.target,
+      name: this.name,
+      place: { folder, files: [path.join(folder, 'compose.json')] },
+    };
+  }
+
+  /** Makes sure that the original comes back whatever happens to this process. Throws `run-in-progress`. */
+  async claim(): Promise<void> {
+    const { target, leases, home } = this.#context;
+    const { name, original, folder } = this.#record;
+    await settleAll([
+      leases.hold(name, { engine: 'docker', home, nodes: [], copy: { panelPid: process.pid, name } }),
+      target.copies.keep(this.#record, 'test').then((keeper) => (this.#keeper = keeper)),
+    ]);
+    leases.setEnd(name, Date.now() + LEASE_MS);
+    await checkNotCopied(target.engine, original, name);
+    await target.copies.record(this.#record, 'folder', folder);
+    // The Compose file has the project's secrets.
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  }
+
+  /** Builds what `up` would build, under names of the copy. */
+  async build({ original, services }: Survey, signal: AbortSignal): Promise<void> {
+    const { target, compose } = this.#context;
+    const outdated = imagesToBuild(
+      readConfig([JSON.stringify(original.model)]).services,
+      await target.docker.builtImages(),
+    );
+    this.#built = new Map();
+    for (const { name, model, image } of original.isAsRunning ? [] : services)
+      if (model.build && (outdated.includes(name) || (await target.originals.image(image)) === null))
+        this.#built.set(name, `${this.name}/built/${plain(name)}`);
+    if (this.#built.size === 0) return;
+    const file = this.#write('build.json', buildFile(original, this.#parts, this.#built));
+    const place = { ...this.runTarget.place, files: [file] };
+    await compose.run({ ...this.runTarget, place }, ['build', ...serviceArguments([...this.#built.keys()])], signal);
+  }
+
+  async stopOriginal({ original }: Survey): Promise<void> {
+    const { target, onProgress } = this.#context;
+    // Listed again, because a build takes time.
+    const running = (await target.originals.containers(original.model.name)).filter(isUp);
+    if (running.length === 0) return;
+    onProgress(`stopping ${original.model.name}`);
+    const ids = running.map(({ id }) => id);
+    await target.copies.record(this.#record, 'stopped', ids.join(','));
+    this.#record.stopped = ids;
+    await stopOriginal(target, original.model.name, running);
+  }
+
+  /** Copies the data that has no copy yet, and writes the Compose file. */
+  async fill(survey: Survey, signal: AbortSignal): Promise<void> {
+    const { target, onProgress } = this.#context;
+    const { original, services } = survey;
+    onProgress(`copying the data of ${original.model.name}`);
+    const { hasSubpaths } = await target.originals.traits();
+    const images = new Map<string, CopyImage>();
+    await settleAll([
+      this.#copyVolumes(survey, signal),
+      ...services.map(async (one) => images.set(one.name, await this.#imageOf(one, survey))),
+    ]);
+    const mountPoints = hasSubpaths ? null : this.#mountPoints;
+    this.#write(
+      'compose.json',
+      copyFile(original, { ...this.#parts, services, images, volumes: this.#volumes, mountPoints }),
+    );
+  }
+
+  /**
+   * Creates the containers, but starts none. Throws `sandbox-failed` if one of them could write to a volume that
+   * the first survey found, or to the host.
+   */
+  async create({ original }: Survey, signal: AbortSignal): Promise<void> {
+    const { target, compose } = this.#context;
+    await compose.run(this.runTarget, ['up', '--no-start', '--remove-orphans'], signal);
+    await target.copies.checkIsolation(this.#record, new Set(original.volumes.map(({ name }) => name)));
+  }
+
+  /** Applies the edits in the copied folders of the host. Returns the paths that changed. */
+  async syncFolders(signal: AbortSignal): Promise<string[]> {
+    const sources = this.#volumes.filter(({ kind, content }) => kind === 'folder' && content !== 'missing');
+    if (sources.length === 0 || this.#lastCopy === null) return [];
+    const job = { kind: 'sync', shared: await this.#shared(sources), last: this.#lastCopy } as const;
+    const { times, changed } = await this.#context.target.copier(job, { sources, ...this.#parts, signal });
+    this.#lastCopy = times;
+    return sources.flatMap(({ source }, index) => changed[index]?.map((file) => source + file) ?? []);
+  }
+
+  async scripts({ original }: Survey): Promise<ScriptSettings> {
+    const copies = await this.#context.target.originals.containers(this.name);
+    const pairs = copies.flatMap(({ name, service }) => {
+      const number = /\d+$/.exec(name)?.[0] ?? '1';
+      const declared = original.model.services[service]?.container_name;
+      const usual = ['-', '_'].map((separator) => [original.model.name, service, number].join(separator));
+      return (declared === undefined ? usual : [declared]).map((from) => [from, name] as const);
+    });
+    const [file = ''] = this.runTarget.place.files;
+    const names = { original: original.model.name, copy: this.name, file, containers: new Map(pairs) };
+    return prepareScripts(path.join(this.#record.folder, 'bin'), names);
+  }
+
+  /** Ends the copy's programs at once. Their data is of no use, and they must not outlive the block of the outside. */
+  async kill(): Promise<void> {
+    await this.#context.target.copies.removeContainers(this.#record).catch(() => undefined);
+  }
+
+  /** Deletes the copy and starts the original. What is left after a failure is removed at Orrery's next start. */
+  remove(): Promise<void> {
+    const { target, leases, onProgress } = this.#context;
+    const remove = async (): Promise<void> => {
+      onProgress(
+        `deleting the copy${this.#record.stopped.length > 0 ? `, and starting ${this.#record.original}` : ''}`,
+      );
+      try {
+        await restoreOriginal(target, this.#record);
+        leases.release(this.name);
+      } finally {
+        await this.#keeper?.close();
+      }
+    };
+    return (this.#removal ??= remove());
+  }
+
+  get #parts(): { name: string; labels: Record<string, string> } {
+    return { name: this.name, labels: copyLabels(this.#record) };
+  }
+
+  #write(name: string, model: ComposeModel): string {
+    const file = path.join(this.#record.folder, name);
+    writeFileSync(file, modelText(model), { mode: 0o600 });
+    return file;
+  }
+
+  async #copyVolumes({ sources }: Survey, signal: AbortSignal): Promise<void> {
+    const { target } = this.#context;
+    const added = sources
+      .filter((source) => !this.#volumes.some((volume) => isSameSource(volume, source)))
+      .map((source, index) => ({ ...source, name: `${this.name}-${this.#volumes.length + index + 1}` }));
+    for (const { name } of added) this.#mountPoints.set(name, await target.copies.createVolume(this.#record, name));
+    const filled = added.filter(({ content }) => content !== 'missing');
+    if (filled.length > 0) {
+      const job = { kind: 'copy', shared: await this.#shared(filled) } as const;
+      const { times } = await target.copier(job, { sources: filled, ...this.#parts, signal });
+      this.#lastCopy ??= times;
+    }
+    this.#volumes.push(...added);
+  }
+
+  async #shared(volumes: readonly CopyVolume[]): Promise<number[]> {
+    const { isDesktop } = await this.#context.target.originals.traits();
+    return volumes.flatMap(({ kind }, index) => (isDesktop && kind === 'folder' ? index : []));
+  }
+
+  /** A container keeps its own files unless its image has changed. */
+  async #imageOf(
+    { name, model, image: inFile, single, containers: [first] }: CopiedService,
+    { original }: Survey,
+  ): Promise<CopyImage> {
+    const { originals, copies } = this.#context.target;
+    // A service may use the image that another one builds.
+    const builder = [name, ...this.#built.keys()].find(
+      (other) =>
+        this.#built.has(other) &&
+        (other === name || (model.image && original.model.services[other]?.image === model.image)),
+    );
+    const wanted = original.isAsRunning ? (first?.imageName ?? '') : (this.#built.get(builder ?? '') ?? inFile);
+    const [current, base] = await Promise.all([originals.image(wanted), first ? originals.image(first.imageId) : null]);
+    const isSame = current !== null && current.layers === base?.layers;
+    if (single === null || single.state === 'created' || !(isSame || original.isAsRunning))
+      return { name: first && original.isAsRunning && !isSame ? first.imageId : wanted, base: null };
+    // The snapshot keeps the image's name, by which people recognize a service.
+    const [, repository = '', tag = 'latest'] = /([^/:@]+)(?::([\w.-]+))?(?:@.*)?$/.exec(single.imageName) ?? [];
+    const image = { repo: `${this.name}/${single.id.slice(0, 12)}/${plain(repository)}`, tag };
+    if (!this.#snapshots.has(single.id)) await copies.snapshot(this.#record, single.id, image);
+    this.#snapshots.add(single.id);
+    return { name: `${image.repo}:${tag}`, base: original.isAsRunning ? base : current };
+  }
+}

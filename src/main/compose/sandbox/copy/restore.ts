@@ -1,0 +1,86 @@
+/** Deletes a copy and brings its original back: at a normal end, from the watchdog, and for processes that are gone. */
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { OrreryError } from '#protocol/errors.ts';
+import { pause } from '../../../shared/engine/concurrency.ts';
+import type { CopyRecord } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import type { ContainerEngine } from '../../../shared/engine/engine.ts';
+import { copyEngine, type CopyEngine } from './copy-engine.ts';
+import { startOriginal } from './original.ts';
+
+/** A removal fails while a helper container is still on its way out, or while another process is removing too. */
+const [RETRY_MS, RETRIES_MAX] = [250, 120];
+/** How long the watchdog looks for objects whose creation the killed process had requested. */
+const LATE_OBJECTS_MS = 10_000;
+
+async function withRetries(work: () => Promise<void>): Promise<void> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await work();
+    } catch (error) {
+      if (tries === RETRIES_MAX) throw error;
+      await pause(RETRY_MS);
+    }
+  }
+}
+
+/** The data goes before the original starts, because it may have filled the disk. Throws `original-not-started`. */
+export async function restoreOriginal(target: CopyEngine, copy: CopyRecord, mayBeStopping = false): Promise<void> {
+  const { copies } = target;
+  // The path comes from a label, so nothing else is ever deleted.
+  if (copy.folder !== null && path.basename(copy.folder) === copy.name)
+    await rm(copy.folder, { recursive: true, force: true }).catch(() => undefined);
+  let failures: string;
+  try {
+    await withRetries(async () => {
+      await copies.removeContainers(copy);
+      await copies.removeData(copy);
+    });
+  } finally {
+    failures = await startOriginal(target, copy.original, copy.stopped, mayBeStopping);
+  }
+  // A start that Docker refused is not tried again: days later, it would come as a surprise.
+  await withRetries(() => copies.removeRecord(copy));
+  if (failures !== '') throw new OrreryError('original-not-started', { project: copy.original, reason: failures });
+}
+
+/** Keeps the copy meanwhile, so that no other process copies the original before it is back. A full disk prevents that. */
+async function restoreForOther(target: CopyEngine, copy: CopyRecord, mayBeStopping: boolean): Promise<void> {
+  const keeper = await target.copies.keep(copy, 'restore').catch(() => null);
+  await restoreOriginal(target, copy, mayBeStopping).finally(() => keeper?.close());
+}
+
+/** Restores the originals of all copies whose process is gone. If one fails, the next call tries again. */
+export async function removeAbandonedCopies(engine: ContainerEngine): Promise<void> {
+  if (engine.helpers === undefined) return;
+  const target = copyEngine(engine);
+  let copies = await target.copies.list();
+  for (; copies.some(({ keptFor }) => keptFor === 'restore'); copies = await target.copies.list())
+    await pause(RETRY_MS);
+  const abandoned = copies.filter(({ keptFor }) => keptFor === null);
+  await Promise.allSettled(abandoned.map((copy) => restoreForOther(target, copy, false)));
+}
+
+/** Throws `run-in-progress` if a copy other than `own` is in the project's place. */
+export async function checkNotCopied(engine: ContainerEngine, project: string, own?: string): Promise<void> {
+  const copies = engine.helpers === undefined ? [] : await copyEngine(engine).copies.list();
+  if (copies.some(({ name, original, keptFor }) => keptFor !== null && original === project && name !== own))
+    throw new OrreryError('run-in-progress', { what: `A test on a copy of ${project}` });
+}
+
+/** The watchdog's work once the copy's process is gone. Never rejects. */
+export async function restoreAfterKill(engine: ContainerEngine, name: string): Promise<void> {
+  const target = copyEngine(engine);
+  const restore = async (mayBeStopping: boolean): Promise<void> => {
+    const copy = (await target.copies.list()).find((one) => one.name === name);
+    if (copy === undefined || copy.keptFor === 'restore') return;
+    // Without their taps, the containers can call the outside, so they go first.
+    await Promise.all([
+      target.copies.removeContainers(copy).catch(() => undefined),
+      restoreForOther(target, copy, mayBeStopping),
+    ]);
+  };
+  await restore(true).catch(() => undefined);
+  for (const deadline = AbortSignal.timeout(LATE_OBJECTS_MS); !deadline.aborted; await pause(1_000))
+    await restore(false).catch(() => undefined);
+}

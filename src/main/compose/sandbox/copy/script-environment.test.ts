@@ -1,0 +1,27 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { prepareScripts, scriptEnvironment } from './script-environment.ts';
+
+const root = mkdtempSync(path.join(os.tmpdir(), "orrery it's-"));
+afterAll(() => rmSync(root, { recursive: true }));
+writeFileSync(path.join(root, 'docker'), '#!/bin/sh\nIFS="|"; echo "$*"', { mode: 0o700 });
+const names = { original: 'shop', copy: 'copy', file: 'copy.json', containers: new Map([['postgres', 'copy-db-1']]) };
+const env = scriptEnvironment(prepareScripts(path.join(root, 'bin'), names), { PATH: root });
+
+test.runIf(process.platform !== 'win32').each([
+  ['docker exec -u postgres postgres psql postgres -c "a b"', 'exec|-u|postgres|copy-db-1|psql|postgres|-c|a b'],
+  ['docker container cp postgres:/dump postgres.sql', 'container|cp|copy-db-1:/dump|postgres.sql'],
+  ['docker run --rm postgres', 'run|--rm|postgres'],
+  ['docker exec other ping postgres', 'exec|other|ping|postgres'],
+  [
+    'docker compose -p shop --env-file .env -f a.yaml --file=b.yaml exec db psql -f x -p shop',
+    'compose|--env-file|.env|exec|db|psql|-f|x|-p|shop',
+  ],
+  ['docker-compose --project-name=shop logs -f', 'compose|logs|-f'],
+  ['docker compose -f tools.yaml -p other up', 'compose|-f|tools.yaml|-p|other|up'],
+])('%s', (command, expected) => {
+  expect(execFileSync('/bin/sh', ['-c', command], { env, encoding: 'utf8' }).trim()).toBe(expected);
+});

@@ -1,0 +1,167 @@
+/** Finds out what a copy of a project would consist of. Changes nothing. */
+import { realpathSync, statSync, type Stats } from 'node:fs';
+import { messageOf, OrreryError } from '#protocol/errors.ts';
+import type { CopyRequest } from '#contract/copy-schema.ts';
+import { missingServiceError, readConfig } from '#core/compose/project/images.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
+import { readModel, type ComposeModel } from '#core/compose/sandbox/copy/compose-model.ts';
+import { isHarmlessDevice, sourcesToCopy, type CopyVolume, type Source } from '#core/compose/sandbox/copy/layout.ts';
+import { planOf, type CopyPlan } from '#core/compose/sandbox/copy/plan.ts';
+import { isStorePort, refusalsOf } from '#core/compose/sandbox/copy/refusals.ts';
+import { copiedServices, isUp, type CopiedService, type Original } from '#core/compose/sandbox/copy/services.ts';
+import type { DataMount, OriginalContainer } from '#core/shared/services/original.ts';
+import { hostPathOf } from '../../project/changed-mounts.ts';
+import type { ComposeRunner, RunTarget } from '../../project/compose-runner.ts';
+import type { ProjectLocation } from '../../project/compose-tool.ts';
+import { locationOf, resolveProject, stateBefore } from '../../project/find-project.ts';
+import type { CopyEngine } from './copy-engine.ts';
+
+export type SurveyContext = { target: CopyEngine; compose: ComposeRunner; signal: AbortSignal };
+export type Survey = {
+  place: ProjectLocation;
+  original: Original;
+  services: CopiedService[];
+  sources: Omit<CopyVolume, 'name'>[];
+  /** The TCP ports on which each running service listens. */
+  listening: Map<string, number[]>;
+  plan: CopyPlan;
+};
+
+/**
+ * Throws `project-not-found`, `project-name-taken`, `compose-failed` and the like.
+ * @param stopped the original's containers as they were before a copy took their place
+ */
+export async function surveyProject(
+  { project, update = false }: CopyRequest,
+  context: SurveyContext,
+  stopped?: OriginalContainer[],
+): Promise<Survey> {
+  const { target } = context;
+  const projects = await target.docker.projects();
+  const resolved = resolveProject(projects, project);
+  const place = { ...locationOf(resolved), profiles: project.profiles ?? [] };
+  const isNamed = resolved.found !== undefined || 'project' in project;
+  const existing = stopped ?? (resolved.found ? await target.originals.containers(resolved.name) : []);
+  const read = (profiles: readonly string[]): Promise<ComposeModel> =>
+    readFiles(
+      { ...target, place: { ...place, profiles }, name: isNamed ? resolved.name : undefined },
+      existing,
+      context,
+    );
+  const active = await read(place.profiles);
+  stateBefore(projects, { found: resolved.found, place, name: active.name });
+  const containers = stopped ?? (resolved.found ? existing : await target.originals.containers(active.name));
+  const running = containers.filter(isUp).map(({ service }) => service);
+  const all = running.every((service) => service in active.services) ? active : await read(['*']);
+  const wanted = Object.entries(all.services).filter(([name]) => name in active.services || running.includes(name));
+  const model = { ...all, services: Object.fromEntries(wanted) };
+  const missing = missingServiceError(readConfig([JSON.stringify(model)]), project.asked ?? []);
+  if (missing !== null) throw new OrreryError('bad-usage', { reason: missing });
+  const [volumes, networks] = await Promise.all([target.originals.volumes(), target.originals.networks()]);
+  const original = { model, containers, volumes, networks, isAsRunning: running.length > 0 && !update };
+  return {
+    place,
+    ...(await examine(original, stopped ? [] : containers.filter(({ state }) => state === 'running'), context)),
+  };
+}
+
+/** A variable that the files require may have been set only for `up`. A container that was given it still knows it. */
+async function readFiles(
+  target: RunTarget,
+  containers: readonly OriginalContainer[],
+  context: SurveyContext,
+  variables: Record<string, string> = {},
+): Promise<ComposeModel> {
+  try {
+    return readModel(await context.compose.configLines(target, variables, context.signal));
+  } catch (error) {
+    const name = /required variable (\w+) is missing/.exec(messageOf(error))?.[1] ?? '';
+    const value = containers.map(({ env }) => env[name]).find(Boolean);
+    if (value === undefined || name in variables) throw error;
+    return readFiles(target, containers, context, { ...variables, [name]: value });
+  }
+}
+
+async function examine(
+  original: Original,
+  running: readonly OriginalContainer[],
+  { target, signal }: SurveyContext,
+): Promise<Omit<Survey, 'place'>> {
+  const services = copiedServices(original).map((one) => ({ ...one, mounts: one.mounts.map(resolveFolder) }));
+  const refusals = [...refusalsOf(original, services), ...services.flatMap(specialFiles)];
+  const exists = ({ kind, source }: Source): boolean =>
+    kind === 'volume'
+      ? original.volumes.some(({ name }) => name === source)
+      : statOf(source) !== undefined ||
+        original.containers.filter(isUp).some(({ mounts }) => mounts.some((one) => one.source === source));
+  // A refused project may mount the whole host, which would take long to measure.
+  const copied =
+    refusals.length > 0
+      ? []
+      : sourcesToCopy(
+          services.flatMap(({ mounts }) => mounts),
+          exists,
+        );
+  const present = copied.filter(exists);
+  const [measured, layers, sockets, processes] = await Promise.all([
+    target.copier({ kind: 'measure' }, { sources: present, signal }),
+    Promise.all(services.map(async ({ single }) => (single === null ? 0 : target.originals.layerBytes(single.id)))),
+    Promise.all(running.filter(hasOwnNetwork).map((container) => socketsOf(container, original, { target, signal }))),
+    Promise.all(running.map(async ({ id }) => [id, await target.docker.commandLines(id, id).catch(() => [])] as const)),
+  ]);
+  const sources = copied.map((source) => {
+    const kind = measured.sources[present.indexOf(source)]?.kind;
+    return { ...source, content: kind === undefined || kind === 'special' ? ('missing' as const) : kind };
+  });
+  const plan = planOf(original, services, {
+    bytes: [...layers, ...measured.sources.map(({ bytes }) => bytes)].reduce((sum, bytes) => sum + bytes, 0),
+    freeBytes: measured.freeBytes,
+    processes: new Map(processes),
+    refusals: [...refusals, ...sockets.flatMap((one) => one.refusals)],
+  });
+  return { original, services, sources, listening: new Map(sockets.map((one) => [one.service, one.listening])), plan };
+}
+
+const hasOwnNetwork = ({ addresses }: OriginalContainer): boolean => addresses.length > 0;
+
+/** Variables do not show a database that is named in a configuration file, but its connections do. */
+async function socketsOf(
+  { id, service }: OriginalContainer,
+  { containers }: Original,
+  { target, signal }: Omit<SurveyContext, 'compose'>,
+): Promise<{ service: string; listening: number[]; refusals: ResilienceMessage[] }> {
+  // The container may be crashing. The copy's own connections are checked too.
+  const { listening, called } = await target
+    .copier({ kind: 'sockets' }, { beside: id, signal })
+    .catch(() => ({ listening: [], called: [] }));
+  const inside = containers.flatMap(({ addresses }) => addresses);
+  const refusals = called
+    .filter(({ peer, port }) => isStorePort(port) && !inside.includes(peer))
+    .map(({ peer, port }) => message('resilience.copy.hosted-connection', { service, host: `${peer}:${port}` }));
+  return { service, listening, refusals };
+}
+
+/** Undefined if the path does not exist; null if that is unknown, as within a folder of a container's user. */
+function statOf(file: string): Stats | null | undefined {
+  try {
+    return statSync(file, { throwIfNoEntry: false });
+  } catch {
+    return null;
+  }
+}
+
+/** Two paths to one folder must get one copy. */
+function resolveFolder(mount: DataMount): DataMount {
+  if (mount.kind !== 'folder') return mount;
+  const source = hostPathOf(mount.source);
+  return statOf(source) ? { ...mount, source: hostPathOf(realpathSync(source)) } : mount;
+}
+
+function specialFiles({ name: service, mounts }: CopiedService): ResilienceMessage[] {
+  return mounts.flatMap(({ kind, source }) => {
+    const stats = kind === 'folder' && !isHarmlessDevice(source) ? statOf(source) : null;
+    return stats && !stats.isFile() && !stats.isDirectory()
+      ? message('resilience.copy.host-mount', { service, source })
+      : [];
+  });
+}

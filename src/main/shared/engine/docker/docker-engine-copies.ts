@@ -1,0 +1,167 @@
+/**
+ * Creates and removes the objects of a project's copy. They all carry the copy's name in a label, and the engine also
+ * holds the record of what to restore, so that any Orrery process can finish for one that was killed.
+ */
+import { OrreryError } from '#protocol/errors.ts';
+import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
+import { settleAll } from '../concurrency.ts';
+import type { TapProcess } from '../tap-host.ts';
+import { nullIfUnknown } from './docker-errors.ts';
+import { LOW_MEMORY_FLAGS, startOrRemove, tapOptions, type DockerTapsOptions } from './docker-engine-taps.ts';
+
+const LABELS = {
+  copy: 'dev.orrery.copy',
+  original: 'dev.orrery.copy.original',
+  /** On the container that runs for as long as the copy's owner does. */
+  keeper: 'dev.orrery.copy.keeper',
+  /** On the empty volumes that hold the record. */
+  folder: 'dev.orrery.copy.folder',
+  stopped: 'dev.orrery.copy.stopped',
+} as const;
+/** For calls that take as long as the data is large. */
+const DATA_LIMIT_MS = 3_600_000;
+
+/** Why a process keeps a copy: to test on it, or to remove it for one that is gone. */
+type Purpose = 'test' | 'restore';
+export type CopyRef = { name: string; original: string };
+/** `folder` has the copy's Compose file. `stopped`: the ids of the containers to start again. */
+export type CopyRecord = CopyRef & { folder: string | null; stopped: string[] };
+
+export const copyLabels = ({ name, original }: CopyRef): Record<string, string> => ({
+  [LABELS.copy]: name,
+  [LABELS.original]: original,
+});
+
+export class DockerCopies {
+  readonly #helpers: Omit<DockerTapsOptions, 'hasControlGroups'>;
+
+  constructor(helpers: Omit<DockerTapsOptions, 'hasControlGroups'>) {
+    this.#helpers = helpers;
+  }
+
+  /** Marks the copy as in use, until the result is closed or this process ends. */
+  async keep(copy: CopyRef, purpose: Purpose): Promise<TapProcess> {
+    const { client, image, labels } = this.#helpers;
+    const own = { ...labels, ...copyLabels(copy), [LABELS.keeper]: purpose };
+    const options = tapOptions('copy-keeper', await image(), own, { arguments: [], rights: { NetworkMode: 'none' } });
+    const Cmd = [...LOW_MEMORY_FLAGS, '-e', 'process.stdin.resume()'];
+    return startOrRemove(client, await client.call(client.docker.createContainer({ ...options, Cmd })));
+  }
+
+  /** Labels cannot be changed, so each entry of the record is a volume. */
+  async record(copy: CopyRef, key: 'folder' | 'stopped', value: string): Promise<void> {
+    await this.createVolume(copy, `${copy.name}-${key}`, { [LABELS[key]]: value });
+  }
+
+  /** The copies of which anything exists. */
+  async list(): Promise<(CopyRecord & { keptFor: string | null })[]> {
+    const { volumes, images, networks } = await this.#objects(LABELS.copy);
+    // Listed last, because a keeper starts before anything else of its copy is created.
+    const containers = await this.#containers(LABELS.copy);
+    const keepers = containers.filter(({ Labels }) => LABELS.keeper in Labels);
+    const keptFor = (name: string): string | null =>
+      keepers.find(
+        ({ Labels, State, Created }) =>
+          Labels[LABELS.copy] === name && (State === 'running' || (State === 'created' && isRecent(Created))),
+      )?.Labels[LABELS.keeper] ?? null;
+    const isRecent = (seconds: number): boolean =>
+      Date.now() - this.#helpers.client.time.toPanel(seconds * 1_000) < 60_000;
+    const all = [...volumes, ...images, ...networks, ...containers].map(({ Labels }) => Labels ?? {});
+    return [...Map.groupBy(all, (labels) => labels[LABELS.copy] ?? '')].map(([name, group]) => {
+      const labels = Object.assign({}, ...group) as Record<string, string>;
+      return {
+        name,
+        original: labels[LABELS.original] ?? '',
+        folder: labels[LABELS.folder] ?? null,
+        stopped: labels[LABELS.stopped]?.split(',').filter(Boolean) ?? [],
+        keptFor: keptFor(name),
+      };
+    });
+  }
+
+  /** Returns the volume's folder on the engine's machine. */
+  async createVolume(copy: CopyRef, Name: string, labels: Record<string, string> = {}): Promise<string> {
+    const { docker, call } = this.#helpers.client;
+    await call(docker.createVolume({ Name, Labels: { ...copyLabels(copy), ...labels } }));
+    return (await call(docker.getVolume(Name).inspect())).Mountpoint;
+  }
+
+  /** Saves a stopped container's own files as an image, which only reads them. */
+  async snapshot(copy: CopyRef, id: string, image: { repo: string; tag: string }): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const labels = { ...copyLabels(copy), [COMPOSE_LABELS.project]: copy.name };
+    const changes = `LABEL ${Object.entries(labels)
+      .map(([key, value]) => `${key}=${value}`)
+      .join(' ')}`;
+    await call(docker.getContainer(id).commit({ ...image, changes, pause: false }), { limitMs: DATA_LIMIT_MS });
+  }
+
+  /** Frees the copy's ports and addresses, and ends its writes. Includes what a script's `compose run` has left. */
+  async removeContainers({ name }: CopyRef): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const lists = await Promise.all(
+      [LABELS.copy, COMPOSE_LABELS.project].map((key) => this.#containers(`${key}=${name}`)),
+    );
+    const ids = new Set(lists.flat().flatMap(({ Id, Labels }) => (LABELS.keeper in Labels ? [] : Id)));
+    const remove = (id: string): Promise<unknown> =>
+      call(docker.getContainer(id).remove({ force: true, v: true }), { node: id, limitMs: DATA_LIMIT_MS });
+    await settleAll([...ids].map((id) => remove(id).catch(nullIfUnknown)));
+  }
+
+  /** Removes the volumes, images and networks, but not the record. */
+  async removeData({ name }: CopyRef): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    const { volumes, images, networks } = await this.#objects(`${LABELS.copy}=${name}`);
+    const remove = (removal: Promise<unknown>): Promise<unknown> =>
+      call(removal, { node: name, limitMs: DATA_LIMIT_MS }).catch(nullIfUnknown);
+    await settleAll([
+      ...volumes.filter(({ Labels }) => !isRecord(Labels)).map(({ Name }) => remove(docker.getVolume(Name).remove())),
+      ...images.map(({ Id }) => remove(docker.getImage(Id).remove({ force: true }))),
+      ...networks.map(({ Id }) => remove(docker.getNetwork(Id).remove())),
+    ]);
+  }
+
+  /** Also removes a keeper that never started, or whose owner is known to be gone. */
+  async removeRecord({ name }: CopyRef): Promise<void> {
+    const { docker, call } = this.#helpers.client;
+    for (const key of ['stopped', 'folder'])
+      await call(docker.getVolume(`${name}-${key}`).remove(), { node: name }).catch(nullIfUnknown);
+    for (const { Id, State } of await this.#containers(`${LABELS.copy}=${name}`))
+      if (State === 'created') await call(docker.getContainer(Id).remove(), { node: Id }).catch(nullIfUnknown);
+  }
+
+  /**
+   * The last line of defence, between the creation of the copy's containers and their start: whatever Compose made of
+   * the file, they can write only to the copy's own volumes. Throws `sandbox-failed`.
+   * @param foreign the volumes that existed before the copy
+   */
+  async checkIsolation({ name }: CopyRef, foreign: ReadonlySet<string>): Promise<void> {
+    const { volumes } = await this.#objects(`${LABELS.copy}=${name}`);
+    for (const { Labels, Mounts } of await this.#containers(`${COMPOSE_LABELS.project}=${name}`))
+      for (const { Type, Name = '', Source, RW } of Mounts) {
+        const isOwn =
+          Type === 'volume' ? !foreign.has(Name) : volumes.some((one) => Source.startsWith(`${one.Mountpoint}/`));
+        if (!RW || Type === 'tmpfs' || isOwn) continue;
+        const reason = `its ${Labels[COMPOSE_LABELS.service]} could write to ${Name || Source}, so it was not started`;
+        throw new OrreryError('sandbox-failed', { reason });
+      }
+  }
+
+  #containers(label: string) {
+    const { docker, call } = this.#helpers.client;
+    return call(docker.listContainers({ all: true, filters: { label: [label] } }));
+  }
+
+  async #objects(label: string) {
+    const { docker, call } = this.#helpers.client;
+    const filters = { label: [label] };
+    const [{ Volumes }, images, networks] = await Promise.all([
+      call(docker.listVolumes({ filters })),
+      call(docker.listImages({ filters })),
+      call(docker.listNetworks({ filters })),
+    ]);
+    return { volumes: Volumes ?? [], images, networks };
+  }
+}
+
+const isRecord = (labels: Record<string, string>): boolean => LABELS.folder in labels || LABELS.stopped in labels;

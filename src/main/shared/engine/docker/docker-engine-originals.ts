@@ -1,0 +1,137 @@
+/** Reads what a copy has to know of a project's containers, images and volumes. Changes nothing. */
+import type Docker from 'dockerode';
+import { COMPOSE_LABELS } from '#core/shared/services/container.ts';
+import type { DataMount, ImageFacts, Launch, OriginalContainer, VolumeFacts } from '#core/shared/services/original.ts';
+import type { DockerClient } from './docker-engine-client.ts';
+import { readContainer } from './docker-engine-project-container.ts';
+import { nullIfUnknown } from './docker-errors.ts';
+
+/** The engine walks a container's files to find their size. */
+const SIZE_LIMIT_MS = 600_000;
+/** The first version of Docker's API that can mount a part of a volume. Podman's ignores the option. */
+const SUBPATH_API = '1.45';
+
+export type EngineTraits = { hasSubpaths: boolean; isDesktop: boolean };
+
+export class DockerOriginals {
+  readonly #client: DockerClient;
+
+  constructor(client: DockerClient) {
+    this.#client = client;
+  }
+
+  /** The containers of a Compose project, by name. */
+  async containers(project: string): Promise<OriginalContainer[]> {
+    const { docker, call } = this.#client;
+    const filters = { label: [`${COMPOSE_LABELS.project}=${project}`] };
+    const listed = await call(docker.listContainers({ all: true, filters }));
+    const inspected = await Promise.all(
+      listed.map(({ Id }) => call(docker.getContainer(Id).inspect(), { node: Id }).catch(nullIfUnknown)),
+    );
+    return inspected
+      .flatMap((one) => (one === null ? [] : readOriginal(one, this.#client)))
+      .sort((a, b) => a.name.localeCompare(b.name));
+  }
+
+  async volumes(): Promise<VolumeFacts[]> {
+    const { docker, call } = this.#client;
+    const [{ Volumes }, running] = await Promise.all([call(docker.listVolumes()), call(docker.listContainers())]);
+    return (Volumes ?? []).map(({ Name: name, Options }) => ({
+      name,
+      isInMemory: Options?.['type'] === 'tmpfs',
+      users: running
+        .filter(({ Mounts }) => Mounts?.some(({ Name, RW }) => Name === name && RW))
+        .map(({ Id: id, Names: [user = id] }) => ({ id, name: user.replace(/^\//, '') })),
+    }));
+  }
+
+  async networks(): Promise<string[]> {
+    const { docker, call } = this.#client;
+    return (await call(docker.listNetworks())).map(({ Name }) => Name);
+  }
+
+  /** Null if the engine lacks the image. */
+  async image(name: string): Promise<ImageFacts | null> {
+    const { docker, call } = this.#client;
+    const image = await call(docker.getImage(name).inspect(), { node: name }).catch(nullIfUnknown);
+    return image && { ...launchOf(image.Config), id: image.Id, layers: String(image.RootFS.Layers) };
+  }
+
+  /** The size of what a container has written outside its mounts. */
+  async layerBytes(id: string): Promise<number> {
+    const { docker, call } = this.#client;
+    const listing = docker.listContainers({ all: true, size: true, filters: { id: [id] } });
+    const [container] = await call<object[]>(listing, { limitMs: SIZE_LIMIT_MS });
+    return (container as { SizeRw?: number } | undefined)?.SizeRw ?? 0;
+  }
+
+  async traits(): Promise<EngineTraits> {
+    const { docker, call } = this.#client;
+    const { ApiVersion, Platform, Components } = await call(docker.version());
+    const isPodman = /podman/i.test(JSON.stringify(Components));
+    return {
+      hasSubpaths: !isPodman && ApiVersion.localeCompare(SUBPATH_API, 'en', { numeric: true }) >= 0,
+      isDesktop: /Docker Desktop/.test(Platform?.Name ?? ''),
+    };
+  }
+}
+
+type LaunchConfig = { Env?: string[] | null; Cmd?: string[] | null; Entrypoint?: string | string[] | null | undefined };
+
+function launchOf({ Env, Cmd, Entrypoint }: LaunchConfig): Launch {
+  const pairs = (Env ?? []).flatMap((line) => {
+    const at = line.indexOf('=');
+    return at < 0 ? [] : [[line.slice(0, at), line.slice(at + 1)] as const];
+  });
+  // Podman 4 reports the entry point as one string.
+  const entrypoint = typeof Entrypoint === 'string' ? Entrypoint.split(' ').filter(Boolean) : (Entrypoint ?? []);
+  return { env: Object.fromEntries(pairs), command: Cmd ?? [], entrypoint };
+}
+
+function readOriginal(inspected: Docker.ContainerInspectInfo, { time }: DockerClient): OriginalContainer {
+  const { Config: config, HostConfig: host, Mounts: mounts } = inspected;
+  const { id, containerName, service, oneOff, state, facts, addresses, ...shared } = readContainer(inspected, time);
+  const requested = (host.PortBindings ?? {}) as Record<string, { HostPort?: string }[] | null>;
+  return {
+    ...launchOf(config),
+    id,
+    name: containerName,
+    service,
+    isOneOff: oneOff,
+    state: inspected.State.Restarting ? 'running' : state,
+    isRemovedAtStop: host.AutoRemove === true,
+    graceMs: facts.lifecycle?.graceMs ?? 0,
+    imageName: config.Image,
+    imageId: inspected.Image,
+    hostname: config.Hostname,
+    healthTest: config.Healthcheck?.Test ?? [],
+    mounts: mounts.flatMap((mount) => dataMountOf(mount, host)),
+    tmpfs: [
+      ...Object.keys(host.Tmpfs ?? {}),
+      ...mounts.flatMap((one) => (one.Type === 'tmpfs' ? one.Destination : [])),
+    ],
+    ports: facts.ports.map(({ container, protocol, host: port }) => ({
+      target: container,
+      protocol,
+      published: String(port),
+      isRandom: !requested[`${container}/${protocol}`]?.some(({ HostPort }) => HostPort === String(port)),
+    })),
+    addresses,
+    dependsOn: facts.dependsOn ?? [],
+    joins: [shared.networkOf, shared.pidOf, shared.ipcOf].flatMap((owner) => owner ?? []),
+  };
+}
+
+/** Whatever is neither a volume nor in memory counts as a folder of the host, so that it is never taken as harmless. */
+function dataMountOf(mount: Docker.ContainerInspectInfo['Mounts'][number], host: Docker.HostConfig): DataMount[] {
+  const { Type: type, Name: name = '', Source: source, Destination: target, RW: isWritable } = mount;
+  if (/^(tmpfs|image)$/.test(type)) return [];
+  const subpath = host.Mounts?.find(({ Target }) => Target === target)?.VolumeOptions?.Subpath || undefined;
+  return [
+    {
+      target,
+      isWritable,
+      ...(type === 'volume' ? { kind: 'volume', source: name, subpath } : { kind: 'folder', source }),
+    },
+  ];
+}
