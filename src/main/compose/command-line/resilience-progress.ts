@@ -27,6 +27,7 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     printed.add(key);
   };
   let lastStepText = '';
+  const printWaits = waitPrinter(write);
   return (progress) => {
     const { step, trial, done, of: total, leftMs, warnings = [], suspicions = [], running = [], report } = progress;
     requestLines(progress).forEach((line, index) => printOnce(`  ${line}`, `request ${index}`));
@@ -46,10 +47,27 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
     }
     if (step === 'trying' && trial === null) return;
     const stepText = step === 'trying' ? `${trial?.fault}: ${trial?.edge}` : STEPS[step];
-    if (stepText === lastStepText) return;
+    if (stepText === lastStepText) return printWaits(progress);
     const left = `  (about ${formatRoundedMs(leftMs)} left)`;
     if (step === 'trying') write(`${Math.min(done + 1, total)} of ${total}  ${stepText}${left}\n`);
     else write(`${stepText}${step === 'restoring' && leftMs > 0 ? `, and waiting for late writes${left}` : ''}\n`);
     lastStepText = stepText;
+    printWaits(progress);
+  };
+}
+
+/** Prints each wait when it begins. One that only changes a number is not printed again. */
+function waitPrinter(write: (text: string) => void): (progress: ResilienceProgress) => void {
+  let shown: string[] = [];
+  return ({ waits = [] }) => {
+    const lines = waits.map(({ overdue, waitsFor }) =>
+      [overdue ?? [], waitsFor]
+        .flat()
+        .map((one) => englishText(one))
+        .join('; '),
+    );
+    const keys = lines.map((line) => line.replaceAll(/ \d+ /g, ' '));
+    for (const [index, line] of lines.entries()) if (!shown.includes(keys[index] ?? '')) write(`  ${line}\n`);
+    shown = waits.length === 0 ? [] : [...new Set([...shown, ...keys])];
   };
 }

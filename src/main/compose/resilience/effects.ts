@@ -104,6 +104,10 @@ export class Effects {
         return Promise.all(traffic.requests.filter(({ isPaused }) => isPaused).map((request) => request.drain()));
       case 'send-singly':
         return (traffic.writeGapMs = action.gapMs);
+      case 'pace-writes':
+        return (traffic.writeIntervalMs = action.intervalMs);
+      case 'resume-requests':
+        return record({ type: 'paced', atMs: Date.now(), ...traffic.pacer.resume(Date.now()) });
       case 'send-burst':
         return this.#sendBurst(action);
       case 'count':
@@ -155,6 +159,7 @@ export class Effects {
         // The service is not ready yet. The claims decide how long to wait for it.
         if (toOrreryError(error).code !== 'fault-not-seen') throw error;
       });
+    this.#context.traffic.pacer.noteRestart();
     // The runner compares addresses as soon as this effect has ended.
     for (const event of this.#context.recorder.snapshot(await client.call('cluster.picture', undefined), Date.now()))
       this.#context.record(event);

@@ -188,9 +188,24 @@ export class RepeatedRequest {
 
   /** Adapts the pace to a response to this request, or to one of its steps. */
   adaptPace(response: HttpResponse, sentMs: number): void {
-    if (!isThrottled(response)) return this.#pacer.accept(this.label, sentMs);
+    if (!this.#isRejection(response)) return this.#pacer.accept(this.label, sentMs);
+    if (!this.#pacer.mayBeLimited(this.label)) return;
     const pace = this.#pacer.reject(this.label, sentMs, Date.now(), retryAfterMs(response.headers, Date.now()));
     if (pace !== null) this.#observer.onPace?.(pace);
+  }
+
+  /**
+   * Some limiters respond with 503 and `Retry-After`, but so does a service that is starting or has lost a dependency.
+   * It means throttling only between the request's first success and the end of the observation, when no fault is in force.
+   */
+  #isRejection(response: HttpResponse): boolean {
+    const mayShed = this.#fixedPauseMs === null && this.#responses.some(({ status }) => status < 400);
+    return isThrottled(response) || (mayShed && response.status === 503 && 'retry-after' in response.headers);
+  }
+
+  #classify(response: HttpResponse, mark: string): ResponseFlags {
+    if (!this.#isRejection(response)) return this.classifier.classify(response, mark);
+    return this.#pacer.mayBeLimited(this.label) ? { isThrottled: true } : {};
   }
 
   /** A copy with a new mark: the oldest in stock, or one that is prepared now. Null if one of its steps failed. */
@@ -279,7 +294,7 @@ export class RepeatedRequest {
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
     }
     clearTimeout(timer);
-    const flags = response && this.classifier.classify(response, copy.mark);
+    const flags = response && this.#classify(response, copy.mark);
     if (flags?.isFailed) this.#failedMs = [...this.#failedMs.slice(1 - RESPONSES_KEPT), Date.now()];
     const details = { startMs, traceId, ...flags, ...(isRepeat && { isRepeat }) };
     if (!isRefused) this.#writes.get(copy)?.end(response?.status ?? null, location, details);

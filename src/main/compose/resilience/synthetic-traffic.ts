@@ -27,8 +27,11 @@ export type SyntheticTraffic = {
   requests: RepeatedRequest[];
   warnings: PreflightMessage[];
   expected: readonly string[];
+  pacer: Pacer;
   /** While set, no request overlaps a write, and each write begins at least this long after the end of the last. */
   writeGapMs: number | null;
+  /** The least time between the regular copies of each write. */
+  writeIntervalMs: number;
 };
 export type TrafficOptions = {
   /** Texts of which the response of each successful write contains one. */
@@ -71,7 +74,7 @@ export async function startTraffic(
   if (gapMs > 0) observer.onPace?.({ gapMs });
   const pauseAfter = ({ pauseMs }: RepeatedRequest): number =>
     gapMs || Math.max(MIN_GAP_MS, ROUND_MS / requests.length, Math.min(pauseMs, MAX_ROUND_MS / requests.length));
-  if (requests.length > 0) new Rounds(project, traffic, pacer, nodes).repeat(pauseAfter).catch(() => undefined);
+  if (requests.length > 0) new Rounds(project, traffic, nodes).repeat(pauseAfter).catch(() => undefined);
   return traffic;
 }
 
@@ -114,7 +117,8 @@ export function selectRequests(
       text: 'resilience.preflight.skipped-excess',
       values: { used: used.length, count: fromHar.length },
     });
-  return { requests: [...explicit, ...used], warnings, expected: sending.expected, writeGapMs: null };
+  const { expected, pacer } = sending;
+  return { requests: [...explicit, ...used], warnings, expected, pacer, writeGapMs: null, writeIntervalMs: 0 };
 }
 
 /** Ends the observation. Throws `bad-usage` if an expected text was in no response, since it could then decide nothing. */
@@ -137,11 +141,12 @@ class Rounds {
   #nodes: readonly NodeSnapshot[];
   /** Resolves when each request so far has ended or hangs. */
   #quiet: Promise<unknown> = Promise.resolve();
+  readonly #sentMs = new Map<RepeatedRequest, number>();
   #writtenMs = -Infinity;
   #hurriedTurn = 0;
 
-  constructor(project: Project, traffic: SyntheticTraffic, pacer: Pacer, nodes: readonly NodeSnapshot[]) {
-    [this.#project, this.#traffic, this.#pacer, this.#nodes] = [project, traffic, pacer, nodes];
+  constructor(project: Project, traffic: SyntheticTraffic, nodes: readonly NodeSnapshot[]) {
+    [this.#project, this.#traffic, this.#pacer, this.#nodes] = [project, traffic, traffic.pacer, nodes];
   }
 
   /** Rejects when the project is closed. */
@@ -152,12 +157,12 @@ class Rounds {
       // Stagger the requests, so that they do not overload the project and each one's downstream calls can be told apart
       // by time.
       for (const request of this.#traffic.requests) {
-        const writeGapMs = request.isWrite && !request.isPaused ? this.#traffic.writeGapMs : null;
+        const writeGapMs = request.isWrite && this.#isDue(request) ? this.#traffic.writeGapMs : null;
         if (writeGapMs !== null)
           await Promise.all([this.#quiet, this.#sleep(this.#writtenMs + writeGapMs - Date.now())]);
         for (let waitMs; (waitMs = this.#pacer.waitMs(Date.now())) > 0;) await this.#sleep(Math.min(waitMs, ROUND_MS));
         const dueMs = performance.now() + pauseAfter(request) * (1 + JITTER * (2 * Math.random() - 1));
-        if (!request.isPaused && request.supply?.isDue !== false) this.#send(request);
+        if (this.#isDue(request) && request.supply?.isDue !== false) this.#send(request);
         if (writeGapMs !== null) this.#writtenMs = await this.#quiet.then(() => Date.now());
         do {
           await this.#sleep(Math.min(dueMs - performance.now(), 2 * MIN_GAP_MS));
@@ -169,6 +174,11 @@ class Rounds {
     }
   }
 
+  #isDue(request: RepeatedRequest): boolean {
+    const intervalMs = request.isWrite ? this.#traffic.writeIntervalMs : 0;
+    return !request.isPaused && performance.now() - (this.#sentMs.get(request) ?? -Infinity) >= intervalMs;
+  }
+
   #hurry(): void {
     const hurried = this.#traffic.requests.filter(({ haste, isPaused }) => haste > 0 && !isPaused);
     const next = hurried[(this.#hurriedTurn += 1) % hurried.length];
@@ -178,6 +188,7 @@ class Rounds {
   }
 
   #send(request: RepeatedRequest): void {
+    this.#sentMs.set(request, performance.now());
     const sent = request.send(this.#nodes, this.#project.closed).catch(() => undefined);
     const settled = Promise.race([sent, delay(HANGING_MS, undefined, { ref: false })]);
     this.#quiet = this.#quiet.then(() => settled);

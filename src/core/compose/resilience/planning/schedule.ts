@@ -69,7 +69,7 @@ function producersFor(normal: Normal, usage: Usage): Usage[] {
   return normal.usages.filter(({ to, traffic }) => queues.includes(to) && (isRare(usage.traffic) || !isRare(traffic)));
 }
 
-function readsQueue(usage: Usage): boolean {
+export function readsQueue(usage: Usage): boolean {
   const { protocol, traffic, roles } = usage;
   if (traffic.flows.includes('pushed')) return true;
   if (![...roles.values()].includes('background')) return false;

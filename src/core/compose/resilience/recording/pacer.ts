@@ -14,6 +14,9 @@ const HEADROOM = 1.25;
 const [MIN_FACTOR, MAX_FACTOR] = [1.25, 5];
 const GAP_SAMPLES = 20;
 
+/** Two counts of the same quota differ by less than this, because some requests get no response. */
+const QUOTA_MARGIN = 10;
+
 /** From a request's first rejection until it is accepted again. `gapMs` and `accepted` describe the time before. */
 type Episode = { request: string; startMs: number; rejectedMs: number; gapMs: number; accepted: number };
 
@@ -23,6 +26,13 @@ export class Pacer {
   #sentMs: number[] = [];
   #accepted = { count: 0, sinceMs: Infinity };
   #episode: Episode | null = null;
+  /** The gap before the last episode. */
+  #earlierGapMs = 0;
+  #isResumed = false;
+  /** By request, the copies that were accepted since a quota may last have been renewed. */
+  #spent = new Map<string, number>();
+  /** The same, before the rejections that only a restart ended. If a quota caused those, it allows at least as many. */
+  #allowance = new Map<string, number>();
 
   constructor(gapMs = 0) {
     this.#gapMs = gapMs;
@@ -33,6 +43,23 @@ export class Pacer {
     return Math.max(0, this.#nextMs - nowMs);
   }
 
+  /** False while too little was accepted for a quota to be used up. A rejection is then a failure like any other. */
+  mayBeLimited(request: string): boolean {
+    const left = (one: string): number => (this.#allowance.get(one) ?? 0) - (this.#spent.get(one) ?? 0);
+    return left(request) < QUOTA_MARGIN || [...this.#spent.keys()].some((one) => left(one) < 0);
+  }
+
+  /** A service has restarted, which renews a quota that it keeps in memory. */
+  noteRestart(): void {
+    if (this.#episode === null) this.#spent = new Map();
+  }
+
+  /** Sends again after a restart that may have ended the rejections. If it has not, `reject` gives up at once. */
+  resume(nowMs: number): Pace {
+    [this.#gapMs, this.#nextMs, this.#isResumed] = [this.#earlierGapMs, nowMs, true];
+    return { gapMs: this.#gapMs, limit: { request: this.#episode?.request ?? '', untilMs: nowMs } };
+  }
+
   /** Counts requests that are sent now. The next one waits for all of them. */
   take(nowMs: number, count = 1): void {
     this.#nextMs = Math.max(this.#nextMs, nowMs) + count * this.#gapMs;
@@ -41,14 +68,18 @@ export class Pacer {
 
   /** The request that was sent at `sentMs` got a response from beyond the rate limit. */
   accept(request: string, sentMs: number): void {
-    if (this.#episode?.request === request && sentMs > this.#episode.rejectedMs)
+    if (this.#episode?.request === request && sentMs > this.#episode.rejectedMs) {
       [this.#episode, this.#accepted] = [null, { count: 0, sinceMs: sentMs }];
+      [this.#allowance, this.#spent, this.#isResumed] = [this.#isResumed ? this.#spent : new Map(), new Map(), false];
+    }
+    this.#spent.set(request, (this.#spent.get(request) ?? 0) + 1);
     this.#accepted = { count: this.#accepted.count + 1, sinceMs: Math.min(this.#accepted.sinceMs, sentMs) };
   }
 
   /** Returns the new pace; null if the request was already in flight at the last rejection. */
   reject(request: string, sentMs: number, nowMs: number, askedMs: number | null): Pace | null {
     if (sentMs <= (this.#episode?.rejectedMs ?? -Infinity)) return null;
+    if (this.#episode === null) this.#earlierGapMs = this.#gapMs;
     const gapsMs = this.#sentMs.slice(1).map((atMs, index) => atMs - (this.#sentMs[index] ?? atMs));
     const before = { gapMs: this.#gapMs || (median(gapsMs) ?? 0), accepted: this.#accepted.count };
     const episode = (this.#episode = { request, startMs: nowMs, ...before, ...this.#episode, rejectedMs: nowMs });

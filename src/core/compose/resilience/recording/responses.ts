@@ -17,6 +17,8 @@ export class Responses {
   readonly writes = new Map<number, Write>();
   /** The least time between two requests; 0 unless the user or a rate limit has set it. */
   gapMs = 0;
+  /** The least time between two copies of a write; 0 unless its work drains slowly. */
+  writeIntervalMs = 0;
   /** The last rejection by a rate limit. */
   limit: RateLimit | null = null;
   /** The time that the user allows for a write to arrive, if not the default. */
@@ -27,6 +29,7 @@ export class Responses {
   add(event: RecordedEvent): void {
     if (event.type === 'audit') this.arrivalMs = event.arrivalMs;
     if (event.type === 'paced') [this.gapMs, this.limit] = [event.gapMs, event.limit ?? this.limit];
+    if (event.type === 'paced') this.writeIntervalMs = event.writeIntervalMs ?? this.writeIntervalMs;
     if (event.type !== 'read' && event.type !== 'write') return;
     this.#requests.add(event.own);
     if (event.trace !== undefined) this.#byTrace.set(event.trace, event);
@@ -36,7 +39,7 @@ export class Responses {
 
   /** The least time between two copies of one request. */
   get roundMs(): number {
-    return this.gapMs * this.#requests.size;
+    return Math.max(this.gapMs * this.#requests.size, this.writeIntervalMs);
   }
 
   /** Until when a rate limit makes the traffic unfit as evidence. */

@@ -33,6 +33,8 @@ export const readFields = {
 /** From now on, the user's requests are sent at least `gapMs` apart. */
 export const pacedFields = {
   gapMs: z.number(),
+  /** The least time between two copies of a write, if the work that follows it limits their rate; 0 ends that. */
+  writeIntervalMs: z.number().exactOptional(),
   /** Set if a rate limit is the cause. No request is sent before `untilMs`, and none at all once `isUsedUp`. */
   limit: z.object({ request: z.string(), untilMs: z.number(), isUsedUp: flag }).exactOptional(),
 };

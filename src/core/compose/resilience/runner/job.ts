@@ -1,11 +1,20 @@
 /** One job of the schedule: waits for normal traffic, runs its trial, repairs what broke, and counts the writes. Pure. */
 import { lostLoginsOf } from '../claims/no-recovery.ts';
-import { connectionKey, isService } from '../edge.ts';
+import { connectionKey, edgeText, isService } from '../edge.ts';
 import type { Normal } from '../facts/normal.ts';
 import { isRare } from '../facts/traffic-pattern.ts';
 import type { Usage } from '../facts/usage.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { jobOf, type Job } from '../planning/schedule.ts';
+import {
+  backlogWait,
+  DrainMeter,
+  finishBacklog,
+  hasWorker,
+  LAST_WRITES,
+  paceWrites,
+  yieldToBacklog,
+} from './backlog.ts';
 import { countOnce, countWrites, sampleCounters, scopeOf } from './count-writes.ts';
 import { prepareWrites } from './prepare-writes.ts';
 import { loggedOut } from './renew-login.ts';
@@ -18,6 +27,8 @@ import { sendTwice } from './twice.ts';
 
 /** A recovery that takes longer than the first time is slow. The writes are then counted at the second interval. */
 const [SLOW_RECOVERY_MS, RECOUNT_MS] = [15_000, 5_000];
+/** The pause between counts while a worker recovers. */
+const DRAIN_RECOUNT_MS = 2_000;
 /** The pause between counts under `cut`. */
 const CUT_RECOUNT_MS = 1_500;
 
@@ -43,15 +54,17 @@ export type JobEnd = { calmMs: number; tookMs: number | null };
 
 export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobEnd> {
   if (job.fault === 'twice') {
-    yield* sendTwice(run);
+    yield* run.waitingFor(message('resilience.wait.responses'), sendTwice(run));
     return { calmMs: run.nowMs, tookMs: null };
   }
   const startMs = run.nowMs;
   if (job.writes) {
-    yield* prepareWrites(run, [job.fault]);
+    // An earlier check may have slowed them for its backlog. This one is compared with the observation.
+    paceWrites(run, run.writeIntervalMs);
+    yield* run.waitingFor(message('resilience.wait.responses'), prepareWrites(run, [job.fault]));
     yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
   }
-  let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs));
+  let abnormal = yield* restore(run, job, yield* settle(run, job, context.calmMs), context.calmMs);
   if (job.fault === 'refused') yield* awaitBacklog(run, job);
   let injecting = inject(run, job, context);
   if (job.fault === 'cut' && job.writes) injecting = run.beside(injecting, (isOver) => sampleCounters(run, isOver));
@@ -61,8 +74,10 @@ export function* runJob(run: Run, job: Job, context: JobContext): Procedure<JobE
   if (trials.length > 0) abnormal = yield* recover(run, job, context, { trials, healedMs });
   if (abnormal.length > 0) context.giveUp(abnormal);
   const tookMs = run.nowMs - startMs;
+  if (job.writes === 'audited') yield* finishBacklog(run);
   if (job.writes === 'audited' && trials[0] !== undefined) context.suspicions.watch(run, trials[0], job);
-  if (job.writes === 'audited') yield* countWrites(run, trials[0] ?? null);
+  if (job.writes === 'audited')
+    yield* run.waitingFor(() => backlogWait(run) ?? LAST_WRITES, countWrites(run, trials[0] ?? null));
   else if (job.writes && !context.sharesWrites()) run.start({ type: 'send-writes', requests: [] });
   const repairMs = run.timeline.repairs.findLast(({ service }) => job.services.has(service))?.atMs ?? 0;
   return { calmMs: Math.max(healedMs, repairMs), tookMs: repairMs < startMs ? tookMs : null };
@@ -95,7 +110,11 @@ function* inject(run: Run, job: Job, { addresses, suspicions }: JobContext): Pro
   const releases = job.subjects.some(isService);
   if (releases) run.restarter = null;
   yield* run.beside(trial.applyFault(), (isOver) => countDuringCut(run, job, trial.id, suspicions, isOver));
-  yield* run.beside(trial.watchRecovery(), (isOver) => countDuringRecovery(run, job, trial.id, suspicions, isOver));
+  const recovery = message('resilience.wait.recovery', { names: job.subjects.map(edgeText).join(', ') });
+  yield* run.beside(
+    run.waitingFor(() => (job.writes === 'audited' && backlogWait(run)) || recovery, trial.watchRecovery()),
+    (isOver) => countDuringRecovery(run, job, trial.id, suspicions, isOver),
+  );
   if (job.fault !== 'restarted' || !hasMoved(run, addresses, job.restarts ?? '')) return [trial.id];
   // Docker assigns the lowest free address, which is the original one. Otherwise the next service to restart would
   // take it, and receive calls that are meant for this one.
@@ -105,7 +124,7 @@ function* inject(run: Run, job: Job, { addresses, suspicions }: JobContext): Pro
   const followUp = new TrialRun(run, job, job.subjects.filter(isWatched), true);
   yield* followUp.applyFault(false);
   run.restarter = null;
-  yield* followUp.watchRecovery();
+  yield* run.waitingFor(recovery, followUp.watchRecovery());
   return [trial.id, followUp.id];
 }
 
@@ -120,7 +139,7 @@ function* countDuringCut(run: Run, job: Job, trial: number, suspicions: Suspicio
   }
 }
 
-/** If the recovery drags on, the writes of the fault are counted already, for a suspicion. */
+/** Keeps the writes from outpacing a worker's backlog. If the recovery drags on, those of the fault become a suspicion. */
 function* countDuringRecovery(
   run: Run,
   job: Job,
@@ -130,10 +149,12 @@ function* countDuringRecovery(
 ): Procedure {
   const healedMs = run.nowMs;
   if (job.writes !== 'audited') return;
-  for (let pauseMs = SLOW_RECOVERY_MS; !(yield* run.until(isOver, pauseMs)); pauseMs = RECOUNT_MS) {
-    if (job.subjects.some(({ from }) => needsTime(run, from))) continue;
-    suspicions.watch(run, trial, job, healedMs);
-    yield* countOnce(run);
+  const meter = hasWorker(run) ? new DrainMeter(run) : null;
+  while (!(yield* run.until(isOver, meter ? DRAIN_RECOUNT_MS : RECOUNT_MS))) {
+    const isSlow = run.nowMs - healedMs >= SLOW_RECOVERY_MS && !job.subjects.some(({ from }) => needsTime(run, from));
+    if (isSlow && !meter?.isDraining) suspicions.watch(run, trial, job, healedMs);
+    if (isSlow || meter) yield* countOnce(run);
+    if (meter) yieldToBacklog(run, meter);
   }
 }
 
@@ -174,5 +195,5 @@ function* recover(
   }
   if (abnormal.length > 0 && job.restarts === null && broken.length === 0 && downIn(run, job).length === 0)
     run.record({ type: 'trial-failed', trial: trials[0] ?? 0, reason: message('resilience.said.unsettled') });
-  return yield* restore(run, job, abnormal, callers);
+  return yield* restore(run, job, abnormal, healedMs, callers);
 }

@@ -4,6 +4,7 @@ import type { Normal } from '../facts/normal.ts';
 import { operationKey } from '../facts/usage.ts';
 import { message } from '../message.ts';
 import {
+  awaitEffects,
   downIn,
   exclusively,
   hasMoved,
@@ -35,7 +36,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   // Heal before and after the effects in flight: a restart may wait for a health check that a fault fails, and an
   // injection may end after the first healing.
   yield* run.perform({ type: 'heal', trial: null });
-  yield* run.until(() => !run.hasEffectsInFlight);
+  yield* awaitEffects(run);
   yield* run.perform({ type: 'heal', trial: null });
   if (isTemporary) return null;
   if (isOnlyTwice(run)) return reportExits(run, normal.range.endMs);
@@ -60,7 +61,7 @@ export function* leave(run: Run, normal: Normal, ending: Ending): Procedure<bool
   const abnormal =
     unrepaired ??
     (yield* exclusively(run, all, function* () {
-      return yield* restore(run, all, yield* settle(run, all, sinceMs, 20_000));
+      return yield* restore(run, all, yield* settle(run, all, sinceMs, 20_000), sinceMs);
     })).map(connectionKey);
   const names = [...new Set([...downIn(run, all), ...abnormal])].join(', ');
   if (moved().length > 0)

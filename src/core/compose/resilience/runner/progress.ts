@@ -28,6 +28,8 @@ export type ResilienceProgress = {
   report?: ResilienceReport;
   /** Writes that are missing while the time for late ones passes. */
   suspicions?: Suspicion[];
+  /** What the run is waiting for, where that takes much longer than expected. `overdue` names the check, if there is one. */
+  waits?: { overdue: ResilienceMessage | null; waitsFor: ResilienceMessage }[];
   /** The checks in progress. */
   running?: (ServiceEdge & { fault: FaultName })[];
 };

@@ -1,12 +1,16 @@
 /** What a run does when the project throttles the user's requests: it waits, and repeats the checks at a lower rate. Pure. */
 import { OrreryError } from '#protocol/errors.ts';
+import type { ServiceEdge } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { Job } from '../planning/schedule.ts';
 import { countWrites } from './count-writes.ts';
+import { awaitEffects, repair, withReason } from './repair.ts';
 import type { Procedure, Run } from './run.ts';
 
 /** A service may respond with 429 because of the fault itself, at any rate. */
 const MAX_ATTEMPTS = 3;
+/** Rejections that have lasted this long are not those of a limit that announced when it ends. */
+const LASTING_MS = 60_000;
 /** An observation has at least this many copies of each request. */
 const OBSERVED_ROUNDS = 6;
 
@@ -27,6 +31,8 @@ export class RateLimitHandler {
   readonly #run: Run;
   readonly #attempts = new Map<Job, number>();
   #handled: unknown = null;
+  /** The checks whose callers were last restarted because of lasting rejections. */
+  #suspects: ServiceEdge[] = [];
 
   constructor(run: Run) {
     this.#run = run;
@@ -35,6 +41,10 @@ export class RateLimitHandler {
   /** Whether a request has been throttled since the last `waitOut`. */
   get isHit(): boolean {
     return this.#run.timeline.responses.limit !== this.#handled;
+  }
+
+  get wait(): ResilienceMessage {
+    return message('resilience.wait.rate-limit', { request: this.#run.timeline.responses.limit?.request ?? '' });
   }
 
   /** Why the run has to end; null unless the quota is used up. */
@@ -47,7 +57,7 @@ export class RateLimitHandler {
   *waitOut(jobs: readonly Job[]): Procedure<Job[]> {
     const run = this.#run;
     const { responses } = run.timeline;
-    const { limit, gapMs } = responses;
+    const [{ limit, gapMs }, startMs] = [responses, run.nowMs];
     if (limit !== null && !limit.isUsedUp && gapMs > 0) {
       const values = { request: limit.request, rate: `${Math.floor(60_000 / gapMs)}/min` };
       run.record({ type: 'note', note: message('resilience.note.throttled', values) });
@@ -55,11 +65,35 @@ export class RateLimitHandler {
     yield* this.#abandon(jobs);
     // A limit on writes is seen to have ended only by sending them.
     yield* run.perform({ type: 'send-writes', requests: run.assessment.audit.writers });
-    yield* run.until(() => run.nowMs >= responses.throttledUntilMs || this.exhaustion !== null || run.isInterrupted);
+    yield* this.#awaitEnd();
+    if (this.exhaustion !== null && run.nowMs - startMs >= LASTING_MS) yield* this.#restartSuspects(jobs);
     this.#handled = responses.limit;
     yield* run.perform({ type: 'send-writes', requests: [] });
     for (const job of jobs) this.#attempts.set(job, (this.#attempts.get(job) ?? 0) + 1);
     return jobs.filter((job) => (this.#attempts.get(job) ?? 0) < MAX_ATTEMPTS);
+  }
+
+  *#awaitEnd(): Procedure {
+    const run = this.#run;
+    yield* run.until(
+      () => run.nowMs >= run.timeline.responses.throttledUntilMs || this.exhaustion !== null || run.isInterrupted,
+    );
+  }
+
+  /**
+   * A fault can leave a limiter shut, as one that leaks its slots. A restart opens it, but also renews a quota. The
+   * repeated check tells them apart: a quota lasts as long as it did before, and earlier rejections are failures.
+   */
+  *#restartSuspects(jobs: readonly Job[]): Procedure {
+    const run = this.#run;
+    const wasQuota = this.#suspects.length > 0 && this.#suspects.every((one) => run.assessment.known(one).size === 0);
+    if (wasQuota || run.isInterrupted) return;
+    this.#suspects = jobs.flatMap(({ subjects }) => subjects.filter(({ from }) => run.assessment.normal?.serves(from)));
+    if (this.#suspects.length === 0) return;
+    const callers = this.#suspects.map(({ from }) => from);
+    yield* repair(run, this, withReason(callers, 'requests'));
+    yield* run.perform({ type: 'resume-requests' });
+    yield* this.#awaitEnd();
   }
 
   *#abandon(jobs: readonly Job[]): Procedure {
@@ -77,7 +111,7 @@ export class RateLimitHandler {
       { type: 'heal', trial: null },
     );
     // An injection in flight may end after the first healing.
-    yield* run.until(() => !run.hasEffectsInFlight);
+    yield* awaitEffects(run);
     yield* run.perform({ type: 'heal', trial: null });
     // What a fault did to the writes must not be counted against the next one.
     const audited = jobs.find(({ writes }) => writes === 'audited');

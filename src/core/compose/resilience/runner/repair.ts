@@ -7,9 +7,10 @@ import { recoveryOf } from '../facts/recovery.ts';
 import { isLoading, isSupplied, STALL_MS, stallOf, type Stall } from '../facts/stalls.ts';
 import { isStarting, STARTING_MS, symptomOf } from '../facts/symptoms.ts';
 import { mostJobCallsWithin, operationKey, type Usage } from '../facts/usage.ts';
-import { message } from '../message.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import type { RepairReason } from '../recording/events.ts';
 import type { Procedure, Run } from './run.ts';
+import { isAnsweringStore, makesProgress } from './vital-signs.ts';
 import type { Job } from '../planning/schedule.ts';
 
 /** A service may just have moved to another address, so its callers' DNS caches must be able to expire. */
@@ -32,10 +33,21 @@ export function hasMoved({ timeline }: Run, addresses: Addresses, service: strin
   return original !== '' && current !== '' && current !== original;
 }
 
+const waitFor = (what: 'restart' | 'busy' | 'traffic', names: readonly string[]): ResilienceMessage =>
+  message(`resilience.wait.${what}`, { names: [...new Set(names)].join(', ') });
+
+/** Waits for the effects of jobs that were dropped. */
+export function* awaitEffects(run: Run): Procedure {
+  while (run.hasEffectsInFlight) yield run.restarting.length > 0 ? waitFor('restart', run.restarting) : undefined;
+}
+
 /** Runs `procedure` as the only one that restarts services. A restarting container releases its address. */
 export function* exclusively<Result>(run: Run, owner: object, procedure: () => Procedure<Result>): Procedure<Result> {
   if (run.restarter === owner) return yield* procedure();
-  yield* run.until(() => run.restarter === null);
+  yield* run.waitingFor(
+    message('resilience.wait.turn'),
+    run.until(() => run.restarter === null),
+  );
   run.restarter = owner;
   try {
     return yield* procedure();
@@ -57,7 +69,7 @@ export function* repair(run: Run, owner: object, reasons: ReadonlyMap<string, Re
     if (step === 'trying') run.step = 'restarting';
     for (const [service, reason] of known.toSorted(([a], [b]) => layerOf(b) - layerOf(a))) {
       run.record({ type: 'repair', service, reason });
-      yield* run.perform({ type: 'restart', service });
+      yield* run.waitingFor(waitFor('restart', [service]), run.perform({ type: 'restart', service }));
     }
     run.step = step;
   });
@@ -92,10 +104,9 @@ export const downIn = (run: Run, { services }: Scope): string[] =>
 /** Waits for normal traffic, and returns the connections that still lack it. */
 export function* settle(run: Run, scope: Scope, sinceMs: number, timeoutMs = STEADY_TIMEOUT_MS): Procedure<Usage[]> {
   let abnormal: Usage[] = [];
-  yield* run.until(
-    () => (abnormal = abnormalIn(run, scope, sinceMs)).length === 0 || downIn(run, scope).length > 0,
-    timeoutMs,
-  );
+  const isOver = (): boolean =>
+    (abnormal = abnormalIn(run, scope, sinceMs)).length === 0 || downIn(run, scope).length > 0;
+  yield* run.waitingFor(() => waitFor('traffic', abnormal.map(edgeText)), run.until(isOver, timeoutMs));
   return abnormal;
 }
 
@@ -106,7 +117,11 @@ export function* awaitBacklog(run: Run, { usages }: Scope): Procedure {
     const ofJobs = recent.filter((call) => usage.roles.get(nameOf(call)) === 'background');
     return ofJobs.length > BACKLOG_RATIO * (mostJobCallsWithin(usage, RATE_MS) + 1);
   };
-  yield* run.until(() => !usages.some(isCatchingUp), BACKLOG_MS);
+  const workers = usages.map(({ from }) => from);
+  yield* run.waitingFor(
+    waitFor('busy', workers),
+    run.until(() => !usages.some(isCatchingUp), BACKLOG_MS),
+  );
 }
 
 /** The background work that has stopped since `sinceMs`, although the service gets work. */
@@ -127,6 +142,16 @@ function ailing(run: Run, services: Iterable<string>): Map<string, RepairReason>
       return symptom ? [[service, symptom] as const] : [];
     }),
   );
+}
+
+/** Those of them that a restart may help: no store that answers, and no service that makes progress since `sinceMs`. */
+function restartable(run: Run, services: Iterable<string>, sinceMs: number): Map<string, RepairReason> {
+  const isWorking = (service: string, reason: RepairReason): boolean =>
+    isAnsweringStore(run, service, sinceMs) ||
+    (reason === 'calls' &&
+      makesProgress(run, service, sinceMs) &&
+      stallSince(run, service, run.nowMs - STEADY_TIMEOUT_MS)?.isClear !== true);
+  return new Map([...ailing(run, services)].filter(([one, reason]) => reason === 'down' || !isWorking(one, reason)));
 }
 
 /** Whether the service is starting, or working through a batch. A restart would only set it back. */
@@ -150,25 +175,29 @@ function deepestCallers(abnormal: readonly Usage[]): string[] {
 /**
  * Restarts what is down and the `broken` services, which a check has shown not to recover. Until traffic is normal, it
  * then restarts the callers of the `abnormal` connections, and then the rest of the scope, but never a service without
- * a symptom. Returns the connections that stay broken.
+ * a symptom. `calmMs` is the end of the last fault. Returns the connections that stay broken.
  */
 export function* restore(
   run: Run,
   scope: Scope,
   abnormal: readonly Usage[],
+  calmMs: number,
   broken: readonly string[] = [],
 ): Procedure<readonly Usage[]> {
   const remedies = [
     () => withReason(broken, 'weak-spot'),
-    () => ailing(run, deepestCallers(abnormal)),
-    () => ailing(run, scope.services),
+    () => restartable(run, deepestCallers(abnormal), calmMs),
+    () => restartable(run, scope.services, calmMs),
     () => withReason([], 'down'),
   ];
   const repaired = new Set<string>();
-  const isAnyBusy = (): boolean => [...scope.services].some((service) => needsTime(run, service));
+  const busy = (): string[] => [...scope.services].filter((service) => needsTime(run, service));
   for (const [index, remedy] of remedies.entries()) {
-    if (index > 0 && abnormal.length > 0 && isAnyBusy()) {
-      yield* run.until(() => !isAnyBusy(), STARTING_MS);
+    if (index > 0 && abnormal.length > 0 && busy().length > 0) {
+      yield* run.waitingFor(
+        waitFor('busy', busy()),
+        run.until(() => busy().length === 0, STARTING_MS),
+      );
       abnormal = yield* settle(run, scope, run.nowMs);
     }
     if (index > 0 && abnormal.length === 0 && downIn(run, scope).length === 0) break;
@@ -181,7 +210,8 @@ export function* restore(
     yield* repair(run, scope, reasons);
     abnormal = yield* settle(run, scope, run.nowMs);
   }
-  if (abnormal.length === 0 || abnormal.some(({ services }) => ailing(run, services).size > 0)) return abnormal;
+  const isBroken = ({ services }: Usage): boolean => restartable(run, services, calmMs).size > 0;
+  if (abnormal.length === 0 || abnormal.some(isBroken)) return abnormal;
   if (broken.some((service) => stallSince(run, service, -Infinity))) return abnormal;
   const edges = [...new Set(abnormal.filter(({ from }) => from !== OUTSIDE).map(edgeText))].join(', ');
   if (edges !== '' && !run.assessment.notes.some(({ values }) => values?.['edges'] === edges))

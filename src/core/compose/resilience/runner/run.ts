@@ -30,6 +30,10 @@ export type Action =
   | { type: 'send-writes'; requests: number[] }
   /** From now on no request overlaps a write, and writes are `gapMs` apart. Null ends that. */
   | { type: 'send-singly'; gapMs: number | null }
+  /** From now on the regular copies of each write are at least `intervalMs` apart. */
+  | { type: 'pace-writes'; intervalMs: number }
+  /** Sends requests again, although their quota seemed to be used up. */
+  | { type: 'resume-requests' }
   /** Sends one write request a number of times, one after the other. */
   | { type: 'send-burst'; request: number; count: number }
   /** Reads the stores, and records what has changed. Writes that ended before `sinceMs` have been counted before. */
@@ -47,7 +51,8 @@ export type Action =
   | { type: 'describe-workload'; sinceMs: number };
 export type Effect = Action & { id: number };
 
-export type Procedure<Result = void> = Generator<void, Result, void>;
+/** It may yield what it is waiting for. */
+export type Procedure<Result = void> = Generator<ResilienceMessage | void, Result, void>;
 
 /** An event whose time is now. */
 type Untimed<Event = RecordedEvent> = Event extends unknown ? Omit<Event, 'atMs'> : never;
@@ -60,10 +65,16 @@ export class Run {
   isInterrupted = false;
   /** The procedure that may restart services. */
   restarter: object | null = null;
+  /** The least time between two copies of a write in the observation. */
+  writeIntervalMs = 0;
+  /** The same during a backlog, once one has drained too slowly. */
+  backlogIntervalMs = 0;
   /** What the current step has produced so far. */
   outbox: { effects: Effect[]; events: RecordedEvent[] } = { effects: [], events: [] };
   /** The effects that have ended, each with the reason why it failed, or null. */
   readonly outcomes = new Map<number, ResilienceMessage | null>();
+  /** The service of each restart, by its effect. */
+  readonly #restarts = new Map<number, string>();
   #lastId = 0;
 
   get timeline() {
@@ -72,6 +83,11 @@ export class Run {
 
   get hasEffectsInFlight(): boolean {
     return this.outcomes.size < this.#lastId;
+  }
+
+  /** The services whose restart has not ended. */
+  get restarting(): string[] {
+    return [...this.#restarts].flatMap(([id, service]) => (this.outcomes.has(id) ? [] : service));
   }
 
   record(untimed: Untimed): void {
@@ -83,6 +99,7 @@ export class Run {
   /** Asks for an effect, and returns its id without waiting for it. */
   start(action: Action): number {
     this.#lastId += 1;
+    if (action.type === 'restart') this.#restarts.set(this.#lastId, action.service);
     this.outbox.effects.push({ ...action, id: this.#lastId });
     return this.#lastId;
   }
@@ -108,13 +125,30 @@ export class Run {
     yield* this.until(() => false, ms);
   }
 
+  /** Runs `procedure`, and yields `what` wherever that does not say itself what it is waiting for. */
+  *waitingFor<Result>(
+    what: ResilienceMessage | (() => ResilienceMessage),
+    procedure: Procedure<Result>,
+  ): Procedure<Result> {
+    for (;;) {
+      const step = procedure.next();
+      if (step.done) return step.value;
+      yield step.value ?? (typeof what === 'function' ? what() : what);
+    }
+  }
+
+  /** Runs `procedure`, and abandons it if the run is interrupted. */
+  *interruptibly(procedure: Procedure): Procedure {
+    for (let step; !this.isInterrupted && !(step = procedure.next()).done;) yield step.value;
+  }
+
   /** Runs `side` beside `main`. It is told when `main` is over, and is then awaited. */
   *beside<Result>(main: Procedure<Result>, side: (isOver: () => boolean) => Procedure): Procedure<Result> {
     let step = main.next();
     const other = side(() => step.done === true);
     for (; !step.done; step = main.next()) {
       other.next();
-      yield;
+      yield step.value;
     }
     yield* other;
     return step.value;

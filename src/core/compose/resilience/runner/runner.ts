@@ -5,12 +5,13 @@
 import { connectionKey, edgeText, HOST } from '../edge.ts';
 import type { Normal } from '../facts/normal.ts';
 import type { Usage } from '../facts/usage.ts';
-import { message, type ResilienceMessage } from '../message.ts';
+import { message, timed, type ResilienceMessage } from '../message.ts';
 import { expectedMs, remainingMs } from '../planning/estimate.ts';
 import { areInConflict, inOrder, isQuiet, jobsOf, nextJob, withWrites, type Job } from '../planning/schedule.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { buildReport } from '../result/build-report.ts';
-import { learn, recount } from './count-writes.ts';
+import { LAST_WRITES, learnWithoutBacklog } from './backlog.ts';
+import { recount } from './count-writes.ts';
 import { runJob, sequelsOf, type JobEnd } from './job.ts';
 import { leave } from './leave.ts';
 import { observe, requireWork } from './observe.ts';
@@ -39,9 +40,15 @@ export type RunnerOptions = {
   renewsLogin?: boolean | undefined;
 };
 
-type Running = { procedure: Procedure; startMs: number };
+/** `expectedMs` is the estimate at its start. */
+type Running = { procedure: Procedure; startMs: number; expectedMs: number; waitsFor?: ResilienceMessage | void };
 /** Why the remaining checks are not run. `broken` names what Orrery could not repair. */
 type Halt = { end: 'complete' | 'stopped' | 'aborted'; note: ResilienceMessage | null; broken?: string[] };
+
+/** A check says what it waits for once it has taken this many times its estimate. */
+const OVERDUE_FACTOR = 3;
+/** The run itself does so once it has been outside its checks for this long. */
+const SILENT_MS = 5_000;
 
 const checksIn = ({ subjects, isAlone, isFollowUp }: Job): number => (isAlone || isFollowUp ? 0 : subjects.length);
 
@@ -64,6 +71,8 @@ export class Runner {
   #needsLogin = false;
   #loggedInMs = 0;
   #preparationMs = 0;
+  /** What the run waits for outside its checks, and since when it has waited for anything there. */
+  #wait: { waitsFor: ResilienceMessage; sinceMs: number } | null = null;
   isDone = false;
 
   constructor(options: RunnerOptions = {}) {
@@ -96,7 +105,9 @@ export class Runner {
     }
     if (inputs.some(({ type }) => type === 'counted')) this.#suspicions.update(run);
     run.isInterrupted = this.#interrupt !== null;
-    this.isDone ||= this.#main.next().done === true;
+    const { done = false, value: waitsFor } = this.#main.next();
+    this.isDone = done;
+    this.#wait = waitsFor ? { waitsFor, sinceMs: this.#wait?.sinceMs ?? nowMs } : null;
     if (hasLostBlock(run)) {
       if (!hadLostBlock) run.start({ type: 'send-writes', requests: [] });
       for (const effect of run.outbox.effects) if (effect.type === 'send-writes') effect.requests = [];
@@ -107,19 +118,34 @@ export class Runner {
   /** Changes whenever `progress` does, apart from the time remaining. */
   get version(): string {
     const counts = [this.assessment.version, this.#finished.length, this.#running.size];
-    return JSON.stringify([this.#run.step, counts, this.#suspicions.all]);
+    return JSON.stringify([this.#run.step, counts, this.#suspicions.all, this.#waits]);
+  }
+
+  get #waits(): NonNullable<ResilienceProgress['waits']> {
+    const [{ nowMs }, wait] = [this.#run, this.#wait];
+    if (wait !== null) return nowMs - wait.sinceMs < SILENT_MS ? [] : [{ overdue: null, waitsFor: wait.waitsFor }];
+    return [...this.#running].flatMap(([{ fault, subjects }, { startMs, expectedMs: estimateMs, waitsFor }]) => {
+      if (!waitsFor || nowMs - startMs < Math.max(SILENT_MS, OVERDUE_FACTOR * estimateMs)) return [];
+      const check = `${fault}: ${subjects.map(edgeText).join(', ')}`;
+      return { overdue: timed('resilience.wait.overdue', estimateMs, { check }), waitsFor };
+    });
+  }
+
+  get #knowledge() {
+    const { audit } = this.assessment;
+    return {
+      finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
+      memoryBytes: this.#memoryBytes,
+      destinations: audit.destinations,
+      hasJobTables: audit.jobTables.length > 0,
+      preparationMs: this.#preparationMs,
+      arrivalMs: audit.ledger.arrivalMs,
+    };
   }
 
   progress(): ResilienceProgress {
     const { step, nowMs, assessment } = this.#run;
-    const knowledge = {
-      finished: this.#finished.flatMap(({ job, tookMs }) => (tookMs === null ? [] : { job, tookMs })),
-      memoryBytes: this.#memoryBytes,
-      destinations: assessment.audit.destinations,
-      hasJobTables: assessment.audit.jobTables.length > 0,
-      preparationMs: this.#preparationMs,
-      arrivalMs: assessment.audit.ledger.arrivalMs,
-    };
+    const knowledge = this.#knowledge;
     const durationOf = (job: Job): number => expectedMs(job, knowledge);
     const rest = new Map(
       [...this.#running].map(([job, { startMs }]) => [job, Math.max(0, durationOf(job) - (nowMs - startMs))]),
@@ -133,6 +159,7 @@ export class Runner {
       ...this.#checks,
       leftMs: remainingMs(this.#waiting, rest, durationOf, { ...knowledge, dueMs: this.#suspicions.dueMs - nowMs }),
       suspicions: this.#suspicions.all,
+      waits: this.#waits,
       running: jobs.flatMap(({ fault, subjects }) => subjects.map((subject) => ({ ...subject, fault }))),
       ...(report && { report, warnings: report.notes, requests: report.requests ?? [] }),
     };
@@ -147,11 +174,11 @@ export class Runner {
     // The numbers in the stores before the observation show which of them the writes move.
     if (audit.writers.length > 0) yield* run.perform({ type: 'count', scope: 'all', sinceMs: Infinity });
     yield* observe(run);
-    const { normal, plan, faults } = run.assessment;
-    if (normal === null || plan === null) return;
     requireWork(run);
     this.#addresses = new Map([...run.timeline.services].map(([service, { addresses }]) => [service, addresses]));
-    if (audit.writers.length > 0) yield* learn(run);
+    if (audit.writers.length > 0) yield* learnWithoutBacklog(run);
+    const { normal, plan, faults } = run.assessment;
+    if (normal === null || plan === null) return;
     this.#enqueue(normal, jobsOf(normal, plan, faults));
     this.#checks.of = this.#waiting.reduce((sum, job) => sum + checksIn(job), 0);
     run.step = 'trying';
@@ -162,7 +189,11 @@ export class Runner {
       }
       this.#startJobs(normal);
       const before = this.#running.size;
-      for (const [job, { procedure }] of this.#running) if (procedure.next().done) this.#running.delete(job);
+      for (const [job, running] of this.#running) {
+        const { done, value } = running.procedure.next();
+        if (done) this.#running.delete(job);
+        else running.waitsFor = value ?? running.waitsFor;
+      }
       if (this.#needsLogin && this.#running.size === 0 && this.#halt === null) yield* this.#renewLogin(normal);
       if (this.#running.size === before) yield;
     }
@@ -170,20 +201,21 @@ export class Runner {
     this.#waiting = [];
     const { end, note, broken } = this.#interrupt ?? this.#halt ?? { end: 'complete', note: null };
     if (note !== null) run.record({ type: 'note', note });
-    const leftWorking = yield* leave(run, normal, {
+    const leaving = leave(run, normal, {
       addresses: this.#addresses,
       isTemporary: this.#options.isTemporary === true,
       calmMs: Math.max(normal.range.startMs, ...this.#finished.map(({ calmMs }) => calmMs)),
       unrepaired: broken,
     });
-    if (audit.writers.length > 0) yield* recount(run);
+    const leftWorking = yield* run.waitingFor(message('resilience.wait.heal'), leaving);
+    if (audit.writers.length > 0) yield* run.waitingFor(LAST_WRITES, recount(run));
     run.record({ type: 'ended', end, leftWorking });
   }
 
   *#waitOutRateLimit(): Procedure {
     const dropped = [...this.#running.keys()];
     this.#running.clear();
-    this.#waiting.unshift(...(yield* this.#rateLimit.waitOut(dropped)));
+    this.#waiting.unshift(...(yield* this.#run.waitingFor(this.#rateLimit.wait, this.#rateLimit.waitOut(dropped))));
     for (const job of dropped) if (!this.#waiting.includes(job)) this.#checks.done += checksIn(job);
     const note = this.#rateLimit.exhaustion;
     if (note !== null) this.#halt ??= { end: 'stopped', note, broken: [] };
@@ -221,7 +253,8 @@ export class Runner {
       if (subjects.length === 0) continue;
       job.subjects = subjects;
       if (job.restarts !== null) run.restarter = job;
-      this.#running.set(job, { procedure: this.#runJob(normal, job), startMs: run.nowMs });
+      const procedure = this.#runJob(normal, job);
+      this.#running.set(job, { procedure, startMs: run.nowMs, expectedMs: expectedMs(job, this.#knowledge) });
     }
   }
 

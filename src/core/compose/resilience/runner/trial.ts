@@ -8,13 +8,15 @@ import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS, type CheckFacts } from '../facts/check-facts.ts';
 import { isRare, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import { typicalCount, type Usage } from '../facts/usage.ts';
-import type { ResilienceMessage } from '../message.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import type { EventOf } from '../recording/events.ts';
+import { limitFlood } from './backlog.ts';
 import { countOnce } from './count-writes.ts';
 import { effectOf, FAULTS, linkFault, minimumMs } from '../planning/faults.ts';
 import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
 import { stopWrites, watchViews, withWarmCaches } from './stale-reads.ts';
+import { awaitMessages, consumersOf } from './waiting-messages.ts';
 import type { View } from '../facts/normal-reads.ts';
 import type { Job } from '../planning/schedule.ts';
 
@@ -52,10 +54,15 @@ export class TrialRun {
   }
 
   *applyFault(newAddress = true): Procedure {
+    const { restarts: names } = this.#job;
+    const wait = names === null ? message('resilience.wait.fault') : message('resilience.wait.restart', { names });
+    yield* this.#run.waitingFor(wait, this.#apply(newAddress));
+  }
+
+  *#apply(newAddress: boolean): Procedure {
     const { fault, restarts } = this.#job;
     if (restarts === null) yield* this.#holdNetworkFault();
-    else if (fault === 'restarted')
-      this.#fail(yield* this.#run.perform({ type: 'restart', service: restarts, ...(newAddress && { newAddress }) }));
+    else if (fault === 'restarted') yield* this.#restart(restarts, newAddress);
     else
       yield* exclusively(this.#run, this.#job, () =>
         fault === 'start' ? this.#start(restarts) : this.#stop(restarts),
@@ -91,6 +98,21 @@ export class TrialRun {
     if (isSingly) this.#run.start({ type: 'send-singly', gapMs: null });
   }
 
+  /** A queue's consumers lose it a little earlier than its producers, so that the first restart meets waiting messages. */
+  *#restart(service: string, newAddress: boolean): Procedure {
+    const run = this.#run;
+    const consumers = newAddress ? consumersOf(run, this.#job) : [];
+    const holds = consumers.map((usage) => linkFault(usage, STOP_MS, { refusalShare: 1 }));
+    if (holds.length > 0 && (yield* this.#inject(holds))) yield* awaitMessages(run);
+    const [signalMs, restart] = [run.nowMs, run.start({ type: 'restart', service, ...(newAddress && { newAddress }) })];
+    if (holds.length > 0) {
+      yield* run.until(() => this.#hasExited(service, restart, signalMs));
+      this.#fail(yield* run.perform({ type: 'heal', trial: this.id }));
+    }
+    yield* run.until(() => run.outcomes.has(restart));
+    this.#fail(run.outcomes.get(restart) ?? null);
+  }
+
   /** Delays the service's calls, so that the stop or the kill meets requests and jobs in flight. */
   *#stop(service: string): Procedure {
     const run = this.#run;
@@ -118,24 +140,33 @@ export class TrialRun {
     yield* this.#inject(
       delays.map(({ usage, delayMs }) => linkFault(usage, STOP_MS, { delayMs, delayOn: 'requests' })),
     );
-    run.start({ type: 'hurry', requests: [...new Set(own)], ...(floods && { floods }) });
-    // The first requests are the control: if they fail, the cause is the delay and not the stop.
-    const controlEndMs = run.nowMs + STRETCH_MS;
-    const hasControlEnded = (): boolean =>
-      this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
-    yield* run.wait(busy.length === 0 ? 0 : STRETCH_MS + REPORTED_WITHIN_MS);
-    yield* run.until(hasControlEnded, CONTROL_MS);
-    yield* run.wait(KILL_OFFSETS_MS[this.#job.earlierKills ?? 0] ?? 0);
+    const requests = [...new Set(own)];
+    run.start({ type: 'hurry', requests, ...(floods && { floods }) });
+    // Requests of the service's own must stay in flight, however long its backlog is.
+    const limited = (main: Procedure<unknown>): Procedure<unknown> =>
+      floods && !normal.serves(service) ? run.beside(main, (isOver) => limitFlood(run, requests, isOver)) : main;
+    yield* limited(this.#awaitControl(busy.length > 0));
     if (writers.length > 0) yield* countOnce(run);
     const signalMs = run.nowMs;
     this.#enter('signalled');
     const restart = run.start({ type: 'restart', service, ...(this.#job.fault === 'kill' && { kills: true }) });
     const hasExited = (): boolean => this.#hasExited(service, restart, signalMs);
-    yield* run.until(hasExited, floods ? FLOOD_MS : Infinity);
+    yield* limited(run.until(hasExited, floods ? FLOOD_MS : Infinity));
     run.start({ type: 'hurry', requests: [] });
     yield* run.until(hasExited);
     yield* this.#heal();
     yield* run.until(() => run.outcomes.has(restart));
+  }
+
+  /** The first requests are the control: if they fail, the cause is the delay and not the stop. */
+  *#awaitControl(isDelayed: boolean): Procedure {
+    const run = this.#run;
+    const controlEndMs = run.nowMs + STRETCH_MS;
+    const hasControlEnded = (): boolean =>
+      this.#facts().requests.every(({ startMs, endMs }) => startMs > controlEndMs || endMs !== null);
+    yield* run.wait(isDelayed ? STRETCH_MS + REPORTED_WITHIN_MS : 0);
+    yield* run.until(hasControlEnded, CONTROL_MS);
+    yield* run.wait(KILL_OFFSETS_MS[this.#job.earlierKills ?? 0] ?? 0);
   }
 
   /**

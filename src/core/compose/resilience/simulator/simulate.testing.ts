@@ -36,6 +36,7 @@ function* execute(world: World, action: Action): Task {
     else yield* world.stop(action.service);
     yield* clock.sleep(700);
     world.start(action.service, action.newAddress);
+    world.responder.restarted(action.service);
     yield* clock.sleep(world.machine.overload?.addressLagMs ?? 0);
   } else if (action.type === 'check-health') {
     const results = Object.fromEntries(
@@ -46,6 +47,10 @@ function* execute(world: World, action: Action): Task {
     world.stores.paused.clear();
     for (const own of world.writers) if (!action.requests.includes(own)) world.stores.paused.add(own);
     if (action.requests.length === 0) yield* world.stores.drain();
+  } else if (action.type === 'pace-writes') {
+    world.responder.writeIntervalMs = action.intervalMs;
+  } else if (action.type === 'resume-requests') {
+    world.responder.resume();
   } else if (action.type === 'send-burst') {
     for (let sent = 0; sent < action.count; sent += 1) yield* world.visit(action.request);
   } else if (action.type === 'send-round') {

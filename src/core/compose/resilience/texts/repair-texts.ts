@@ -1,7 +1,9 @@
 /** Texts of the runner: its repairs and its suspicions. They are part of `resilienceTexts`. Pure. */
 import type { Text } from '../../../shared/texts.ts';
+import { waitTexts } from './wait-texts.ts';
 
 export const repairTexts = {
+  ...waitTexts,
   'resilience.note.repaired.down': [
     'Orrery restarted {service} {count, plural, one {once} other {# times}}, because it had exited',
     'Orrery a redémarré {service} {count} fois, car il s’était arrêté',
@@ -33,9 +35,9 @@ export const repairTexts = {
     'Orrery reinició {service} {count, plural, one {una vez} other {# veces}}, porque el tráfico no era como antes de los fallos',
   ],
   'resilience.note.not-repaired': [
-    'Traffic on {edges} was not as before the faults. No request failed, so Orrery restarted nothing for that',
-    'Le trafic sur {edges} n’était plus comme avant les pannes. Aucune requête n’échouait, Orrery n’a donc rien redémarré pour cela',
-    'El tráfico en {edges} no era como antes de los fallos. Ninguna petición fallaba, así que Orrery no reinició nada por ello',
+    'Traffic on {edges} was not as before the faults. The services kept working, so Orrery restarted none for that',
+    'Le trafic sur {edges} n’était plus comme avant les pannes. Les services fonctionnaient toujours, Orrery n’en a donc redémarré aucun pour cela',
+    'El tráfico en {edges} no era como antes de los fallos. Los servicios seguían funcionando, así que Orrery no reinició ninguno por ello',
   ],
   'resilience.suspicion.missing': [
     '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places}; late writes get {time}',

@@ -74,6 +74,12 @@ function ConnectionsTab() {
   return (
     <>
       {progress !== null && <Running progress={progress} />}
+      {progress?.waits?.map(({ overdue, waitsFor }) => (
+        <p key={translate(overdue ?? waitsFor)} className="dotted" data-tone="dim" role="status">
+          {overdue !== null && `${translate(overdue)}; `}
+          {translate(waitsFor)}
+        </p>
+      ))}
       {progress === null && report !== null && (
         <div className="row">
           <Button
