@@ -5,7 +5,7 @@ import { isDatabase, maxOf } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
 import { isIdle, nextRequestWithinMs } from '../facts/traffic-pattern.ts';
 import type { FaultName } from '../recording/events.ts';
-import { FAULTS, minimumMs } from './faults.ts';
+import { FAULTS, MIN_TWICE_DELAY_MS, minimumMs } from './faults.ts';
 import { LOSSY_FAULTS, nextJob, type Job } from './schedule.ts';
 
 /** The injection, the healing and the recovery around a fault of a fixed length. */
@@ -84,14 +84,20 @@ function typicalMsOf(job: Job, memoryBytes: ReadonlyMap<string, number>): number
   return Math.max(typicalMs, ofCallsMs) + (fault === 'restarted' ? 2 : 1) * extraStartMs(job, memoryBytes);
 }
 
+/** Each write takes about six times as long as one delayed copy, and the counts. */
+function twiceMs({ operations, usages }: Job): number {
+  const calls = maxOf(usages.flatMap(({ origins }) => origins.map((origin) => origin.calls)));
+  const writes = [...operations].filter((key) => key.startsWith('write ')).length;
+  return writes * Math.max(FAULTS.twice.typicalMs, 6 * calls * MIN_TWICE_DELAY_MS + AROUND_FAULT_MS);
+}
+
 /** A restart takes as long as its service needs to start, whichever fault causes it. */
 const areAlike = (a: Job, b: Job): boolean => a.fault === b.fault || (a.restarts !== null && a.restarts === b.restarts);
 
 /** Finished jobs that are alike replace the typical time, unless they had to wait for something else. */
 export function expectedMs(job: Job, knowledge: Knowledge): number {
   const { finished, memoryBytes, destinations, hasJobTables, preparationMs, arrivalMs } = knowledge;
-  if (job.fault === 'twice')
-    return FAULTS.twice.typicalMs * [...job.operations].filter((key) => key.startsWith('write ')).length;
+  if (job.fault === 'twice') return twiceMs(job);
   const alike = finished.filter((one) => areAlike(one.job, job) && floorMs(one.job) === 0);
   const typicalMs =
     alike.length === 0

@@ -30,6 +30,9 @@ export const FAULTS: Readonly<Record<FaultName, FaultDefinition>> = {
   kill: { summary: 'a service is killed while audited writes are in flight', maxMs: 0, typicalMs: 9_000 },
 };
 
+/** The least delay of each call to a store under `twice`. */
+export const MIN_TWICE_DELAY_MS = 10;
+
 /** How long a fault lasts even if its claims are decided earlier. */
 export const minimumMs = (fault: FaultName, { isKeptOpen }: Usage): number =>
   fault === 'refused' && isKeptOpen ? LONG_OUTAGE_MS : 0;

@@ -3,20 +3,21 @@ import { ownsOf } from '../audit/write-path.ts';
 import { edgeFilter } from '../edge.ts';
 import { maxOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import { DELAY_MS } from '../facts/check-facts.ts';
-import { message } from '../message.ts';
-import { linkFault } from '../planning/faults.ts';
+import { message, timed } from '../message.ts';
+import { linkFault, MIN_TWICE_DELAY_MS } from '../planning/faults.ts';
 import { compare, compareAll, deficitIn } from '../races/compare.ts';
 import type { RoundKind, Series } from '../races/rounds.ts';
 import type { Target } from '../races/targets.ts';
 import { scopeOf } from './count-writes.ts';
 import type { Procedure, Run } from './run.ts';
+import { wasSerial } from './serial-pair.ts';
 
 /** Copies per write, in a run without another fault. */
 const [OBSERVED_COPIES, COPIES_MAX] = [4, 40];
 /** Maximum wait for a project that has just started to serve a write. */
 const STARTUP_MS = 30_000;
 /** The first delay makes a write take this much longer. Each further attempt multiplies it, up to that of `slow`. */
-const [STRETCH_MS, MIN_DELAY_MS, DELAY_FACTOR] = [600, 10, 3];
+const [STRETCH_MS, DELAY_FACTOR] = [600, 3];
 const FIRST_ROUNDS: readonly RoundKind[] = ['in-turn', 'same', 'same', 'different', 'different'];
 /** The attempts after the first, and the pairs in each. */
 const [RETRIES, RETRY_PAIRS] = [2, 2];
@@ -80,6 +81,8 @@ class SeriesRun {
   readonly #targets: readonly Target[];
   /** How long after its response a write may still be at work. */
   readonly #lagMs: number;
+  /** Set once the service has taken both equal and different writes one at a time. */
+  #isSerial = false;
 
   constructor(run: Run, series: Series, targets: readonly Target[]) {
     [this.#run, this.#series, this.#targets] = [run, series, targets];
@@ -92,7 +95,8 @@ class SeriesRun {
     const [run, series] = [this.#run, this.#series];
     let [kinds, delayMs] = [FIRST_ROUNDS, this.#firstDelayMs()];
     for (let attempt = 0; attempt <= RETRIES && kinds.length > 0; attempt += 1) {
-      yield* this.#attempt(kinds, Math.min(DELAY_MS, delayMs));
+      const wait = timed('resilience.wait.pairs', Math.min(DELAY_MS, delayMs), { request: series.name });
+      yield* run.waitingFor(wait, this.#attempt(kinds, Math.min(DELAY_MS, delayMs)));
       // The taps have yet to report the last calls.
       yield* run.until(() => attempt === 0 && this.#wanted(attempt).length === 0, REPORTED_WITHIN_MS);
       [kinds, delayMs] = [this.#wanted(attempt).slice(0, this.#pairsLeft()), DELAY_FACTOR * delayMs];
@@ -123,7 +127,7 @@ class SeriesRun {
       .flatMap(({ origins }) => origins)
       .filter((origin) => normal !== null && ownsOf(normal, origin).includes(this.#series.request.own))
       .reduce((sum, origin) => sum + origin.calls, 0);
-    return Math.max(MIN_DELAY_MS, Math.round(STRETCH_MS / Math.max(1, calls)));
+    return Math.max(MIN_TWICE_DELAY_MS, Math.round(STRETCH_MS / Math.max(1, calls)));
   }
 
   /** The rounds of the next attempt. A proven race needs none, and the last attempt is only for what is in doubt. */
@@ -131,6 +135,7 @@ class SeriesRun {
     const all = compareAll(this.#series, this.#targets);
     const isProven = all.some(({ races }) => races.length > 0);
     const open = all
+      .filter(({ doubt, target }) => !(this.#isSerial && doubt === 'no-overlap' && !target.isBackground))
       .filter(({ doubt, target }) => doubt === 'lost-once' || !(isProven || (target.isBackground && doubt !== null)))
       .filter(({ wanted, doubt }) => wanted.length > 0 && (doubt !== null || attempt === 0))
       .toSorted((a, b) => Number(a.doubt === null) - Number(b.doubt === null));
@@ -150,7 +155,7 @@ class SeriesRun {
     yield* run.wait(INSTALL_MS);
     const earlier = series.rounds.length;
     yield* this.#count();
-    for (const kind of kinds) yield* this.#round(kind);
+    yield* this.#rounds(kinds, delayMs);
     yield* run.until(() => injections.every((id) => run.outcomes.has(id)));
     const [reason] = injections.flatMap((id) => run.outcomes.get(id) ?? []);
     if (reason !== undefined) run.record({ type: 'trial-failed', trial, reason });
@@ -167,6 +172,24 @@ class SeriesRun {
       return doubt === 'lost-once' || races.some(({ effect }) => effect === 'lost-update');
     };
     yield* this.#poll(() => !this.#targets.some(hasLoss), MISSING_MS + 2 * this.#lagMs, rounds()[0]?.atMs);
+  }
+
+  /** If the first pair is served in turn, one of the other kind tells a serial service from a lock on the mark. */
+  *#rounds(kinds: readonly RoundKind[], delayMs: number): Procedure {
+    const [series, left] = [this.#series, [...kinds]];
+    let [isProbing, serialPairs] = [kinds.includes('in-turn'), 0];
+    for (let kind; (kind = left.shift()) !== undefined;) {
+      yield* this.#round(kind);
+      const round = series.rounds.at(-1);
+      if (kind === 'in-turn' || round === undefined || !isProbing) continue;
+      yield* this.#run.until(() => wasSerial(series, round, delayMs) !== null, REPORTED_WITHIN_MS);
+      isProbing = wasSerial(series, round, delayMs) === true;
+      if (!isProbing) continue;
+      if ((serialPairs += 1) === 1) left.reverse();
+      else this.#isSerial = true;
+      // The jobs of a serial service may still overlap.
+      if (this.#isSerial && !this.#targets.some(({ isBackground }) => isBackground)) return;
+    }
   }
 
   *#round(kind: RoundKind): Procedure {
