@@ -151,11 +151,45 @@ test('nothing is sent before Retry-After, and nothing at all once the quota is u
 });
 
 test.each([
+  ['between a success and the end of the observation', 200, false, true],
+  ['before any success', 503, false, undefined],
+  ['after the observation', 200, true, undefined],
+])('whether 503 with Retry-After is throttling: %s', async (_, firstStatus, isObserved, expected) => {
+  const { server, record, nodes, signal } = await openProject();
+  const statuses = [firstStatus];
+  server.on('request', (__, response) => response.writeHead(statuses.shift() ?? 503, { 'retry-after': '1' }).end());
+  const { events, traffic, request } = await record([WRITE]);
+  await request.send(nodes, signal);
+  if (isObserved) describeWorkload(traffic, 0);
+  await request.send(nodes, signal);
+  expect(events.findLast((event) => event.type === 'write')?.isThrottled).toBe(expected);
+  expect(events.some(({ type }) => type === 'paced')).toBe(expected === true);
+});
+
+test('the regular copies of a write keep their interval, while reads go on', async () => {
+  const { server, record } = await openProject();
+  const [methods, thirdRead] = [[] as string[], Promise.withResolvers<void>()];
+  server.on('request', ({ method = '' }, response) => {
+    methods.push(method);
+    response.end();
+    if (methods.filter((one) => one === 'GET').length === 3) thirdRead.resolve();
+  });
+  const { traffic, request } = await record([WRITE, 'GET web:80/notes']);
+  [traffic.writeIntervalMs, request.isPaused] = [3_600_000, false];
+  await thirdRead.promise;
+  expect(methods.filter((one) => one === 'POST')).toHaveLength(1);
+});
+
+test.each([
   [{ 'retry-after': ' 30 ' }, 30_000],
   [{ 'retry-after': 'Fri, 15 Jan 2027 09:00:30 GMT', date: 'Fri, 15 Jan 2027 09:00:00 GMT' }, 30_000],
   [{ 'x-ratelimit-reset': '1800000030' }, 30_000],
   [{ 'x-ratelimit-reset': '2027-01-15T08:00:30.000Z' }, 30_000],
   [{ ratelimit: 'limit=100, remaining=0, reset=30' }, 30_000],
+  [{ ratelimit: '"day";r=900;t=79200, "burst";r=0;t=30' }, 30_000],
+  [{ ratelimit: ['"a, t=9";r=0;t=1', '"minute";t=30;r=0', '"day";r=5;t=79200'] }, 30_000],
+  [{ 'x-ratelimit-remaining': '0, 900', 'x-ratelimit-reset': '30, 79200' }, 30_000],
+  [{ 'x-ratelimit-reset': 'Fri, 15 Jan 2027 08:00:30 GMT' }, 30_000],
   [{ 'retry-after': 'soon' }, null],
   [{}, null],
 ])('the headers %j ask for a wait of %s ms', (headers, waitMs) => {
