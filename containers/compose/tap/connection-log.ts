@@ -3,6 +3,7 @@ import { textAt, type DecodedRequests } from './decoders/decoder.ts';
 import type { FlowCounts } from './flow-counts.ts';
 import type { Packet } from './packet.ts';
 import type { LoggedRequest, RequestLog } from './request-log.ts';
+import { isTouch } from './touches.ts';
 import { traceIn } from './trace-ids.ts';
 import { hashOf, writeOf } from './writes.ts';
 
@@ -67,6 +68,7 @@ export class ConnectionLog {
   #markWrite({ request }: LoggedRequest, decoded: DecodedRequests, index: number): void {
     const write = writeOf(this.#flow.protocol, decoded, index);
     if (write !== null) request.write = write;
+    if (write === 'idempotent' && isTouch(decoded, index, request.sentUs / 1_000)) request.isTouch = true;
     const content = write === 'once' ? decoded.contentOf?.(index) : null;
     if (content) request.hash = hashOf(this.#log.salt, content);
   }

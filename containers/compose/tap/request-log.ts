@@ -48,6 +48,7 @@ type Request = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protocol'> & {
   isUnserved?: true;
   isStalled?: true;
   write?: TapWrite;
+  isTouch?: true;
   hash?: string;
 };
 
@@ -146,13 +147,14 @@ export class RequestLog {
 function addToGroup(request: Request, groups: Map<string, TapRequests>): void {
   const { direction, peer, port, protocol, command, statement, outcome, status, callerPort, startUs, trace } = request;
   const offsetUs = (us: number | null): number | null => us && Math.round(us - startUs);
-  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.errorCode} ${request.isCut} ${request.isUnserved} ${request.isStalled} ${request.write} ${command} ${statement}`;
+  const key = `${direction} ${peer} ${port} ${protocol} ${outcome} ${status} ${request.errorCode} ${request.isCut} ${request.isUnserved} ${request.isStalled} ${request.write} ${request.isTouch} ${command} ${statement}`;
   let group = groups.get(key);
   if (group === undefined) {
     group = { direction, peer, port, protocol, command, outcome, ...(status !== null && { status }), each: [] };
     if (statement !== null) group.statement = statement;
     if (request.errorCode) group.errorCode = request.errorCode;
     if (request.write) group.write = request.write;
+    if (request.isTouch) group.isTouch = true;
     if (request.isCut) group.isCut = true;
     if (request.isUnserved) group.isUnserved = true;
     if (request.isStalled) group.isStalled = true;

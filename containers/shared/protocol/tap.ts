@@ -159,6 +159,8 @@ export type TapRequests = Pick<TapFlow, 'direction' | 'peer' | 'port' | 'protoco
   statement?: string;
   /** Absent for reads, and if the effect is unknown. */
   write?: TapWrite;
+  /** Set for an UPDATE that stores nothing but times. */
+  isTouch?: true;
   /** Set at the callee if its tap cut the response. `outcome` is the callee's; the caller saw a reset. */
   isCut?: true;
   /**

@@ -3,12 +3,20 @@ import { setTimeout as delay } from 'node:timers/promises';
 
 const call = (url, method) => fetch(url, { method, signal: AbortSignal.timeout(2_000) }).then((one) => one.text());
 
-/** POST /signups?after=MS queues a mail, and GET /due takes those that are due. Other requests do nothing. */
+/**
+ * /signups?after=MS queues a mail, and GET /due takes those that are due. GET /resend sends one at once, and so does GET /
+ * after POST /greet. Other requests do nothing.
+ */
 function web() {
-  let jobs = [];
+  let [jobs, greets] = [[], false];
   createServer((request, response) => {
     const [{ pathname, searchParams }, nowMs] = [new URL(request.url, 'http://web'), Date.now()];
     if (pathname === '/signups') jobs.push(nowMs + Number(searchParams.get('after')));
+    greets ||= pathname === '/greet';
+    if (pathname === '/resend' || (pathname === '/' && greets))
+      return void call('http://provider:8000/', 'POST')
+        .finally(() => response.end())
+        .catch(() => undefined);
     if (pathname !== '/due') return response.end();
     response.end(String(jobs.filter((atMs) => atMs <= nowMs).length));
     jobs = jobs.filter((atMs) => atMs > nowMs);

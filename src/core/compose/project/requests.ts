@@ -22,6 +22,7 @@ export type ObservedRequest = Pick<
   | 'isUnserved'
   | 'isStalled'
   | 'write'
+  | 'isTouch'
 > & {
   from: string;
   to: string;

@@ -1,42 +1,45 @@
 /** Says from a request's calls whether it stores or overwrites data, before any copy of it is sent. Pure. */
 import { OUTSIDE } from '../../shared/services/traffic.ts';
 import type { ObservedRequest } from '../project/requests.ts';
+import { isDatabase } from '../resilience/facts/calls.ts';
 import { methodOf, pathOf, type Captured } from './learned-requests.ts';
 import { actionOf } from './write-action.ts';
 
-type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write'>;
+type Call = Pick<ObservedRequest, 'to' | 'port' | 'protocol' | 'command' | 'statement' | 'write' | 'isTouch'>;
 
 const MIN_LOGGED_READS = 3;
 const MAIL_PORTS = [25, 465, 587, 1025, 2525];
 const SESSION_TABLE = /(?:^|[\s._])(?:sessions?|cache)(?:_?(?:data|store|entries|attributes))?$/i;
-/** Columns that say when or from where a login was last used. */
-const TOUCH_COLUMN = /last|seen|access|expir|updated|modified|used|activity/i;
+const TOKEN_TABLE = /^UPDATE .*tokens?$/i;
+const WHOLE_ROW_COLUMNS = 5;
+const DNS_PORT = 53;
 const CHANGE = /^(?:update|delete|replace|findAndModify)\b/i;
 const DELETE_NAME = /(?:^|[/_.-])(?:delete|remove)|[a-z]Delete$/i;
 const CHANGE_NAME = /(?:^|[/_.-])(?:update|edit|rename|settings|delete|remove)|[a-z](?:Update|Delete)$/i;
 
-function touchesSession({ command, statement = '' }: Call): boolean {
-  if (SESSION_TABLE.test(command ?? '')) return true;
-  if (!/^UPDATE\b/i.test(command ?? '')) return false;
-  const assignments = /\bSET\b([^]*?)(?:\bWHERE\b|$)/i.exec(statement)?.[1] ?? '';
-  const columns = [...assignments.matchAll(/(\w+)["`]?\s*=/g)].map(([, column = '']) => column);
-  // Some libraries write every column of a token's row.
-  return (
-    /token|api_?key/i.test(command ?? '') ||
-    (columns.length > 0 && columns.every((column) => TOUCH_COLUMN.test(column)))
-  );
+function touchesSession({ command, statement = '', write, isTouch }: Call): boolean {
+  // Some libraries write every column of a token's row to note its use.
+  const rewritesToken =
+    TOKEN_TABLE.test(command ?? '') &&
+    write === 'idempotent' &&
+    statement.split(/= ?[?$]/).length > WHOLE_ROW_COLUMNS + 1;
+  return isTouch === true || rewritesToken || SESSION_TABLE.test(command ?? '');
 }
 
-/** The calls that leave something behind. A touched session, a filled cache and a rate limiter's counter do not. */
+/** Whether a call leaves the project with an unknown effect: even a GET may cost money. A hosted store's calls are known. */
+export const callsOutside = ({ to, port, protocol }: Call): boolean =>
+  to === OUTSIDE && port !== DNS_PORT && !isDatabase(protocol) && protocol !== 'redis' && protocol !== 'memcached';
+
+/** The calls that may leave something behind. A touched session, a filled cache and a rate limiter's counter do not. */
 export function storingCalls<One extends Call>(calls: readonly One[]): One[] {
   const expires = calls.some(({ command }) => /^P?EXPIRE/.test(command ?? ''));
   return calls.filter((call) => {
-    const { protocol, command, write, port, to } = call;
-    if (MAIL_PORTS.includes(port)) return true;
+    const { protocol, command, write, port } = call;
+    if (MAIL_PORTS.includes(port) || callsOutside(call)) return true;
     if (write === undefined || protocol === 'memcached') return false;
     if (protocol === 'redis') return write === 'once' && !(expires && /INCR|DECR/.test(command ?? ''));
     // Services also read with POST. What one of them stores shows in its own calls.
-    if (/^(?:http|fastcgi)/.test(protocol)) return to === OUTSIDE || !command?.startsWith('POST');
+    if (/^(?:http|fastcgi)/.test(protocol)) return !command?.startsWith('POST');
     return !touchesSession(call);
   });
 }

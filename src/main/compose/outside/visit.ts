@@ -42,9 +42,8 @@ export class Visit implements AsyncDisposable {
   readonly #context: Context;
   readonly #undo = new AsyncDisposableStack();
   readonly #calls: OutsideCalls;
-  /** The hosts that are in `notes`, and those that reads call. */
+  /** The hosts that are in `notes`. */
   readonly #noted = new Set<string>();
-  readonly #ofReads = new Set<string>();
   readonly #lookedUp = new Set<string>();
   #counting = Promise.resolve();
   #activeMs = 0;
@@ -102,7 +101,7 @@ export class Visit implements AsyncDisposable {
 
   /** The calls to hosts that neither a read nor the first copy of a write has called. */
   get unexpected(): OutsideCall[] {
-    return this.#calls.list.filter(({ host }) => !this.#noted.has(host) && !this.#ofReads.has(host));
+    return this.#calls.list.filter(({ host }) => !this.#noted.has(host));
   }
 
   /** What the first copy of this write called; undefined if none was accepted yet. */
@@ -110,12 +109,14 @@ export class Visit implements AsyncDisposable {
     return this.#context.consent.tried.get(label);
   }
 
-  /** Sends reads, so that what they call is not attributed to the writes later. */
-  async read(send: () => Promise<unknown>): Promise<void> {
+  /** Sends each read once, and decides on what they call, as for a write. Returns whether they call anything. */
+  async read(label: string, send: () => Promise<unknown>): Promise<boolean> {
     await send();
     await delay(QUIET_MS, undefined, { signal: this.#context.signal });
     await this.#counting;
-    for (const { host } of this.#calls.list) this.#ofReads.add(host);
+    const calls = this.unexpected;
+    await this.decide(calls, label);
+    return calls.length > 0;
   }
 
   /** Sends a copy of a write. Until one was accepted, each is followed by a wait for its jobs, and by `decide`. */

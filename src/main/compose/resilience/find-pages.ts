@@ -23,9 +23,12 @@ export type Page = {
   isStarting: boolean;
   /** The start of the body; null unless it is HTML. */
   html: string | null;
+  /** When it was requested, with its redirects. */
+  askedUs: number;
+  endedUs: number;
 };
 
-type Reply = Omit<Page, 'path' | 'url'> & { location?: string | undefined };
+type Reply = Omit<Page, 'path' | 'url' | 'askedUs' | 'endedUs'> & { location?: string | undefined };
 
 /** Always connects to the published address. The URL's host goes only into the `Host` header. */
 async function get({ address = '127.0.0.1', hostPort }: Endpoint, url: URL, signal: AbortSignal): Promise<Reply> {
@@ -65,11 +68,13 @@ async function get({ address = '127.0.0.1', hostPort }: Endpoint, url: URL, sign
 }
 
 async function follow(port: Endpoint, origin: URL, path: string, signal: AbortSignal): Promise<Page> {
+  const askedUs = Date.now() * 1_000;
   let url = new URL(origin.origin + path);
   for (let redirects = 0; ; redirects += 1) {
     const { location, ...reply } = await get(port, url, signal);
     const next = location === undefined ? null : targetOnPort(URL.parse(location, url.href), url);
-    if (next === null || redirects === MAX_REDIRECTS) return { ...reply, path, url };
+    if (next === null || redirects === MAX_REDIRECTS)
+      return { ...reply, path, url, askedUs, endedUs: (Date.now() + 1) * 1_000 };
     url = next;
   }
 }

@@ -1,12 +1,15 @@
 /** Finds a workload for a run in which the user has named no request. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Client } from '#contract/contract.ts';
+import type { OutsidePolicy } from '#contract/outside-schema.ts';
 import type { RequestOffer } from '#contract/resilience-schema.ts';
 import { mayBeStore, webPortsOf, type WebPort } from '#core/compose/workload/found-requests.ts';
+import { callsOutside } from '#core/compose/workload/request-effects.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { REPORTED_WITHIN_MS } from '#core/compose/resilience/facts/calls.ts';
 import type { RequestCheck } from '#core/compose/resilience/facts/preflight.ts';
 import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
+import { callsDuring } from '#core/compose/resilience/planning/propose-requests.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import { Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
@@ -14,6 +17,7 @@ import { discoveryNotes, type Attempt, type AttemptOutcome } from '#core/compose
 import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { findHome, type Page } from './find-pages.ts';
 import { attemptOf, findSites, offerOf, requestFor } from './find-site.ts';
+import { observeCalls } from './observed-calls.ts';
 import { startTraffic } from './synthetic-traffic.ts';
 
 const POLL_MS = 500;
@@ -37,14 +41,18 @@ export type FoundRequests = { requests: RequestSpec[]; notes: ResilienceMessage[
 
 /**
  * Returns GET requests that work and make one service call another, for the published ports that have no traffic yet.
- * `legacyPaths` is as in `ResilienceStart`. Rejects if `signal` aborts.
+ * `legacyPaths` and `outside` are as in `ResilienceStart`. Rejects if `signal` aborts.
  */
 export async function findRequests(
   client: Client,
   signal: AbortSignal,
   legacyPaths?: readonly string[],
+  outside?: OutsidePolicy,
 ): Promise<FoundRequests> {
   const nodes = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
+  using observing = new DisposableStack();
+  const done = observing.adopt(new AbortController(), (controller) => controller.abort());
+  const calls = observeCalls(client, () => nodes, done.signal);
   const { ports, skipped } = await idleWebPorts(client, nodes, signal);
   // A legacy baseline's run reached only the ports on 127.0.0.1.
   const homes = await awaitHomes(
@@ -54,6 +62,13 @@ export async function findRequests(
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(SEARCH_MS)]);
   const sites = await findSites(homes, { nodes, legacyPaths, signal: deadline });
   signal.throwIfAborted();
+  if (sites.length > 0 && outside !== 'allow' && outside !== 'block') {
+    await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
+    for (const { port, pages } of sites)
+      for (const page of pages)
+        if (callsDuring({ ...page, to: port.node, answeredUs: null }, calls).some(callsOutside))
+          page.problem ??= 'outside';
+  }
   const working = inTurn(sites.map(({ pages }) => pages.filter(({ problem }) => problem === null)));
   const candidates = working.slice(0, MAX_CANDIDATES);
   const checks = candidates.length === 0 ? [] : await preflight(client, candidates.map(requestFor), signal);

@@ -1,4 +1,4 @@
-/** Sends one copy of each write before a run repeats it, and keeps watching for calls that leave the project. */
+/** Sends one copy of each request before a run repeats it, and keeps watching for calls that leave the project. */
 import { randomInt } from 'node:crypto';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
@@ -47,7 +47,7 @@ export async function guardRun(
   }
 }
 
-/** Returns whether there is a write. */
+/** Returns whether there is a write, or a read that calls the outside. */
 async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix: string): Promise<boolean> {
   const { client, signal, faults, only, rate } = options;
   const snapshot = await client.call('cluster.picture', undefined);
@@ -68,9 +68,8 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
   const isOnHost = requests.some(({ target }) => target.service === HOST);
   if (isOnHost && visit.block !== null)
     throw new OrreryError('outside-not-blocked', { reason: 'the application runs on the host' });
-  if (writes.length === 0) return false;
   const unseen = [...(isOnHost ? [HOST] : []), ...nodes.filter(({ service }) => service?.hostNetwork).map(serviceOf)];
-  if (unseen.length > 0 && options.outside !== 'allow')
+  if (writes.length > 0 && unseen.length > 0 && options.outside !== 'allow')
     visit.notes.push(message('resilience.outside.unseen', { names: unseen.join(', ') }));
   const roundMs = requests.length * (rate === undefined ? MIN_GAP_MS : gapOfRate(rate));
   visit.size = {
@@ -79,8 +78,12 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
     perSecond: Math.min(1_000 / roundMs, rate === undefined ? visit.size.perSecond : Infinity),
   };
   const limited = AbortSignal.any([signal, AbortSignal.timeout(READS_MS)]);
-  if (reads.length > 0 && visit.block === null)
-    await visit.read(() => Promise.all(reads.map((read) => read.send(nodes, limited))));
+  const readsLeave =
+    reads.length > 0 &&
+    visit.block === null &&
+    (await visit.read(reads.map(({ label }) => label).join(' + '), () =>
+      Promise.all(reads.map((read) => read.send(nodes, limited))),
+    ));
   const deadlineMs = Date.now() + STARTING_MS;
   for (const [index, write] of writes.entries()) {
     // Writes that differ only in their bodies have the same label.
@@ -99,7 +102,7 @@ async function sendFirstCopies(options: ResilienceOptions, visit: Visit, prefix:
         );
       while (visit.callsOf(label) === undefined && Date.now() < deadlineMs);
   }
-  return true;
+  return writes.length > 0 || readsLeave;
 }
 
 /**

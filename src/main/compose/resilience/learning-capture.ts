@@ -3,12 +3,10 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { TapExchange, TapLesson, TapUnreadable } from '#protocol/tap.ts';
 import type { Client } from '#contract/contract.ts';
-import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { mayBeStore, webPortsOf } from '#core/compose/workload/found-requests.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { urlHostOf } from '#core/shared/input/request-targets.ts';
 import { REPORTED_WITHIN_MS } from '#core/compose/resilience/facts/calls.ts';
-import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { isDown, type NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { Tap } from '../tap/tap.ts';
 import { awaitReady } from './await-ready.ts';
@@ -29,27 +27,6 @@ export type Capture = {
 };
 
 const REATTACH_MS = 500;
-/** Bounds the memory of long trials in a busy project. The latest calls are kept. */
-const CALLS_MAX = 100_000;
-
-/** Collects the calls that the taps report until `signal` aborts. A container that only shares a network is outside. */
-export function observeCalls(
-  client: Client,
-  nodes: () => readonly NodeSnapshot[],
-  signal: AbortSignal,
-): ObservedRequest[] {
-  const calls: ObservedRequest[] = [];
-  const collect = async (): Promise<void> => {
-    for await (const { requests } of client.stream('projects.captures', undefined, signal)) {
-      const others = nodes().flatMap(({ node, service }) => (service?.service === '' ? node : []));
-      for (const request of requests) calls.push(others.includes(request.to) ? { ...request, to: OUTSIDE } : request);
-      if (calls.length > CALLS_MAX) calls.splice(0, CALLS_MAX / 2);
-    }
-  };
-  // Without captures, no request is seen to reach a service.
-  collect().catch(() => undefined);
-  return calls;
-}
 
 function parseResponse({ status, response }: TapExchange): Captured['response'] {
   const [whole = '', head = ''] = /^(?:HTTP\/1\.1 10[03][^]*?\r\n\r\n)*([^]*?)(?:\r\n\r\n|$)/.exec(response) ?? [];

@@ -3,11 +3,13 @@ import { expect, test } from 'vitest';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { captured } from '#core/compose/workload/captured.testing.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { Notebook } from './learning-notebook.ts';
 import { LearningResults } from './learning-results.ts';
 
 const SPAN = { startUs: 10, endUs: 20 };
 const INSERT = { command: 'INSERT mails', write: 'once' } as const;
+const API = { to: OUTSIDE, protocol: 'tls', port: 443, command: null } as const;
 const update = (table: string, column: string) =>
   ({
     command: `UPDATE ${table}`,
@@ -32,7 +34,21 @@ test.each([
   [true, 'changes a row', [update('users', 'is_subscribed')]],
   [true, 'queues a job', [{ protocol: 'redis', command: 'LPUSH', write: 'once' }]],
   [true, 'sends mail', [{ protocol: 'tcp', command: '', port: 587 }]],
-  [false, 'touches its session', [update('django_session', 'data'), update('users', 'last_seen_at')]],
+  [true, 'spends credit', [update('users', 'credits_used')]],
+  [true, 'changes a balance of tokens', [update('token_balances', 'n'), update('api_tokens', 'remaining')]],
+  [true, 'calls an API over TLS', [API]],
+  [true, 'calls an API that a job calls too', [API, { ...API, askedUs: 9e6 }]],
+  [true, 'calls an API after its response', [{ ...API, askedUs: 9_000 }]],
+  [false, 'precedes a call to an API by seconds', [{ ...API, askedUs: 2e6 }]],
+  [
+    false,
+    'reads a hosted database',
+    [
+      { to: OUTSIDE, command: 'SELECT users' },
+      { ...API, protocol: 'dns', port: 53 },
+    ],
+  ],
+  [false, 'touches its session', [update('django_session', 'data'), { ...update('users', 'vu_le'), isTouch: true }]],
   [false, 'fills a cache', [{ protocol: 'redis', command: 'SETEX', write: 'idempotent' }]],
   [false, 'coincides with a job', [INSERT, { ...INSERT, askedUs: 99 }]],
 ] as const)('needs consent is %s for a GET that %s', (isWrite, _, calls) => {

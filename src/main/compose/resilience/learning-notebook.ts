@@ -17,7 +17,13 @@ import {
 import { documentOf } from '#core/compose/workload/graphql-operation.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { callsDuring, withoutBackground } from '#core/compose/resilience/planning/propose-requests.ts';
-import { accessLogOf, beginsByDeleting, deletes, storingCalls } from '#core/compose/workload/request-effects.ts';
+import {
+  accessLogOf,
+  beginsByDeleting,
+  callsOutside,
+  deletes,
+  storingCalls,
+} from '#core/compose/workload/request-effects.ts';
 import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
 import {
   actionOf,
@@ -34,6 +40,8 @@ import { ProjectRequest } from './project-request.ts';
 const REQUESTS_MAX: Record<LearnedKind, number> = { read: 60, write: 40 };
 /** Bounds the memory. Beyond it, the oldest read that has a later capture is dropped. */
 const HISTORY_MAX = 200;
+/** A call to the outside that is not awaited begins within this time after the response. One of a job may take longer. */
+const [UNAWAITED_US, JOB_US] = [250_000, 5_000_000];
 
 export class Notebook {
   /** The last capture of each read and write: it has the newest session. */
@@ -42,10 +50,12 @@ export class Notebook {
   readonly history: Noted[] = [];
   readonly #calls = new WeakMap<Noted, ObservedRequest[]>();
   readonly #addressed = new WeakMap<Noted, AddressedWrite>();
-  /** By label, the calls with which a read has stored something. */
+  /** By label, the calls with which a read has stored something. Empty if it has only called the outside. */
   readonly #stored = new Map<string, string>();
   readonly #steps = new Map<string, Noted[]>();
   readonly #spans: { startUs: number; endUs: number; isRead: boolean }[] = [];
+  /** When calls left the project. */
+  #outsideUs: number[] = [];
   #accessLog: ObservedRequest['command'][] = [];
   #patterns: readonly string[] = [];
   /** The labels of the writes beyond the limit. A pattern can still name them. */
@@ -160,7 +170,8 @@ export class Notebook {
     const spansAt = (atUs: number) => this.#spans.filter(({ startUs, endUs }) => startUs <= atUs && atUs <= endUs);
     const own = new Set(withoutBackground(observed, (atUs) => spansAt(atUs).length > 0));
     const isOfRead = (call: ObservedRequest): boolean =>
-      own.has(call) && spansAt(call.askedUs).every(({ isRead }) => isRead);
+      (own.has(call) || callsOutside(call)) && spansAt(call.askedUs).every(({ isRead }) => isRead);
+    this.#attributeOutside(observed.filter((call) => call.seenBy === 'caller' && callsOutside(call)));
     const reads = Map.groupBy(
       this.history.filter(({ kind }) => kind === 'read'),
       ({ label }) => label,
@@ -169,19 +180,39 @@ export class Notebook {
     for (const noted of this.history) {
       this.#calls.set(
         noted,
-        this.callsOf(noted).filter((call) => call.write === undefined || own.has(call)),
+        this.callsOf(noted).filter((call) => call.write === undefined || own.has(call) || callsOutside(call)),
       );
       this.checkRead(noted, this.callsOf(noted).filter(isOfRead));
     }
     this.#relabel();
   }
 
+  /** Gives a request the calls to the outside that its service made right after the response, before any other request. */
+  #attributeOutside(outside: readonly ObservedRequest[]): void {
+    const attributed = new Set(this.history.flatMap((noted) => this.callsOf(noted)));
+    for (const call of outside.filter((one) => !attributed.has(one))) {
+      const last = this.history.findLast(({ captured }) => captured.startUs <= call.askedUs);
+      if (last?.captured.node === call.from && call.askedUs < last.captured.endUs + UNAWAITED_US)
+        this.#calls.set(last, [...this.callsOf(last), call]);
+    }
+    // An unawaited call can also fall into the time of a later request.
+    this.#outsideUs = outside.map(({ askedUs }) => askedUs);
+  }
+
+  /** How long after this read the next call to the outside came that it may have caused; null if there was none. */
+  outsideLagMs({ captured: { startUs, endUs } }: Noted): number | null {
+    const atUs = Math.min(...this.#outsideUs.filter((one) => one > startUs));
+    return atUs < endUs + JOB_US ? Math.max(0, atUs - endUs) / 1_000 : null;
+  }
+
   /** Turns a read into a write if these calls of it store something. Returns whether it did. */
   checkRead(noted: Noted, calls: readonly ObservedRequest[]): boolean {
     const { label, kind, captured } = noted;
     const stored = storingCalls(calls).filter(({ command }) => !this.#accessLog.includes(command));
-    const names = [...new Set(stored.map(({ command, to, port }) => command || `${to}:${port}`))];
-    if (names.length === 0 || !isReadRequest(captured) || captured.status >= 400 || kind === 'logout') return false;
+    const inside = stored.filter((call) => !callsOutside(call));
+    const names = [...new Set(inside.map(({ command, to, port }) => command || `${to}:${port}`))];
+    if (stored.length === 0 || !isReadRequest(captured) || captured.status >= 400 || kind === 'logout') return false;
+    this.#calls.set(noted, [...new Set([...this.callsOf(noted), ...calls])]);
     this.#stored.set(label, names.slice(0, 3).join(', '));
     for (const one of [noted, ...this.history])
       if (one.label === label && isReadRequest(one.captured)) one.kind = 'write';

@@ -86,11 +86,13 @@ export class LearningResults {
       calls.some(({ to, port }) => to === OUTSIDE && host.endsWith(`:${port}`)),
     );
     const kind = overwrites(noted.captured, notebook.callsOf(noted)) ? 'overwrites' : 'write';
+    const outside = [...new Set(hosts.map(({ host }) => host))].map((host) =>
+      message('resilience.learn.outside', { host }),
+    );
+    if (!isReadRequest(noted.captured)) return [message(`resilience.learn.${kind}`), ...outside];
     return [
-      isReadRequest(noted.captured)
-        ? message('resilience.learn.stores', { names })
-        : message(`resilience.learn.${kind}`),
-      ...[...new Set(hosts.map(({ host }) => host))].map((host) => message('resilience.learn.outside', { host })),
+      names === '' ? message('resilience.learn.leaves') : message('resilience.learn.stores', { names }),
+      ...outside,
     ];
   }
 }

@@ -6,6 +6,7 @@ import type { LearningState } from '#contract/learning-schema.ts';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { callsOutside } from '#core/compose/workload/request-effects.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import type { RequestSpec } from '#core/shared/input/request-spec.ts';
 import { connectionKey, type ServiceEdge } from '#core/compose/resilience/edge.ts';
@@ -20,11 +21,12 @@ import type { OutsideGuard } from '../outside/outside-guard.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import { openAuditStores } from './audit-stores.ts';
 import type { Chain } from './learned-steps.ts';
-import { observeCalls, startCapture, type Capture, type TapOf } from './learning-capture.ts';
+import { startCapture, type Capture, type TapOf } from './learning-capture.ts';
 import { Notebook } from './learning-notebook.ts';
 import { LearningResults, requestOf } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
+import { observeCalls } from './observed-calls.ts';
 
 /** How long a run waits for a new login. */
 const LOGIN_TIMEOUT_MS = 15 * 60_000;
@@ -58,6 +60,18 @@ function nameOf({ from, to, port }: ServiceEdge, nodes: readonly NodeSnapshot[])
   return caller === undefined || callee === undefined || caller === callee
     ? null
     : connectionKey({ from: caller, to: callee, port });
+}
+
+/** Finds out with a single copy whether a read caused a later call to the outside. If so, it becomes a write. */
+async function hasOutsideJob(read: Noted, trials: Trials, calls: readonly ObservedRequest[]): Promise<boolean> {
+  const { notebook, signal } = trials.context;
+  const lagMs = notebook.outsideLagMs(read);
+  if (lagMs === null) return false;
+  const before = new Set(calls.filter(callsOutside));
+  await trials.readOnce(read);
+  await delay(lagMs + 3 * REPORTED_WITHIN_MS, undefined, { signal });
+  const caused = calls.filter((call) => call.seenBy === 'caller' && callsOutside(call) && !before.has(call));
+  return notebook.checkRead(read, caused);
 }
 
 export class LearningService {
@@ -252,10 +266,8 @@ export class LearningService {
       if (requests.length > 0) await delay(REPORTED_WITHIN_MS, undefined, { signal });
       const startUs = Date.now() * 1_000;
       for (const noted of requests)
-        tried.push([
-          noted,
-          await (noted.kind === 'write' ? this.#tryWrite(noted, trials, client, options) : trials.read(noted)),
-        ]);
+        if (noted.kind === 'write') tried.push([noted, await this.#tryWrite(noted, trials, client, options)]);
+        else if (!(await hasOutsideJob(noted, trials, calls))) tried.push([noted, await trials.read(noted)]);
       if (requests.length > 0) await delay(2 * REPORTED_WITHIN_MS, undefined, { signal });
       const name = (edge: ServiceEdge): string | null => nameOf(edge, nodes);
       const connections = await client.call('projects.connections', undefined, { signal });

@@ -50,6 +50,11 @@ export class Trials {
     return this.repeat([markStep(plainStep(noted), [])], (send) => send());
   }
 
+  /** Sends one copy of a read, whatever its response. */
+  async readOnce(noted: Noted): Promise<void> {
+    await this.copyOf([markStep(plainStep(noted), [])]).sender.finish();
+  }
+
   /** Sends whole copies until one is rejected. If a step's session has ended, tries the latest one of the capture. */
   async repeat(learned: readonly MarkedStep[], guard: Guard): Promise<Trial & { serials: number[] }> {
     const [steps, traces, serials] = [[...learned], [] as string[], [] as number[]];

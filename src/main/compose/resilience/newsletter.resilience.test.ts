@@ -1,8 +1,9 @@
 /** A write whose job calls a container outside the project. That container's log is the ground truth. */
-import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import type { OutsidePolicy, OutsideQuestion } from '#contract/outside-schema.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
+import { findRequests } from './find-requests.ts';
 import { openWeakProject, RUN_LIMIT_MS, type WeakProject } from './weak-project.testing.ts';
 
 const { signal } = new AbortController();
@@ -72,6 +73,53 @@ test('waits for the job of one copy and asks; without consent, no other is sent'
   expect(await logged('provider', 'mail')).toBe(1);
 });
 
+async function mailsDuring(work: () => Promise<unknown>): Promise<number> {
+  const before = await logged('provider', 'mail');
+  await work();
+  return (await logged('provider', 'mail')) - before;
+}
+
+test('a named read that calls outside is sent once, and then needs consent', SLOW, async () => {
+  const mails = await mailsDuring(async () => {
+    await project.client.call('resilience.start', {
+      faults: ['stop'],
+      requests: ['GET web:8000/resend'],
+      outside: 'ask',
+    });
+    const { id, messages } = await question();
+    expect(messages).toMatchObject([{ values: { request: 'GET web:8000/resend', host: 'provider:8000' } }]);
+    await project.client.call('outside.answer', { id, answer: 'cancel' });
+    await until(() => false);
+  });
+  expect(mails).toBe(1);
+});
+
+test.for([
+  ['sends mail is never repeated', '/resend', 1],
+  ['has a job send mail is repeated once, to find that out', '/signups?after=0', 2],
+] as const)('a learned GET that %s', SLOW, async ([, path, expected]) => {
+  const { client } = project;
+  const closing = new AbortController();
+  onTestFinished(() => closing.abort());
+  const mails = await mailsDuring(async () => {
+    const started = await client.stream('learning.capture', undefined, closing.signal)[Symbol.asyncIterator]().next();
+    const [site, before] = [started.done ? '' : started.value.addresses[0], await logged('provider', 'mail')];
+    await fetch(`${site}/about`);
+    await fetch(`${site}${path}`);
+    await expect.poll(() => logged('provider', 'mail')).toBe(before + 1);
+    const { requests } = await client.call('learning.propose', {});
+    expect(requests).toMatchObject([
+      { isWrite: false },
+      {
+        isWrite: true,
+        isChosen: false,
+        said: [{ text: 'resilience.learn.leaves' }, { values: { host: 'provider:8000' } }],
+      },
+    ]);
+  });
+  expect(mails).toBe(expected);
+});
+
 test('the block holds through a restart, and ends with the run', SLOW, async () => {
   const [mails, worker] = [await logged('provider', 'mail'), `${project.name}-worker-1`];
   await start('/signups', 'block');
@@ -92,4 +140,10 @@ test('a script is warned before the first fault', SLOW, async () => {
     trial: null,
     warnings: [{ values: CALLS.values }, { text: 'resilience.outside.options' }],
   });
+});
+
+test('a home page that calls outside is not repeated unasked', SLOW, async () => {
+  await fetch(`http://${(await docker('port', `${project.name}-web-1`, '8000')).trim()}/greet`, { method: 'POST' });
+  const { notes } = await findRequests(project.client, signal);
+  expect(notes).toContainEqual({ text: 'resilience.discovery.outside', values: { names: 'web:8000/' } });
 });

@@ -12,6 +12,7 @@ const OUTCOMES = [
   'other-content',
   'no-response',
   'skipped',
+  'outside',
 ] as const;
 /** A number is the error status for which the request was not kept. */
 export type AttemptOutcome = (typeof OUTCOMES)[number] | number;

@@ -27,6 +27,11 @@ export const discoveryTexts = {
     'Essayé et écarté, car la réponse est un flux ou la page par défaut du site : {names}',
     'Probado y descartado, porque la respuesta es un flujo o la página por defecto del sitio: {names}',
   ],
+  'resilience.discovery.outside': [
+    'Tried and not kept, because it calls a host outside the project; name it, or use --allow-outside: {names}',
+    'Essayé et écarté, car il appelle un hôte hors du projet ; indiquez-le, ou utilisez --allow-outside : {names}',
+    'Probado y descartado, porque llama a un host fuera del proyecto; indíquelo o use --allow-outside: {names}',
+  ],
   'resilience.discovery.unstable': [
     'Tried and not kept, because the status changes when it is repeated: {names}',
     'Essayé et écarté, car le statut change à la répétition : {names}',

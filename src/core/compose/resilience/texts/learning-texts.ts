@@ -57,6 +57,11 @@ export const learningTexts = {
     'ressemble à une lecture, mais modifie les données : {names}',
     'parece una lectura, pero cambia datos: {names}',
   ],
+  'resilience.learn.leaves': [
+    'looks like a read, but may send mail or spend credit',
+    'ressemble à une lecture, mais peut envoyer des courriels ou dépenser du crédit',
+    'parece una lectura, pero puede enviar correos o gastar crédito',
+  ],
   'resilience.learn.outside': [
     'calls {host}, outside the project',
     'appelle {host}, hors du projet',
