@@ -100,6 +100,12 @@ const CONTROL = /^_|pass|secret|(?:^|[_[.-])ids?\]?(?:\[\])?$|^(?:action|commit|
 /** Numbers, dates, UUIDs, booleans and addresses. */
 const NOT_TEXT = /^(?:[\d.:+TZ-]+|[\da-f-]{32,}|true|false|null|on|off|(?:https?|\/|%2F).*)$/i;
 
+/** JSON within a field, which a mark in its place would break. */
+const EMBEDDED_JSON = /^(?:(?:\[|%5B)*(?:\{|%7B)(?:\\?"|%22|\}|%7D)|\[\]$|%5B%5D$)/i;
+/** The server rejects embedded JSON with such a member if any byte of it has changed. */
+const SIGNATURE = /\\"(?:checksum|signature|hmac)\\":/i;
+const PATH = /^(\/|%2F)[\w-]+(?:\/|%2F)?$/i;
+
 const MAIL_ADDRESS = /^[\w.+%-]+(@|%40)[\w.-]+$/;
 /** The domain of a mail address, but not the rest of `logo@2x.png`, or a host after a URL's password. */
 const MAIL_DOMAIN =
@@ -108,6 +114,9 @@ const MAIL_DOMAIN =
 const SAFE_DOMAIN = 'example.com';
 
 export const isMailAddress = ({ value }: BodyField): boolean => MAIL_ADDRESS.test(value);
+export const isPath = ({ name, value }: BodyField): boolean => PATH.test(value) && !CONTROL.test(name);
+export const signedFieldsIn = (body: string): BodyField[] =>
+  SIGNATURE.test(body) && JSON_START.test(body) ? jsonFields(body).filter(({ value }) => SIGNATURE.test(value)) : [];
 export const isFreeText = ({ name }: BodyField): boolean => FREE_TEXT.some((pattern) => pattern.test(name));
 export const isToken = (name: string): boolean => TOKEN.test(name);
 
@@ -117,7 +126,7 @@ export function markableOf(fields: readonly BodyField[]): BodyField[] {
   const rankOf = (field: BodyField): number => kindOf(field) + (field.value === '' ? FREE_TEXT.length + 1 : 0);
   return fields
     .filter(({ name, value }) => !isToken(name) && !CONTROL.test(name) && !NOT_TEXT.test(value))
-    .filter(({ name, value }) => !/[a-z]I[dD]s?$/.test(name) && !value.includes(CARRIED))
+    .filter(({ name, value }) => !/[a-z]I[dD]s?$/.test(name) && !value.includes(CARRIED) && !EMBEDDED_JSON.test(value))
     .filter((field) => field.value !== '' || kindOf(field) < FREE_TEXT.length)
     .toSorted((a, b) => rankOf(a) - rankOf(b));
 }
@@ -128,18 +137,21 @@ export const replaceFields = (text: string, fields: readonly BodyField[], by: (f
     .toSorted((a, b) => b.start - a.start)
     .reduce((all, field) => all.slice(0, field.start) + by(field) + all.slice(field.start + field.value.length), text);
 
-/** Puts `{value}` into the fields. A mail address stays one. */
+/** Puts `{value}` into the fields. A mail address stays one, and so does a path. */
 export const withPlaceholders = (body: string, fields: readonly BodyField[]): string =>
   replaceFields(body, fields, ({ value }) => {
     const at = MAIL_ADDRESS.exec(value)?.[1];
-    return at === undefined ? '{value}' : `{value}${at}${SAFE_DOMAIN}`;
+    return at === undefined ? `${PATH.exec(value)?.[1] ?? ''}{value}` : `{value}${at}${SAFE_DOMAIN}`;
   });
 
-/** Gives every mail address in a body or a URL a domain that receives no mail. Binary files stay as they are. */
+/** Gives every mail address in a body or a URL a domain that receives no mail. Binary files and signed fields stay as they are. */
 export function withoutRecipients(text: string, contentType = ''): string {
+  const signed = signedFieldsIn(text);
   const boundary = boundaryOf(contentType);
   const redirect = (domain: string, at: string): string =>
     /^example\.(?:com|org|net)$/i.test(domain.slice(at.length)) ? domain : at + SAFE_DOMAIN;
+  const redirectUnsigned = (domain: string, at: string, offset: number): string =>
+    signed.some(({ start, value }) => offset >= start && offset < start + value.length) ? domain : redirect(domain, at);
   const inUtf16 = (file: string): string =>
     file.replaceAll(/(?:[\w@.+-][^\t-\xff])+/g, (word) => {
       const narrow = word.replaceAll('\0', '');
@@ -147,6 +159,8 @@ export function withoutRecipients(text: string, contentType = ''): string {
       return safe === narrow ? word : safe.replaceAll(/./g, '$&\0');
     });
   return (boundary === undefined ? [text] : text.split(`--${boundary}`))
-    .map((part) => (BINARY.test(part) ? part.replace(UTF16_FILE, inUtf16) : part.replaceAll(MAIL_DOMAIN, redirect)))
+    .map((part) =>
+      BINARY.test(part) ? part.replace(UTF16_FILE, inUtf16) : part.replaceAll(MAIL_DOMAIN, redirectUnsigned),
+    )
     .join(`--${boundary}`);
 }

@@ -24,6 +24,7 @@ test.each([
   ['write', 'POST /checkout/sessions', {}],
   ['write', 'POST /admin/auth/group/add/', { status: 302, location: '/admin/auth/group/' }],
   ['login', 'POST /api/v1/sessions', { body: 'email=a&password=b', status: 201 }],
+  ['login', 'POST /ghost/api/admin/session/', { body: '{"username":"a","password":"b"}', status: 201 }],
   ['login', 'POST /account', { body: 'old_password=a&password=b' }],
   ['login', 'POST /graphql', { body: JSON.stringify({ query: 'mutation { enter(password: "b") { id } }' }) }],
   ['logout', 'POST /graphql', { body: '{"query":"mutation { logout { success } }"}' }],
@@ -91,6 +92,26 @@ describe('marks', () => {
     const body = (text: string) =>
       `--b\r\nContent-Disposition: form-data; name="f"; filename="${name}"\r\n\r\n${text}\r\n--b--\r\n`;
     expect(bodiesOf(body(content), 'multipart/form-data; boundary=b')[0]).toBe(body(marked));
+  });
+
+  test('in a title together with its slug, and never in embedded JSON', () => {
+    const rest = 'state=%7B%22a%22%3A1%7D&kind=post';
+    const bodies = bodiesOf(`title=Rye+bread&slug=rye-bread&${rest}`);
+    expect(bodies).toContain(`title=M&slug=M&${rest}`);
+    expect(bodies.filter((body) => body.includes('state=M'))).toEqual([]);
+  });
+
+  test('in a path, as the last resort', () => {
+    expect(bodiesOf('old_path=%2Fold-1')).toEqual(['old_path=%2Fold-1', 'old_path=%2FM']);
+  });
+
+  test('with a signed field as it was', () => {
+    const snapshot = JSON.stringify({ data: { mail: 'ann@corp.org' }, checksum: 'ab' });
+    const body = (cc: string) => JSON.stringify({ snapshot, updates: { cc } });
+    expect(bodiesOf(body('bob@corp.org'), 'application/json')).toEqual([
+      body('M@example.com'),
+      body('bob@example.com'),
+    ]);
   });
 
   test('in the arguments of a call', () => {

@@ -1,6 +1,6 @@
 /** Decides which captured requests can be repeated, and how a learned write is marked. Pure. */
 import type { TapExchange } from '#protocol/tap.ts';
-import { isLoginLocation } from '../resilience/facts/preflight.ts';
+import { isLoginLocation, staysInSection } from '../resilience/facts/preflight.ts';
 import { compareResponse, isThrottled, type HttpResponse } from '../resilience/recording/response-classifier.ts';
 import { shapeOf } from '../resilience/recording/response-shape.ts';
 import { operationNames } from './graphql-operation.ts';
@@ -9,6 +9,8 @@ import {
   fieldsOf,
   isFreeText,
   isMailAddress,
+  isPath,
+  signedFieldsIn,
   isToken,
   withoutRecipients,
   markableOf,
@@ -76,7 +78,10 @@ function isSignUp(exchange: Captured): boolean {
   const isChange = names.some((name) => PASSWORD.test(name)) || passwords.some(({ name }) => /old|current/i.test(name));
   if (passwords.length === 0 || methodOf(exchange) !== 'POST' || isChange) return false;
   const isNew = exchange.status === 201 || (passwords.length > 1 && markableOf(fieldsIn(exchange)).length > 0);
-  return names.some((name) => SIGN_UP.test(name)) || (isNew && !names.some(isLoginPath));
+  return (
+    names.some((name) => SIGN_UP.test(name)) ||
+    (isNew && !names.some((name) => isLoginPath(name) || SESSION_PATH.test(name)))
+  );
 }
 
 export const isReadRequest = ({ method, body }: Captured): boolean =>
@@ -84,6 +89,9 @@ export const isReadRequest = ({ method, body }: Captured): boolean =>
 
 export const hasRecipient = (exchange: Captured): boolean =>
   [exchange.target, exchange.body].some((text) => withoutRecipients(text, headerOf(exchange, 'content-type')) !== text);
+
+export const hasSignedRecipient = ({ body }: Captured): boolean =>
+  signedFieldsIn(body).some(({ value }) => withoutRecipients(value) !== value);
 
 export function kindOf(exchange: Captured): LearnedKind | LeftOut {
   const { method, target, status, contentType, location } = exchange;
@@ -156,6 +164,9 @@ export function expiryOf(specs: readonly RequestSpec[]): number {
   return Math.min(...claims.map((text) => Number(/"exp": *(\d+)/.exec(text)?.[1] ?? Infinity) * 1_000));
 }
 
+/** Equal for a title and its slug. */
+const wordsOf = ({ value }: BodyField): string => value.toLowerCase().replaceAll(/%[\da-f]{2}|[^a-z\d]/g, '');
+
 /**
  * The sets of fields in which to try a mark, in order. Several at once suit a write with unique fields. `isCautious`
  * prefers no mark to one outside free text, where a step may accept it and a later one fail.
@@ -164,19 +175,31 @@ export function markingsOf(exchange: Captured, isCautious = false): BodyField[][
   const fields = markableOf(fieldsIn(exchange));
   const filled = fields.filter(({ value }) => value !== '');
   const [texts, addresses] = [filled.filter(isFreeText), filled.filter(isMailAddress)];
-  const identity = [...new Set([...texts, ...addresses])];
+  const slugs = filled.filter((field) => texts.some((text) => wordsOf(text) === wordsOf(field)));
+  const identity = [...new Set([...texts, ...slugs, ...addresses])];
+  const paths = fieldsIn(exchange).filter(isPath).slice(0, 1);
   const singles = fields.slice(0, FIELDS_TRIED).map((field) => [field]);
   // A sign-up may hide that an address is taken, and respond as if it had worked.
   const marked = isSignUp(exchange) ? [identity, addresses, ...singles] : [...singles, identity];
   const markings = isCautious
     ? [[...new Set([...texts.slice(0, 1), ...addresses])], identity, addresses, [], filled]
-    : [...[...marked, filled].filter((some) => some.length > 0), []];
-  return [...new Map(markings.map((some) => [fields.map((one) => some.includes(one)).join(), some])).values()];
+    : [...[...marked, filled].filter((some) => some.length > 0), [], ...(paths.length > 0 ? [paths] : [])];
+  return [
+    ...new Map(
+      markings.map((some) => [
+        some
+          .map(({ start }) => start)
+          .toSorted((a, b) => a - b)
+          .join(),
+        some,
+      ]),
+    ).values(),
+  ];
 }
 
 /** The same fields in another capture of the request. */
 export const fieldsNamed = (exchange: Captured, names: readonly string[]): BodyField[] =>
-  markableOf(fieldsIn(exchange)).filter(
+  [...markableOf(fieldsIn(exchange)), ...fieldsIn(exchange).filter(isPath)].filter(
     ({ name }, index, all) => names.includes(name) && all.findIndex((one) => one.name === name) === index,
   );
 
@@ -229,7 +252,8 @@ export function rejectionOf(
   if (response === null) return 'no-response';
   if (isThrottled(response)) return 'throttled';
   const [original, { status }, location] = [noted.captured, response, String(response.headers['location'] ?? '')];
-  const isLogin = status === 401 || (isLoginLocation(location) && !isLoginLocation(original.location));
+  const isForLogin = (target: string): boolean => isLoginLocation(target) && !staysInSection(target, original.target);
+  const isLogin = status === 401 || (isForLogin(location) && !isForLogin(original.location));
   const classOf = (code: number): number => (code === 304 ? 2 : Math.floor(code / 100));
   if (!isLogin && classOf(status) === classOf(original.status)) {
     // Ids and slugs vary from copy to copy, but the number of segments does not.

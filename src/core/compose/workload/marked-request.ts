@@ -28,8 +28,9 @@ export const isWrite = (request: RequestSpec): boolean =>
     (!/^(?:GET|HEAD|OPTIONS|TRACE|QUERY|SEARCH|REPORT|PROPFIND)$/.test(request.method) &&
       graphQlQuery(bytesOf(request) ?? '') === null));
 
-/** The name of its GraphQL operation, if it has one. */
-export const operationOf = (request: RequestSpec): string | undefined => operationNames('', bytesOf(request) ?? '')[0];
+/** The name of its action or GraphQL operation, if it has one. */
+export const operationOf = (request: RequestSpec): string | undefined =>
+  request.action ?? operationNames('', bytesOf(request) ?? '')[0];
 
 /** A header may hold the mark too, as an idempotency key does. */
 export function withMark(request: RequestSpec, mark: string): RequestSpec {

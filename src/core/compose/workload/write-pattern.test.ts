@@ -11,6 +11,7 @@ test.each([
   [true, 'POST /graphql', 'POST /graphql Pay'],
   [true, 'POST /graphql Pay', 'POST /graphql Pay'],
   [true, 'mutation pay', 'POST /graphql Pay'],
+  [true, '*', 'DELETE /orders/*'],
   [false, 'Pay', 'POST /graphql PayBack'],
   [false, 'POST /graphql #Pay', 'POST /graphql Refund'],
   [false, 'POST /a?do=save', 'POST /a?do=delete'],
@@ -27,7 +28,7 @@ test.each([
 });
 
 test('a pattern names a method and a path, or an operation', () => {
-  expect(['', '*', 'POST', '/orders', 'POST orders'].filter(isWritePattern)).toEqual([]);
+  expect(['', 'POST', '/orders', 'POST orders'].filter(isWritePattern)).toEqual([]);
 });
 
 test.each([

@@ -1,10 +1,11 @@
 /** Finds the earlier requests that a write depends on, and carries their fresh values into a copy of it. Pure. */
-import { bodyOf, withHeaders, type RequestSpec } from '../../shared/input/request-spec.ts';
+import { bodyOf, type RequestSpec } from '../../shared/input/request-spec.ts';
 import type { HttpResponse } from '../resilience/recording/response-classifier.ts';
 import type { BodyField } from './body-fields.ts';
 import { templateOf, type Template } from './carried-values.ts';
 import { fieldsIn, headerOf, specOf, type Noted } from './learned-requests.ts';
 import { withMark } from './marked-request.ts';
+import { parseCookies, withCookies } from './redirect-page.ts';
 import { cookiesOf, valuesIn } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
 
@@ -30,8 +31,6 @@ export const markStep = (step: Step, fields: readonly BodyField[], remaining = 0
   fields: fields.map(({ name }) => name),
 });
 
-const parseCookies = (header: string): Map<string, string> =>
-  new Map([...header.matchAll(/([^=;\s]+)=([^;]*)/g)].map(([, name = '', value = '']) => [name, value]));
 const cookiesSent = ({ captured }: Noted): Map<string, string> => parseCookies(headerOf(captured, 'cookie'));
 const isLogin = ({ kind, captured }: Noted): boolean =>
   kind === 'logout' || (kind === 'login' && captured.method !== 'GET');
@@ -140,9 +139,6 @@ export class ChainCopy {
       headers: Object.fromEntries(headers),
       ...bodyOf(marked.body === null ? null : fill(atob(marked.body), String)),
     };
-    if (this.#cookies.size === 0) return request;
-    const cookies = new Map([...parseCookies(request.headers['Cookie']?.join('; ') ?? ''), ...this.#cookies]);
-    const pairs = [...cookies].flatMap(([name, value]) => (value === '' ? [] : `${name}=${value}`));
-    return withHeaders(request, [['Cookie', pairs.join('; ')]]);
+    return withCookies(request, [...this.#cookies]);
   }
 }

@@ -10,6 +10,8 @@ export type RequestSpec = RequestBody & {
   headers: HttpHeaders;
   /** Where the request came from. The source determines how an address outside the project is handled. */
   source: 'line' | 'curl' | 'har';
+  /** Tells it apart in reports from another learned write with the same method and path. */
+  action?: string;
 };
 
 export const REQUEST_LIMITS = {

@@ -41,7 +41,7 @@ export function checkLearnOptions({ isInputCutOff }: CommandPorts, options: Lear
   if (options.learnFrom?.trim() === '') throwUsageError('--learn-from needs a command');
   if (options.write.length > 0 && !learns(options)) throwUsageError('--write needs --learn or --learn-from');
   if (!options.write.every(isWritePattern))
-    throwUsageError('--write is written like "POST /projects/*/issues", or names a GraphQL operation');
+    throwUsageError('--write is written like "POST /projects/*/issues", or names an action');
 }
 
 /** Learns requests, and runs `test` with them. `preferred` are the requests of the baseline. */
@@ -59,9 +59,13 @@ export async function withLearned(
     const opened =
       options.update && !isFresh && project && (await client.call('projects.open', { name: project.name }, { signal }));
     if (opened && opened.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
-    if (!(await learnRequests(context, preferred))) return EXIT.inconclusive;
+    const lacking = await learnRequests(context, preferred);
+    if (lacking === null) return EXIT.inconclusive;
     renewLogins({ ...context, signal: AbortSignal.any([signal, ending.signal]) }).catch(() => undefined);
-    return await test();
+    const code = await test();
+    if (lacking.length === 0 || code !== EXIT.done) return code;
+    ports.stderr(`Inconclusive: ${describeLacking(lacking)}\n`);
+    return EXIT.inconclusive;
   } catch (error) {
     if (!signal.aborted) throw error;
     ports.stderr('Inconclusive: stopped before the first check.\n');
@@ -73,14 +77,20 @@ export async function withLearned(
   }
 }
 
-/** Learns and chooses requests. Returns false, and has said why, if the run would not test what the user asked for. */
-async function learnRequests(context: Context, preferred: readonly string[]): Promise<boolean> {
+const describeLacking = (patterns: readonly string[]): string =>
+  `no learned write that can be repeated matches ${patterns.join(', ')}.`;
+
+/**
+ * Learns and chooses requests, and returns the patterns of `--write` for which nothing can be repeated. Returns null, and
+ * has said why, if the run would test none of what the user asked for.
+ */
+async function learnRequests(context: Context, preferred: readonly string[]): Promise<string[] | null> {
   const { ports, client, signal, options } = context;
-  const refuse = (code: string, lines: readonly string[], output = ''): false => {
+  const refuse = (code: string, lines: readonly string[], output = ''): null => {
     const ending = output === '' ? [] : ['The end of its output:', output.replaceAll(/^/gm, '  ')];
     ports.stderr(`${[`Inconclusive: ${lines.join('\n')}`, ...ending].join('\n')}\n`);
     if (options.json) ports.stdout(`${JSON.stringify({ outcome: 'inconclusive', code, notes: lines })}\n`);
-    return false;
+    return null;
   };
   const { failure, output, result } = await whileUsed(context, true, () => {
     ports.stderr('trying the learned reads\n');
@@ -96,11 +106,11 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
     (_, index) =>
       !state.requests.some(({ label, isChosen, isStep }) => (isChosen || isStep) && named[index]?.includes(label)),
   );
-  if (lacking.length > 0)
-    return refuse('write-not-learned', [`no learned write that can be repeated matches ${lacking.join(', ')}.`]);
+  if (lacking.length > 0 && lacking.length === options.write.length)
+    return refuse('write-not-learned', [describeLacking(lacking)]);
   if (!state.requests.some(({ isChosen }) => isChosen))
     return refuse('nothing-learned', ['no learned request can be repeated and makes one service call another.']);
-  return true;
+  return lacking;
 }
 
 /** Captures while the command runs, or until Enter. Unless the command failed, `finish` then uses the capture. */

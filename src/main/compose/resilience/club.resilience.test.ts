@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
@@ -61,6 +61,10 @@ test('repeats the reads and the named writes, and stores and prints none of thei
     'POST web:8000/votes',
   ]);
   expect(output).toMatch(/after POST web:8000\/drafts\n +after GET web:8000\/form\n/);
+  expect(report.notes).toContainEqual({
+    text: 'resilience.learn.only-steps',
+    values: { names: 'POST web:8000/drafts', label: 'POST web:8000/votes' },
+  });
   const failed = await (await fetch(`${await site()}/failed`)).text();
   expect(['/drafts', '/votes'].filter((step) => failed.includes(step))).toEqual(['/votes']);
   expect(output).toContain('POST web:8000/events: reaches web → roster:8000; marked in title');
@@ -76,11 +80,20 @@ test('repeats the reads and the named writes, and stores and prints none of thei
   ]);
 });
 
-test('is inconclusive if a named write needs a step without consent', SLOW, async () => {
-  const { code, output } = await learn(await smokeTest(), ['POST /votes']);
-  expect(code).toBe(EXIT.inconclusive);
+test('tests the other writes, but is inconclusive, if a named write needs a step without consent', SLOW, async () => {
+  const run = vi.fn<() => Promise<ExitCode>>(async () => EXIT.done);
+  const { code, output } = await learn(await smokeTest(), ['POST /votes', 'POST /events'], run);
+  expect([code, run.mock.calls.length]).toEqual([EXIT.inconclusive, 1]);
+  expect(output).toContain('Not tested, because the application rejected the copies: POST web:8000/votes.');
   expect(output).toContain('step 2 of 2, POST web:8000/votes, was rejected; a copy got 409');
   expect(output).toContain('needs: --write "POST web:8000/drafts"');
+});
+
+test('does not begin if no named write was learned', SLOW, async () => {
+  expect(await learn(await smokeTest(), ['POST /typo'])).toEqual({
+    code: EXIT.inconclusive,
+    output: expect.stringContaining('no learned write that can be repeated matches POST /typo'),
+  });
 });
 
 test.for([

@@ -37,10 +37,11 @@ export async function guardRun(
   await using undo = new AsyncDisposableStack();
   undo.defer(() => guard?.forget());
   const visit = undo.use(await guard?.visit(outside, signal));
+  const omissions = (options.learned?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
   let prefix = newPrefix();
   const isWatched = visit !== undefined && ((await sendFirstCopies(options, visit, prefix)) || visit.block !== null);
   for (; ; prefix = newPrefix()) {
-    const report = await attempt({ ...options, prefix }, isWatched ? visit : null, [...first], drive);
+    const report = await attempt({ ...options, prefix }, isWatched ? visit : null, [...first, ...omissions], drive);
     if (report !== null) return report;
     visit?.notes.push(message('resilience.outside.earlier-marks', { prefix }));
     await visit?.decide(visit.unexpected, null);

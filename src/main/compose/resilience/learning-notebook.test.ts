@@ -3,6 +3,9 @@ import { expect, test } from 'vitest';
 import type { ObservedRequest } from '#core/compose/project/requests.ts';
 import { captured } from '#core/compose/workload/captured.testing.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { operationOf } from '#core/compose/workload/marked-request.ts';
+import { markStep, plainStep } from '#core/compose/workload/write-steps.ts';
+import { REQUEST_LIMITS } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import { Notebook } from './learning-notebook.ts';
 import { LearningResults } from './learning-results.ts';
@@ -124,4 +127,26 @@ test('an operation is named by its name, its field or its hash', () => {
     .slice(0, 6);
   const patterns = ['Pay', 'addPayment', `POST web:80/graphql #${hash}`];
   expect(notebook.match(patterns)).toEqual(patterns.map(() => ['POST web:80/graphql #Pay']));
+});
+
+test('says which writes a pattern fits but does not allow, and which pattern fits none', () => {
+  const notebook = notebookOf(WIKI);
+  notebook.match(['POST /index.php #submit', 'POST /typo']);
+  expect(notebook.unmatched).toMatchObject([
+    { text: 'resilience.learn.ambiguous', values: { names: 'POST web:80/index.php?title=… #submit.wpSave' } },
+    { text: 'resilience.learn.unmatched', values: { number: 2 } },
+  ]);
+});
+
+test('a run gets as many writes as it takes, each under its own name, and a note on the others', () => {
+  const actions = Array.from({ length: REQUEST_LIMITS.count + 1 }, (_, index) => `do${index}`);
+  const notebook = notebookOf(actions.map((action) => captured('POST /api', { body: `action=${action}` })));
+  const results = new LearningResults(notebook);
+  for (const [label, noted] of notebook.requests) {
+    const steps = [markStep(plainStep(noted), [])];
+    results.tried.set(label, { steps, traces: [], rejected: null, said: [], connections: [], commands: 0 });
+    results.chosen.add(label);
+  }
+  expect(results.specs.map(operationOf)).toEqual(actions.slice(0, -1));
+  expect(results.omissions).toMatchObject([{ values: { names: `POST web:80/api #${actions.at(-1)}` } }]);
 });

@@ -24,6 +24,7 @@ import {
   deletes,
   storingCalls,
 } from '#core/compose/workload/request-effects.ts';
+import { PersistedQueries } from '#core/compose/workload/persisted-queries.ts';
 import { chainOf, type ChainScope } from '#core/compose/workload/write-steps.ts';
 import {
   actionOf,
@@ -49,6 +50,7 @@ export class Notebook {
   /** The captures in order, among which the steps of a write are found. */
   readonly history: Noted[] = [];
   readonly #calls = new WeakMap<Noted, ObservedRequest[]>();
+  readonly #persisted = new PersistedQueries();
   readonly #addressed = new WeakMap<Noted, AddressedWrite>();
   /** By label, the calls with which a read has stored something. Empty if it has only called the outside. */
   readonly #stored = new Map<string, string>();
@@ -58,6 +60,8 @@ export class Notebook {
   #outsideUs: number[] = [];
   #accessLog: ObservedRequest['command'][] = [];
   #patterns: readonly string[] = [];
+  /** By pattern. */
+  #allowed: string[][] = [];
   /** The labels of the writes beyond the limit. A pattern can still name them. */
   #unlisted: string[] = [];
   readonly #leftOut: Record<LeftOut, number> = {
@@ -93,7 +97,8 @@ export class Notebook {
     return this.#authenticated.get(`${node}:${port}`);
   }
 
-  add(captured: Captured): void {
+  add(sent: Captured): void {
+    const captured = this.#persisted.complete(sent);
     const kind = kindOf(captured);
     if (kind === 'static' || kind === 'stream' || kind === 'excess') return void (this.#leftOut[kind] += 1);
     const address = addressOf({ kind, captured });
@@ -258,7 +263,7 @@ export class Notebook {
         }
     }
     this.#steps.clear();
-    return patterns.map((pattern) => {
+    this.#allowed = patterns.map((pattern) => {
       const named = this.namedBy(pattern);
       const byAddress = Map.groupBy(
         named,
@@ -267,6 +272,19 @@ export class Notebook {
       const meant = [...byAddress.values()].map((same) => actions.get(this.#meantBy(pattern, same)));
       const isWildcard = actionIn(pattern)?.includes('*');
       return named.flatMap((one) => (isWildcard || meant.includes(actions.get(one)) ? one.label : []));
+    });
+    return this.#allowed;
+  }
+
+  /** The patterns that fit no write, and the writes that a pattern fits but does not allow. */
+  get unmatched(): ResilienceMessage[] {
+    const allowed = this.#allowed.flat();
+    return this.#patterns.flatMap((pattern, index) => {
+      const [label, named] = [this.#allowed[index]?.join(', ') ?? '', this.namedBy(pattern)];
+      const names = named.flatMap((one) => (allowed.includes(one.label) ? [] : one.label)).join(', ');
+      // A pattern may hold a secret path.
+      if (label === '') return message('resilience.learn.unmatched', { number: index + 1 });
+      return names === '' ? [] : message('resilience.learn.ambiguous', { label, names });
     });
   }
 

@@ -7,14 +7,16 @@ import type { Reach } from '#core/compose/resilience/planning/propose-requests.t
 import {
   fieldsNamed,
   hasRecipient,
+  hasSignedRecipient,
   isReadRequest,
   specOf,
   withCredentialsOf,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
+import { operationOf } from '#core/compose/workload/marked-request.ts';
 import { overwrites } from '#core/compose/workload/request-effects.ts';
 import { chainOf, markStep, plainStep, type MarkedStep } from '#core/compose/workload/write-steps.ts';
-import { hasCredentials, type RequestSpec } from '#core/shared/input/request-spec.ts';
+import { hasCredentials, REQUEST_LIMITS, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Notebook } from './learning-notebook.ts';
 import type { Trial } from './learning-trials.ts';
@@ -32,11 +34,52 @@ export class LearningResults {
     this.#notebook = notebook;
   }
 
-  /** In the order in which they were captured. */
+  /** In the order in which they were captured, and as many as a run takes. */
   get ofChosen(): Result[] {
-    return [...this.#notebook.requests.keys()].flatMap((label) =>
-      this.chosen.has(label) ? (this.tried.get(label) ?? []) : [],
+    const excess = this.#excess;
+    return this.#chosenRequests.flatMap(({ label }) => (excess.includes(label) ? [] : (this.tried.get(label) ?? [])));
+  }
+
+  get #chosenRequests(): Noted[] {
+    return [...this.#notebook.requests.values()].filter(({ label }) => this.chosen.has(label));
+  }
+
+  get #excess(): string[] {
+    return this.#chosenRequests
+      .flatMap(({ kind, label }) => (kind === 'write' ? label : []))
+      .slice(REQUEST_LIMITS.count);
+  }
+
+  /** Why a write that the user has allowed gets no verdict. */
+  get omissions(): ResilienceMessage[] {
+    const rejected = [...this.tried].flatMap(([label, result]) =>
+      result.rejected !== null && this.#notebook.requests.get(label)?.kind === 'write' ? label : [],
     );
+    const steps = this.ofChosen.flatMap((result) => {
+      const writes = result.steps.flatMap(({ noted }) => (noted.kind === 'write' ? noted.label : []));
+      const label = writes.pop() ?? '';
+      const names = [...new Set(writes)].filter((step) => !this.chosen.has(step)).join(', ');
+      return names === '' ? [] : message('resilience.learn.only-steps', { names, label });
+    });
+    const [excess, limit] = [this.#excess.join(', '), REQUEST_LIMITS.count];
+    return [
+      ...this.#notebook.unmatched,
+      ...(rejected.length === 0 ? [] : [message('resilience.learn.not-repeated', { names: rejected.join(', ') })]),
+      ...steps,
+      ...(excess === '' ? [] : [message('resilience.learn.too-many', { names: excess, limit })]),
+    ];
+  }
+
+  /** What a run sends. Where writes share an address, each carries its action, so that the report tells them apart. */
+  get specs(): RequestSpec[] {
+    const chosen = this.ofChosen.map((result) => {
+      const [address, action] = (result.steps.at(-1)?.noted.label ?? '').split(' #');
+      return { address, action, spec: requestOf(result) };
+    });
+    return chosen.map(({ address, action, spec }) => {
+      const isShared = chosen.filter((other) => other.address === address && other.spec.source !== 'har').length > 1;
+      return isShared && action !== undefined && operationOf(spec) === undefined ? { ...spec, action } : spec;
+    });
   }
 
   /** `nameOf` is null for a connection that leaves the project. Steps are looked for only once the capture has ended. */
@@ -62,11 +105,11 @@ export class LearningResults {
 
   /** The chosen requests with the login of a later capture. */
   renew(later: Notebook): RequestSpec[] {
-    return this.ofChosen.map((result) => {
+    for (const result of this.ofChosen) {
       result.steps = renewSteps(result, later);
       if (result.chain) result.chain.steps = result.steps;
-      return requestOf(result);
-    });
+    }
+    return this.specs;
   }
 
   #stepsOf(noted: Noted, result: Result | undefined): Noted[] {
@@ -89,7 +132,8 @@ export class LearningResults {
     const outside = [...new Set(hosts.map(({ host }) => host))].map((host) =>
       message('resilience.learn.outside', { host }),
     );
-    if (!isReadRequest(noted.captured)) return [message(`resilience.learn.${kind}`), ...outside];
+    const signed = hasSignedRecipient(noted.captured) ? [message('resilience.learn.signed-recipient')] : [];
+    if (!isReadRequest(noted.captured)) return [message(`resilience.learn.${kind}`), ...outside, ...signed];
     return [
       names === '' ? message('resilience.learn.leaves') : message('resilience.learn.stores', { names }),
       ...outside,
@@ -98,7 +142,7 @@ export class LearningResults {
 }
 
 /** For a write with steps, returns the original request, which supplies the label. Copies come from the chain. */
-export function requestOf({ steps, chain }: Trial): RequestSpec {
+function requestOf({ steps, chain }: Trial): RequestSpec {
   const last = steps.at(-1) as MarkedStep;
   return chain ? specOf(last.noted) : last.spec;
 }

@@ -23,7 +23,7 @@ import { openAuditStores } from './audit-stores.ts';
 import type { Chain } from './learned-steps.ts';
 import { startCapture, type Capture, type TapOf } from './learning-capture.ts';
 import { Notebook } from './learning-notebook.ts';
-import { LearningResults, requestOf } from './learning-results.ts';
+import { LearningResults } from './learning-results.ts';
 import { Trials, type Trial } from './learning-trials.ts';
 import { WriteTrial } from './learning-write.ts';
 import { observeCalls } from './observed-calls.ts';
@@ -41,6 +41,8 @@ const NOTHING: LearningState = {
 
 export type LearnedWorkload = {
   requests: RequestSpec[];
+  /** Why allowed writes get no verdict. */
+  notes: ResilienceMessage[];
   /** The label of each request, under which it was tried. */
   labels: string[];
   /** The steps of those requests that need any. */
@@ -133,10 +135,12 @@ export class LearningService {
   workload(): LearnedWorkload | null {
     this.#requireIdle();
     const [results, notebook] = [this.#results, this.#notebook];
-    const chosen = results.ofChosen.map((result) => ({ ...result, spec: requestOf(result) }));
+    const { specs } = results;
+    const chosen = results.ofChosen.map((result, index) => ({ ...result, spec: specs[index] as RequestSpec }));
     if (chosen.length === 0) return null;
     return {
-      requests: chosen.map(({ spec }) => spec),
+      requests: specs,
+      notes: results.omissions,
       labels: chosen.map(({ steps }) => steps.at(-1)?.noted.label ?? ''),
       chains: new Map(chosen.flatMap(({ spec, chain }) => (chain ? [[spec, chain] as const] : []))),
       reads: chosen.flatMap(({ lookup }) => lookup ?? []),
@@ -350,6 +354,7 @@ export class LearningService {
     }
     const reached = this.#results.ofChosen.flatMap(({ connections }) => connections);
     const names = this.#connections.filter((connection) => !reached.includes(connection)).join(', ');
-    return [...exits, ...(names === '' ? [] : [message('resilience.learn.unreached', { names })]), ...notes];
+    const unreached = names === '' ? [] : [message('resilience.learn.unreached', { names })];
+    return [...exits, ...this.#results.omissions, ...unreached, ...notes];
   }
 }

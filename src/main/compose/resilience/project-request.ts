@@ -4,6 +4,7 @@ import { subject } from '#containers/compose/tap/decoders/names.ts';
 import type { ResponseEnd } from '#contract/inputs.ts';
 import { splitAddress, type RequestSpec } from '#core/shared/input/request-spec.ts';
 import { hostPortOf, isLocalAddress, publishedHostOf, type RequestTarget } from '#core/shared/input/request-targets.ts';
+import { pageRequestOf } from '#core/compose/workload/redirect-page.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { serviceOf } from '#core/compose/resilience/recording/recorder.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
@@ -12,6 +13,7 @@ import { sendRequest, type SendOptions } from '../../shared/system/http-client.t
 
 /** A larger body is not read. */
 const BODY_BYTES_MAX = 2 * 1_048_576;
+const PAGE_TIMEOUT_MS = 10_000;
 const DECOMPRESSORS = new Map<string, (bytes: Buffer, options: { maxOutputLength: number }) => Buffer>([
   ['gzip', unzipSync],
   ['deflate', unzipSync],
@@ -89,6 +91,19 @@ export class ProjectRequest {
     });
     if (outcome !== 'complete' || status === null) return null;
     return { status, headers, body: bytes > BODY_BYTES_MAX ? null : decodeBody(Buffer.concat(chunks), headers) };
+  }
+
+  /** The response to `copy`, with the page to which it redirects. That is empty if it could not be read. Never rejects. */
+  async withPage(
+    copy: RequestSpec,
+    response: HttpResponse,
+    nodes: readonly NodeSnapshot[],
+    signal: AbortSignal,
+  ): Promise<HttpResponse> {
+    const request = pageRequestOf(copy, response);
+    const limited = AbortSignal.any([signal, AbortSignal.timeout(PAGE_TIMEOUT_MS)]);
+    const page = request && (await this.fetch(request, nodes, { signal: limited }).catch(() => null));
+    return { ...response, page: page?.body ?? '' };
   }
 }
 

@@ -78,3 +78,14 @@ test('skipped entries of a HAR file are counted by reason', () => {
   expect(describeSkipped({})).toBeNull();
   expect(describeSkipped({ static: 3, 'other-host': 2 })).toMatch(/: [23] [^,]+, [23] [^,]+$/);
 });
+
+test.each([
+  ['/admin/auth/group/', null],
+  ['/admin/login/', 'rejected'],
+  ['/admin/auth/login', 'rejected'],
+  ['/auth/start', 'rejected'],
+])('a form under /admin/auth that redirects to %s has the problem %s', (location, problem) => {
+  const responses = [{ status: 302, location, isLoginRedirect: isLoginLocation(location) }];
+  const request = 'POST web:80/admin/auth/group/add/';
+  expect(check({ request, hasCredentials: true, responses }).check.problem).toBe(problem);
+});

@@ -58,6 +58,14 @@ export const isLoginLocation = (location: string): boolean =>
     location.replace(/[?#].*/, ''),
   );
 
+/** A redirect within the request's own section, such as `/admin/auth/`, does not lead to a login because of that name. */
+export function staysInSection(location: string, requestPath: string): boolean {
+  const section = /^.*?\/auth\//i.exec(URL.parse(location, 'http://host')?.pathname ?? '')?.[0];
+  return (
+    section !== undefined && requestPath.startsWith(section) && !isLoginLocation(location.replace(/\/auth\//i, '/'))
+  );
+}
+
 export function checkRequest(
   evidence: OwnRequest,
   services: string[] | null,
@@ -70,7 +78,8 @@ export function checkRequest(
       check: { request, status: null, location: null, services: null, isRedacted, problem: 'no-response' },
       warning: { text: 'resilience.note.unreached', values: { request, reason: error ?? 'it is still in flight' } },
     };
-  const { status, location, isLoginRedirect } = typical;
+  const { status, location } = typical;
+  const isLoginRedirect = typical.isLoginRedirect && !staysInSection(location ?? '', request.replace(/^[^/]*/, ''));
   const problem = ((): Exclude<RequestCheck['problem'], 'no-response'> => {
     if (status === 401 || status === 403 || isLoginRedirect) return evidence.hasCredentials ? 'rejected' : 'login';
     if (status >= 400 || evidence.isFailed) return 'error';

@@ -129,3 +129,22 @@ test('an expected text can hold the mark, and applies only to the write that has
   );
   expect(results).toEqual(['', 'isFailed']);
 });
+
+test('an expected text may be on the page after a redirect, which is requested only while it matters', () => {
+  const redirect = { ...ok('', { location: '/orders' }), status: 302 };
+  const [saved, sorry] = ['Saved', 'Sorry'].map((page) => ({ ...redirect, page })) as [HttpResponse, HttpResponse];
+  const results = [saved, sorry].map((normal) => {
+    const classifier = new ResponseClassifier(true, ['Saved']);
+    return [classifier.needsPage(redirect), classify(classifier, [normal], sorry), classifier.needsPage(redirect)];
+  });
+  expect(results).toEqual([
+    [true, 'isFailed', true],
+    [true, '', false],
+  ]);
+  expect(new ResponseClassifier(true).needsPage(redirect)).toBe(false);
+});
+
+test('a forgotten persisted query is told from other errors', () => {
+  const errors = [{ message: 'PersistedQueryNotFound' }];
+  expect(classify(new ResponseClassifier(false), [ok(ORDER)], ok({ errors }))).toBe('isFailed,isForgotten');
+});

@@ -7,15 +7,19 @@ export type HttpResponse = {
   status: number;
   headers: Record<string, string | string[] | undefined>;
   body: string | null;
+  /** The page to which it redirects, if that was requested. */
+  page?: string;
 };
 
-export type ResponseFlags = { isFailed?: true; isUnusual?: true; isThrottled?: true };
+export type ResponseFlags = { isFailed?: true; isUnusual?: true; isThrottled?: true; isForgotten?: true };
 
 /** Fewer responses cannot show that a field is constant. */
 const MIN_SAMPLES = 3;
 const MAX_SAMPLES = 200;
 /** Bounds the memory of the samples. */
 const PAGE_LENGTH_MAX = 200_000;
+/** The server has lost a persisted GraphQL query, and waits for the client to send its document again. */
+const FORGOTTEN_QUERY = /^\s*\{\s*"errors".{0,200}Persisted_?Query_?Not_?Found/is;
 const ENTITIES: Record<string, string> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'", nbsp: ' ' };
 
 /** Text without the escapes of JSON, HTML and URLs, and without white space, which people do not copy exactly. */
@@ -76,6 +80,9 @@ export class ResponseClassifier {
   #samples: BodyShape[] = [];
   #normal: NormalBody | null = null;
   #isFrozen = false;
+  /** How many pages were searched, and whether an expected text was only there. */
+  #pagesSeen = 0;
+  #isOnPage = false;
 
   /** An `expected` text applies only if this write's normal responses contain it. */
   constructor(isWrite: boolean, expected: readonly string[] = []) {
@@ -91,9 +98,16 @@ export class ResponseClassifier {
     this.#isFrozen = true;
   }
 
+  /** Whether the page to which this response redirects is needed: a form's message may show only there. */
+  needsPage({ status }: HttpResponse): boolean {
+    const isSought = this.#matched.size < this.#expected.length && this.#pagesSeen < MIN_SAMPLES;
+    return status >= 300 && status < 400 && (this.#isOnPage || isSought);
+  }
+
   /** `mark` stands for `{value}` in an expected text. */
   classify(response: HttpResponse, mark = ''): ResponseFlags {
     if (isThrottled(response)) return { isThrottled: true };
+    if (FORGOTTEN_QUERY.test(response.body ?? '')) return { isFailed: true, isForgotten: true };
     if (response.status >= 400 || response.body === null) return {};
     if (this.#isFrozen && this.#samples.length >= MIN_SAMPLES) this.#normal ??= normalBodyOf(this.#samples);
     const shape = shapeOf(response.body);
@@ -105,16 +119,21 @@ export class ResponseClassifier {
     return result === 'usual' ? {} : { isUnusual: true };
   }
 
-  /** Null if no text applies. A form that redirects has its message in the location or in a cookie. */
-  #isExpected({ headers, body }: HttpResponse, mark: string): boolean | null {
+  /** Null if no text applies. A form that redirects has its message in the location, a cookie or the next page. */
+  #isExpected({ headers, body, page }: HttpResponse, mark: string): boolean | null {
     if (this.#expected.length === 0) return null;
-    const content = plain([headers['location'], headers['set-cookie'], body].join());
-    const contains = (text: string, isExact: boolean): boolean => {
+    const own = plain([headers['location'], headers['set-cookie'], body].join());
+    const all = own + plain(page ?? '');
+    const contains = (text: string, isExact: boolean, content = all): boolean => {
       const sought = plain(text.replaceAll('{value}', mark));
       return isExact ? content.includes(sought) : content.toLowerCase().includes(sought.toLowerCase());
     };
-    for (const text of this.#normal === null ? this.#expected : [])
-      if (!this.#matched.get(text) && contains(text, false)) this.#matched.set(text, contains(text, true));
+    if (page !== undefined) this.#pagesSeen += 1;
+    for (const text of this.#normal === null ? this.#expected : []) {
+      if (this.#matched.get(text) || !contains(text, false)) continue;
+      this.#matched.set(text, contains(text, true));
+      this.#isOnPage ||= !contains(text, false, own);
+    }
     return this.#matched.size === 0 ? null : [...this.#matched].every(([text, isExact]) => contains(text, isExact));
   }
 }

@@ -72,6 +72,41 @@ export const learningTexts = {
     'les adresses e-mail prennent le domaine example.com',
     'las direcciones de correo usan el dominio example.com',
   ],
+  'resilience.learn.signed-recipient': [
+    'a mail address in a signed field stays, and may get mail for every copy',
+    'une adresse e-mail reste dans un champ signé, et peut recevoir un courriel par copie',
+    'una dirección de correo permanece en un campo firmado y puede recibir un correo por copia',
+  ],
+  'resilience.learn.unmatched': [
+    'Not tested: --write number {number} matches no learned write',
+    'Non testé : le --write numéro {number} ne correspond à aucune écriture apprise',
+    'Sin probar: el --write número {number} no coincide con ninguna escritura aprendida',
+  ],
+  'resilience.learn.ambiguous': [
+    'A --write fits several actions at one address, and allows only {label}. Name the others to test them: {names}',
+    'Un --write désigne plusieurs actions à une même adresse, et n’autorise que {label}. Nommez les autres pour les tester : {names}',
+    'Un --write abarca varias acciones en una dirección y solo permite {label}. Nombre las demás para probarlas: {names}',
+  ],
+  'resilience.learn.not-repeated': [
+    'Not tested, because the application rejected the copies: {names}',
+    'Non testé, car l’application a rejeté les copies : {names}',
+    'Sin probar, porque la aplicación rechazó las copias: {names}',
+  ],
+  'resilience.learn.only-steps': [
+    'Sent only to prepare {label}, and not judged: {names}. For a verdict, allow them without that write',
+    'Envoyé seulement pour préparer {label}, sans être évalué : {names}. Pour un verdict, autorisez-les sans cette écriture',
+    'Enviado solo para preparar {label}, sin evaluar: {names}. Para un veredicto, permítalas sin esa escritura',
+  ],
+  'resilience.learn.too-many': [
+    'Not tested, because a run repeats at most {limit} writes: {names}',
+    'Non testé, car un test répète au plus {limit} écritures : {names}',
+    'Sin probar, porque una prueba repite como máximo {limit} escrituras: {names}',
+  ],
+  'resilience.note.forgotten-query': [
+    'The server forgot the persisted query of {names} at a restart, so the remaining checks were not run. Send the request with its document',
+    'Le serveur a oublié la requête persistée de {names} au redémarrage ; les autres vérifications n’ont pas eu lieu. Envoyez la requête avec son document',
+    'El servidor olvidó la consulta persistida de {names} al reiniciarse; las demás comprobaciones se omitieron. Envíe la petición con su documento',
+  ],
   'resilience.learn.prepared': [
     'copies are prepared before each fault, which can take a minute',
     'les copies sont préparées avant chaque panne, ce qui peut prendre une minute',
