@@ -32,14 +32,19 @@ test.each<[boolean, string, Buffer?]>([
   expect(isTouch(decoded, 0, NOW_MS)).toBe(expected);
 });
 
-test('the log tells a touch from a change with the same statement', () => {
+const message = (kind: string, body: string): string => `${kind}\0\0\0${String.fromCodePoint(body.length + 4)}${body}`;
+const simple = (value: string): string => message('Q', `UPDATE t SET a = '${value}'\0`);
+const prepared = (value: string): string =>
+  message('P', '\0UPDATE t SET a = $1\0\0\0') +
+  message('B', `\0\0\0\0\0\x01\0\0\0${String.fromCodePoint(value.length)}${value}\0\0`) +
+  message('E', '\0\0\0\0\0') +
+  message('S', '');
+
+test.each([simple, prepared])('the log tells a touch from a change with the same statement: %o', (requestOf) => {
   const wire = new Wire();
   wire.traffic.log.switch(true, 'salt');
-  for (const [index, value] of ["'2026-05-05 12:00:00'", '5'].entries()) {
-    const sql = `UPDATE t SET a = ${value}\0`;
-    const text = `Q\0\0\0${String.fromCodePoint(sql.length + 4)}${sql}`;
-    wire.send({ peer: '10.0.0.2', peerPort: 40_000 + index, localPort: 1, text });
-  }
+  for (const [index, value] of ['2026-05-05 12:00:00', '5'].entries())
+    wire.send({ peer: '10.0.0.2', peerPort: 40_000 + index, localPort: 1, text: requestOf(value) });
   const { requests } = wire.traffic.log.take((wire.nowMs + 2_000) * 1_000);
   expect(requests.map((group) => group.isTouch)).toEqual([true, undefined]);
 });

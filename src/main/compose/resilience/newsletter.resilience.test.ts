@@ -143,6 +143,8 @@ test('a script is warned before the first fault', SLOW, async () => {
 });
 
 test('a home page that calls outside is not repeated unasked', SLOW, async () => {
+  // Its polling would make the port count as busy.
+  await docker('stop', `${project.name}-worker-1`);
   await fetch(`http://${(await docker('port', `${project.name}-web-1`, '8000')).trim()}/greet`, { method: 'POST' });
   const { notes } = await findRequests(project.client, signal);
   expect(notes).toContainEqual({ text: 'resilience.discovery.outside', values: { names: 'web:8000/' } });

@@ -115,8 +115,9 @@ export function compareBody(body: BodyShape, normal: NormalBody | null, isWrite:
   }));
   const lacks = objects.some((one) => one.lacks);
   const flipped = top.filter((field) => isFlag(field) && hasChanged(field));
-  const hasOnlyFlags = (lacks || top.every(isFlag)) && !top.some(claimsSuccess);
-  if (flipped.some((field) => hasOnlyFlags || statesError(field))) return 'failed';
+  const isAffirmed = top.some((field) => field.value === true && !flipped.includes(field));
+  const restsOnFlags = lacks ? !top.some(claimsSuccess) : top.every(isFlag) && !isAffirmed;
+  if (flipped.some((field) => restsOnFlags || statesError(field))) return 'failed';
   if ((isWrite ? writeHasFailed : readHasFailed)({ fields, objects, flipped }, status)) return 'failed';
   const differs =
     lacks ||

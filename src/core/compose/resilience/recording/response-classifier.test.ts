@@ -66,6 +66,7 @@ test.each<[string, unknown, unknown, string, string?]>([
   ['a denial in a row', flight({ success: true }), flight({ success: false }), 'isFailed'],
   ['an error in a row', flight('$undefined'), flight({ error: 'down' }), 'isFailed', 'isUnusual'],
   ['a new state beside its success', { ok: true, lowStock: false }, { ok: true, lowStock: true }, 'isUnusual'],
+  ['a new state beside another flag', { saved: true, low: false }, { saved: true, low: true }, 'isUnusual'],
   ['a lost state beside its success', { ok: true, inStock: true }, { ok: true, inStock: false }, 'isUnusual'],
   ['a new state beside its content', { id: 1, lowStock: false }, { id: 2, lowStock: true }, 'isUnusual'],
   ['a new word beside its content', { id: 1, stock: 'ok' }, { id: 2, stock: 'low' }, ''],
