@@ -18,7 +18,8 @@ import { describe, logMachine, median, type Figures, type Options } from './meas
 import { HOST, STORES, type Store, type Writer } from './readers/stores.ts';
 
 const PREFIX = 'zqk7x2';
-const [LARGE, SMALL] = ['orders', 'receipts'];
+export const LARGE = 'orders';
+const SMALL = 'receipts';
 const [TABLES, SMALL_ROWS, BATCH_ROWS] = [200, 20, 5_000];
 const ROUNDS = 3;
 const START_TIMEOUT_MS = 120_000;
@@ -42,7 +43,7 @@ export async function run(options: Options): Promise<Figures> {
   return figures;
 }
 
-async function withServer<Result>(store: Store, work: (port: number, writer: Writer) => Promise<Result>) {
+export async function withServer<Result>(store: Store, work: (port: number, writer: Writer) => Promise<Result>) {
   await using cleanUp = new AsyncDisposableStack();
   const [folder, port] = [mkdtempSync(path.join(tmpdir(), 'orrery-bench-')), await freePort()];
   cleanUp.defer(() => rmSync(folder, { recursive: true, force: true }));
@@ -66,7 +67,7 @@ async function withServer<Result>(store: Store, work: (port: number, writer: Wri
   throw new Error(`${program} did not start`);
 }
 
-async function fill(writer: Writer, rows: number): Promise<void> {
+export async function fill(writer: Writer, rows: number): Promise<void> {
   const notes = (first: number, length: number) =>
     Array.from({ length }, (_, index) => `Leave it at the door, code ${hash('sha1', `${first + index}`, 'base64')}`);
   const others = Array.from({ length: TABLES - 2 }, (_, index) => `other_${index}`);

@@ -13,6 +13,8 @@ const DATABASE = 'shop';
 export type Writer = {
   /** Adds an order for each note. `firstId` is 0 for a new table. */
   insert(table: string, firstId: number, notes: string[]): Promise<unknown>;
+  /** Adds a unit to the first order. */
+  update(table: string): Promise<unknown>;
   close(): Promise<void>;
 };
 
@@ -47,6 +49,8 @@ const sqlInsert =
     await query(`INSERT INTO ${table} VALUES ${rows.join()}`);
   };
 
+const sqlUpdate = (table: string): string => `UPDATE ${table} SET units = units + 1 WHERE id = 0`;
+
 const mysql: Omit<Store, 'commands'> = {
   system: 'mysql',
   login: { database: DATABASE },
@@ -54,7 +58,11 @@ const mysql: Omit<Store, 'commands'> = {
   async connect(port) {
     const connection = await createConnection({ host: HOST, port, user: 'root', multipleStatements: true });
     await connection.query(`CREATE DATABASE ${DATABASE}; USE ${DATABASE}`);
-    return { insert: sqlInsert((sql) => connection.query(sql)), close: () => connection.end() };
+    return {
+      insert: sqlInsert((sql) => connection.query(sql)),
+      update: (table) => connection.query(sqlUpdate(table)),
+      close: () => connection.end(),
+    };
   },
 };
 const mysqlFlags = (folder: string, port: number): string =>
@@ -77,7 +85,11 @@ const redis = (program: string): Store => ({
       }
       return pipeline.exec();
     };
-    return { insert, close: async () => client.disconnect() };
+    return {
+      insert,
+      update: (table) => client.hincrby(`${table}:0`, 'units', 1),
+      close: async () => client.disconnect(),
+    };
   },
 });
 
@@ -97,7 +109,7 @@ export const STORES: Record<string, Store> = {
           stdio: 'pipe',
         });
       await query('SELECT 1');
-      return { insert: sqlInsert(query), close: async () => undefined };
+      return { insert: sqlInsert(query), update: (table) => query(sqlUpdate(table)), close: async () => undefined };
     },
   },
   mysql: {
@@ -118,7 +130,11 @@ export const STORES: Record<string, Store> = {
           .db()
           .collection(table)
           .insertMany(notes.map((note, index) => orderOf(firstId + index, note)));
-      return { insert, close: () => client.close() };
+      const update: Writer['update'] = async (table) => {
+        const orders = client.db().collection(table);
+        return orders.updateOne({ _id: (await orders.findOne())?.['_id'] as never }, { $inc: { units: 1 } });
+      };
+      return { insert, update, close: () => client.close() };
     },
   },
   redis: redis('redis-server'),

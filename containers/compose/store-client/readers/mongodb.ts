@@ -26,7 +26,7 @@ import {
 import { isTrackingName } from './table-names.ts';
 import { readTables, type Catalog, type Table, type TableContent, type Wanted } from './tables.ts';
 
-const SYSTEM_DATABASES = new Set(['admin', 'config', 'local']);
+export const SYSTEM_DATABASES = new Set(['admin', 'config', 'local']);
 /** The server also ends a batch at 16 MiB. */
 const BATCH_DOCUMENTS = 5_000;
 const LIMITED = { maxTimeMS: STATEMENT_TIMEOUT_MS };
@@ -55,30 +55,32 @@ function translate(error: unknown): Unreadable | null {
 
 const close = (client: MongoClient): void => void client.close().catch(() => undefined);
 
+export async function connect(server: StoreServer): Promise<MongoClient> {
+  const { user: username = 'root', password, authSource = 'admin' } = server.login;
+  const client = new MongoClient(`mongodb://${hostOf(server)}:${server.port}`, {
+    ...(password !== undefined && { auth: { username, password }, authSource }),
+    // Unverified: the address comes from Docker, and no certificate is issued for it.
+    ...(server.tls === true && { tls: true, tlsInsecure: true }),
+    appName: 'orrery',
+    directConnection: true,
+    maxPoolSize: 1,
+    serverMonitoringMode: 'poll',
+    connectTimeoutMS: GREETING_TIMEOUT_MS,
+    serverSelectionTimeoutMS: GREETING_TIMEOUT_MS,
+  });
+  // The library would keep trying until its timeout, and then report only that.
+  const failed = new Promise<never>((_, reject) =>
+    client.on('serverHeartbeatFailed', ({ failure }) => reject(failure)),
+  );
+  return Promise.race([client.connect(), failed]).catch((error: unknown) => {
+    close(client);
+    throw error;
+  });
+}
+
 const pool = new ConnectionPool<MongoClient>(
   {
-    async open(server) {
-      const { user: username = 'root', password, authSource = 'admin' } = server.login;
-      const client = new MongoClient(`mongodb://${hostOf(server)}:${server.port}`, {
-        ...(password !== undefined && { auth: { username, password }, authSource }),
-        // Unverified: the address comes from Docker, and no certificate is issued for it.
-        ...(server.tls === true && { tls: true, tlsInsecure: true }),
-        appName: 'orrery',
-        directConnection: true,
-        maxPoolSize: 1,
-        serverMonitoringMode: 'poll',
-        connectTimeoutMS: GREETING_TIMEOUT_MS,
-        serverSelectionTimeoutMS: GREETING_TIMEOUT_MS,
-      });
-      // The library would keep trying until its timeout, and then report only that.
-      const failed = new Promise<never>((_, reject) =>
-        client.on('serverHeartbeatFailed', ({ failure }) => reject(failure)),
-      );
-      return Promise.race([client.connect(), failed]).catch((error: unknown) => {
-        close(client);
-        throw error;
-      });
-    },
+    open: connect,
     close,
     survives: (error) => error instanceof Unreadable || translate(error)?.reach === 'place',
   },
@@ -211,7 +213,8 @@ function tableOf(server: StoreServer, database: string, listed: Listed, bytes: n
   return { database, schema: null, table: listed.name, bytes, read, lastKey };
 }
 
-const holdsData = ({ name, type }: Listed): boolean => type !== 'view' && !name.startsWith('system.');
+export const holdsData = ({ name, type }: { name: string; type?: string | undefined }): boolean =>
+  type !== 'view' && !name.startsWith('system.');
 
 /** Zero if the server does not reveal it. The timeout then limits the scan. */
 async function bytesOf(db: Db, name: string): Promise<number> {

@@ -19,6 +19,8 @@ function integerIn(bytes: Buffer, start: number, end: number): number {
 }
 
 export class RedisConnection {
+  /** Set on a connection that has subscribed to a channel. */
+  onMessage: ((payload: unknown) => void) | null = null;
   readonly #socket: Duplex;
   readonly #pending: { resolve(reply: never): void; reject(error: Error): void }[] = [];
   /** The arrays of the current reply that still lack elements, outermost first. */
@@ -97,7 +99,8 @@ export class RedisConnection {
     const array = this.#arrays.at(-1);
     if (array !== undefined) {
       if (array.elements.push(value) === array.length) this.#add(this.#arrays.pop()?.elements);
-    } else if (value instanceof ReplyError) this.#pending.shift()?.reject(value);
+    } else if (this.onMessage !== null && Array.isArray(value) && value[0] === 'message') this.onMessage(value[2]);
+    else if (value instanceof ReplyError) this.#pending.shift()?.reject(value);
     else this.#pending.shift()?.resolve(value as never);
   }
 }

@@ -56,21 +56,27 @@ function translate(error: unknown): Unreadable | null {
   return serverError(/^[A-Z]+/.exec(message)?.[0] ?? 'ERR');
 }
 
+export async function connect(
+  server: StoreServer,
+  onClosed: () => void,
+  idleTimeoutMs = RESPONSE_TIMEOUT_MS,
+): Promise<RedisConnection> {
+  const target = { host: hostOf(server), port: server.port, timeout: GREETING_TIMEOUT_MS };
+  // Unverified: the address comes from Docker, and no certificate is issued for it.
+  const socket = server.tls === true ? tls.connect({ ...target, rejectUnauthorized: false }) : net.connect(target);
+  const connection = new RedisConnection(socket.setNoDelay());
+  socket.on('close', onClosed).on('timeout', () => connection.close(new TimedOut()));
+  await greet(connection.send, server.login).catch((error: unknown) => {
+    connection.close();
+    throw error;
+  });
+  socket.setTimeout(idleTimeoutMs);
+  return connection;
+}
+
 const pool = new ConnectionPool<RedisConnection>(
   {
-    async open(server, onClosed) {
-      const target = { host: hostOf(server), port: server.port, timeout: GREETING_TIMEOUT_MS };
-      // Unverified: the address comes from Docker, and no certificate is issued for it.
-      const socket = server.tls === true ? tls.connect({ ...target, rejectUnauthorized: false }) : net.connect(target);
-      const connection = new RedisConnection(socket.setNoDelay());
-      socket.on('close', onClosed).on('timeout', () => connection.close(new TimedOut()));
-      await greet(connection.send, server.login).catch((error: unknown) => {
-        connection.close();
-        throw error;
-      });
-      socket.setTimeout(RESPONSE_TIMEOUT_MS);
-      return connection;
-    },
+    open: connect,
     close: (connection) => connection.close(),
     survives: (error) => error instanceof ReplyError,
   },
@@ -86,12 +92,12 @@ async function greet(send: Send, { user, password }: StoreServer['login']): Prom
   });
 }
 
-async function info(send: Send, section: string): Promise<Record<string, string | undefined>> {
+export async function info(send: Send, section: string): Promise<Record<string, string | undefined>> {
   const text = await send<string>('INFO', section);
   return Object.fromEntries([...text.matchAll(/^(\w+):(.*)$/gm)].map(([, name = '', value]) => [name, value]));
 }
 
-const nameOf = (pattern: string, database: number): string =>
+export const nameOf = (pattern: string, database: number): string =>
   database === 0 ? pattern : `${pattern} (db ${database})`;
 
 function parseName(name: string): { pattern: string; database: number } {

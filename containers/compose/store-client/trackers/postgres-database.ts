@@ -37,7 +37,7 @@ export class PostgresDatabase {
   #relations = new Map<number, Relation>();
   #tables: Saved['tables'] = new Map();
   #sequences: Sequence[] = [];
-  #fingerprint = '';
+  #fingerprint: string | null = null;
   #hasLog = false;
   #deadRows = 0;
 
@@ -171,12 +171,12 @@ export class PostgresDatabase {
 
   /** Reads the catalog if it has changed, and adds triggers to new tables. */
   async #refresh(query: Query, areRowsNew = true): Promise<void> {
-    const [[fingerprint = '', hasLog] = []] = await query<[string, boolean]>(
+    const [[fingerprint, hasLog] = ['', false]] = await query<[string, boolean]>(
       `${FINGERPRINT}, EXISTS (SELECT FROM pg_namespace WHERE nspname = '${TRACKING_NAMESPACE}')`,
     );
     if (this.#hasLog && !hasLog) throw LOG_LOST;
     if (fingerprint === this.#fingerprint) return;
-    const isReplacing = hasLog === true && !this.#hasLog;
+    const isReplacing = hasLog && !this.#hasLog;
     if (isReplacing) await query(`DROP SCHEMA ${TRACKING_NAMESPACE} CASCADE`);
     const relations = (await query<[Relation]>(RELATIONS)).flat();
     this.#sequences = (await query<[Sequence]>(SEQUENCES)).flat();

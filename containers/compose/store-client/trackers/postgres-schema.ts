@@ -53,8 +53,8 @@ export const createTriggers = ({ from }: Relation): string =>
     )
     .join('');
 
-/** Lower object ids are the system's. */
-const FIRST_USER_OID = 16_384;
+/** Lower object ids are the system's. Tables that were created in single-user mode lie below the usual 16,384. */
+const FIRST_USER_OID = 12_000;
 
 /** Changes with any table, column, sequence or trigger. */
 export const FINGERPRINT = `SELECT concat_ws(' ', ${[

@@ -14,8 +14,11 @@ import {
   type Tracker,
 } from './tracker.ts';
 
-const MODULES: Partial<Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>>> = {
+const MODULES: Record<ReadableSystem, () => Promise<{ system: TrackedSystem }>> = {
   postgres: () => import('./postgres.ts'),
+  mysql: () => import('./mysql.ts'),
+  mongodb: () => import('./mongodb.ts'),
+  redis: () => import('./redis.ts'),
 };
 
 /** By system and store. */
@@ -48,9 +51,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
 }
 
 export async function trackServer(request: TrackingRequest): Promise<TrackingResult> {
-  const [module, reader] = await Promise.all([MODULES[request.system]?.(), readerOf(request.system)]);
-  if (module === undefined) return { status: 'refused', cause: 'its changes cannot be tracked' };
-  const { system } = module;
+  const [{ system }, reader] = await Promise.all([MODULES[request.system](), readerOf(request.system)]);
   try {
     const changes = await perform(system, request);
     return { status: 'done', changes: changes.map((change) => ({ store: request.store, ...change })) };

@@ -48,3 +48,6 @@ export async function waitUntil(holds: () => Promise<boolean>, failure: Unreadab
   for (const endsAtMs = Date.now() + WAIT_MS; !(await holds()); await delay(POLL_INTERVAL_MS))
     if (Date.now() > endsAtMs) throw failure;
 }
+
+export const batchesOf = <Item>(items: readonly Item[], size: number): Item[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));

@@ -76,7 +76,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
       await inTurn({ type: 'save', state });
       return state;
     },
-    restore: async (state) => void (await inTurn({ type: 'restore', state })),
+    restore: (state) => inTurn({ type: 'restore', state }).then(() => undefined),
     changes: () => inTurn({ type: 'changes' }),
     close: () => directory.close(),
   };

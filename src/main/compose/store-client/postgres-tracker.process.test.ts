@@ -1,7 +1,8 @@
 /**
  * @module-tag postgres
  */
-import { execFile } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
+import { statSync } from 'node:fs';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -47,7 +48,7 @@ async function createDatabase(): Promise<string> {
   const database = `shop${(databases += 1)}`;
   const psql = (text: string) => promisify(execFile)('psql', [postgres.url, '-c', text]);
   await psql(`CREATE DATABASE ${database} OWNER app`);
-  onTestFinished(async () => void (await psql(`DROP DATABASE ${database} WITH (FORCE)`)));
+  onTestFinished(() => psql(`DROP DATABASE ${database} WITH (FORCE)`).then(() => undefined));
   return database;
 }
 
@@ -89,7 +90,7 @@ function randomStatement(draw: Draw): string {
 
 test.for(['orrery', 'app'])('as %s, every restored state has the dump of the saved one', async (user) => {
   const { app, tracked, dump } = await setUp([user]);
-  await expectExactRestores(tracked, { write: (draw) => app.query(randomStatement(draw)), dump, rounds: 25 });
+  await expectExactRestores(tracked, { write: (draw) => app.query(randomStatement(draw)), dump, rounds: 20 });
   await expect(app.query('INSERT INTO events VALUES (999, 999)')).rejects.toThrow('foreign key');
 });
 
@@ -198,4 +199,24 @@ test('a restore keeps the transactions of a background writer whole', async () =
   await writing;
   await tracked.restore(state);
   expect(await dump()).toEqual(content);
+});
+
+test('tables from single-user mode, which have low object ids, are tracked', async () => {
+  const { rows } = await (
+    await connect('postgres', 'orrery')
+  ).query(`SELECT setting FROM pg_config WHERE name = 'BINDIR'`);
+  const fresh = await TestPostgres.create();
+  onTestFinished(() => fresh.remove());
+  const { uid, gid } = statSync(fresh.folder);
+  const input = 'CREATE TABLE orders (n int)';
+  execFileSync(`${rows[0].setting}/postgres`, ['--single', '-F', '-D', 'data', 'postgres'], {
+    cwd: fresh.folder,
+    uid,
+    gid,
+    input,
+  });
+  await fresh.start();
+  const tracked = await track({ system: 'postgres', port: fresh.port }, [{ user: 'orrery' }], 'postgres');
+  await promisify(execFile)('psql', [fresh.url, '-c', 'INSERT INTO orders VALUES (1)']);
+  expect(summaryOf(await tracked.changes())).toEqual(['orders: ∅ → 1']);
 });

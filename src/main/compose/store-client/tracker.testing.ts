@@ -25,7 +25,7 @@ export async function track(
   let lastState = 0;
   return {
     save: () => send({ type: 'save', state: (lastState += 1) }).then(() => lastState),
-    restore: async (state) => void (await send({ type: 'restore', state })),
+    restore: (state) => send({ type: 'restore', state }).then(() => undefined),
     changes: () => send({ type: 'changes' }),
   };
 }

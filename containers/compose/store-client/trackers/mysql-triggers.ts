@@ -1,0 +1,91 @@
+/** The triggers that log where a MySQL table was written, and the guard that keeps all triggers out of a restore. */
+import { escape } from 'mysql2';
+import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
+import { isTrackingName } from '../readers/table-names.ts';
+import { errorNumberOf, isApplications, packedColumns, quote, type Query, type Table } from './mysql-tables.ts';
+import { NOT_PERMITTED } from './tracker.ts';
+
+/** Set in the tracker's sessions. MySQL cannot disable a trigger. */
+export const RESTORING = `@${TRACKING_NAMESPACE}`;
+const GUARD = `IF ${RESTORING} IS NULL THEN`;
+
+/** `id` is no auto-increment, whose lock would make bulk inserts into different tables wait for each other. */
+export const LOG_COLUMNS = 'id BIGINT UNSIGNED PRIMARY KEY, source INT, locator MEDIUMBLOB, is_new BOOL';
+
+/** No `TRIGGER` privilege, or no `SUPER` on a server with a binary log. */
+const DENIED = [1142, 1227, 1419];
+
+export type Trigger = { name: string; isGuarded: boolean; isOwned: boolean };
+
+/** By quoted table, in the order in which they fire. */
+export async function readTriggers(query: Query): Promise<Map<string, Trigger[]>> {
+  const rows =
+    await query(`SELECT trigger_schema, event_object_table, trigger_name, LOCATE('${GUARD}', action_statement),
+    CAST(definer AS BINARY) = CAST(CURRENT_USER() AS BINARY) FROM information_schema.triggers WHERE ${isApplications('trigger_schema')} ORDER BY action_order`);
+  const groups = Map.groupBy(rows, ([database = '', table = '']) => quote(database, table));
+  const triggerOf = ([, , name = '', guard, isOwned]: string[]) => ({
+    name,
+    isGuarded: guard === '1',
+    isOwned: isOwned === '1',
+  });
+  return new Map([...groups].map(([from, group]) => [from, group.map(triggerOf)]));
+}
+
+const EVENTS = ['INSERT', 'UPDATE', 'DELETE'] as const;
+const nameOf = (source: number, event: string): string => `${TRACKING_NAMESPACE}_${source}_${event.toLowerCase()}`;
+
+export const hasLogTriggers = (source: number, triggers: readonly Trigger[]): boolean =>
+  EVENTS.every((event) => triggers.some(({ name }) => name === nameOf(source, event)));
+
+export async function dropLogTriggers(query: Query, { database }: Table, triggers: readonly Trigger[]): Promise<void> {
+  for (const { name } of triggers) if (isTrackingName(name)) await query(`DROP TRIGGER ${quote(database, name)}`);
+}
+
+/** False if the user may not create them. */
+export async function createLogTriggers(query: Query, table: Table, source: number, log: string): Promise<boolean> {
+  const [old, present] = ['OLD.', 'NEW.'].map((row) =>
+    table.locator.length === 0 ? `''` : packedColumns(table.locator, row),
+  );
+  const entry = (locator = '', isNew = false) =>
+    `INSERT INTO ${log} VALUES (UUID_SHORT(), ${source}, ${locator}, ${isNew});`;
+  const bodies = {
+    INSERT: entry(present, true),
+    UPDATE: `${entry(old)} IF ${old} <> ${present} THEN ${entry(present, true)} END IF;`,
+    DELETE: entry(old),
+  };
+  try {
+    for (const event of EVENTS)
+      await query(
+        `CREATE TRIGGER ${quote(table.database, nameOf(source, event))} AFTER ${event} ON ${table.from} FOR EACH ROW ${GUARD} ${bodies[event]} END IF`,
+      );
+    return true;
+  } catch (error) {
+    if (DENIED.includes(errorNumberOf(error))) return false;
+    throw error;
+  }
+}
+
+const DEFINITION = /^(.*?\bFOR\s+EACH\s+ROW\b)(?:\s+(?:FOLLOWS|PRECEDES)\s+(?:`[^`]*`|\S+))?(.*?)[\s;]*$/is;
+
+/** Recreates the application's triggers with the guard, and with their definer, SQL mode and order. */
+export async function guardTriggers(
+  query: Query,
+  table: Table,
+  triggers: readonly Trigger[],
+  isAdministrator: boolean,
+): Promise<void> {
+  const theirs = triggers.filter(({ name }) => !isTrackingName(name));
+  if (theirs.every(({ isGuarded }) => isGuarded)) return;
+  // A trigger is dropped only if it can be created again.
+  const [[mayCreate] = []] = await query('SELECT NOT @@log_bin OR @@log_bin_trust_function_creators');
+  if (!isAdministrator && (mayCreate !== '1' || theirs.some(({ isOwned }) => !isOwned))) throw NOT_PERMITTED;
+  for (const { name } of theirs) {
+    const [[, mode = '', statement = ''] = []] = await query(`SHOW CREATE TRIGGER ${quote(table.database, name)}`);
+    const [, head, body] = DEFINITION.exec(statement) ?? [];
+    await query(
+      `USE ${quote(table.database)}; SET @mode = @@sql_mode; LOCK TABLES ${table.from} WRITE; DROP TRIGGER ${quote(name)}; SET sql_mode = ${escape(mode)}`,
+    );
+    await query(`${head} ${GUARD} ${body}\n; END IF`);
+    await query('SET sql_mode = @mode; UNLOCK TABLES');
+  }
+}

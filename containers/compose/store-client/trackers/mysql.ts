@@ -1,0 +1,281 @@
+/** Tracks MySQL and MariaDB. */
+import { createConnection, type Connection } from 'mysql2';
+import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
+import type { StoreServer } from '../../../shared/protocol/store-client.ts';
+import { ConnectionPool, hostOf } from '../connections.ts';
+import { GREETING_TIMEOUT_MS, IDLE_TIMEOUT_MS } from '../readers/reader.ts';
+import { nameOf } from '../readers/table-names.ts';
+import { pairRows } from './cells.ts';
+import { addCounts, copyRows, writeCounts, type Counts, type Difference, type Source } from './mysql-shadows.ts';
+import { MysqlSources } from './mysql-sources.ts';
+import { errorNumberOf, isApplications, quote, rowOf, type Query } from './mysql-tables.ts';
+import { RESTORING } from './mysql-triggers.ts';
+import { StateTree, type Route } from './state-tree.ts';
+import {
+  BUSY,
+  schemaChanged,
+  TOO_MANY_CHANGES,
+  WAIT_MS,
+  waitUntil,
+  WORK_TIMEOUT_MS,
+  type TableChange,
+  type Target,
+  type TrackedSystem,
+  type Tracker,
+} from './tracker.ts';
+
+/** The SQL mode accepts every value that a table may hold. The comments are read only by MySQL 8 or by MariaDB. */
+const SESSION = `
+  SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = 1, foreign_key_checks = 0,
+    sql_safe_updates = 0, sql_select_limit = 18446744073709551615, ${RESTORING} = 1,
+    lock_wait_timeout = ${WAIT_MS / 1_000}, innodb_lock_wait_timeout = ${WAIT_MS / 1_000}
+    /*!80003 , information_schema_stats_expiry = 0, max_execution_time = 0 */ /*M! , max_statement_time = 0, check_constraint_checks = 0 */`;
+const SNAPSHOT = 'SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; START TRANSACTION WITH CONSISTENT SNAPSHOT';
+const DEADLOCK = 1213;
+const LOG_BATCH_ROWS = 2_000;
+
+const queryOn =
+  (connection: Connection): Query =>
+  (sql) =>
+    new Promise((resolve, reject) => {
+      // The loss of the connection is reported to the connection, and not to its query.
+      connection.once('error', reject);
+      let rows: never[] = [];
+      connection
+        .query({ sql, rowsAsArray: true, typeCast: (field) => field.string('utf8') })
+        .on('fields', () => (rows = []))
+        .on('result', (row) => Array.isArray(row) && rows.push(row as never))
+        .on('error', reject)
+        .on('end', () => {
+          connection.off('error', reject);
+          resolve(rows);
+        });
+    });
+
+/** A failure closes the connection, which ends its transaction and its locks. */
+const pool = new ConnectionPool<Connection>(
+  {
+    async open(server, onClosed) {
+      const connection = createConnection({
+        host: hostOf(server),
+        port: server.port,
+        user: server.login.user ?? 'root',
+        password: server.login.password ?? '',
+        multipleStatements: true,
+        connectTimeout: GREETING_TIMEOUT_MS,
+        connectAttributes: { program_name: 'orrery' },
+        flags: ['-LOCAL_FILES'],
+        // As in the reader, neither a certificate nor the server's key can be verified.
+        allowPublicKeyRetrieval: true,
+        ...(server.tls === true && { ssl: { rejectUnauthorized: false } }),
+      });
+      await queryOn(connection.on('error', onClosed).on('end', onClosed))(SESSION).catch((error: unknown) => {
+        connection.destroy();
+        throw error;
+      });
+      return connection;
+    },
+    close: (connection) => connection.end(() => connection.destroy()),
+    survives: () => false,
+  },
+  IDLE_TIMEOUT_MS,
+);
+
+const using = <Result>(server: StoreServer, work: (query: Query) => Promise<Result>): Promise<Result> =>
+  pool.use(server, WORK_TIMEOUT_MS, (connection) => work(queryOn(connection)));
+
+/** By quoted name: the next value of each auto-increment, and of each of MariaDB's sequences. */
+type Positions = Record<'tables' | 'sequences', Map<string, string>>;
+type Saved = { sources: Source[]; counts: Map<Source, Counts>; positions: Positions };
+
+async function positionsOf(query: Query): Promise<Positions> {
+  const positions: Positions = { tables: new Map(), sequences: new Map() };
+  const rows = await query<[string, string, string, string | null]>(
+    `SELECT table_schema, table_name, table_type, auto_increment FROM information_schema.tables
+      WHERE ${isApplications('table_schema')} AND table_name NOT LIKE '${TRACKING_NAMESPACE}%' AND table_type <> 'VIEW'`,
+  );
+  for (const [database, name, type, next] of rows)
+    if (type === 'SEQUENCE') positions.sequences.set(quote(database, name), '');
+    else if (next !== null) positions.tables.set(quote(database, name), next);
+  return positions;
+}
+
+/** Empties the sequence's cache, which hides its position. */
+async function nextValueOf(query: Query, sequence: string): Promise<string> {
+  const [[next = '', cacheSize] = []] = await query(`SELECT next_not_cached_value, cache_size FROM ${sequence}`);
+  if (Number(cacheSize) > 1) await query(`ALTER SEQUENCE ${sequence} NOCACHE`);
+  return next;
+}
+
+function countsOf(difference: Difference): Counts {
+  if (difference === 'too many') throw TOO_MANY_CHANGES;
+  return difference;
+}
+
+class MysqlTracker implements Tracker {
+  readonly #target: Target;
+  readonly #sources: MysqlSources;
+  readonly #states = new StateTree<Saved>({
+    sources: [],
+    counts: new Map(),
+    positions: { tables: new Map(), sequences: new Map() },
+  });
+
+  constructor(target: Target, sources: MysqlSources) {
+    this.#target = target;
+    this.#sources = sources;
+  }
+
+  changes(): Promise<TableChange[]> {
+    return this.#using(async (query) => {
+      await query(SNAPSHOT);
+      const { differences } = await this.#sources.differences(query);
+      await query('COMMIT');
+      return pairRows(
+        [...differences].flatMap(([source, difference]) => {
+          const [{ table }, name] = [source, this.#nameOf(source)];
+          return [...countsOf(difference)].map(([image, count]) => ({
+            table: name,
+            key: table.key,
+            row: rowOf(table, image),
+            count,
+          }));
+        }),
+      );
+    });
+  }
+
+  save(state: number): Promise<void> {
+    return this.#using(async (query) => {
+      const { log, present } = this.#sources;
+      await query(SNAPSHOT);
+      const { differences, checksums } = await this.#sources.differences(query);
+      const counts = new Map([...differences].map(([source, difference]) => [source, countsOf(difference)]));
+      for (const [source, own] of counts) await writeCounts(query, source, source.shadow, own);
+      // Only the snapshot's entries go. A scan of the log would wait for those of open transactions.
+      for (let last = '0'; ;) {
+        const ids = (
+          await query(`SELECT id FROM ${log} WHERE id > ${last} ORDER BY id LIMIT ${LOG_BATCH_ROWS}`)
+        ).flat();
+        if (ids.length === 0) break;
+        await query(ids.map((id) => `DELETE FROM ${log} WHERE id = ${id};`).join(''));
+        last = ids.at(-1) ?? last;
+      }
+      await query('COMMIT');
+      this.#sources.reset(checksums);
+      const positions: Positions = { tables: new Map(), sequences: new Map() };
+      this.#states.add(state, { sources: [...present.values()], counts, positions });
+      Object.assign(positions, await positionsOf(query));
+      for (const name of positions.sequences.keys()) positions.sequences.set(name, await nextValueOf(query, name));
+    });
+  }
+
+  restore(state: number): Promise<void> {
+    return this.#using(async (query) => {
+      const route = this.#states.routeTo(state);
+      const present = new Set(this.#sources.present.values());
+      const path = new Map<Source, Counts>();
+      for (const [states, sign] of [
+        [route.undo, -1],
+        [route.redo, 1],
+      ] as const)
+        for (const [source, counts] of states.flatMap((saved) => [...saved.counts])) {
+          if (present.has(source) && !path.has(source)) path.set(source, new Map());
+          addCounts(path.get(source) ?? new Map(), counts, sign);
+        }
+      const writable = new Set(path.keys());
+      const attempt = async (): Promise<boolean> => {
+        const isDone = await this.#rewind(query, route, path, writable).catch((error: unknown) =>
+          errorNumberOf(error) === DEADLOCK ? false : Promise.reject(error),
+        );
+        await query('ROLLBACK; UNLOCK TABLES; SET autocommit = 1');
+        return isDone;
+      };
+      // The first attempt mostly learns which tables to lock for writing.
+      if (!(await attempt())) await waitUntil(attempt, BUSY);
+      for (const [name, next] of route.target.positions.sequences)
+        if ((await nextValueOf(query, name)) !== next) await query(`ALTER SEQUENCE ${name} RESTART WITH ${next}`);
+      const lost = route.target.sources.filter((source) => !present.has(source));
+      if (lost.length > 0) throw schemaChanged(lost.map((source) => this.#nameOf(source)));
+    });
+  }
+
+  /**
+   * The locks wait for every transaction that has written, and hold back all others. A lock for writing also waits for those
+   * that have only read, so it is taken only on `writable`. Returns false after adding a table to that.
+   */
+  async #rewind(
+    query: Query,
+    { target, arrive }: Route<Saved>,
+    path: Map<Source, Counts>,
+    writable: Set<Source>,
+  ): Promise<boolean> {
+    const { log, present } = this.#sources;
+    const locks = [...present.values()].map((source) => {
+      const mode = writable.has(source) ? 'WRITE' : 'READ';
+      return `${source.table.from} ${source.table.isTransactional ? mode : 'READ'}, ${source.shadow} ${mode}`;
+    });
+    await query(`SET autocommit = 0; LOCK TABLES ${[`${log} WRITE`, ...locks].join(', ')}`);
+    const { differences } = await this.#sources.differences(query);
+    const { tables: positions } = await positionsOf(query);
+    const desired = ({ table }: Source) => target.positions.tables.get(table.from) ?? '1';
+    const moved = [...present.values()].filter(
+      (source) => (positions.get(source.table.from) ?? '1') !== desired(source),
+    );
+    const size = writable.size;
+    for (const source of [...differences.keys(), ...moved]) writable.add(source);
+    if (writable.size > size) return false;
+    const steps = new Map(path);
+    const write = async (source: Source): Promise<void> => {
+      const [difference = new Map(), counts] = [differences.get(source), new Map(steps.get(source))];
+      if (difference === 'too many') return copyRows(query, source, source.table.from);
+      addCounts(counts, difference, -1);
+      return writeCounts(query, source, source.table.from, counts);
+    };
+    for (const [source, counts] of path) await writeCounts(query, source, source.shadow, counts);
+    for (const source of writable) if (source.table.isTransactional) await write(source);
+    const checksums = await this.#sources.checksums(query);
+    await query(`DELETE FROM ${log}; COMMIT`);
+    this.#sources.reset(checksums);
+    arrive();
+    path.clear();
+    const rewindIds = (source: Source) =>
+      this.#sources.alter(query, `ALTER TABLE ${source.table.from} AUTO_INCREMENT = ${desired(source)}`);
+    for (const source of moved) if (source.table.isTransactional) await rewindIds(source);
+    await query('UNLOCK TABLES; SET autocommit = 1');
+    // With global transaction ids, tables with and without transactions cannot be locked for writing together.
+    for (const source of [...writable].filter(({ table }) => !table.isTransactional)) {
+      source.checksum = '';
+      await write(source);
+      if (moved.includes(source)) await rewindIds(source);
+    }
+    return true;
+  }
+
+  #nameOf({ table: { database, name } }: Source): string {
+    return nameOf({ database, schema: null, table: name }, this.#target.home, { defaultSchema: null });
+  }
+
+  #using<Result>(work: (query: Query) => Promise<Result>): Promise<Result> {
+    return using(this.#target.server, async (query) => {
+      await this.#sources.refresh(query);
+      return work(query);
+    });
+  }
+}
+
+const isAdministrator = (server: StoreServer): Promise<boolean> =>
+  using(server, async (query) =>
+    (await query('SHOW GRANTS')).some(([grant = '']) => /^GRANT .*\b(ALL PRIVILEGES|SUPER)\b.* ON \*\.\* /.test(grant)),
+  );
+
+export const system: TrackedSystem = {
+  isAdministrator,
+  async start(target) {
+    const sources = new MysqlSources(await isAdministrator(target.server));
+    await using(target.server, (query) => sources.start(query));
+    return new MysqlTracker(target, sources);
+  },
+  closeIdle: () => pool.closeIdle(),
+};
