@@ -43,6 +43,8 @@ const BOUND_STATEMENT = /^B.{4}\0([^\0]+)/s;
 const SUBJECT_BYTES = 120;
 /** A write that follows an equal one this closely is taken for the next item of a loop. */
 const LOOP_MS = 50;
+/** Ends the name of such a write. */
+export const AGAIN = ' again';
 /** Up to this size, one byte tells an encrypted BEGIN from a COMMIT. Longer calls vary with their values. */
 const EXACT_BYTES_MAX = 48;
 
@@ -78,7 +80,7 @@ export class CallPositions {
     const isRepeat = role === 'write' && name === this.#previous.name && nowMs - this.#previous.atMs < LOOP_MS;
     this.#previous = { name, atMs: nowMs };
     const isBlocking = decoded?.isTimed === false;
-    return { name: isRepeat ? `${name} again` : name, role, isBlocking, isCutAfter: role === 'read' };
+    return { name: isRepeat ? name + AGAIN : name, role, isBlocking, isCutAfter: role === 'read' };
   }
 
   #callAt(protocol: TapProtocol, decoded: DecodedRequests, index: number): Pick<Position, 'name' | 'role'> {

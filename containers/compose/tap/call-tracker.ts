@@ -2,7 +2,7 @@
  * Finds the calls and responses among queued packets. It decodes them itself, because the capture is read too late to
  * hold a packet back. Pure.
  */
-import type { TapDirection } from '../../shared/protocol/tap.ts';
+import type { TapDirection, TapProtocol } from '../../shared/protocol/tap.ts';
 import { acknowledgementIn, CallPositions, isSetup, LOGIN, type Position } from './call-positions.ts';
 import type { DecodedRequests } from './decoders/decoder.ts';
 import { FlowCounts } from './flow-counts.ts';
@@ -45,6 +45,8 @@ export class CallTracker {
   readonly openedAtMs: number;
   /** What a fault has done to the connection. `halving`: it waits for the response's body, to break it off there. */
   state: 'intact' | 'halving' | 'broken' | 'unserved' = 'intact';
+  /** The requests in the segment that was read last; valid until the next one. */
+  decoded: DecodedRequests | null = null;
   /** The sequence number at which a response was broken off. */
   #breakAt: number | null = null;
   readonly #flow: FlowCounts;
@@ -67,6 +69,10 @@ export class CallTracker {
     this.openedAtMs = openedAtMs;
   }
 
+  get protocol(): TapProtocol {
+    return this.#flow.protocol;
+  }
+
   get isAwaiting(): boolean {
     return this.#awaited !== null;
   }
@@ -74,6 +80,7 @@ export class CallTracker {
   /** Returns the position of the call or login that starts in this segment, if it may be cut before it is served. */
   readRequest(packet: Packet, nowMs: number): Position | null {
     if (this.#callerSequence.advance(packet) === 'duplicate') return null;
+    this.decoded = null;
     const isFirst = this.#firstSender === null && this.openedAtMs > -Infinity;
     this.#firstSender ??= 'caller';
     const hadDecoder = this.#detector.decoder !== null;
@@ -133,6 +140,7 @@ export class CallTracker {
 
   #begin(packet: Packet, decoded: DecodedRequests | null, nowMs: number): Position | null {
     const { protocol } = this.#flow;
+    this.decoded = decoded;
     const isOpaque = decoded === null || decoded.startsAfter !== undefined;
     const isContinued = isOpaque && this.#awaited?.isSetup === false;
     const isSetupAt = (index: number) =>

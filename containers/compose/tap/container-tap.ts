@@ -54,6 +54,9 @@ class ContainerTap {
     if (command.type === 'probe') this.#injector.probe();
     else if (command.type === 'apply') this.#injector.apply(command.fault);
     else if (command.type === 'heal') this.#injector.heal(command.id);
+    else if (command.type === 'gate')
+      this.#injector.setGate(command.scope, command.salt, (event) => send({ type: 'gated', event }));
+    else if (command.type === 'verdict') this.#injector.decideCall(command.id, command.verdict);
     else if (command.type === 'requests') {
       this.#traffic.log.switch(command.isOn, command.salt);
       this.#reader.follow(command.isOn);

@@ -119,7 +119,7 @@ export class Exchanges {
     const length = hasText ? Number(/\r\ncontent-length: *(\d+)/i.exec(head)?.[1] ?? Infinity) : 0;
     const response = { status: Number(status), contentType, location, response: '', startUs, endUs: packet.atUs };
     stream.open = {
-      exchange: { ...request, port: packet.localPort, ...response },
+      exchange: { ...request, port: packet.localPort, callerPort: packet.peerPort, ...response },
       bytes: Math.min(head.length + length, RESPONSE_BYTES_MAX),
     };
     // After an upgrade, the connection carries another protocol.

@@ -138,7 +138,7 @@ export class Faults {
   #orderedDelayMs(packet: Packet, nowMs: number, delayMs: number): number {
     if (packet.payloadBytes === 0) return 0;
     // Each direction of a connection is ordered separately. The entry is reinserted, so the map stays oldest first.
-    const key = keyOf(packet) * 2 + (packet.isOutgoing ? 1 : 0);
+    const key = connectionKeyOf(packet) * 2 + (packet.isOutgoing ? 1 : 0);
     const atMs = Math.max(nowMs + delayMs, this.#releaseAtMs.get(key) ?? 0);
     this.#releaseAtMs.delete(key);
     if (atMs > nowMs) this.#releaseAtMs.set(key, atMs);
@@ -183,7 +183,7 @@ function covers(fault: TapFault, packet: Packet, isOfCaller: boolean): boolean {
 type Breakage = Omit<PacketDecision, 'delayMs' | 'delays'>;
 
 function cutCall({ cutter }: ActiveFault, packet: Packet, isOfCaller: boolean, nowMs: number): Breakage | null {
-  const verdict = cutter?.decide(packet, keyOf(packet), isOfCaller, nowMs) ?? 'pass';
+  const verdict = cutter?.decide(packet, connectionKeyOf(packet), isOfCaller, nowMs) ?? 'pass';
   if (verdict === 'pass') return null;
   if (verdict === 'stale') return { action: 'refuse' };
   const { side, ...halfway } = verdict;
@@ -199,7 +199,7 @@ function hangOrRefuse(
 ): Breakage | null {
   const outcome = connectionFaultOf(active, packet, random);
   if (outcome === 'hang') {
-    const verdict = active.halfwayHangs?.decide(packet, keyOf(packet), isOfCaller, nowMs) ?? 'hold';
+    const verdict = active.halfwayHangs?.decide(packet, connectionKeyOf(packet), isOfCaller, nowMs) ?? 'hold';
     // Hold FIN and RST packets too. A program that really hangs does not close its connections, not even on a timeout.
     const hasDataOrCloses = packet.payloadBytes > 0 || (packet.flags & (FIN | RST)) !== 0;
     if (isOfCaller || !hasDataOrCloses || verdict === 'pass') return null;
@@ -223,7 +223,7 @@ function connectionFaultOf(
 ): ConnectionFault | null {
   const effects = fault.effects.filter(({ kind }) => kind === 'hang' || kind === 'refusal');
   if (effects.length === 0) return null;
-  const key = keyOf(packet);
+  const key = connectionKeyOf(packet);
   const known = connections.get(key);
   if (known !== undefined) return known;
   // An effect's `share` is the fraction of connections that it hits.
@@ -234,5 +234,5 @@ function connectionFaultOf(
 }
 
 /** Identifies a packet's connection. Uses only the address's low 20 bits, so collisions are possible but unlikely. */
-const keyOf = ({ peer, peerPort, localPort }: Packet): number =>
+export const connectionKeyOf = ({ peer, peerPort, localPort }: Packet): number =>
   (peer % 2 ** 20) * 2 ** 32 + peerPort * 65_536 + localPort;

@@ -1,19 +1,29 @@
 /** Injects network faults. The kernel queues matching packets, and this module delays, drops or releases them. */
+import type { GateEvent, GateScope, GateVerdict } from '../../shared/protocol/call-gate.ts';
 import { followsCalls } from '../../shared/protocol/message-effects.ts';
 import type { TapDirection, TapFault, TapFaultState, TapRuleCounts } from '../../shared/protocol/tap.ts';
+import { CallGate, type GateAction, type Queued } from './call-gate.ts';
 import type { CaptureCorrections, QueuedPacket } from './capture-corrections.ts';
 import { Faults, type PacketDecision } from './faults-core.ts';
 import { RawSocket } from './libc.ts';
 import { PacketQueue, type HeldPacket } from './packet-queue.ts';
 import { Packet, SYN } from './packet.ts';
-import { rulesOf } from './queue-rules.ts';
-import { prefixOf, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
+import { rulesOf, type QueuedTraffic } from './queue-rules.ts';
+import { closeInPlaceOf, prefixOf, resetInPlaceOf, type ForgedSegment } from './tcp-segments.ts';
 
 /** Maximum number of packets that one hang fault holds back; further packets are dropped. */
 const HUNG_MAX = 2_000;
 const SOCK_RAW = 3;
 /** A raw socket of this protocol sends whole IP packets, and receives nothing. */
 const IPPROTO_RAW = 255;
+
+/** The gate needs the same packets as a cut of every call. */
+const trafficOf = ({ except }: GateScope): QueuedTraffic => ({
+  direction: 'in',
+  peers: except,
+  isInverted: true,
+  effects: [{ kind: 'cut', share: 1 }],
+});
 
 export class PacketFaultInjector {
   readonly #directionOf: (packet: Packet) => TapDirection;
@@ -29,6 +39,7 @@ export class PacketFaultInjector {
   readonly #expiries = new Map<string, NodeJS.Timeout>();
   /** The kernel's packet queue. Created on first use, because a tap that only observes does not need it. */
   #queue: PacketQueue | null = null;
+  #gate: { calls: CallGate; scope: GateScope } | null = null;
 
   constructor(directionOf: (packet: Packet) => TapDirection, corrections: CaptureCorrections) {
     this.#directionOf = directionOf;
@@ -37,7 +48,7 @@ export class PacketFaultInjector {
 
   /** Decides on the waiting packets. Call it before reading the capture, which may need corrections for them. */
   drain(): void {
-    if (this.#expiries.size > 0) this.#queue?.read();
+    if (this.#expiries.size > 0 || this.#gate !== null) this.#queue?.read();
   }
 
   /** Checks that faults can be injected. Throws if the kernel cannot queue packets. */
@@ -82,8 +93,26 @@ export class PacketFaultInjector {
     this.#setRules();
   }
 
+  /** Opens the gate for received calls, or closes it if `scope` is null. Throws if the kernel rejects its rules. */
+  setGate(scope: GateScope | null, salt: string, emit: (event: GateEvent) => void): void {
+    this.probe();
+    this.#gate?.calls.close();
+    const settle = (packet: Queued, action: GateAction): void => {
+      if (action === 'cut') this.#send(resetInPlaceOf(packet.bytes));
+      if (action === 'close') this.#send(closeInPlaceOf(packet.bytes));
+      this.#queue?.setVerdict(packet.id, action === 'pass' ? action : 'refuse');
+    };
+    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, nowMs: () => performance.now() }, salt) };
+    this.#setRules();
+  }
+
+  decideCall(id: number, verdict: GateVerdict): void {
+    this.#gate?.calls.decide(id, verdict);
+  }
+
   /** Ends all faults and releases their packets. */
   close(): void {
+    this.#gate?.calls.close();
     for (const { id } of this.#faults.list) this.heal(id);
     this.#queue?.close();
   }
@@ -101,10 +130,10 @@ export class PacketFaultInjector {
   }
 
   #setRules(): void {
-    const faults = this.#faults.list;
-    const has = ({ effects }: TapFault, ...kinds: string[]) => effects.some(({ kind }) => kinds.includes(kind));
+    const faults: QueuedTraffic[] = [...this.#faults.list, ...(this.#gate ? [trafficOf(this.#gate.scope)] : [])];
+    const has = ({ effects }: QueuedTraffic, ...kinds: string[]) => effects.some(({ kind }) => kinds.includes(kind));
     // A refusal, and a hang at the caller, pass payloads to the capture.
-    const needsPayloads = (fault: TapFault) =>
+    const needsPayloads = (fault: QueuedTraffic) =>
       fault.effects.some(followsCalls) || has(fault, 'refusal') || (fault.direction === 'out' && has(fault, 'hang'));
     const refuses = faults.some((fault) => has(fault, 'refusal', 'cut'));
     this.#queue?.copyPayloads(faults.some(needsPayloads));
@@ -116,6 +145,8 @@ export class PacketFaultInjector {
     if (!packet.read(bytes, start, end, isOutgoing, false)) return this.#queue?.setVerdict(id, 'pass');
     const nowMs = performance.now();
     const direction = this.#directionOf(packet);
+    if (direction === 'in' && this.#gate?.scope.except.includes(packet.addressText(packet.peer)) === false)
+      return this.#gate.calls.add({ id, isOutgoing, bytes: bytes.slice(start, end) });
     const decision = this.#faults.decide(packet, direction, nowMs, Math.random);
     const { action, delayMs, delays, until, cut, breakAt } = decision;
     if (until !== undefined || action === 'refuse') {

@@ -87,13 +87,15 @@ export type RuleTable = {
   isOwned: boolean;
 };
 
+export type QueuedTraffic = Pick<TapFault, 'direction' | 'peers' | 'isInverted' | 'effects'>;
+
 const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 
 /**
  * Returns the rules that send a fault's packets to the tap's queue. The rules match by address only, and the tap then
  * decides on each packet. A hang holds back responses, so its rules match the reverse of the fault's `direction`.
  */
-export function rulesOf({ direction, peers, isInverted, effects }: TapFault): QueueRule[] {
+export function rulesOf({ direction, peers, isInverted, effects }: QueuedTraffic): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
   if (effects.some(followsCalls)) hooks.add(sent).add(returned);

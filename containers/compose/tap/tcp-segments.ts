@@ -19,13 +19,19 @@ export type ForgedSegment = { family: number; bytes: Uint8Array; address: Uint8A
  * Returns a reset with the addresses and ports of the TCP packet `original`. A receiver accepts it only with the
  * sequence number that it expects next, which by default is the packet's.
  */
-export function resetInPlaceOf(original: Uint8Array, sequence?: number): ForgedSegment {
+export const resetInPlaceOf = (original: Uint8Array, sequence?: number): ForgedSegment =>
+  emptySegment(original, RST, sequence);
+
+/** Returns a FIN in place of the TCP packet `original`, so that its receiver reads the end of the stream. */
+export const closeInPlaceOf = (original: Uint8Array): ForgedSegment => emptySegment(original, FIN);
+
+function emptySegment(original: Uint8Array, flag: number, sequence?: number): ForgedSegment {
   const tcp = Buffer.alloc(TCP_HEADER_BYTES);
   // Both ports, the sequence number and the acknowledgement number.
   tcp.set(tcpOf(original).subarray(0, AT.headerWords));
   if (sequence !== undefined) tcp.writeUInt32BE(sequence, AT.sequence);
   tcp[AT.headerWords] = (TCP_HEADER_BYTES / 4) << 4;
-  tcp[AT.flags] = RST | ACK;
+  tcp[AT.flags] = flag | ACK;
   return inPacketLike(original, tcp);
 }
 

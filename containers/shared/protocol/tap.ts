@@ -8,6 +8,7 @@
  * Of the two ends of a connection, the caller is the one that opened it, and the callee is the server.
  */
 import type { Buckets } from '../algorithms/histogram.ts';
+import type { GateEvent, GateScope, GateVerdict } from './call-gate.ts';
 import type { MessageEffect } from './message-effects.ts';
 
 /** Shortest time between two reports. */
@@ -293,6 +294,8 @@ export type TapLearning = { ports: readonly number[]; except: readonly string[] 
  */
 export type TapExchange = {
   port: number;
+  /** The caller's source port. */
+  callerPort?: number;
   method: string;
   target: string;
   headers: [name: string, value: string][];
@@ -324,6 +327,8 @@ export type TapMessage =
   | TapReport
   /** Sent only while the tap is learning. */
   | { type: 'lesson'; lesson: TapLesson }
+  /** Sent only while the gate is open. */
+  | { type: 'gated'; event: GateEvent }
   /**
    * Response to a command. `refusal` is the reason why it failed, or null on success. `rules` is the result of
    * `count-rules`.
@@ -344,5 +349,8 @@ export type TapCommand =
   | { command: number; type: 'requests'; isOn: boolean; salt: string }
   /** Starts to capture whole requests; null ends that. */
   | { command: number; type: 'learn'; scope: TapLearning | null }
+  /** Opens the gate for received calls; null closes it. Taps with the same `salt` give equal calls the same name. */
+  | { command: number; type: 'gate'; scope: GateScope | null; salt: string }
+  | { command: number; type: 'verdict'; id: number; verdict: GateVerdict }
   /** Sets the ids of the host-network containers whose loopback connections this tap reports. */
   | { command: number; type: 'watch'; containers: readonly string[] };

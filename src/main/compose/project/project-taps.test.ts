@@ -25,6 +25,8 @@ const reporting = (reports: Tap['reports']): Promise<Tap> =>
     countRules: () => Promise.resolve({ own: 0, others: 0 }),
     logRequests: () => Promise.resolve(),
     learn: () => Promise.resolve(),
+    gate: () => Promise.resolve(),
+    decide: () => undefined,
     close: () => Promise.resolve(),
   });
 
@@ -112,6 +114,8 @@ test('host-network containers share one tap, which identifies both ends', async 
         countRules: () => Promise.resolve({ own: 0, others: 0 }),
         logRequests: () => Promise.resolve(),
         learn: () => Promise.resolve(),
+        gate: () => Promise.resolve(),
+        decide: () => undefined,
         close: () => Promise.resolve(),
       });
     },

@@ -6,6 +6,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { GateEvent, GateScope, GateVerdict } from '#protocol/call-gate.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
 import {
   MACHINE,
@@ -55,6 +56,13 @@ export interface Tap {
    */
   learn(scope: TapLearning, listener: LessonListener, signal: AbortSignal): Promise<void>;
   /**
+   * Reports each call that the container receives, and holds each write until `decide`. A null `scope` ends that.
+   * @throws fault-not-possible, container-gone
+   */
+  gate(scope: GateScope | null, listener: (event: GateEvent) => void): Promise<void>;
+  /** Does nothing if the tap has exited. */
+  decide(id: number, verdict: GateVerdict): void;
+  /**
    * Sets the ids of the containers whose connections the tap reports from now on. Only for the tap on the host's
    * loopback device.
    */
@@ -96,6 +104,7 @@ class AttachedTap implements Tap {
   /** Receivers of the requested clock readings, in order; null once the tap's output has ended. */
   #clockReaders: PromiseWithResolvers<number>[] | null = [];
   #learning: { listener: LessonListener; end(): void } | null = null;
+  #onGated: (event: GateEvent) => void = () => undefined;
   #lastCommandNumber = 0;
   /**
    * True once the tap has been closed or its container has stopped. The tap's exit is then expected and not an error.
@@ -165,6 +174,16 @@ class AttachedTap implements Tap {
     }
   }
 
+  async gate(scope: GateScope | null, listener: (event: GateEvent) => void): Promise<void> {
+    this.#onGated = listener;
+    const { refusal } = await this.#send({ type: 'gate', scope, salt: SALT });
+    if (refusal !== null) throw new OrreryError('fault-not-possible', { reason: refusal });
+  }
+
+  decide(id: number, verdict: GateVerdict): void {
+    if (this.#end === null) this.#send({ type: 'verdict', id, verdict }).catch(() => undefined);
+  }
+
   async watch(containers: readonly string[]): Promise<void> {
     await this.#send({ type: 'watch', containers });
   }
@@ -224,6 +243,8 @@ class AttachedTap implements Tap {
       this.#reports.publish(time ? reportInPanelTime(message, time) : message);
     } else if (message.type === 'lesson') {
       this.#learning?.listener.onLesson(time ? lessonInPanelTime(message.lesson, time) : message.lesson);
+    } else if (message.type === 'gated') {
+      this.#onGated(message.event);
     } else {
       this.#pendingCommands.get(message.command)?.resolve(message);
       this.#pendingCommands.delete(message.command);

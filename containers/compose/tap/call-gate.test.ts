@@ -1,0 +1,104 @@
+import { expect, test } from 'vitest';
+import type { GateEvent } from '../../shared/protocol/call-gate.ts';
+import { CallGate } from './call-gate.ts';
+import { ACK, FIN, SYN } from './packet.ts';
+import { packetBytes } from './packets.testing.ts';
+
+const ENDS = { peer: '10.0.0.2', peerPort: 40_000, localPort: 5432 };
+const pg = (kind: string, body: string) => `${kind}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
+const DONE = pg('C', 'OK\0') + pg('Z', 'I');
+
+/** A connection that has logged in. `settled` has the fate of each packet by its id. */
+function connect() {
+  const [events, settled] = [[] as GateEvent[], new Map<number, string>()];
+  const gate = new CallGate(
+    { emit: (event) => events.push(event), settle: ({ id }, action) => settled.set(id, action), nowMs: () => 0 },
+    'salt',
+  );
+  const sequences = { caller: 1, callee: 1 };
+  let lastId = 0;
+  const send = (from: 'caller' | 'callee', text: string, { flags = ACK, isRetransmitted = false } = {}) => {
+    if (isRetransmitted) sequences[from] -= text.length;
+    const isOutgoing = from === 'callee';
+    const bytes = packetBytes({ ...ENDS, text, flags, isOutgoing, sequence: sequences[from] });
+    sequences[from] += text.length;
+    gate.add({ id: (lastId += 1), isOutgoing, bytes });
+    return lastId;
+  };
+  send('caller', '', { flags: SYN });
+  send('caller', '\0\0\0\x12\0\x03\0\0user\0app\0\0');
+  send('callee', pg('R', '\0\0\0\0') + pg('Z', 'I'));
+  events.length = 0;
+  const query = (sql: string, options = {}) => send('caller', pg('Q', `${sql}\0`), options);
+  const calls = () => events.flatMap((event) => (event.type === 'call' ? event.call : []));
+  return {
+    gate,
+    events,
+    settled,
+    send,
+    query,
+    calls,
+    decide: (verdict: Parameters<CallGate['decide']>[1]) => gate.decide(calls().at(-1)?.id ?? 0, verdict),
+  };
+}
+
+test('a read passes at once, and is reported with its end', () => {
+  const { events, settled, send, query } = connect();
+  expect(settled.get(query('SELECT id FROM orders'))).toBe('pass');
+  expect(settled.get(send('callee', DONE))).toBe('pass');
+  expect(events).toMatchObject([
+    { type: 'call', call: { command: 'SELECT orders', role: 'read', response: 'prompt', callerPort: 40_000 } },
+    { type: 'ended' },
+  ]);
+});
+
+test('a write waits for its verdict, and neither a retransmission nor a FIN overtakes it', () => {
+  const { settled, send, query, calls, decide } = connect();
+  const insert = 'INSERT INTO orders VALUES (1)';
+  const waiting = [query(insert), query(insert, { isRetransmitted: true }), send('caller', '', { flags: ACK | FIN })];
+  expect(settled.get(send('caller', ''))).toBe('pass');
+  expect(waiting.filter((id) => settled.has(id))).toEqual([]);
+  decide('pass');
+  expect([...settled].slice(-3)).toEqual(waiting.map((id) => [id, 'pass']));
+  expect(calls()).toMatchObject([{ command: 'INSERT orders', role: 'write', write: 'once' }]);
+});
+
+test('a call that is cut before it is served never arrives, also when it is sent again', () => {
+  const { events, settled, query, decide } = connect();
+  const id = query('DELETE FROM orders');
+  decide('cut-before');
+  expect([settled.get(id), settled.get(query('DELETE FROM orders', { isRetransmitted: true }))]).toEqual([
+    'cut',
+    'refuse',
+  ]);
+  expect(events.at(-1)?.type).toBe('ended');
+});
+
+test('a call that is cut after it is served arrives, and its response does not', () => {
+  const { settled, send, query, decide } = connect();
+  const id = query('DELETE FROM orders');
+  decide('cut-after');
+  expect([id, send('callee', DONE), send('callee', 'more')].map((one) => settled.get(one))).toEqual([
+    'pass',
+    'close',
+    'refuse',
+  ]);
+});
+
+test('calls that differ only in their values have one name, also in a loop', () => {
+  const { send, query, calls, decide } = connect();
+  for (const sql of ["INSERT INTO a VALUES ('x')", "INSERT INTO a VALUES ('y')", "INSERT INTO b VALUES ('x')"]) {
+    query(sql);
+    decide('pass');
+    send('callee', DONE);
+  }
+  const [first, second, other] = calls().map(({ name }) => name);
+  expect([second === first, other === first]).toEqual([true, false]);
+});
+
+test('closing the gate lets a held call pass', () => {
+  const { gate, settled, query } = connect();
+  const id = query('DELETE FROM orders');
+  gate.close();
+  expect(settled.get(id)).toBe('pass');
+});

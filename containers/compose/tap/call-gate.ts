@@ -1,0 +1,136 @@
+/** Follows the calls that a container receives, and holds each write until its verdict (protocol/call-gate.ts). Pure. */
+import type { GatedCall, GateEvent, GateVerdict } from '../../shared/protocol/call-gate.ts';
+import { AGAIN, type Position } from './call-positions.ts';
+import { CallTrackers, type CallTracker } from './call-tracker.ts';
+import { connectionKeyOf } from './faults-core.ts';
+import type { HeldPacket } from './packet-queue.ts';
+import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
+import { hashOf, writeOf } from './writes.ts';
+
+/** A packet in the kernel's queue, with a copy of its bytes. */
+export type Queued = Pick<HeldPacket, 'id' | 'isOutgoing' | 'bytes'>;
+/** `refuse` resets the packet's sender. `cut` also resets its receiver, and `close` ends the receiver's stream. */
+export type GateAction = 'pass' | 'refuse' | 'cut' | 'close';
+export type GatePorts = {
+  emit(event: GateEvent): void;
+  settle(packet: Queued, action: GateAction): void;
+  nowMs(): number;
+};
+
+type Connection = {
+  tracker: CallTracker;
+  /** The calls without a response. */
+  open: number[];
+  /** The packet of the call that awaits its verdict, and what the caller has sent since, in order. */
+  held: Queued[];
+  cutsResponse: boolean;
+};
+
+export class CallGate {
+  readonly #ports: GatePorts;
+  readonly #salt: string;
+  readonly #trackers = new CallTrackers();
+  readonly #connections = new WeakMap<CallTracker, Connection>();
+  /** By the id of the held call. */
+  readonly #undecided = new Map<number, Connection>();
+  readonly #packet = new Packet();
+  #lastId = 0;
+
+  constructor(ports: GatePorts, salt: string) {
+    [this.#ports, this.#salt] = [ports, salt];
+  }
+
+  /** Takes a packet of a connection that the container has accepted, and settles it now or after a verdict. */
+  add(queued: Queued): void {
+    const packet = this.#packet;
+    const { bytes, isOutgoing } = queued;
+    if (!packet.read(bytes, 0, bytes.length, isOutgoing, false) || packet.transport !== TCP)
+      return this.#ports.settle(queued, 'pass');
+    const connection = this.#connectionOf(packet);
+    const closes = (packet.flags & (FIN | RST)) !== 0;
+    const hasContent = packet.payloadBytes > 0 || closes;
+    // This includes retransmissions, which would otherwise overtake the held packet.
+    if (!isOutgoing && hasContent && connection.held.length > 0) return void connection.held.push(queued);
+    const action = isOutgoing ? this.#addResponse(connection, packet) : this.#addRequest(connection, packet, queued);
+    if (closes) this.#endCalls(connection);
+    if (action !== 'hold') this.#ports.settle(queued, action);
+  }
+
+  decide(id: number, verdict: GateVerdict): void {
+    const connection = this.#undecided.get(id);
+    const [first, ...later] = connection?.held.splice(0) ?? [];
+    if (connection === undefined || first === undefined) return;
+    this.#undecided.delete(id);
+    connection.cutsResponse ||= verdict === 'cut-after';
+    if (verdict === 'cut-before') connection.tracker.state = 'unserved';
+    this.#ports.settle(first, verdict === 'cut-before' ? 'cut' : 'pass');
+    if (verdict === 'cut-before') this.#endCalls(connection);
+    for (const packet of later) this.add(packet);
+  }
+
+  /** Lets every held call pass. */
+  close(): void {
+    for (const id of this.#undecided.keys()) this.decide(id, 'pass');
+  }
+
+  #connectionOf(packet: Packet): Connection {
+    const tracker = this.#trackers.of(packet, connectionKeyOf(packet), !packet.isOutgoing, this.#ports.nowMs());
+    const connection = this.#connections.get(tracker) ?? { tracker, open: [], held: [], cutsResponse: false };
+    this.#connections.set(tracker, connection);
+    return connection;
+  }
+
+  #addRequest(connection: Connection, packet: Packet, queued: Queued): 'pass' | 'refuse' | 'hold' {
+    const { tracker } = connection;
+    if ((packet.flags & (RST | SYN)) !== 0) return 'pass';
+    if (tracker.state === 'unserved') return 'refuse';
+    if (packet.payloadBytes === 0 || tracker.state !== 'intact') return 'pass';
+    const position = tracker.readRequest(packet, this.#ports.nowMs());
+    if (position === null) return 'pass';
+    const call = this.#describe(tracker, packet, position);
+    if (call.response !== 'none') connection.open.push(call.id);
+    this.#ports.emit({ type: 'call', call });
+    if (call.role !== 'write') return 'pass';
+    connection.held.push(queued);
+    this.#undecided.set(call.id, connection);
+    return 'hold';
+  }
+
+  #addResponse(connection: Connection, packet: Packet): GateAction {
+    const { tracker } = connection;
+    // This includes the FIN that takes a response's place.
+    if (packet.payloadBytes === 0) return 'pass';
+    if (tracker.state !== 'intact') return 'refuse';
+    if (tracker.readResponse(packet) === null) return 'pass';
+    this.#endCalls(connection);
+    if (!connection.cutsResponse) return 'pass';
+    tracker.state = 'broken';
+    return 'close';
+  }
+
+  #endCalls({ open }: Connection): void {
+    for (const id of open.splice(0)) this.#ports.emit({ type: 'ended', id });
+  }
+
+  #describe({ protocol, decoded, isAwaiting }: CallTracker, packet: Packet, position: Position): GatedCall {
+    const commands = decoded?.commands ?? [];
+    const writes = commands.map((_, index) => decoded && writeOf(protocol, decoded, index));
+    // A segment may hold several commands, as in `BEGIN; INSERT …`.
+    const index = writes.some(Boolean) ? writes.findIndex(Boolean) : commands.length - 1;
+    const write = writes[index];
+    const content = write === 'once' ? decoded?.contentOf?.(index) : null;
+    return {
+      id: (this.#lastId += 1),
+      peer: packet.addressText(packet.peer),
+      callerPort: packet.peerPort,
+      port: packet.localPort,
+      protocol,
+      name: hashOf(this.#salt, [position.role, position.name.replace(AGAIN, '')]),
+      command: commands[index] ?? null,
+      role: position.role,
+      response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
+      ...(write && { write }),
+      ...(content && { hash: hashOf(this.#salt, content) }),
+    };
+  }
+}

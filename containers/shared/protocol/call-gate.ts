@@ -1,0 +1,37 @@
+/**
+ * A tap's gate reports every call that its container receives, and holds each write until the panel decides on it. The
+ * sandbox uses it to cut or delay one particular call.
+ */
+import type { TapProtocol, TapWrite } from './tap.ts';
+
+/** Calls from the addresses in `except` bypass the gate. It needs at least one address of each IP version in use. */
+export type GateScope = { except: readonly string[] };
+
+export type GatedCall = {
+  id: number;
+  /** The caller's address and source port, which identify the connection. */
+  peer: string;
+  callerPort: number;
+  port: number;
+  protocol: TapProtocol;
+  /** A digest that is equal for calls that differ only in their values. */
+  name: string;
+  /** Such as `INSERT orders`; null if the protocol or the statement is unknown. */
+  command: string | null;
+  /** `write` is every call that is not plainly something else. Only those wait for a verdict. */
+  role: 'login' | 'setup' | 'read' | 'begin' | 'write';
+  /** `blocking`: the response may take arbitrarily long, as from an empty queue. */
+  response: 'prompt' | 'blocking' | 'none';
+  write?: TapWrite;
+  /** A salted hash of the content of a `once` write. */
+  hash?: string;
+};
+
+/** A call has `ended` when its response begins, or its connection closes. */
+export type GateEvent = { type: 'call'; call: GatedCall } | { type: 'ended'; id: number };
+
+/**
+ * `cut-before` resets the connection in place of the call. `cut-after` closes it in place of the response, as a proxy or a
+ * restarting server does. Several clients retry after that, but not after a reset.
+ */
+export type GateVerdict = 'pass' | 'cut-before' | 'cut-after';
