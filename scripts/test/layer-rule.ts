@@ -22,6 +22,7 @@ const LAYERS: Record<string, string[]> = {
     'logs',
     'audit',
     'races',
+    'experiments',
     'advice',
     'claims',
     'texts',

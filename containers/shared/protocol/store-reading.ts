@@ -63,3 +63,6 @@ export type ReadingCalls = {
   /** Reads marks and numbers from a primary. */
   read: [ReadRequest, ({ status: 'read' } & ServerReading) | ReadFailure];
 };
+
+/** Whether a name is that of a key, such as `user_id`. Many schemas do not declare their foreign keys. */
+export const isKeyName = (name: string): boolean => /(^|_)id$/i.test(name) || /[a-z]I[dD]$/.test(name);

@@ -72,5 +72,4 @@ export function explain(reader: Pick<StoreReader, 'translate'>, thrown: unknown)
 /** Whether small changes of the sum are still visible. */
 export const isExact = (sum: number): boolean => Math.abs(sum) <= Number.MAX_SAFE_INTEGER;
 
-/** Whether a name is that of a key, such as `user_id`. Many schemas do not declare their foreign keys. */
-export const isKeyName = (name: string): boolean => /(^|_)id$/i.test(name) || /[a-z]I[dD]$/.test(name);
+export { isKeyName } from '../../../shared/protocol/store-reading.ts';

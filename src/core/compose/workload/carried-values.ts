@@ -141,3 +141,21 @@ export function templateOf(
     carried,
   };
 }
+
+/** The request with the values of other responses. Null if one of them lacks its value. */
+export function fillTemplate(
+  { captured, carried }: Template,
+  responseOf: (source: Noted) => Captured['response'],
+): Captured | null {
+  const values = carried.map(({ source, path }) =>
+    valuesIn(responseOf(source)).find((one) => one.path.join() === path.join()),
+  );
+  if (values.includes(undefined)) return null;
+  const fill = (text: string): string =>
+    carried.reduce(
+      (all, one, index) => all.replaceAll(one.placeholder, () => one.encode(values[index]?.value ?? '')),
+      text,
+    );
+  const headers = captured.headers.map(([name, value]): [string, string] => [name, fill(value)]);
+  return { ...captured, target: fill(captured.target), body: fill(captured.body), headers };
+}

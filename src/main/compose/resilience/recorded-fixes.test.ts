@@ -12,6 +12,7 @@ import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
 import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
 import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
 import { reportJson } from '#core/compose/resilience/formats/report-json.ts';
+import { findingsOf } from '#core/compose/resilience/result/findings.ts';
 import { checkOptions } from '#core/compose/resilience/formats/finding-rows.ts';
 import { fixLine, reportText, retestLines } from '#core/compose/resilience/formats/report-text.ts';
 import { checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
@@ -49,7 +50,7 @@ describe('a leak that showed only after an earlier fault had grown the pool', ()
   };
 
   test('is checked with both faults', () => {
-    expect(checkOptions(leak, weaknessesOf(leak))).toBe('--only "api -> db" --faults hung,refused');
+    expect(checkOptions(leak, findingsOf(leak))).toBe('--only "api -> db" --faults hung,refused');
   });
 
   test('is not fixed by a run without that fault, which every form of the report says', () => {

@@ -17,15 +17,17 @@ import {
   type ServiceEdge,
 } from '../edge.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
+import { FAULT_NAMES, type AnyFault, type FaultName } from '../recording/events.ts';
 import { entrySchema, findRegression, raceOf, toEntry, type BaselineEntry } from './baseline-entry.ts';
 import type { Cell, Weakness } from '../claims/cell.ts';
-import { cellsOf, sortRetested, whyNotFixed, type Fix, type Unconfirmed } from '../result/comparison.ts';
+import { cellsOf, sortRetested, whyNotFixed } from '../result/comparison.ts';
+import type { Fix, Unconfirmed } from '../result/fix.ts';
 import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
 import { changedDestinations, pinnedDestination } from '../audit/pinned.ts';
 import { destinationsOf, destinationsToPin } from '../audit/summary.ts';
 import { READS_BODIES, REVISION, revisionOf, unknownTo } from './revisions.ts';
+import { compareWrites, writeEntries, writeEntriesOf } from './write-entries.ts';
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
 /** `services` is missing in the baselines of earlier releases, which know only the first faults and weak spots. */
@@ -38,6 +40,8 @@ const baselineFile = z.object({
   requests: z.array(z.string()).optional(),
   /** Where the audited writes landed. */
   destinations: z.array(pinnedDestination).optional(),
+  /** Set if it was written in a sandbox. */
+  writes: writeEntries.optional(),
 });
 export type Baseline = z.infer<typeof baselineFile>;
 
@@ -64,6 +68,7 @@ function baselineOf(report: ResilienceReport): Baseline {
     ...(report.services && { services: sectionOf(true) }),
     requests: (report.requests ?? []).map(({ request }) => request).toSorted(),
     ...(report.audit && { destinations: destinationsToPin(report.audit) }),
+    ...(report.writes && { writes: writeEntriesOf(report.writes) }),
   };
 }
 
@@ -99,7 +104,7 @@ export function readBaseline(bytes: Uint8Array, file: string): Baseline {
  * One check (one fault on one connection) that differs from the baseline. `edge` names the connection with its port,
  * and `said` describes the difference.
  */
-export type BaselineDifference = { edge: string; fault: FaultName; said: ResilienceMessage };
+export type BaselineDifference = { edge: string; fault: AnyFault; said: ResilienceMessage };
 
 export type BaselineComparison = {
   /** Number of checks that have a verdict in both the baseline and the report. */
@@ -215,12 +220,14 @@ function compareDestinations(
 
 export function compareWithBaseline(baseline: Baseline, report: ResilienceReport): BaselineComparison {
   const revision = revisionOf(baseline);
+  const [writes, destinations] = [compareWrites(baseline.writes, report), compareDestinations(baseline, report)];
+  const { fixed, unconfirmed } = retestBaseline(baseline, report);
   const result: BaselineComparison = {
-    compared: 0,
-    ...compareDestinations(baseline, report),
-    excluded: 0,
-    added: [],
-    ...retestBaseline(baseline, report),
+    ...writes,
+    worse: [...writes.worse, ...destinations.worse],
+    notCompared: [...writes.notCompared, ...destinations.notCompared],
+    fixed: [...writes.fixed, ...fixed],
+    unconfirmed: [...writes.unconfirmed, ...unconfirmed],
     isOutdated: false,
   };
   const saved = Object.entries({ ...baseline.connections, ...baseline.services });

@@ -1,9 +1,10 @@
 /** The labelled rows of a finding in English, which the terminal, Markdown and HTML share. Pure. */
 import { inEnglish } from '../../../shared/texts.ts';
 import { isService } from '../edge.ts';
+import { differenceRows } from '../experiments/difference-rows.ts';
 import type { LogLine, LogTexts } from '../logs/circumstances.ts';
 import { culpritOf } from '../result/causes.ts';
-import { checksToRepeat, type WeakSpot } from '../result/comparison.ts';
+import { checksToRepeat } from '../result/comparison.ts';
 import type { Finding, ServiceSetting } from '../result/finding.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
@@ -18,9 +19,10 @@ export type RowOptions = {
   /** Paths in this folder, whose name ends with a separator, are shown relative to it. */
   folder?: string;
 };
-type Row = { label: 'Seen' | 'When' | 'Log' | 'Fix'; texts: string[] };
+type Row = { label: 'Seen' | 'Rows' | 'When' | 'Log' | 'Fix'; texts: string[] };
 
 const NAMES_MAX = 2;
+const ROWS_MAX = 3;
 
 export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const { seen, when, logNotes, fix, settings, moreSettings } = finding;
@@ -29,6 +31,7 @@ export function findingRows(finding: Finding, options: RowOptions): Row[] {
   const notes = logNotes.filter(({ text }) => !isBrief || text !== 'resilience.log.nothing');
   const rows: Row[] = [
     { label: 'Seen', texts: seen.map((one) => `${englishText(one)}.`) },
+    { label: 'Rows', texts: rowTexts(finding, options) },
     { label: 'When', texts: [`${isBrief ? briefWhen(finding) : joinMessages(when)}.`] },
     { label: 'Log', texts: [...logTexts(finding, options), ...notes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...(isBrief ? [] : ignoreOffer(finding))].join(' '), ...advice] },
@@ -38,8 +41,16 @@ export function findingRows(finding: Finding, options: RowOptions): Row[] {
     .map(({ label, texts }) => ({ label, texts: isBrief && label !== 'Fix' ? texts.slice(0, 1) : texts }));
 }
 
+function rowTexts({ writes }: Finding, { outputs, isVerbose }: RowOptions): string[] {
+  const texts = differenceRows(writes?.differences ?? [], writes?.runMs ?? 0, outputs).map(
+    ({ subject, expected, seen }) => `${subject}: ${englishText(seen)}, expected ${englishText(expected)}`,
+  );
+  return [...new Set(texts)].slice(0, isVerbose ? undefined : ROWS_MAX);
+}
+
 /** The most precise circumstance, and the number of other faults. The Check command names them all. */
-function briefWhen({ when }: Finding): string {
+function briefWhen({ when, writes }: Finding): string {
+  if (writes) return joinMessages(when);
   const first = when.slice(0, 1).map(({ text, values = {} }) => {
     const names = String(values['names']).split(', ');
     const shown = names.length > NAMES_MAX ? `${names[0]} and ${names.length - 1} others` : names.join(', ');
@@ -67,21 +78,34 @@ function settingText(advice: ServiceSetting, { isVerbose, isBrief }: RowOptions)
 }
 
 /** Only the user knows whether a place is a mere log. That is no option if all places are wrong. */
-export function ignoreOffer({ weaknesses }: Finding): string[] {
+export function ignoreOffer({ weaknesses, writes }: Finding): string[] {
+  if (writes) return writes.isShared ? ignoreOptions(writes.places.map((place) => place.replace(/^[^:]*: /, ''))) : [];
   const { destinations = [], totals = [] } = weaknesses[0]?.proof ?? {};
   const all = [...destinations, ...totals];
   const named = new Set(String(weaknesses[0]?.said.values?.['places']).split(', '));
   const wrong = all.filter(({ store, name }) => named.has(`${store}: ${name}`));
   const hasOther = (destinations.length > 0 ? destinations : totals).some((place) => !wrong.includes(place));
+  return hasOther ? ignoreOptions(wrong.map(({ name }) => name)) : [];
+}
+
+function ignoreOptions(names: readonly string[]): string[] {
   // A name comes from the store, and must not reach a shell with special characters.
-  if (wrong.length === 0 || !hasOther || wrong.some(({ name }) => /[^\w.:* -]/.test(name))) return [];
-  const options = wrong.map(({ name }) => `--ignore-destination ${/^[\w.]+$/.test(name) ? name : `"${name}"`}`);
+  if (names.length === 0 || names.some((name) => /[^\w.:* -]/.test(name))) return [];
+  const options = names.map((name) => `--ignore-destination ${/^[\w.]+$/.test(name) ? name : `"${name}"`}`);
   return [`If that data is expendable: ${options.join(' ')}`];
 }
 
-/** The options that repeat what led to these weak spots. Double quotes work in every shell. */
-export function checkOptions(report: ResilienceReport, weakSpots: readonly WeakSpot[]): string {
-  const { edges, faults } = checksToRepeat(report, weakSpots);
+/** The options that repeat what led to these findings. Double quotes work in every shell. */
+export function checkOptions(report: ResilienceReport, findings: readonly Finding[]): string {
+  const [{ writes } = {}] = findings;
+  // A path comes from the application, and must not reach a shell with special characters.
+  const optionFor = (request: string): string =>
+    `--write "${request.replace(/ \(\d+\)$/, '').replaceAll(/["$`\\!%]/g, '*')}"`;
+  if (writes) return `${[...new Set(writes.requests.map(optionFor))].join(' ')} --faults ${writes.faults.join(',')}`;
+  const { edges, faults } = checksToRepeat(
+    report,
+    findings.flatMap(({ weaknesses }) => weaknesses),
+  );
   const only = new Set(edges.map((edge) => `--only ${isService(edge) ? edge.from : `"${edge.from} -> ${edge.to}"`}`));
   return `${[...only].join(' ')} --faults ${faults.join(',')}`;
 }

@@ -17,6 +17,7 @@ import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
 import { findingsOf } from '../result/findings.ts';
 import { retestLines } from './report-text.ts';
+import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
 import { connectionFaultsOf, faultsOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
@@ -43,6 +44,7 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
   const connections = rows.map((row) => ({ label: edgeLabel(report, row), cells: row.cells }));
   const callers = services.map(({ service, cells }) => ({ label: service, cells }));
   const responses = requests.map(({ request, status }) => [request, String(status ?? 'no response')]);
+  const [head, ...writes] = writeTable(report);
   return htmlPage(title, [
     STYLE,
     `<h1>${escapeText(title)}</h1>`,
@@ -51,6 +53,12 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
     ...remarks,
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
+    head === undefined
+      ? ''
+      : section(
+          'Writes',
+          [table(head, writes, false), ...[WRITE_LEGEND, ...writeCheckLines(report)].map(paragraph)].join(''),
+        ),
     section(
       'Checks',
       matrix('Connection', connectionFaultsOf(rows), connections) +
@@ -71,7 +79,7 @@ function findingHtml(report: ResilienceReport, finding: Finding, number: number,
       ? ''
       : `<details${index === 0 ? ' open' : ''}><summary>${summary}</summary>${content}</details>`;
   });
-  const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, weaknesses)}`)}</code></p>`;
+  const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, [finding])}`)}</code></p>`;
   return section(
     `${number}. ${englishText(title)}${isToReview ? ' (to review)' : ''}`,
     [...rows, ...evidence, check].join(''),

@@ -1,6 +1,10 @@
 /** The `--json` form of a report, with its messages rendered in English. Pure. */
 import { settingsFor } from '../advice/settings.ts';
 import { isService, serviceSubject, type ServiceEdge } from '../edge.ts';
+import { differenceRows } from '../experiments/difference-rows.ts';
+import type { WriteRow } from '../experiments/write-row.ts';
+import type { Finding } from '../result/finding.ts';
+import { writeCellText } from './write-table.ts';
 import { message } from '../message.ts';
 import { describeCell, type Cell } from '../claims/cell.ts';
 import { fixesOf, unconfirmedIn } from '../result/comparison.ts';
@@ -30,8 +34,36 @@ function cellJson(report: ResilienceReport, edge: ServiceEdge, cell: Cell) {
   };
 }
 
+function writeJson({ request, changes, cells, reason }: WriteRow) {
+  return {
+    request,
+    changes,
+    states: Object.fromEntries(cells.map(({ fault, state }) => [fault, state])),
+    ...(reason && { reason: englishText(reason) }),
+    cells: cells.map((cell) => ({
+      fault: cell.fault,
+      state: cell.state,
+      text: writeCellText(cell),
+      weaknesses: cell.weaknesses.map(({ kind, places, said, when }) => ({
+        kind,
+        places,
+        sentence: englishText(said),
+        when: englishText(when),
+      })),
+    })),
+  };
+}
+
+const rowsJson = ({ differences, runMs }: NonNullable<Finding['writes']>) =>
+  differenceRows(differences, runMs).map(({ subject, expected, seen }) => ({
+    subject,
+    expected: englishText(expected),
+    seen: englishText(seen),
+  }));
+
 export function reportJson(report: ResilienceReport) {
-  const { rows, services = [], notes, untested = [] } = report;
+  const { rows, services = [], notes, untested = [], writes, sandbox } = report;
+  const findings = findingsOf(report);
   return {
     ...report,
     summary: summaryOf(report),
@@ -42,31 +74,50 @@ export function reportJson(report: ResilienceReport) {
       ...row,
       cells: row.cells.map((cell) => cellJson(report, serviceSubject(row.service), cell)),
     })),
+    ...(sandbox && {
+      sandbox: { faults: sandbox.faults, experiments: sandbox.experiments },
+      writes: writes?.map(writeJson),
+    }),
     notes: notes.map(englishText),
     fixed: fixesOf(report).map(fixLine),
     unconfirmed: unconfirmedIn(report).map(unconfirmedLine),
-    findings: findingsOf(report).map(({ kind, isToReview, weaknesses, when, log, fix }) => ({
+    findings: findings.map(({ kind, isToReview, weaknesses, writes: of, when, log, fix }) => ({
       kind,
       isToReview,
-      weaknesses: weaknesses.map((one) => ({ edge: one.edge, kind: one.kind })),
+      weaknesses: of ? [{ edge: of.edge, kind }] : weaknesses.map((one) => ({ edge: one.edge, kind: one.kind })),
+      ...(of && { writes: of.requests, rows: rowsJson(of) }),
       when: joinMessages(when),
       log: log.flatMap(({ service, source, code }) => (source || code ? { service, source, code } : [])),
       errorCodes: [...new Set(weaknesses.flatMap(({ circumstances }) => circumstances?.codes ?? []))],
       fix: fix.map(englishText).join(' '),
     })),
-    weaknesses: weaknessesOf(report).map((weakness) => {
-      const { edge, fault, kind, said, remedy, evidence, race } = weakness;
-      const subject = { edge, ...(isService(edge) && { service: edge.from }) };
-      return {
-        ...subject,
-        fault,
-        kind,
-        sentence: englishText(said),
-        remedy: englishText(remedy),
-        settings: settingsFor(report, weakness),
-        evidence,
-        ...(race && { race }),
-      };
-    }),
+    weaknesses: [
+      ...findings.flatMap(({ kind, seen, fix, writes: of }) =>
+        of
+          ? {
+              edge: of.edge,
+              fault: of.faults[0],
+              kind,
+              sentence: joinMessages(seen),
+              remedy: joinMessages(fix),
+              settings: [],
+            }
+          : [],
+      ),
+      ...weaknessesOf(report).map((weakness) => {
+        const { edge, fault, kind, said, remedy, evidence, race } = weakness;
+        const subject = { edge, ...(isService(edge) && { service: edge.from }) };
+        return {
+          ...subject,
+          fault,
+          kind,
+          sentence: englishText(said),
+          remedy: englishText(remedy),
+          settings: settingsFor(report, weakness),
+          evidence,
+          ...(race && { race }),
+        };
+      }),
+    ],
   };
 }

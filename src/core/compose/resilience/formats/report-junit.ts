@@ -6,6 +6,9 @@ import { escapeText } from '../../../shared/html-page.ts';
 import { describeCell, isInconclusive } from '../claims/cell.ts';
 import { edgeLabel, headlineOf } from '../result/coverage.ts';
 import { isAbout, type Gate } from '../baseline/gate.ts';
+import type { BaselineDifference } from '../baseline/baseline.ts';
+import { hasVerdict } from '../baseline/write-entries.ts';
+import { writeCellText } from './write-table.ts';
 import { checksOf } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
@@ -30,6 +33,15 @@ function casesOf({ report, outcome, comparison, remarks }: Gate): Case[] {
       text: joinMessages([...regressions, ...seen]),
     };
   });
+  const writes = (report.writes ?? []).flatMap(({ request: subject, cells, reason }): Case[] => [
+    ...(reason ? [{ subject, name: 'write', result: 'skipped' as const, text: englishText(reason) }] : []),
+    ...cells.flatMap((cell): Case | [] => {
+      const isAboutCell = ({ edge, fault }: BaselineDifference): boolean => edge === subject && fault === cell.fault;
+      if (notCompared.some(isAboutCell)) return [];
+      const result = worse.some(isAboutCell) ? 'failure' : hasVerdict(cell) ? 'passed' : 'skipped';
+      return { subject, name: cell.fault, result, text: writeCellText(cell) };
+    }),
+  ]);
   const missing = notCompared.map(({ edge, fault, said }): Case => ({
     subject: edge,
     name: fault,
@@ -37,7 +49,7 @@ function casesOf({ report, outcome, comparison, remarks }: Gate): Case[] {
     text: englishText(said),
   }));
   const text = [`${headlineOf(report)}.`, ...remarks, ...report.notes.map((note) => `${englishText(note)}.`)].join(' ');
-  return [{ subject: report.project, name: 'run', result: RESULTS[outcome], text }, ...checks, ...missing];
+  return [{ subject: report.project, name: 'run', result: RESULTS[outcome], text }, ...writes, ...checks, ...missing];
 }
 
 function caseXml({ subject, name, result, text }: Case): string {

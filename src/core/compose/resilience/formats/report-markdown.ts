@@ -6,8 +6,10 @@ import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../r
 import { newKindsIn, sortWeakSpots, type Gate } from '../baseline/gate.ts';
 import { checkOptions, findingRows } from './finding-rows.ts';
 import type { Finding } from '../result/finding.ts';
-import { findingsOf } from '../result/findings.ts';
+import { trafficFindingsOf } from '../result/findings.ts';
 import { checksOf } from '../result/report.ts';
+import { writeFindingsOf } from '../result/write-findings.ts';
+import { writeCheckLines, writeTable } from './write-table.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
 const OUTCOMES: Record<Gate['outcome'], string> = { done: 'passed', failed: 'failed', inconclusive: 'inconclusive' };
@@ -30,6 +32,11 @@ const plain = (text: string): string =>
 const item = (text: string): string => `- ${plain(text)}`;
 const section = (title: string, items: readonly string[]): string[] =>
   items.length === 0 ? [] : [`### ${title}`, items.join('\n')];
+const tableLines = (rows: readonly string[][]): string[] =>
+  rows.flatMap((row, index) => [
+    `| ${row.map(plain).join(' | ')} |`,
+    ...(index === 0 ? [`|${' --- |'.repeat(row.length)}`] : []),
+  ]);
 const differenceItem = ({ edge, fault, said }: BaselineDifference): string =>
   item(`${edge}, ${fault}: ${englishText(said)}.`);
 
@@ -37,11 +44,19 @@ const differenceItem = ({ edge, fault, said }: BaselineDifference): string =>
 export function reportMarkdown(gate: Gate, command: string): string {
   const { report, outcome, comparison, remarks } = gate;
   const { added, known } = sortWeakSpots(gate);
+  const differences = [...(comparison?.worse ?? []), ...(comparison?.added ?? [])].filter(
+    (one) => newKindsIn(one).length > 0,
+  );
+  const { addedWrites = [], knownWrites = [] } = Object.groupBy(writeFindingsOf(report.writes), ({ writes }) =>
+    comparison === null || differences.some(({ edge }) => writes?.requests.includes(edge))
+      ? 'addedWrites'
+      : 'knownWrites',
+  );
   const seen = ({ title, seen: sentences, isToReview }: Finding): string =>
     `- **${plain(englishText(title))}**${isToReview ? ' (to review)' : ''}: ${plain(joinMessages(sentences))}.`;
   const advised = (finding: Finding): string => {
     const rows = findingRows(finding, { isVerbose: true }).filter(({ label }) => label !== 'Seen');
-    const check = code(`${command} ${checkOptions(report, finding.weaknesses)}`);
+    const check = code(`${command} ${checkOptions(report, [finding])}`);
     const details = rows.map(({ label, texts }) => `  - ${label}: ${plain(texts.join(label === 'Log' ? '; ' : ' '))}`);
     return [seen(finding), ...details, `  - Check: ${check}`].join('\n');
   };
@@ -56,12 +71,16 @@ export function reportMarkdown(gate: Gate, command: string): string {
   const blocks = [
     `## Resilience of ${plain(report.project)}: ${OUTCOMES[outcome]}`,
     plain([`${headlineOf(report)}.`, ...remarks].join(' ')),
-    ...section(comparison === null ? 'Weak spots' : 'New weak spots', findingsOf(report, added).map(advised)),
+    ...section(
+      comparison === null ? 'Weak spots' : 'New weak spots',
+      [...addedWrites, ...trafficFindingsOf(report, added)].map(advised),
+    ),
     ...section('Worse than the baseline', otherwiseWorse.map(differenceItem)),
     ...section('Fixed', fixed),
-    ...section('Known weak spots', findingsOf(report, known).map(seen)),
+    ...section('Known weak spots', [...knownWrites, ...trafficFindingsOf(report, known)].map(seen)),
+    ...section('Writes', tableLines(writeTable(report))),
     ...section('Not compared', (comparison?.notCompared ?? []).map(differenceItem)),
-    ...section('Inconclusive', inconclusive),
+    ...section('Inconclusive', [...writeCheckLines(report).map((line) => item(`${line}.`)), ...inconclusive]),
     ...section(
       'Notes',
       notes.map((note) => item(`${note}.`)),

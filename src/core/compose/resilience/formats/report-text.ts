@@ -3,7 +3,8 @@ import { edgeText } from '../edge.ts';
 import { isEvaluated, isFailing } from '../facts/operations.ts';
 import { requestLines } from '../facts/preflight.ts';
 import { describeCell, isInconclusive, type Cell, type CellState } from '../claims/cell.ts';
-import { fixesOf, unconfirmedIn, type Fix, type Unconfirmed } from '../result/comparison.ts';
+import { fixesOf, unconfirmedIn } from '../result/comparison.ts';
+import type { Fix, Unconfirmed } from '../result/fix.ts';
 import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
 import { raceLines } from '../races/proof-lines.ts';
 import type { Finding } from '../result/finding.ts';
@@ -12,6 +13,7 @@ import { checksOf, resultsWithout, type ResilienceReport } from '../result/repor
 import { englishText, joinMessages } from '../texts/texts.ts';
 import { GAP } from './credentials.ts';
 import { checkOptions, findingRows, ignoreOffer, logTexts, type RowOptions } from './finding-rows.ts';
+import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
 
 export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
 const LEGEND = '✓ fine  ~ slower  ✗ fails (expected)  ! weak spot  ? inconclusive';
@@ -42,6 +44,7 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
     retestLines(report),
     [`${headlineOf(report)}.`],
     ...fittedFindings(report, options),
+    writeLines(report, options),
     options.isVerbose && report.requests?.length ? ['Requests', ...requestLines(report)] : [],
     dependencyLines(report, options.width),
     checkLines.length === 0 ? [] : options.isVerbose ? [...checkLines, '', LEGEND] : ['Inconclusive', ...checkLines],
@@ -52,6 +55,19 @@ export function reportText(report: ResilienceReport, options: TextOptions): stri
     ].map((line) => wrap('', `${line}.`, options.width, 2)),
   ];
   return joinSections(sections);
+}
+
+function writeLines(report: ResilienceReport, { width, isVerbose }: TextOptions): string[] {
+  const table = writeTable(report);
+  const widths = table[0]?.map((_, column) => Math.max(...table.map((row) => row[column]?.length ?? 0))) ?? [];
+  const rows = table.map((row) =>
+    row
+      .map((text, column) => text.padEnd(widths[column] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  );
+  const checks = writeCheckLines(report, isVerbose).map((line) => wrap('', `${line}.`, width, 2));
+  return rows.length === 0 ? [] : [...rows, WRITE_LEGEND, ...(checks.length === 0 ? [] : ['', ...checks])];
 }
 
 const joinSections = (sections: readonly string[][]): string =>
@@ -97,11 +113,7 @@ function findingSections(report: ResilienceReport, findings: readonly Finding[],
   const { width, isVerbose, command = 'orrery resilience .' } = options;
   const { certain = [], toReview = [] } = Object.groupBy(findings, (one) => (one.isToReview ? 'toReview' : 'certain'));
   // The command is not wrapped, so that it can be pasted.
-  const check = (...some: Finding[]): string =>
-    `   Check: ${command} ${checkOptions(
-      report,
-      some.flatMap(({ weaknesses }) => weaknesses),
-    )}`;
+  const check = (...some: Finding[]): string => `   Check: ${command} ${checkOptions(report, some)}`;
   const full = (finding: Finding): string[] => [
     `${findings.indexOf(finding) + 1}. ${englishText(finding.title)} (docs/weak-spots.md#${finding.kind})`,
     ...rowLines(finding, options),

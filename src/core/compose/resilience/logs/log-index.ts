@@ -2,6 +2,7 @@
 import type { EventOf } from '../recording/events.ts';
 import type { LogPattern } from '../recording/log-events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
+import type { LogLine } from './circumstances.ts';
 
 export type Logged = { pattern: LogPattern; service: string; atMs: number };
 
@@ -22,6 +23,13 @@ const LEVELS = ['info', 'warning', 'error'];
 
 /** Patterns are numbered within a run, and a report can hold the results of several. */
 export const logKey = (runStartMs: number, id: number): string => `${runStartMs}.${id}`;
+
+/** Its time counts from `startMs`. */
+export function logLineOf({ service, atMs, pattern }: Logged, runStartMs: number, startMs: number): LogLine {
+  const { id, source, library, code } = pattern;
+  const origin = { ...(source && { source }), ...(library && { library }), ...(code && { code }) };
+  return { key: logKey(runStartMs, id), service, atMs: Math.round(atMs - startMs), ...origin };
+}
 
 const contains = ({ startMs, endMs }: TimeRange, atMs: number): boolean => atMs >= startMs && atMs <= endMs;
 

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { TapOutcome, TapProtocol } from '#protocol/tap.ts';
 import type { ResilienceMessage } from '../message.ts';
+import { experimentFields, sandboxFields, WRITE_FAULTS, type WriteFault } from './experiment-events.ts';
 import { loggedFields } from './log-events.ts';
 import { roundFields } from './round-events.ts';
 import { rowStateFields } from './row-states.ts';
@@ -17,6 +18,8 @@ export const SERVICE_FAULTS = ['stop', 'start', 'kill'] as const;
 /** `twice` is checked only on the connections that store an audited write. */
 export const FAULT_NAMES = [...CONNECTION_FAULTS, ...SERVICE_FAULTS, 'twice'] as const;
 export type FaultName = (typeof FAULT_NAMES)[number];
+/** Only a sandbox has `pair`. */
+export type AnyFault = FaultName | WriteFault;
 
 /**
  * - `down`: it had exited. `weak-spot`: a check showed that it does not recover by itself.
@@ -194,6 +197,13 @@ export const recordedEvent = z.discriminatedUnion('type', [
   }),
   event('logged', loggedFields),
   event('round', roundFields),
+  /** The experiments of a sandbox begin. They have an `ended` of their own, after which a run under traffic may follow. */
+  event('sandbox', sandboxFields),
+  event('experiment', experimentFields),
+  /** A further write, or a further state, made of a learned write with the ids of other records. */
+  event('write-derived', { write: z.number(), of: z.number() }),
+  event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
+  event('write-untested', { write: z.number(), reason: note }),
   event('callers', {
     callers: z.array(z.object({ ...edge, program: text, evidence: text, present: z.array(text).exactOptional() })),
   }),

@@ -12,14 +12,22 @@ import { FAULT_NAMES, type RecordedEvent } from '../recording/events.ts';
 import { Assessment } from './assessment.ts';
 import type { Cell } from '../claims/cell.ts';
 import { REPORT_VERSION, type ConnectionRow, type ResilienceReport } from './report.ts';
+import { SandboxAssessment } from './sandbox-report.ts';
 import type { Untested } from '../planning/plan.ts';
 
 /** Judges a recording. Gives the report of the run that wrote it. */
 export function replay(events: readonly RecordedEvent[]): ResilienceReport {
-  const assessment = new Assessment();
-  for (const event of events) assessment.add(event);
-  const report = buildReport(assessment, events.at(-1)?.atMs ?? 0);
-  return assessment.ended === null
+  const [[first], endMs] = [events, events.at(-1)?.atMs ?? 0];
+  const isSandbox = first?.type === 'began' && events.some(({ type }) => type === 'sandbox');
+  const sandbox = isSandbox ? new SandboxAssessment(first) : null;
+  let traffic: Assessment | null = null;
+  for (const event of events.slice(Number(isSandbox))) {
+    if (event.type === 'began') traffic ??= new Assessment();
+    (traffic ?? sandbox)?.add(event);
+  }
+  const report =
+    sandbox?.report(endMs, traffic && buildReport(traffic, endMs)) ?? buildReport(traffic ?? new Assessment(), endMs);
+  return report.end === undefined
     ? { ...report, end: 'stopped', notes: [...report.notes, message('resilience.note.cut-short')] }
     : report;
 }

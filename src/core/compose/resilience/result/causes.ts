@@ -47,6 +47,16 @@ function causeOf(weakness: ReportedWeakness): string {
   return JSON.stringify([kind, remedy, isOwn ? [edge.from, circumstances?.log?.[0]?.source] : null]);
 }
 
+/** A sandbox's experiments show the same defect of a write more precisely than the counts under traffic. */
+function isShownByExperiments({ writes = [] }: ResilienceReport, { kind, proof }: ReportedWeakness): boolean {
+  const addressOf = (request: string): string => request.replace(/ [#(].*/, '');
+  return writes.some(
+    ({ request, cells }) =>
+      addressOf(request) === addressOf(proof?.request ?? '') &&
+      cells.some(({ weaknesses }) => weaknesses.some((one) => one.kind === kind)),
+  );
+}
+
 const writesOf = ({ sightings }: Cause): number =>
   sightings.reduce((sum, one) => sum + (one.proof ? countOf(one) : 0), 0);
 
@@ -54,7 +64,8 @@ const writesOf = ({ sightings }: Cause): number =>
 export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakness[]): Cause[] {
   const spots = sightingsOf(report).flatMap((all) => {
     const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
-    return best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best)) ? [] : { best, others };
+    if (best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best))) return [];
+    return isShownByExperiments(report, best) ? [] : { best, others };
   });
   return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
     .flatMap(([key, group]): Cause | [] => {

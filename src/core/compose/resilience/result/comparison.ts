@@ -8,12 +8,10 @@ import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts'
 import { raceKey } from '../claims/race.ts';
 import { FAULT_NAMES, type FaultName } from '../recording/events.ts';
 import { isInconclusive, type Cell, type Conditions, type Weakness } from '../claims/cell.ts';
+import type { Fix, Unconfirmed } from './fix.ts';
 import { checksOf, weaknessesOf, weakSpotKey, type ResilienceReport } from './report.ts';
+import { knownWrites, retestedWrites, stillOpen, withRetests } from './write-retest.ts';
 
-/** A weak spot that is gone. `now` is what the check says instead. */
-export type Fix = { edge: ServiceEdge; fault: FaultName; was: ResilienceMessage; now: ResilienceMessage };
-/** A weak spot that was neither seen again nor shown to be gone. */
-export type Unconfirmed = Omit<Fix, 'now'> & { reason: ResilienceMessage };
 export type WeakSpot = { edge: ServiceEdge; kind: WeaknessKind };
 
 /** A retest must reach this fraction of the connections that showed a weak spot. Their number varies a little. */
@@ -146,8 +144,15 @@ const fixedRacesIn = (report: ResilienceReport): Fix[] =>
       }),
   );
 
-export const fixesOf = (report: ResilienceReport): Fix[] => [...fixedRacesIn(report), ...retestedIn(report).fixed];
-export const unconfirmedIn = (report: ResilienceReport): Unconfirmed[] => retestedIn(report).unconfirmed;
+export const fixesOf = (report: ResilienceReport): Fix[] => [
+  ...retestedWrites(report.writes).fixed,
+  ...fixedRacesIn(report),
+  ...retestedIn(report).fixed,
+];
+export const unconfirmedIn = (report: ResilienceReport): Unconfirmed[] => [
+  ...retestedWrites(report.writes).unconfirmed,
+  ...retestedIn(report).unconfirmed,
+];
 
 /** The weak spots of `before` that `now` lacks, each with the reason why it is not fixed, or null. */
 const retest = (before: Cell, now: Cell, siblings: readonly Cell[]) =>
@@ -172,8 +177,11 @@ export function withFixes(previous: ResilienceReport | null, next: ResilienceRep
       );
       return { ...cell, ...(fixed.length > 0 && { fixed }), ...(unconfirmed.length > 0 && { unconfirmed }) };
     });
+  const known = previous?.project === next.project ? knownWrites(previous) : [];
+  const writes = withRetests(known, next.writes ?? []);
   return {
     ...next,
+    ...(next.sandbox && { writes, sandbox: { ...next.sandbox, earlier: stillOpen(known, writes) } }),
     rows: next.rows.map((row) => ({ ...row, cells: mark(row, row.cells) })),
     services: (next.services ?? []).map((row) => ({ ...row, cells: mark(serviceSubject(row.service), row.cells) })),
   };

@@ -2,11 +2,13 @@
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
+import type { WriteCell } from '../experiments/write-row.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
 import { isInconclusive, unseenIn } from '../claims/cell.ts';
 import { causesOf } from './causes.ts';
 import { checksOf, connectionFaultsOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
+import { writeFindingsOf } from './write-findings.ts';
 import type { Untested } from '../planning/plan.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
@@ -57,8 +59,26 @@ export function coverageOf(report: ResilienceReport): Coverage {
   ].filter((fault) => faults.includes(fault)).length;
   const planned = report.isMerged ? checksOf(report).length : combinations;
   const judged = checksOf(report).filter(({ cell }) => !isInconclusive(cell)).length;
-  const skippedFaults = known.filter((fault) => !faults.includes(fault));
-  return { checks, judged, inconclusive: planned - judged, skipped: checks - planned, skippedFaults };
+  const tried: readonly string[] = [...faults, ...(report.sandbox?.faults ?? [])];
+  const skippedFaults = known.filter((fault) => !tried.includes(fault));
+  const ofWrites = writeChecksOf(report);
+  const unclear = ofWrites.filter(({ state }) => state === 'unclear').length;
+  return {
+    checks: checks + ofWrites.length,
+    judged: judged + ofWrites.length - unclear,
+    inconclusive: planned - judged + unclear,
+    skipped: checks - planned,
+    skippedFaults,
+  };
+}
+
+const writeChecksOf = ({ writes = [] }: ResilienceReport): WriteCell[] =>
+  writes.flatMap(({ cells }) => cells.filter(({ state }) => state !== 'none'));
+
+/** As in "13 of 14 writes tested on a copy of gitea". */
+function writesTested({ writes, project }: ResilienceReport): ResilienceMessage[] {
+  const tested = writes?.filter(({ cells }) => cells.some(({ state }) => state === 'fine' || state === 'weak')).length;
+  return writes ? [message('resilience.write.headline', { tested: tested ?? 0, count: writes.length, project })] : [];
 }
 
 type TranslateMessage = (said: ResilienceMessage) => string;
@@ -66,13 +86,19 @@ type TranslateMessage = (said: ResilienceMessage) => string;
 /** Counts the findings, as in "2 weak spots, 1 to review; 7 checks ran, 1 of them inconclusive; 8 left out". */
 export function headlineOf(report: ResilienceReport, translate: TranslateMessage = englishText): string {
   const { checks, judged, skipped } = coverageOf(report);
-  const [causes, ran, planned] = [causesOf(report), checksOf(report).length, checks - skipped];
+  const [causes, ran, planned] = [
+    [...writeFindingsOf(report.writes), ...causesOf(report)],
+    checksOf(report).length + writeChecksOf(report).length,
+    checks - skipped,
+  ];
+  if (judged === 0 && report.writes) return joinMessages(writesTested(report), translate);
   if (judged === 0) return translate(message('resilience.summary.nothing', { checks: planned || checks }));
   const review = causes.filter(({ isToReview }) => isToReview).length;
   const count = causes.length - review;
   return joinMessages(
     [
       message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
+      ...writesTested(report),
       message('resilience.headline.ran', {
         ran,
         planned,
@@ -88,7 +114,7 @@ export function headlineOf(report: ResilienceReport, translate: TranslateMessage
 /** The start of `summary` in the JSON, which scripts may parse. It counts the entries of `weaknesses`. */
 function countsOf(report: ResilienceReport): string {
   const { checks, judged, inconclusive } = coverageOf(report);
-  const count = weaknessesOf(report).length;
+  const count = weaknessesOf(report).length + writeFindingsOf(report.writes).length;
   const kind = judged === 0 && count === 0 ? 'nothing' : count === 0 ? 'none' : count === 1 ? 'one' : 'many';
   const tail = inconclusive === 0 || judged === 0 ? [] : [message('resilience.summary.inconclusive', { inconclusive })];
   return joinMessages([message(`resilience.summary.${kind}`, { count, judged, checks }), ...tail]);

@@ -5,7 +5,7 @@ import type { Attempt } from '../claims/verdict.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Circumstances, LogLine } from '../logs/circumstances.ts';
 import { blameCuts, positionsOf } from '../logs/cut-points.ts';
-import { LogIndex, logKey, type Logged, type LogQuery } from '../logs/log-index.ts';
+import { LogIndex, logLineOf, type Logged, type LogQuery } from '../logs/log-index.ts';
 import type { RecordedEvent } from '../recording/events.ts';
 import { startedIn, type TimeRange } from '../recording/timeline.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
@@ -90,14 +90,7 @@ export class Explainer {
   }
 
   #lines({ during }: CheckTraffic, logged: readonly Logged[]): LogLine[] {
-    return [...new Set(logged)].map(({ service, atMs, pattern: { id, source, library, code } }) => ({
-      key: logKey(this.#runStartMs, id),
-      service,
-      atMs: Math.round(atMs - during.startMs),
-      ...(source && { source }),
-      ...(library && { library }),
-      ...(code && { code }),
-    }));
+    return [...new Set(logged)].map((line) => logLineOf(line, this.#runStartMs, during.startMs));
   }
 }
 

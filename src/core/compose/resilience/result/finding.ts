@@ -1,6 +1,9 @@
 import type { SettingAdvice } from '../advice/settings.ts';
+import type { ServiceEdge } from '../edge.ts';
+import type { Difference } from '../experiments/differences.ts';
 import type { LogLine, WriteStrip } from '../logs/circumstances.ts';
 import type { ResilienceMessage } from '../message.ts';
+import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { ReportedWeakness } from './report.ts';
 
@@ -18,6 +21,16 @@ export type Finding = {
   isToReview: boolean;
   /** Each from the check that shows it best, the most harmful first. */
   weaknesses: ReportedWeakness[];
+  /** Set in place of `weaknesses` if a sandbox's experiments found it. The differences are those of the first request. */
+  writes?: {
+    requests: string[];
+    faults: WriteFault[];
+    edge: ServiceEdge;
+    places: string[];
+    differences: Difference[];
+    runMs: number;
+    isShared: boolean;
+  };
   /** Sentences without a full stop. */
   seen: ResilienceMessage[];
   /** Clauses that name the faults, the most precise first. */

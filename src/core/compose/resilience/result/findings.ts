@@ -9,6 +9,7 @@ import { edgeLabel } from './coverage.ts';
 import type { Finding, ServiceSetting } from './finding.ts';
 import { releaseHint, withoutOverlap } from './remedy.ts';
 import { checksOf, serviceOf, type ReportedWeakness, type ResilienceReport } from './report.ts';
+import { writeFindingsOf } from './write-findings.ts';
 
 /** With more weak spots than this, a finding describes only those that differ. Its `when` names all. */
 const DESCRIBED_MAX = 3;
@@ -17,8 +18,13 @@ const CALLS_NAMED_MAX = 2;
 const distinct = <Item>(items: readonly Item[], keyOf: (item: Item) => unknown = JSON.stringify): Item[] =>
   [...Map.groupBy(items, (item) => keyOf(item)).values()].flatMap((group) => group.slice(0, 1));
 
-/** `only` limits them to these weak spots. */
-export const findingsOf = (report: ResilienceReport, only?: readonly ReportedWeakness[]): Finding[] =>
+export const findingsOf = (report: ResilienceReport): Finding[] => [
+  ...writeFindingsOf(report.writes),
+  ...trafficFindingsOf(report),
+];
+
+/** Those of the checks under continuous traffic. `only` limits them to these weak spots. */
+export const trafficFindingsOf = (report: ResilienceReport, only?: readonly ReportedWeakness[]): Finding[] =>
   causesOf(report, only).map(({ sightings, ...cause }) => ({
     ...cause,
     title: message(`resilience.title.${cause.kind}`),

@@ -1,6 +1,8 @@
+import { valueIdsIn } from '../experiments/difference-rows.ts';
+import { valueKey } from '../experiments/write-row.ts';
 import { checksOf, type ResilienceReport } from './report.ts';
 
-/** Those of the `texts` to which the log lines of these reports refer. */
+/** Those of the `texts` to which the log lines and the rows of these reports refer. */
 export function logTextsOf(
   texts: ReadonlyMap<string, string>,
   ...reports: (ResilienceReport | null)[]
@@ -11,6 +13,13 @@ export function logTextsOf(
       ...weaknesses.flatMap(({ circumstances }) => circumstances?.log ?? []),
       ...strips.flatMap(({ calls }) => calls.flatMap(({ log }) => log)),
     ]);
-  const keys = new Set(lines.map(({ key }) => key));
+  const ofWrites = reports
+    .flatMap((report) => report?.writes ?? [])
+    .flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses))
+    .flatMap(({ log, differences, runMs }) => [
+      ...log.map(({ key }) => key),
+      ...valueIdsIn(differences).map((id) => valueKey(runMs, id)),
+    ]);
+  const keys = new Set([...lines.map(({ key }) => key), ...ofWrites]);
   return Object.fromEntries([...texts].filter(([key]) => keys.has(key)));
 }

@@ -6,6 +6,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { raceKey } from '../claims/race.ts';
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
 import { connectionKey, edgeOf, serviceSubject, type ServiceEdge } from '../edge.ts';
+import type { SandboxSummary, WriteRow } from '../experiments/write-row.ts';
 import { isEvaluated, isFailing, namesOf, type OperationResult } from '../facts/operations.ts';
 import type { RequestCheck } from '../facts/preflight.ts';
 import type { TrafficPattern } from '../facts/traffic-pattern.ts';
@@ -81,6 +82,9 @@ export type ResilienceReport = {
   callers?: IdentifiedCaller[];
   /** Set if the user's requests write. */
   audit?: AuditSummary;
+  /** Set if the run tested a disposable copy. `writes` then has every write that was seen. */
+  sandbox?: SandboxSummary;
+  writes?: WriteRow[];
   notes: ResilienceMessage[];
 };
 

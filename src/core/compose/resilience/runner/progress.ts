@@ -2,7 +2,7 @@
 import type { ServiceEdge } from '../edge.ts';
 import type { RequestCheck } from '../facts/preflight.ts';
 import type { ResilienceMessage } from '../message.ts';
-import type { FaultName } from '../recording/events.ts';
+import type { AnyFault, FaultName } from '../recording/events.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import type { Suspicion } from './suspicions.ts';
 
@@ -14,7 +14,7 @@ export type ResilienceProgress = {
    */
   step: 'waiting' | 'watching' | 'restarting' | 'trying' | 'restoring';
   /** The trial that started last, preferably one with frequent traffic; null before the first. */
-  trial: { fault: FaultName; edge: string } | null;
+  trial: { fault: AnyFault; edge: string } | null;
   done: number;
   /** The number of planned checks, of which `done` have run. 0 until the first fault, and constant from then on. */
   of: number;

@@ -2,6 +2,7 @@
 import { translator, type Text } from '../../../shared/texts.ts';
 import { auditTexts } from '../audit/texts.ts';
 import { CLAIMS } from '../claims/claims.ts';
+import { experimentTexts } from '../experiments/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 import { discoveryTexts } from './discovery-texts.ts';
 import { findingTexts } from './finding-texts.ts';
@@ -16,6 +17,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...Object.fromEntries(CLAIMS.flatMap(({ texts }) => Object.entries(texts))),
   ...trafficTexts,
   ...auditTexts,
+  ...experimentTexts,
   ...preflightTexts,
   ...discoveryTexts,
   ...learningTexts,

@@ -141,6 +141,7 @@ export const resilience = {
   ],
   'resilience.left': ['About {time} left', 'Encore environ {time}', 'Quedan unos {time}'],
   'resilience.fault.twice': ['Twice', 'Deux fois', 'Dos veces'],
+  'resilience.fault.pair': ['Pair', 'Paire', 'Par'],
   'resilience.fault.slow': ['Slow', 'Lent', 'Lento'],
   'resilience.fault.hung': ['Hung', 'Bloqué', 'Colgado'],
   'resilience.fault.refused': ['Refused', 'Refusé', 'Rechazado'],

@@ -1,0 +1,84 @@
+/** What a baseline keeps of a sandbox's writes, and how a later run compares with that. Pure. */
+import { z } from 'zod';
+import { isWeaknessKind } from '../claims/claims.ts';
+import { isExcluded, isSameCause, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
+import type { ResilienceReport } from '../result/report.ts';
+import { retestedWrites, withRetests, type EarlierWrite } from '../result/write-retest.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+
+const cause = z.object({
+  kind: z.custom<WeaknessKind>((kind) => typeof kind === 'string' && isWeaknessKind(kind)),
+  places: z.array(z.string()),
+  isShared: z.literal(true).exactOptional(),
+});
+/** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
+export const writeEntries = z.record(
+  z.string(),
+  z.object({ changes: z.array(z.string()), faults: z.partialRecord(z.enum(WRITE_FAULTS), z.array(cause)) }),
+);
+type WriteEntries = z.infer<typeof writeEntries>;
+type Difference = { edge: string; fault: WriteFault; said: ResilienceMessage };
+
+export const hasVerdict = ({ state }: WriteCell): boolean => state === 'fine' || state === 'weak';
+
+export function writeEntriesOf(rows: readonly WriteRow[]): WriteEntries {
+  const entryOf = ({ changes, cells }: WriteRow) => ({
+    changes: changes.toSorted(),
+    faults: Object.fromEntries(
+      cells
+        .filter(hasVerdict)
+        .map(({ fault, weaknesses }) => [
+          fault,
+          weaknesses.map(({ kind, places, isShared }) => ({ kind, places, ...(isShared && { isShared }) })),
+        ]),
+    ),
+  });
+  const judged = rows
+    .filter(({ cells }) => cells.some(hasVerdict))
+    .toSorted((a, b) => (a.request < b.request ? -1 : 1));
+  return Object.fromEntries(judged.map((row) => [row.request, entryOf(row)]));
+}
+
+/** A baseline that was written without a sandbox knows no write, so their weak spots are only listed. */
+export function compareWrites(entries: WriteEntries | undefined, { writes = [], sandbox }: ResilienceReport) {
+  const earlier: EarlierWrite[] = Object.entries(entries ?? {}).map(([request, { faults }]) => ({
+    request,
+    cells: WRITE_FAULTS.flatMap((fault) => (faults[fault] ? { fault, weaknesses: faults[fault] } : [])),
+  }));
+  const result = { compared: 0, excluded: 0, worse: [] as Difference[], added: [] as Difference[] };
+  const notCompared: Difference[] = [];
+  for (const { request, cells } of writes) {
+    const before = earlier.find((one) => one.request === request)?.cells ?? [];
+    const known = before.flatMap(({ weaknesses }) => weaknesses);
+    for (const { fault, weaknesses } of cells.filter(hasVerdict)) {
+      const fresh = weaknesses.filter((one) => !known.some((other) => isSameCause(one, other, true)));
+      const [check, kinds] = [
+        { edge: request, fault },
+        [...new Set(fresh.map(({ kind }) => kind))].toSorted().join(', '),
+      ];
+      const isListed = before.some((cell) => cell.fault === fault);
+      result.compared += Number(isListed);
+      if (kinds !== '' && entries) result.worse.push({ ...check, said: message('resilience.worse.weak', { kinds }) });
+      else if (kinds !== '') result.added.push({ ...check, said: message('resilience.baseline.new-kind', { kinds }) });
+      else if (!isListed) result.added.push({ ...check, said: message('resilience.baseline.added') });
+    }
+  }
+  for (const { request, cells } of earlier) {
+    const row = writes.find((one) => one.request === request);
+    const gone = entries?.[request]?.changes.filter((place) => !row?.changes.includes(place)).join(', ');
+    for (const { fault } of cells) {
+      const cell = row?.cells.find((one) => one.fault === fault);
+      const check = { edge: request, fault };
+      // A narrowed run lacks the other half of a pair.
+      const isNarrowed = fault === 'pair' && cell?.state === 'none' && writes.some(isExcluded);
+      if ((row && isExcluded(row)) || sandbox?.faults.includes(fault) === false || isNarrowed) result.excluded += 1;
+      else if (cell === undefined || cell.state === 'unclear')
+        notCompared.push({ ...check, said: cell?.said[0] ?? row?.reason ?? message('resilience.write.gone') });
+      else if (gone)
+        notCompared.push({ ...check, said: message('resilience.write.unconfirmed.places', { names: gone }) });
+    }
+  }
+  return { ...result, notCompared, ...retestedWrites(withRetests(earlier, writes)) };
+}

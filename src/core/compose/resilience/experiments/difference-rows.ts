@@ -1,0 +1,46 @@
+/** Shows a difference as a row of a table: where it is, what was expected, and what was seen. Pure. */
+import type { LogTexts } from '../logs/circumstances.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { ChangedCell } from '../recording/experiment-events.ts';
+import { columnOf, type Difference } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { valueKey } from './write-row.ts';
+
+export type DifferenceRow = { subject: string; expected: ResilienceMessage; seen: ResilienceMessage };
+
+const quote = (text: string): ResilienceMessage => message('resilience.said.quote', { text });
+
+/** The keys under which the texts of these differences' values are kept. */
+export const valueIdsIn = (differences: readonly Difference[]): number[] =>
+  differences.flatMap((one) =>
+    one.column === undefined
+      ? []
+      : [one.expected, one.seen].flatMap((cell) => (cell ? [cell.from ?? cell.to, cell.to] : [])),
+  );
+
+/** Without `texts`, as in a file, a value is only described. */
+export function differenceRows(
+  differences: readonly Difference[],
+  runMs: number,
+  texts: LogTexts = {},
+): DifferenceRow[] {
+  const describe = (cell: ChangedCell | null, fallback: 'value' | 'other'): ResilienceMessage => {
+    if (cell === null) return message('resilience.write.rows.unchanged');
+    const [from, to] = [cell.from, cell.to].map((id) => (id === undefined ? undefined : texts[valueKey(runMs, id)]));
+    if (to !== undefined) return quote(from === undefined ? to : `${from} → ${to}`);
+    return cell.by ? quote(cell.by > 0 ? `+${cell.by}` : `−${-cell.by}`) : message(`resilience.write.rows.${fallback}`);
+  };
+  return differences.map((one) =>
+    one.column === undefined
+      ? {
+          subject: placeOf(one),
+          expected: message(`resilience.write.rows.${one.op}`, { count: one.expected }),
+          seen: message(`resilience.write.rows.${one.op}`, { count: one.seen }),
+        }
+      : {
+          subject: columnOf(one, one.column),
+          expected: describe(one.expected, 'value'),
+          seen: describe(one.seen, one.expected ? 'other' : 'value'),
+        },
+  );
+}

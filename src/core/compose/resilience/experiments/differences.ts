@@ -1,0 +1,100 @@
+/** Compares what two experiments changed. Pure. */
+import type { Change, ChangedCell } from '../recording/experiment-events.ts';
+import { placeOf } from './encode.ts';
+
+/**
+ * One way in which an outcome differs from the expected one. It is stored and printed as JSON.
+ * - `missing`, `extra`: a change that only the expected, or only the seen outcome has.
+ * - `value`: both change the same thing, to different values.
+ */
+export type Difference = { type: 'missing' | 'extra' | 'value'; store: string; table: string } & (
+  | { op: 'insert' | 'delete' | 'call'; column?: undefined; expected: number; seen: number }
+  | { op: 'insert' | 'update'; column: string; expected: ChangedCell | null; seen: ChangedCell | null }
+);
+
+/** Pairing new rows takes quadratic time. Beyond this number, only their counts are compared. */
+const PAIRED_ROWS_MAX = 200;
+
+export const columnOf = (change: Pick<Change, 'store' | 'table'>, column: string): string =>
+  `${placeOf(change)}.${column}`;
+
+/** A retry gets new ids, so a value also matches if it differs only in those. */
+const isSame = (a: ChangedCell | undefined, b: ChangedCell | undefined): boolean =>
+  a?.to === b?.to || (a?.masked !== undefined && a.masked === b?.masked);
+
+export function differencesOf(expected: readonly Change[], seen: readonly Change[]): Difference[] {
+  const [wanted, found] = [expected, seen].map((changes) => Map.groupBy(changes, groupOf));
+  const groups = new Map([...expected, ...seen].map((change) => [groupOf(change), change]));
+  return [...groups].flatMap(([group, { store, table, op }]) => {
+    const compare = { insert: compareInserts, update: compareUpdates, delete: compareDeletes }[op];
+    return compare({ store, table }, wanted?.get(group) ?? [], found?.get(group) ?? []);
+  });
+}
+
+const groupOf = (change: Change): string => `${change.op} ${placeOf(change)}`;
+
+type Table = Pick<Change, 'store' | 'table'>;
+
+export function compareCounts(
+  table: Table,
+  op: 'insert' | 'delete' | 'call',
+  expected: number,
+  seen: number,
+): Difference[] {
+  return expected === seen ? [] : [{ ...table, type: seen < expected ? 'missing' : 'extra', op, expected, seen }];
+}
+
+function compareDeletes(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  const keys = new Set(expected.map(({ key }) => key));
+  const shared = seen.filter(({ key }) => keys.has(key)).length;
+  return [
+    ...compareCounts(table, 'delete', expected.length, Math.min(shared, expected.length)),
+    ...compareCounts(table, 'delete', expected.length, expected.length + seen.length - shared),
+  ];
+}
+
+function compareUpdates(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  const [wanted, found] = [expected, seen].map((rows) => new Map(rows.map(({ key, cells }) => [key, cells])));
+  return [...new Set([...expected, ...seen].map(({ key }) => key))].flatMap((key) =>
+    compareCells(table, 'update', wanted?.get(key) ?? {}, found?.get(key) ?? {}),
+  );
+}
+
+function compareCells(
+  table: Table,
+  op: 'insert' | 'update',
+  expected: Change['cells'],
+  seen: Change['cells'],
+): Difference[] {
+  return Object.keys({ ...expected, ...seen }).flatMap((column): Difference | [] => {
+    const [wanted, found] = [expected[column], seen[column]];
+    if (isSame(wanted, found)) return [];
+    const type = op === 'insert' || (wanted && found) ? 'value' : wanted ? 'missing' : 'extra';
+    return { ...table, type, op, column, expected: wanted ?? null, seen: found ?? null };
+  });
+}
+
+/** New rows have no identity across experiments, so each is paired with the most similar one. */
+function compareInserts(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  const counts = compareCounts(table, 'insert', expected.length, seen.length);
+  if (Math.max(expected.length, seen.length) > PAIRED_ROWS_MAX) return counts;
+  const pairs = expected
+    .flatMap((wanted) =>
+      seen.map((found) => ({ wanted, found, values: compareCells(table, 'insert', wanted.cells, found.cells) })),
+    )
+    .toSorted((a, b) => a.values.length - b.values.length);
+  const paired = new Set<Change>();
+  const values = pairs.flatMap(({ wanted, found, values: own }) => {
+    if (paired.has(wanted) || paired.has(found)) return [];
+    paired.add(wanted).add(found);
+    return own;
+  });
+  return [...counts, ...values];
+}
+
+/** The columns in which repeats of one experiment differ, such as times and random values. */
+export function volatileColumns([first = [], ...others]: readonly (readonly Change[])[]): string[] {
+  return others
+    .flatMap((other) => differencesOf(first, other))
+    .flatMap((difference) => (difference.column === undefined ? [] : columnOf(difference, difference.column)));
+}

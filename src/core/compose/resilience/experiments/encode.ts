@@ -1,0 +1,76 @@
+/** Turns changed rows into their recorded form, in which numbers stand for the values. Pure. */
+import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
+import { isKeyName } from '#protocol/store-reading.ts';
+import type { Change, ChangedCell } from '../recording/experiment-events.ts';
+
+/** A UUID, a MongoDB object id, or a number. */
+const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
+const NEW_ID = '\0';
+const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
+const SHOWN_MAX = 40;
+
+export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
+
+/** The values of a run. They may be personal data, so this must stay in memory. */
+export class Values {
+  readonly #ids = new Map<string, number>();
+  readonly #texts: string[] = [];
+
+  /** The value as it is shown to the user. */
+  textOf(id: number): string {
+    const text = (this.#texts[id] ?? '').replaceAll(/\p{Cc}/gu, ' ');
+    return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX - 1)}…` : text;
+  }
+
+  /** Leaves out entries that expire: they are caches, sessions and locks. */
+  encode(rows: readonly RowChange[]): Change[] {
+    const newIds = new Set(
+      rows.flatMap(({ key: [name = '', ...more], before, after }) =>
+        before === null && after !== null && name in after && more.length === 0 ? String(after[name]) : [],
+      ),
+    );
+    return rows.flatMap((row) => {
+      const { store, table, key, before, after } = row;
+      const whole = after ?? before ?? {};
+      if (key[0] === 'key' && whole['expires'] === true) return [];
+      const op = before === null ? 'insert' : after === null ? 'delete' : 'update';
+      const identity = key.length === 0 ? Object.values(whole) : key.map((name) => whole[name] ?? null);
+      const id = this.#idOf(identity.length === 1 ? (identity[0] ?? null) : identity.join(', '));
+      return { store, table, op, key: id, cells: after === null ? {} : this.#cellsOf(before, after, newIds) };
+    });
+  }
+
+  #cellsOf(before: Row | null, after: Row, newIds: ReadonlySet<string>): Change['cells'] {
+    const columns = Object.keys({ ...before, ...after });
+    const changed = columns.filter((name) => before === null || (before[name] ?? null) !== (after[name] ?? null));
+    return Object.fromEntries(
+      changed.map((name): [string, ChangedCell] => {
+        const [from = null, to = null] = [before?.[name], after[name]];
+        // In a young database a counter often equals an id, and masking it would hide a lost update.
+        const mayRefer = before === null || typeof to === 'string' || isKeyName(name);
+        const masked = mayRefer && to !== null ? withoutIds(String(to), newIds) : null;
+        const cell = {
+          ...(before !== null && { from: this.#idOf(from) }),
+          to: this.#idOf(to),
+          ...(masked !== null && { masked: this.#idOf(masked) }),
+          ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
+          ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
+        };
+        return [name, cell];
+      }),
+    );
+  }
+
+  #idOf(value: Cell): number {
+    const text = JSON.stringify(value);
+    const id = this.#ids.get(text) ?? this.#texts.push(text) - 1;
+    this.#ids.set(text, id);
+    return id;
+  }
+}
+
+/** Null if the text holds none of the ids. */
+function withoutIds(text: string, ids: ReadonlySet<string>): string | null {
+  const masked = ids.has(text) ? NEW_ID : text.replaceAll(ID, (id) => (ids.has(id) ? NEW_ID : id));
+  return masked === text ? null : masked;
+}

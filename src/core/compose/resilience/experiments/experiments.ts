@@ -1,0 +1,130 @@
+/** Indexes the experiments of a recording, and judges each against the plain ones from the same state. Pure. */
+import type { EventOf, RecordedEvent } from '../recording/events.ts';
+import type { Experiment, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
+import { LogIndex } from '../logs/log-index.ts';
+import type { ResilienceMessage } from '../message.ts';
+import type { Difference } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
+import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
+import type { Cause } from './write-row.ts';
+
+export type Recorded = EventOf<'experiment'>;
+
+/** A table to which this many writes append is a log, a feed or a history. */
+const SHARED_BY_MIN = 3;
+
+export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)}` : ''}`;
+
+export class Experiments {
+  readonly setting: Setting;
+  readonly logs = new LogIndex();
+  /** By write, why it is not tested. */
+  readonly untested = new Map<number, ResilienceMessage>();
+  readonly #parents = new Map<number, number>();
+  readonly #tested = new Set<string>();
+  /** By the write whose state they start from. */
+  readonly #all = new Map<number, Recorded[]>();
+  readonly #normals = new Map<number, NormalOutcome>();
+  /** By learned write, until it gets another experiment without a fault. */
+  readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
+
+  constructor(setting: Setting) {
+    this.setting = setting;
+  }
+
+  add(event: RecordedEvent): void {
+    if (event.type === 'logged') this.logs.add(event);
+    else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
+    else if (event.type === 'write-derived') this.#parents.set(event.write, event.of);
+    else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
+    else if (event.type === 'experiment') {
+      this.#all.set(event.write, [...this.from(event.write), event]);
+      if (event.action === undefined)
+        for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
+    }
+  }
+
+  get all(): Recorded[] {
+    return [...this.#all.values()].flat();
+  }
+
+  from(write: number): readonly Recorded[] {
+    return this.#all.get(write) ?? [];
+  }
+
+  /** Those that followed the same plan. */
+  like(plan: ExperimentPlan): Recorded[] {
+    return this.from(plan.write).filter((one) => planKey(one) === planKey(plan));
+  }
+
+  isTested(write: number, fault: WriteFault): boolean {
+    return this.#tested.has(`${write} ${fault}`);
+  }
+
+  /** The learned write from which this one was derived, or else itself. */
+  parentOf(write: number): number {
+    return this.#parents.get(write) ?? write;
+  }
+
+  normalOf(variant: number): NormalOutcome {
+    const write = this.parentOf(variant);
+    const normal =
+      this.#normals.get(write) ??
+      new NormalOutcome(this.setting, this.like({ write, sent: [write] }), this.like({ write, sent: [] }));
+    this.#normals.set(write, normal);
+    return normal;
+  }
+
+  /** Null for an experiment that only shows what is normal. */
+  faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
+    if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
+    if (action.type === 'hold') return first === second ? 'twice' : 'pair';
+    return action.type === 'kill' ? 'kill' : action.type === 'delay' ? 'twice' : 'cut';
+  }
+
+  hasIdentity(write: number): boolean {
+    return this.setting.writes[write]?.hasIdentity === true;
+  }
+
+  /** The experiments without a fault with which one of two simultaneous writes is compared. */
+  referencesOf({ write, sent }: ExperimentPlan): Recorded[] {
+    const orders = [sent, sent.toReversed(), ...sent.map((one) => [one])].map(String);
+    return this.from(write).filter((one) => one.action === undefined && orders.includes(String(one.sent)));
+  }
+
+  judge(experiment: Experiment): Judgement {
+    const { write, sent, action } = experiment;
+    const known = this.#judgements.get(this.parentOf(write)) ?? new WeakMap<Experiment, Judgement>();
+    const judgement =
+      known.get(experiment) ??
+      (action?.type === 'hold'
+        ? judgeRace(
+            [...new Set(sent)].map((one) => this.normalOf(one)),
+            this.referencesOf(experiment),
+            experiment,
+          )
+        : judgeSingle(this.normalOf(write), experiment));
+    this.#judgements.set(this.parentOf(write), known.set(experiment, judgement));
+    return judgement;
+  }
+
+  /** Empty if the outcome is right, or the fault was not in force. */
+  causesOf(experiment: Experiment): Cause[] {
+    const { kind: wrong, differences } = this.judge(experiment);
+    if (wrong === null || !experiment.isInForce) return [];
+    const kind = experiment.action?.type === 'delay' ? 'race' : wrong;
+    const appenders = (place: string): number =>
+      this.setting.writes.filter(({ appended }) => appended.includes(place)).length;
+    const normal = this.normalOf(experiment.write);
+    const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
+    const compared = new Set(normal.effect.map(placeOf));
+    const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
+      one.op === 'insert' && compared.size > 1 && appenders(nameOf(one)) >= SHARED_BY_MIN ? 'shared' : 'own',
+    );
+    const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
+    if (own.length > 0 || shared.length === 0) return [{ kind, places: placesIn(own) }];
+    return placesIn(shared).map((place) => ({ kind, places: [place], isShared: true }));
+  }
+}

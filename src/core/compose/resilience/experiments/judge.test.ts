@@ -1,0 +1,192 @@
+import { describe, expect, test } from 'vitest';
+import type { RowChange } from '#protocol/store-changes.ts';
+import { at, call, deleted, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
+import { cutsOf, delaysOf, holdsOf, killsOf } from './points.ts';
+
+const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
+const CUT = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
+const HOLD = { write: 0, sent: [0, 0], action: at('hold', call('INSERT orders')) };
+
+const order = (id: number, more = {}) => inserted('orders', { id, state: 'paid', at: `t${(ticks += 1)}`, ...more });
+const item = (id: number, orderId: number) => inserted('items', { id, order_id: orderId, sku: 'lamp' });
+const stock = (to: number) => updated('stock', { id: 1, units: 10 }, { units: to });
+let ticks = 0;
+
+function kindUnderCut(normal: () => Seen, seen: Seen, idle: RowChange[] = []) {
+  const notes = new Notes(WRITES).learn(0, normal(), normal());
+  notes.run({ write: 0, sent: [] }, { rows: idle });
+  return notes.experiments.judge(notes.run(CUT, seen)).kind;
+}
+
+describe('an order with an item and a stock', () => {
+  const calls = [call('INSERT orders'), call('INSERT items'), call('UPDATE stock')];
+  const normal = () => ({ rows: [order(7), item(30, 7), stock(9)], calls });
+
+  test.each<[string, Seen, string | null]>([
+    ['complete', { rows: normal().rows, calls }, null],
+    ['complete under the ids of a retry', { rows: [order(8), item(31, 8), stock(9)], calls }, null],
+    ['complete, although the request failed', { rows: normal().rows, calls, statuses: [503] }, null],
+    [
+      'complete, with a record of the failed attempt',
+      { rows: [...normal().rows, inserted('errors', { id: 1 })], calls },
+      null,
+    ],
+    ['absent after a failure', { rows: [], statuses: [503] }, null],
+    ['left as unpaid after a failure', { rows: [order(7, { state: 'unpaid' })], statuses: [503] }, null],
+    ['absent after a success', { rows: [] }, 'false-success'],
+    ['without its item', { rows: [order(7), stock(9)] }, 'lost-work'],
+    ['without its stock', { rows: [order(7), item(30, 7)] }, 'lost-work'],
+    ['stuck as unpaid', { rows: [order(7, { state: 'unpaid' }), item(30, 7), stock(9)] }, 'lost-work'],
+    [
+      'stuck as unpaid, although every call was served',
+      { rows: [order(7, { state: 'unpaid' }), item(30, 7), stock(9)], calls },
+      'lost-work',
+    ],
+    ['with an item of an order that is gone', { rows: [order(8), item(30, 5), stock(9)] }, 'lost-work'],
+    ['half stored after a failure', { rows: [order(7)], statuses: [503] }, 'partial-write'],
+    ['only in the stock after a failure', { rows: [stock(9)], statuses: [503] }, 'partial-write'],
+    ['with two items', { rows: [order(7), item(30, 7), item(31, 7), stock(9)], calls }, 'repeated-write'],
+    ['taken from the stock twice', { rows: [order(7), item(30, 7), stock(8)], calls }, 'repeated-write'],
+  ])('%s', (_, seen, kind) => {
+    expect(kindUnderCut(normal, seen)).toBe(kind);
+  });
+});
+
+test('a transfer whose sum stays equal is compared row by row', () => {
+  const move = (by: number) =>
+    [1, 2].map((id) => updated('accounts', { id, balance: 50 }, { balance: 50 + (id === 1 ? -by : by) }));
+  expect([5, 10].map((by) => kindUnderCut(() => ({ rows: move(5) }), { rows: move(by) }))).toEqual([
+    null,
+    'repeated-write',
+  ]);
+});
+
+test('what changes without a request, and what expires, is not compared', () => {
+  const beat = updated('workers', { id: 1, state: 'idle' }, { state: 'busy' });
+  const cache = inserted('redis.page:*', { key: 'page:1', value: 'x', expires: true });
+  const normal = () => ({ rows: [order(7), beat, cache] });
+  expect(kindUnderCut(normal, { rows: [order(7)] }, [beat])).toBeNull();
+  expect(kindUnderCut(normal, { rows: [order(7)] })).toBe('lost-work');
+});
+
+describe('a job', () => {
+  const ofWorker = { from: 'worker', isJob: true as const };
+  const calls = [
+    call('LPUSH', { to: 'redis' }),
+    call('INSERT receipts', ofWorker),
+    call('LREM', { ...ofWorker, to: 'redis' }),
+  ];
+  const event = (id: number) => inserted('redis.events', { key: 'events', member: id, value: 'done', expires: false });
+  const receipt = (id: number, attempts = 1) => inserted('receipts', { id, attempts });
+  const normal = () => ({ rows: [event(1), receipt(1)], calls });
+
+  test('that is retried may differ in its queue and in its count of attempts', () => {
+    expect(kindUnderCut(normal, { rows: [event(1), event(2), receipt(1, 2)], calls })).toBeNull();
+  });
+
+  test('must still store its row once', () => {
+    expect(kindUnderCut(normal, { rows: [event(1), receipt(1), receipt(2)], calls })).toBe('repeated-write');
+    expect(kindUnderCut(normal, { rows: [event(1)], calls: calls.slice(0, 1) })).toBe('false-success');
+  });
+});
+
+describe('a call to a service that cannot be read', () => {
+  const charge = (more = {}) => call('POST /charges', { to: 'pay', write: 'once', hash: 'same', ...more });
+  const normal =
+    (more = {}) =>
+    () => ({ rows: [order(7)], calls: [charge(more), call('INSERT orders')] });
+  const twice = (more = {}) => ({ rows: [order(7)], calls: [charge(more), charge(more), call('INSERT orders')] });
+
+  test('is a part of the outcome', () => {
+    expect(kindUnderCut(normal(), { rows: [order(7)], calls: [charge({ isUnserved: true })], statuses: [503] })).toBe(
+      'partial-write',
+    );
+    expect(kindUnderCut(normal(), twice())).toBe('repeated-write');
+  });
+
+  test('may be served alone by a request that fails, and be repeated with an idempotency key', () => {
+    expect(kindUnderCut(normal(), { rows: [], calls: [charge()], statuses: [503] })).toBeNull();
+    expect(kindUnderCut(normal({ write: 'idempotent' }), twice({ write: 'idempotent' }))).toBeNull();
+  });
+
+  test('may be repeated with a generated key in its body, but not with a new one', () => {
+    const generated = () => normal({ hash: `key ${(ticks += 1)}` })();
+    expect(kindUnderCut(generated, twice())).toBeNull();
+    expect(kindUnderCut(generated, { rows: [order(7)], calls: [charge(), charge({ hash: 'other' })] })).toBe(
+      'repeated-write',
+    );
+  });
+});
+
+describe('two requests at once', () => {
+  function kindAtOnce(alone: RowChange[], inTurn: Seen, atOnce: Seen) {
+    const notes = new Notes(WRITES).learn(0, { rows: alone });
+    notes.run({ write: 0, sent: [0, 0] }, inTurn);
+    return notes.experiments.judge(notes.run(HOLD, atOnce)).kind;
+  }
+  const member = (id: number) => inserted('members', { id, name: 'Ada' });
+  const unique = { rows: [member(1)], statuses: [201, 409] };
+
+  test('must not store what in turn is rejected', () => {
+    expect(kindAtOnce([member(1)], unique, { rows: [member(1), member(2)] })).toBe('race');
+    expect(kindAtOnce([member(1)], unique, { rows: [member(2)], statuses: [500, 201] })).toBeNull();
+  });
+
+  test('must not lose an update, even if the count equals a new id', () => {
+    const count = (to: number) => updated('teams', { id: 9, members: 0 }, { members: to });
+    const both = (to: number) => ({ rows: [member(1), member(2), count(to)] });
+    expect([2, 1].map((to) => kindAtOnce([member(1), count(1)], both(2), both(to)))).toEqual([null, 'race']);
+  });
+
+  test('may end as one does if the other fails in a deadlock, and as none if both fail', () => {
+    const inTurn = { rows: [stock(8)] };
+    expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)], statuses: [200, 500] })).toBeNull();
+    expect(kindAtOnce([stock(9)], inTurn, { rows: [], statuses: [500, 500] })).toBeNull();
+    expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)] })).toBe('race');
+  });
+
+  function kindOfPair([a, b, ab, ba]: Seen[], atOnce: Seen) {
+    const notes = new Notes(WRITES).learn(0, a as Seen).learn(1, b as Seen);
+    for (const [index, sent] of [[1], [0, 1], [1, 0]].entries())
+      notes.run({ write: 0, sent }, [b, ab, ba][index] as Seen);
+    return notes.experiments.judge(notes.run({ ...HOLD, sent: [0, 1] }, atOnce)).kind;
+  }
+  const seat = (owner: string, statuses?: number[]) => ({
+    rows: [updated('seats', { id: 1, owner: null }, { owner })],
+    ...(statuses && { statuses }),
+  });
+
+  test('may let the last writer win, unless each order rejects the second', () => {
+    expect(kindOfPair([seat('a'), seat('b'), seat('b'), seat('a')], seat('a'))).toBeNull();
+    expect(kindOfPair([seat('a'), seat('b'), seat('a', [200, 409]), seat('b', [200, 409])], seat('a'))).toBe('race');
+  });
+
+  test('must not leave a row whose parent is gone', () => {
+    const [entry, list] = [inserted('entries', { id: 4, list_id: 2 }), deleted('lists', { id: 2 })];
+    const orders = [{ rows: [entry] }, { rows: [list] }, { rows: [list] }, { rows: [list], statuses: [204, 404] }];
+    expect([[list], [list, entry]].map((rows) => kindOfPair(orders, { rows }))).toEqual([null, 'race']);
+  });
+});
+
+test('the faults are tried where they can make a difference', () => {
+  const calls = [
+    call('UPDATE tokens'),
+    ...['BEGIN', 'INSERT orders', 'INSERT items'].map((command) => call(command)),
+    call('INSERT jobs', { connection: 1 }),
+    call('COMMIT'),
+    call('INSERT receipts', { from: 'worker', isJob: true, connection: 2 }),
+  ];
+  const seen = () => ({
+    rows: [updated('tokens', { id: 1, used: 0 }, { used: (ticks += 1) }), order(1), inserted('receipts', { id: 1 })],
+    calls,
+  });
+  const normal = new Notes(WRITES).learn(0, seen(), seen()).experiments.normalOf(0);
+  const named = (actions: ReturnType<typeof cutsOf>) => actions.map(({ type, point }) => `${type} ${point.command}`);
+  expect(named(cutsOf(normal)).filter((name) => name.startsWith('cut-after'))).toEqual(
+    ['UPDATE tokens', 'INSERT jobs', 'COMMIT', 'INSERT receipts'].map((command) => `cut-after ${command}`),
+  );
+  expect(cutsOf(normal).filter(({ type }) => type === 'cut-before')).toHaveLength(6);
+  expect(named(holdsOf(normal))).toEqual(['hold INSERT jobs', 'hold INSERT orders', 'hold INSERT receipts']);
+  expect(named(delaysOf(normal))).toEqual(['delay COMMIT']);
+  expect(named(killsOf(normal, () => true))).toEqual(['kill COMMIT', 'kill INSERT receipts']);
+});

@@ -1,0 +1,142 @@
+/** Decides whether the outcome of one experiment is among the right ones. Pure. */
+import type { Change, Experiment } from '../recording/experiment-events.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+
+export type Judgement = {
+  /** Null if the outcome is right. */
+  kind: Extract<WeaknessKind, 'false-success' | 'lost-work' | 'partial-write' | 'repeated-write' | 'race'> | null;
+  /** What makes it wrong. */
+  differences: Difference[];
+  /** What else differs, such as the record of a failed attempt. */
+  remarks: Difference[];
+};
+
+/** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
+type Outcome = { changes: Change[]; served: Map<string, { store: string; table: string; count: number }> };
+
+function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, volatile?: Set<string>): Outcome {
+  const changes = normals.reduce((left, normal) => normal.compared(left, volatile), experiment.changes);
+  const usual = normals.flatMap((normal) => normal.calls.filter((call) => call.write && normal.isUnreadable(call.to)));
+  const served: Outcome['served'] = new Map();
+  for (const [key, [first, ...same]] of Map.groupBy(usual, callKey)) {
+    if (first === undefined) continue;
+    const calls = experiment.calls.filter((call) => callKey(call) === key && !call.isUnserved);
+    // The callee can recognize a repeat by its idempotency key, or by content that is new in every run.
+    const count =
+      first.write === 'idempotent'
+        ? Math.min(calls.length, 1 + same.length)
+        : hasGeneratedContent(normals, key)
+          ? new Set(calls.map(({ hash }, index) => hash ?? index)).size
+          : calls.length;
+    served.set(key, { store: first.to, table: first.command ?? '', count });
+  }
+  return { changes, served };
+}
+
+const hasGeneratedContent = (normals: readonly NormalOutcome[], key: string): boolean =>
+  normals.some(
+    ({ repeats }) => new Set(repeats.map(({ calls }) => calls.find((call) => callKey(call) === key)?.hash)).size > 1,
+  );
+
+const compare = (expected: Outcome, seen: Outcome): Difference[] => [
+  ...differencesOf(expected.changes, seen.changes),
+  ...[...expected.served].flatMap(([key, { count, ...table }]) =>
+    compareCounts(table, 'call', count, seen.served.get(key)?.count ?? 0),
+  ),
+];
+
+/** The usual write calls that the experiment has not had served. */
+export function unservedIn({ calls }: NormalOutcome, experiment: Experiment): UsualCall[] {
+  const served = Map.groupBy(
+    experiment.calls.filter(({ isUnserved }) => !isUnserved),
+    callKey,
+  );
+  return calls.filter((call) => isWrite(call) && (served.get(callKey(call))?.length ?? 0) <= call.nth);
+}
+
+/** The tables, and the columns of existing rows, that are the business of these changes. */
+const scopeOf = (changes: readonly Change[]): Set<string> =>
+  new Set(
+    changes.flatMap((change) =>
+      change.op === 'update' ? Object.keys(change.cells).map((column) => columnOf(change, column)) : placeOf(change),
+    ),
+  );
+const isIn = (scope: ReadonlySet<string>, difference: Difference): boolean =>
+  difference.op === 'call' ||
+  scope.has(difference.op === 'update' ? columnOf(difference, difference.column) : placeOf(difference));
+
+const isSurplus = (difference: Difference): boolean =>
+  difference.column === undefined
+    ? difference.type === 'extra'
+    : (difference.seen?.by ?? 0) / (difference.expected?.by ?? Infinity) > 1;
+
+const isOtherState = (difference: Difference): boolean =>
+  difference.column !== undefined &&
+  difference.type === 'value' &&
+  Boolean(difference.expected?.isLabel && difference.seen?.isLabel);
+
+function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
+  return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
+}
+
+/** Judges one request, with or without a fault. If it is delivered again, the outcome must still be that of one. */
+export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judgement {
+  const [model = experiment] = normal.repeats.slice(0, 2).toReversed();
+  const [expected, seen] = [outcomeOf([normal], model), outcomeOf([normal], experiment)];
+  const [scope, unserved] = [scopeOf(expected.changes), unservedIn(normal, experiment)];
+  const { differences, remarks } = split(compare(expected, seen), (difference) => {
+    if (!isIn(scope, difference)) return false;
+    // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
+    const isShort = unserved.some(({ to }) => to === difference.store);
+    if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
+    if (difference.type !== 'value' || difference.op !== 'insert') return true;
+    return isShort || isOtherState(difference) || experiment.action?.type === 'delay';
+  });
+  const surplus = differences.filter(isSurplus);
+  if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
+  if (differences.length === 0) return { kind: null, differences: [], remarks };
+  const kept = seen.changes.filter(
+    (change) => !normal.isQueue(change.store) && [...scopeOf([change])].some((name) => scope.has(name)),
+  );
+  if (experiment.responses.some(({ isAcknowledged }) => isAcknowledged))
+    return { kind: kept.length === 0 ? 'false-success' : 'lost-work', differences, remarks };
+  // A row in another state than usual, such as an unpaid order, records the failure honestly.
+  const isHonest = differences.some(isOtherState);
+  if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
+  return { kind: 'partial-write', differences, remarks };
+}
+
+/**
+ * Judges two requests that ran at once. `references` sent one of them, or both in turn, from the same state. The outcome
+ * must be that of a reference which has every acknowledged request.
+ */
+export function judgeRace(
+  normals: readonly NormalOutcome[],
+  references: readonly Experiment[],
+  experiment: Experiment,
+): Judgement {
+  const orders = [...Map.groupBy(references, ({ sent }) => sent.join()).values()];
+  const volatile = new Set(orders.flatMap((same) => volatileColumns(same.map(({ changes }) => changes))));
+  const outcomeIn = (one: Experiment): Outcome => outcomeOf(normals, one, volatile);
+  const scope = scopeOf(references.flatMap((reference) => outcomeIn(reference).changes));
+  const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>
+    sent.filter((_, index) => responses[index]?.isAcknowledged);
+  const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
+  const nothing = { ...experiment, sent: [], changes: [], calls: [] };
+  const results = [...references, nothing]
+    .filter(({ sent }) => sent.length >= acknowledged.length && acknowledged.every((write) => sent.includes(write)))
+    .map((reference) => ({
+      // A request that is rejected in this order cannot be acknowledged.
+      isPossible: acknowledged.every((write) => acknowledgedIn(reference).includes(write)),
+      ...split(
+        compare(outcomeIn(reference), seen),
+        (difference) => isIn(scope, difference) && !normals.some((normal) => normal.isQueue(difference.store)),
+      ),
+    }))
+    .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);
+  const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
+  return { kind: isPossible && differences.length === 0 ? null : 'race', differences, remarks };
+}

@@ -1,0 +1,114 @@
+/** What a write changes and calls without a fault, learned from its plain repeats. Pure. */
+import { destinationFilter } from '../audit/destinations.ts';
+import type { EventOf } from '../recording/events.ts';
+import type { Change, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
+import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
+import { placeOf } from './encode.ts';
+
+export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
+/** A write call that every plain repeat has made. */
+export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
+
+export const callKey = ({ from, to, port, name }: Pick<Point, 'from' | 'to' | 'port' | 'name'>): string =>
+  `${from} ${to} ${port} ${name}`;
+
+/** Numbers each call among those of its name. */
+function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
+  const counts = new Map<string, number>();
+  return calls.map((call) => {
+    const nth = counts.get(callKey(call)) ?? 0;
+    counts.set(callKey(call), nth + 1);
+    return { ...call, nth };
+  });
+}
+
+export class NormalOutcome {
+  readonly setting: Setting;
+  /** The changes that are compared. */
+  readonly effect: Change[];
+  /** In the order of the last of the first two repeats, without background calls. */
+  readonly calls: UsualCall[];
+  /** The tables in which the repeats change different rows. They are not compared. */
+  readonly unsteady: Set<string>;
+  /** The tables in which it changes only what varies by itself, such as a time of last use. */
+  readonly touched: Set<string>;
+  /** How long after the response its jobs take. */
+  readonly lateMs: number;
+  readonly repeats: readonly Experiment[];
+  /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
+  readonly #leftOut: Set<string>;
+  readonly #volatile: Set<string>;
+  readonly #background: Set<string>;
+  readonly #queues: Set<string>;
+  readonly #isIgnored: ReturnType<typeof destinationFilter>;
+
+  /** `idle` are the experiments that sent nothing. Later `repeats` reveal more of what varies, such as a minute. */
+  constructor(setting: Setting, repeats: readonly Experiment[], idle: readonly Experiment[]) {
+    [this.setting, this.repeats] = [setting, repeats];
+    this.#isIgnored = destinationFilter(setting.ignored);
+    const [first, second = first] = repeats;
+    const background = [...setting.background, ...idle.flatMap(({ calls }) => calls.filter(isWrite))];
+    const jobs = repeats.flatMap(({ calls }) => calls.filter((call) => call.isJob && isWrite(call)));
+    this.#queues = new Set([...background, ...jobs].map(({ to }) => to).filter((to) => setting.keyStores.includes(to)));
+    this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
+    const [one = [], two = []] = [first, second].map((repeat) => repeat?.changes ?? []);
+    const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
+    this.unsteady = new Set(counts.filter(({ store }) => !this.isQueue(store)).map(placeOf));
+    this.#leftOut = new Set(counts.map(placeOf));
+    // A number that differs in a later repeat is evidence against that repeat, and stays compared.
+    const later = repeats.slice(2).flatMap(({ changes }) => differencesOf(one, changes).filter(isOtherText));
+    this.#volatile = new Set([
+      ...volatileColumns([one, two]),
+      ...later.map((cell) => columnOf(cell, cell.column ?? '')),
+    ]);
+    this.effect = this.compared(two);
+    const places = new Set(this.effect.map(placeOf));
+    this.touched = new Set(two.flatMap((change) => (places.has(placeOf(change)) ? [] : change.table)));
+    const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
+    this.calls = numbered(second?.calls ?? []).filter(
+      (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
+    );
+    this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
+  }
+
+  /** Whether the store holds keys that workers poll. Their bookkeeping differs whenever a job is retried. */
+  isQueue(store: string): boolean {
+    return this.#queues.has(store);
+  }
+
+  /** Whether the service is neither a store that is read, nor passes the write on to one. */
+  isUnreadable(service: string): boolean {
+    return !this.setting.stores.includes(service) && !this.calls.some((call) => call.from === service && isWrite(call));
+  }
+
+  /** Leaves out the background, and what varies by itself. */
+  compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
+    return changes.flatMap((change) => {
+      const { store, table, op } = change;
+      const isLeftOut =
+        this.#leftOut.has(placeOf(change)) || this.#isIgnored(placeOf(change), { store, name: table, kind: 'table' });
+      // A worker may take what an earlier write has left in its queue.
+      if (isLeftOut || (op === 'delete' && this.isQueue(store))) return [];
+      if (op !== 'update' && this.#background.has(backgroundKey(change))) return [];
+      const cells = Object.entries(change.cells).filter(
+        ([column]) =>
+          ![this.#volatile, volatile].some((columns) => columns.has(columnOf(change, column))) &&
+          !this.#background.has(backgroundKey(change, column)),
+      );
+      return op === 'update' && cells.length === 0 ? [] : { ...change, cells: Object.fromEntries(cells) };
+    });
+  }
+}
+
+export const isWrite = ({ role }: ExperimentCall): boolean => role === 'write';
+export const pointKey = (point: Omit<Point, 'previous'>): string => `${callKey(point)} ${point.nth}`;
+
+const backgroundKey = (change: Change, column?: string): string =>
+  column === undefined ? `${change.op} ${placeOf(change)}` : `${columnOf(change, column)} ${change.key}`;
+const backgroundKeys = (change: Change): string[] =>
+  change.op === 'update'
+    ? Object.keys(change.cells).map((column) => backgroundKey(change, column))
+    : [backgroundKey(change)];
+
+const isOtherText = (difference: Difference): boolean =>
+  difference.type === 'value' && difference.column !== undefined && difference.seen?.by === undefined;

@@ -1,0 +1,34 @@
+/** Chooses the pairs of different writes that are run at once. Pure. */
+import { placeOf } from './encode.ts';
+import type { Experiments } from './experiments.ts';
+
+/** The number of pairs grows with the square of the writes, and each takes seconds. */
+const PAIRS_PER_WRITE = 3;
+
+const sharedBy = (a: Set<string>, b: Set<string>): number => [...a].filter((name) => b.has(name)).length;
+
+/** The earlier write comes first. Pairs that change the same rows are tried before those that only share a table. */
+export function pairsOf(
+  experiments: Experiments,
+  writes: readonly number[],
+): { chosen: [number, number][]; leftOut: number } {
+  const footprints = writes.map((write) => {
+    const normal = experiments.normalOf(write);
+    const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
+    const rowsOf = (some: typeof changes) => new Set(some.map((change) => `${placeOf(change)} ${change.key}`));
+    const rewritten = changes.filter(({ op }) => op !== 'insert');
+    return { write, tables: new Set(changes.map(placeOf)), rows: rowsOf(rewritten) };
+  });
+  const pairs = footprints
+    .flatMap((a, index) =>
+      footprints.slice(index + 1).map((b) => ({
+        pair: [a.write, b.write] as [number, number],
+        rows: sharedBy(a.rows, b.rows),
+        tables: sharedBy(a.tables, b.tables),
+      })),
+    )
+    .filter(({ tables }) => tables > 0)
+    .toSorted((a, b) => b.rows - a.rows || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]));
+  const chosen = pairs.slice(0, PAIRS_PER_WRITE * writes.length).map(({ pair }) => pair);
+  return { chosen, leftOut: pairs.length - chosen.length };
+}

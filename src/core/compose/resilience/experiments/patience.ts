@@ -1,0 +1,58 @@
+/** How long an experiment waits for further changes, counted from its last response. Pure. */
+import type { Experiment } from '../recording/experiment-events.ts';
+import { unservedIn, type Judgement } from './judge.ts';
+import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { hasJobs } from './points.ts';
+
+/** Most workers poll at least this often. */
+export const POLL_PERIOD_MS = 2_200;
+/** For work that a service finishes after its response. */
+const SETTLE_MS = 300;
+/** For a retry of which nothing in the stores gives notice. */
+const SUSPICION_MS = 3_000;
+/** For the retry of a job that has done its work, and has not been acknowledged. */
+const RETRY_MS = 10_000;
+const ARRIVAL_MS = 60_000;
+
+export type Circumstances = {
+  /** The user's choice of how long work may be late. */
+  arrivalMs: number | undefined;
+  /** Whether an earlier experiment has already waited in vain for the same thing. */
+  hasWaited: boolean;
+  /** The latest that any experiment's outcome has turned right. */
+  slowestRecoveryMs: number;
+};
+
+/** The time in which a write's jobs normally end. */
+export const jobsMs = (normal: NormalOutcome): number => (hasJobs(normal) ? 2 * normal.lateMs + 2 * SETTLE_MS : 0);
+
+export function patienceMs(
+  normal: NormalOutcome,
+  experiment: Experiment,
+  { kind, differences, remarks }: Judgement,
+  { arrivalMs, hasWaited, slowestRecoveryMs }: Circumstances,
+): number {
+  const usualMs = jobsMs(normal);
+  const isKill = experiment.action?.type === 'kill';
+  // A killed worker's job returns only when its lock has expired.
+  const longMs = (arrivalMs ?? ARRIVAL_MS) * (isKill && arrivalMs === undefined ? 2 : 1);
+  const briefMs = Math.max(usualMs, SETTLE_MS, 1.5 * slowestRecoveryMs);
+  if (experiment.action?.type === 'hold') return kind === null ? usualMs : Math.max(usualMs, SETTLE_MS);
+  if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
+  if (kind !== null) {
+    const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
+    const usesBroker = normal.calls.some(({ to, isJob }) => isJob && !normal.setting.stores.includes(to));
+    if (hasWaited) return briefMs;
+    return hasJobs(normal) && (hasTraces || usesBroker || isKill)
+      ? longMs
+      : (arrivalMs ?? Math.max(briefMs, SUSPICION_MS));
+  }
+  if (!hasJobs(normal)) return 0;
+  if (!experiment.responses.some(({ isAcknowledged }) => isAcknowledged))
+    return experiment.calls.some((call) => isWrite(call) && !call.isUnserved) ? usualMs : 0;
+  // A job that has not ended will run again, and may then repeat its work.
+  const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
+  const isPending = unservedIn(normal, experiment).some((call) => call === last);
+  if (!isPending) return experiment.sent.length > 1 ? usualMs : 0;
+  return hasWaited || experiment.action === undefined ? briefMs : isKill ? longMs : Math.max(briefMs, RETRY_MS);
+}

@@ -1,0 +1,96 @@
+/** Chooses the calls of a write at which each fault is tried. Pure. */
+import type { ExperimentPlan, Point } from '../recording/experiment-events.ts';
+import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+
+type Action = NonNullable<ExperimentPlan['action']>;
+/** The write calls that become permanent together: a transaction, or a single call. */
+type Unit = { calls: UsualCall[]; last: UsualCall };
+
+const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit)/;
+/** Of a call that is made in a loop, the first ones stand for the rest. */
+const LOOP_ITEMS_MAX = 2;
+
+const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
+
+/** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
+function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
+  const { from, to, port, name, nth, command } = call;
+  const earlier = normal.calls
+    .slice(0, normal.calls.indexOf(call))
+    .filter((one) => one.from === from && one.role === (type === 'hold' ? 'read' : 'write'));
+  const previous = (type === 'hold' && earlier.findLast((one) => tableOf(one) === tableOf(call))) || earlier.at(-1);
+  const point: Point = { from, to, port, name, nth, command, previous: previous?.command ?? null };
+  return { type, point };
+}
+
+const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
+
+/** In the order in which they become permanent. */
+function unitsOf({ calls }: NormalOutcome): Unit[] {
+  const [units, open] = [[] as Unit[], new Map<number, UsualCall[]>()];
+  for (const call of calls) {
+    if (call.role === 'begin') open.set(call.connection, open.get(call.connection) ?? []);
+    const ends = ENDS_TRANSACTION.test(call.command ?? '');
+    const transaction = open.get(call.connection);
+    const written = [...(transaction ?? []), ...(isWrite(call) ? [call] : [])];
+    if (transaction !== undefined && !ends) open.set(call.connection, written);
+    else if (written.length > 0) units.push({ calls: written, last: written.at(-1) ?? call });
+    if (ends) open.delete(call.connection);
+  }
+  const unfinished = [...open.values()].flatMap((written) =>
+    written.slice(-1).map((last) => ({ calls: written, last })),
+  );
+  return [...units, ...unfinished];
+}
+
+/** Inside a transaction, a lost response rolls back just as a lost request does. */
+export function cutsOf(normal: NormalOutcome): Action[] {
+  return unitsOf(normal).flatMap(({ calls, last }) => [
+    ...calls.filter(isTried).map((call) => at(normal, 'cut-before', call)),
+    ...(isTried(last) && !last.isOneWay ? [at(normal, 'cut-after', last)] : []),
+  ]);
+}
+
+/** Whether the unit may hold a part of the outcome. A cache does not, nor does a time of last use. */
+function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
+  const { effect, touched, setting } = normal;
+  if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
+  if (normal.isQueue(last.to)) return hasJobs(normal);
+  const isTouch = (call: UsualCall): boolean => ENDS_TRANSACTION.test(call.command ?? '') || touched.has(tableOf(call));
+  return effect.some(({ store }) => store === last.to) && !calls.every(isTouch);
+}
+
+/** Whether work that no request waits for writes to anything but its queue. */
+export const hasJobs = (normal: NormalOutcome): boolean =>
+  normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
+
+/** Before each unit's first write, everything that decides it has been read. */
+export const holdsOf = (normal: NormalOutcome): Action[] =>
+  unitsOf(normal)
+    .filter((unit) => matters(normal, unit) && !normal.isQueue(unit.last.to))
+    .flatMap(({ calls }) => calls.slice(0, 1).filter(isTried))
+    .map((call) => at(normal, 'hold', call));
+
+/** The commits that a job could overtake, because the request enqueues it elsewhere while its transaction is open. */
+export function delaysOf(normal: NormalOutcome): Action[] {
+  const units = unitsOf(normal).filter((unit) => hasJobs(normal) && !unit.last.isJob && matters(normal, unit));
+  const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
+  const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
+    indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
+  return units.flatMap((unit) => (units.some((other) => encloses(unit, other)) ? at(normal, 'delay', unit.last) : []));
+}
+
+/**
+ * A restart takes seconds, so each service is killed at most three times: between the first two parts of the request's
+ * outcome, before its job's first write, and before the job's last call, which usually acknowledges it.
+ */
+export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
+  const units = unitsOf(normal).filter((unit) => matters(normal, unit));
+  const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
+  const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
+  const chosen = [
+    ...byService(request.slice(1)).map((own) => own[0]),
+    ...byService(job).flatMap((own) => [own.find(({ last }) => !normal.isQueue(last.to)), own.at(-1)]),
+  ];
+  return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));
+}

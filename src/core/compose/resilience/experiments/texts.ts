@@ -1,0 +1,328 @@
+/** What a report says about a sandbox's writes. */
+import type { Text } from '../../../shared/texts.ts';
+import type { ResilienceMessage } from '../message.ts';
+
+type Texts = Record<ResilienceMessage['text'], Text>;
+
+const after = ([en, fr, es]: Text): Text => [
+  `${en}{previous, select, none {} other {, after {previous}}}`,
+  `${fr}{previous, select, none {} other {, après {previous}}}`,
+  `${es}{previous, select, none {} other {, tras {previous}}}`,
+];
+const again = ([en, fr, es]: Text): Text => [
+  `${en}{again, select, true {, and the request is delivered again} other {}}`,
+  `${fr}{again, select, true {, puis la requête est livrée de nouveau} other {}}`,
+  `${es}{again, select, true {, y la petición se entrega de nuevo} other {}}`,
+];
+
+const findings: Texts = {
+  'resilience.write.seen.false-success': [
+    '{request} responds with {status}, but has changed nothing after {time}',
+    '{request} répond {status}, mais n’a rien modifié après {time}',
+    '{request} responde {status}, pero no ha cambiado nada tras {time}',
+  ],
+  'resilience.write.seen.lost-work': [
+    '{request} responds with {status}, but its change of {places} is missing after {time}',
+    '{request} répond {status}, mais sa modification de {places} manque après {time}',
+    '{request} responde {status}, pero su cambio en {places} falta tras {time}',
+  ],
+  'resilience.write.seen.partial-write': [
+    '{request} fails, and keeps {kept, select, none {a part of its changes} other {its change of {kept}}} without that of {places}',
+    '{request} échoue et conserve {kept, select, none {une partie de ses modifications} other {sa modification de {kept}}} sans celle de {places}',
+    '{request} falla y conserva {kept, select, none {una parte de sus cambios} other {su cambio en {kept}}} sin el de {places}',
+  ],
+  'resilience.write.seen.repeated-write': [
+    '{request} changes {places} more than once',
+    '{request} modifie {places} plusieurs fois',
+    '{request} cambia {places} más de una vez',
+  ],
+  'resilience.write.seen.twice': [
+    'Two {request} at once get {status}, and leave {places} otherwise than in turn',
+    'Deux {request} simultanées reçoivent {status} et laissent {places} autrement que l’une après l’autre',
+    'Dos {request} a la vez reciben {status} y dejan {places} de otro modo que una tras otra',
+  ],
+  'resilience.write.seen.pair': [
+    '{request} and {other} at once get {status}, and leave {places} as neither order does',
+    '{request} et {other} simultanées reçoivent {status} et laissent {places} comme aucun des deux ordres',
+    '{request} y {other} a la vez reciben {status} y dejan {places} como ningún orden lo hace',
+  ],
+  'resilience.write.seen.both': [
+    '{request} and {other} at once both succeed, although each order rejects one',
+    '{request} et {other} simultanées réussissent toutes deux, alors que chaque ordre en rejette une',
+    '{request} y {other} a la vez tienen éxito, aunque cada orden rechaza una',
+  ],
+  'resilience.write.seen.also': ['Also: {names}', 'Également : {names}', 'También: {names}'],
+  'resilience.write.when.cut-before': again(
+    after([
+      '{edge} is cut before {command}',
+      '{edge} est coupée avant {command}',
+      '{edge} se corta antes de {command}',
+    ]),
+  ),
+  'resilience.write.when.cut-after': again(
+    after([
+      '{edge} loses the response to {command}',
+      '{edge} perd la réponse à {command}',
+      '{edge} pierde la respuesta a {command}',
+    ]),
+  ),
+  'resilience.write.when.kill': again(
+    after([
+      '{service} is killed before {command}',
+      '{service} est tué avant {command}',
+      '{service} se termina a la fuerza antes de {command}',
+    ]),
+  ),
+  'resilience.write.when.hold': after([
+    'the first waits before {command}',
+    'la première attend avant {command}',
+    'la primera espera antes de {command}',
+  ]),
+  'resilience.write.when.delay': after([
+    'its job runs while {command} is delayed',
+    'sa tâche s’exécute pendant que {command} est retardé',
+    'su trabajo se ejecuta mientras {command} se retrasa',
+  ]),
+  'resilience.write.when.again': [
+    'the same request, with its signature or id, is delivered again',
+    'la même requête, avec sa signature ou son identifiant, est livrée de nouveau',
+    'la misma petición, con su firma o su id, se entrega de nuevo',
+  ],
+  'resilience.write.fix.error': [
+    'Check the result of each write and of the COMMIT, and fail the request if one has failed.',
+    'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',
+    'Compruebe el resultado de cada escritura y del COMMIT, y haga fallar la petición si alguno falló.',
+  ],
+  'resilience.write.fix.transaction': [
+    'Make all of these changes in one transaction, and fail the request if it fails.',
+    'Faites toutes ces modifications dans une seule transaction, et faites échouer la requête si elle échoue.',
+    'Haga todos estos cambios en una sola transacción, y haga fallar la petición si esta falla.',
+  ],
+  'resilience.write.fix.outbox': [
+    'No transaction spans two services. Store the pending step with the row (an outbox), and retry it until it succeeds.',
+    'Aucune transaction ne couvre deux services. Enregistrez l’étape restante avec la ligne (une outbox), et réessayez-la jusqu’à ce qu’elle réussisse.',
+    'Ninguna transacción abarca dos servicios. Guarde el paso pendiente con la fila (un outbox) y reinténtelo hasta que tenga éxito.',
+  ],
+  'resilience.write.fix.job': [
+    'Keep the job in a durable queue until its changes are committed, and retry it after an error.',
+    'Gardez la tâche dans une file durable jusqu’à la validation de ses modifications, et réessayez-la après une erreur.',
+    'Mantenga el trabajo en una cola duradera hasta confirmar sus cambios, y reinténtelo tras un error.',
+  ],
+  'resilience.write.fix.commit': [
+    'The job can start before the transaction has committed, and then misses its rows. Enqueue it after the COMMIT, or in the transaction itself.',
+    'La tâche peut démarrer avant la validation de la transaction, et ne trouve alors pas ses lignes. Mettez-la en file après le COMMIT, ou dans la transaction elle-même.',
+    'El trabajo puede empezar antes de que se confirme la transacción, y entonces no encuentra sus filas. Encólelo tras el COMMIT, o en la propia transacción.',
+  ],
+  'resilience.write.fix.retry': [
+    'A call whose response is lost may have succeeded. Create a unique key before the first attempt, and reuse it in every retry.',
+    'Un appel dont la réponse est perdue peut avoir réussi. Créez une clé unique avant la première tentative, et réutilisez-la à chaque reprise.',
+    'Una llamada cuya respuesta se pierde puede haber tenido éxito. Cree una clave única antes del primer intento y reutilícela en cada reintento.',
+  ],
+  'resilience.write.fix.delivery': [
+    'Store the request’s id under a unique constraint, in the transaction of its changes, and ignore an id that is known.',
+    'Enregistrez l’identifiant de la requête sous une contrainte d’unicité, dans la transaction de ses modifications, et ignorez un identifiant connu.',
+    'Guarde el id de la petición con una restricción de unicidad, en la transacción de sus cambios, e ignore un id conocido.',
+  ],
+  'resilience.write.fix.duplicate': [
+    'Both requests pass the check before either writes. Add a unique constraint, or make the write conditional on what was checked.',
+    'Les deux requêtes passent la vérification avant que l’une n’écrive. Ajoutez une contrainte d’unicité, ou conditionnez l’écriture à ce qui a été vérifié.',
+    'Ambas peticiones pasan la comprobación antes de que una escriba. Añada una restricción de unicidad, o condicione la escritura a lo comprobado.',
+  ],
+  'resilience.write.fix.update': [
+    'Both requests read before either writes. Lock the row while reading it (SELECT … FOR UPDATE), or put the condition into the write and check how many rows it changed.',
+    'Les deux requêtes lisent avant que l’une n’écrive. Verrouillez la ligne à la lecture (SELECT … FOR UPDATE), ou mettez la condition dans l’écriture et vérifiez le nombre de lignes modifiées.',
+    'Ambas peticiones leen antes de que una escriba. Bloquee la fila al leerla (SELECT … FOR UPDATE), o ponga la condición en la escritura y compruebe cuántas filas cambió.',
+  ],
+  'resilience.write.fix.pair': [
+    'The first request acts on what it read before the other changed it. Lock that row in both (SELECT … FOR UPDATE), or make the write conditional on it.',
+    'La première requête agit d’après ce qu’elle a lu avant que l’autre ne le modifie. Verrouillez cette ligne dans les deux (SELECT … FOR UPDATE), ou conditionnez l’écriture à son état.',
+    'La primera petición actúa según lo que leyó antes de que la otra lo cambiara. Bloquee esa fila en ambas (SELECT … FOR UPDATE), o condicione la escritura a ella.',
+  ],
+  'resilience.write.rows.insert': [
+    '{count, plural, =0 {no new row} one {# new row} other {# new rows}}',
+    '{count, plural, =0 {aucune nouvelle ligne} one {# nouvelle ligne} other {# nouvelles lignes}}',
+    '{count, plural, =0 {ninguna fila nueva} one {# fila nueva} other {# filas nuevas}}',
+  ],
+  'resilience.write.rows.delete': [
+    '{count, plural, =0 {no deleted row} one {# deleted row} other {# deleted rows}}',
+    '{count, plural, =0 {aucune ligne supprimée} one {# ligne supprimée} other {# lignes supprimées}}',
+    '{count, plural, =0 {ninguna fila eliminada} one {# fila eliminada} other {# filas eliminadas}}',
+  ],
+  'resilience.write.rows.call': [
+    '{count, plural, =0 {no call} one {# call} other {# calls}}',
+    '{count, plural, =0 {aucun appel} one {# appel} other {# appels}}',
+    '{count, plural, =0 {ninguna llamada} one {# llamada} other {# llamadas}}',
+  ],
+  'resilience.write.rows.unchanged': ['no change', 'aucune modification', 'sin cambios'],
+  'resilience.write.rows.value': ['a new value', 'une nouvelle valeur', 'un valor nuevo'],
+  'resilience.write.rows.other': ['another value', 'une autre valeur', 'otro valor'],
+};
+
+const cells: Texts = {
+  'resilience.write.fine.cut': [
+    '{count, plural, one {the cut} other {each of # cuts}} left a right outcome',
+    '{count, plural, one {la coupure} other {chacune des # coupures}} a laissé un résultat correct',
+    '{count, plural, one {el corte} other {cada uno de los # cortes}} dejó un resultado correcto',
+  ],
+  'resilience.write.fine.kill': [
+    '{count, plural, one {the kill} other {each of # kills}} left a right outcome',
+    '{count, plural, one {l’arrêt forcé} other {chacun des # arrêts forcés}} a laissé un résultat correct',
+    '{count, plural, one {la terminación forzada} other {cada una de las # terminaciones forzadas}} dejó un resultado correcto',
+  ],
+  'resilience.write.fine.twice': [
+    'two at once end as two in turn do, in {count, plural, one {# experiment} other {# experiments}}',
+    'deux simultanées finissent comme deux successives, dans {count, plural, one {# expérience} other {# expériences}}',
+    'dos a la vez terminan como dos seguidas, en {count, plural, one {# experimento} other {# experimentos}}',
+  ],
+  'resilience.write.fine.pair': [
+    'beside another write it ends as one of their orders does, in {count, plural, one {# experiment} other {# experiments}}',
+    'avec une autre écriture, elle finit comme l’un de leurs ordres, dans {count, plural, one {# expérience} other {# expériences}}',
+    'junto a otra escritura termina como uno de sus órdenes, en {count, plural, one {# experimento} other {# experimentos}}',
+  ],
+  'resilience.write.none.cut': [
+    'it makes no call that can be cut',
+    'elle ne fait aucun appel qui puisse être coupé',
+    'no hace ninguna llamada que se pueda cortar',
+  ],
+  'resilience.write.none.kill': [
+    'it commits in one step, or runs outside the project',
+    'elle valide en une étape, ou s’exécute hors du projet',
+    'confirma en un solo paso, o se ejecuta fuera del proyecto',
+  ],
+  'resilience.write.none.twice': [
+    'it makes no call that can be held',
+    'elle ne fait aucun appel qui puisse être retenu',
+    'no hace ninguna llamada que se pueda retener',
+  ],
+  'resilience.write.none.pair': [
+    'no tried write changes the same table and is valid in the same state',
+    'aucune écriture essayée ne modifie la même table en étant valide dans le même état',
+    'ninguna escritura probada cambia la misma tabla y es válida en el mismo estado',
+  ],
+  'resilience.write.unmet.cut': [
+    'the calls to cut were not made again',
+    'les appels à couper n’ont pas été refaits',
+    'las llamadas que cortar no se repitieron',
+  ],
+  'resilience.write.unmet.kill': [
+    'the calls at which to kill were not made again',
+    'les appels prévus pour l’arrêt forcé n’ont pas été refaits',
+    'las llamadas previstas para la terminación no se repitieron',
+  ],
+  'resilience.write.unmet.twice': [
+    'the requests did not overlap; the service may serve one at a time',
+    'les requêtes ne se sont pas chevauchées ; le service en traite peut-être une à la fois',
+    'las peticiones no se solaparon; quizá el servicio atienda una a la vez',
+  ],
+  'resilience.write.unmet': [
+    '{names} more could not be carried out',
+    '{names} de plus n’ont pas pu être menées',
+    '{names} más no se pudieron realizar',
+  ],
+  'resilience.write.remarks': [
+    'differences that are not counted: {names}',
+    'différences non comptées : {names}',
+    'diferencias que no cuentan: {names}',
+  ],
+  'resilience.write.unsteady': [
+    'not compared, because plain repeats differ there: {names}',
+    'non comparé, car de simples répétitions y diffèrent : {names}',
+    'sin comparar, porque las repeticiones simples difieren ahí: {names}',
+  ],
+  'resilience.write.unconfirmed': [
+    '{places} was wrong, but a repeat or the run without a fault did not confirm it',
+    '{places} était erroné, mais une répétition ou l’essai sans panne ne l’a pas confirmé',
+    '{places} fue incorrecto, pero una repetición o la prueba sin fallo no lo confirmó',
+  ],
+  'resilience.write.unconfirmed.places': [
+    '{names} is no longer compared',
+    '{names} n’est plus comparé',
+    '{names} ya no se compara',
+  ],
+  'resilience.write.gone': [
+    'this run did not see that write',
+    'ce test n’a pas vu cette écriture',
+    'esta prueba no vio esa escritura',
+  ],
+};
+
+const coverage: Texts = {
+  'resilience.write.untested.excluded': ['not chosen', 'non choisie', 'no elegida'],
+  'resilience.write.untested.read': [
+    'it is a GET that stores something; name it with --write',
+    'c’est un GET qui enregistre quelque chose ; nommez-le avec --write',
+    'es un GET que guarda algo; nómbrelo con --write',
+  ],
+  'resilience.write.untested.rejected': [
+    'a repeat got {status, select, none {no response} other {a failure with status {status}}}; some of its state lies outside the stores, such as in files or memory',
+    'une répétition a reçu {status, select, none {aucune réponse} other {un échec de statut {status}}} ; une partie de son état est hors des bases, dans des fichiers ou en mémoire',
+    'una repetición recibió {status, select, none {ninguna respuesta} other {un fallo con estado {status}}}; parte de su estado está fuera de los almacenes, en archivos o en memoria',
+  ],
+  'resilience.write.untested.unread': [
+    'it could not be captured whole: it is too large, or got no response',
+    'elle n’a pas pu être capturée en entier : elle est trop grande ou n’a pas reçu de réponse',
+    'no se pudo capturar entera: es demasiado grande o no recibió respuesta',
+  ],
+  'resilience.write.untested.untracked': [
+    'it writes to {service}, whose state cannot be restored',
+    'elle écrit dans {service}, dont l’état ne peut pas être restauré',
+    'escribe en {service}, cuyo estado no se puede restaurar',
+  ],
+  'resilience.write.untested.failed': [
+    'without a fault it got {status, select, none {no response} other {status {status}}}',
+    'sans panne, elle a reçu {status, select, none {aucune réponse} other {le statut {status}}}',
+    'sin fallo recibió {status, select, none {ninguna respuesta} other {el estado {status}}}',
+  ],
+  'resilience.write.untested.nothing': [
+    'it changes nothing that can be compared{names, select, none {} other { (what it changes in {names} varies)}}',
+    'elle ne modifie rien de comparable{names, select, none {} other { (ce qu’elle modifie dans {names} varie)}}',
+    'no cambia nada comparable{names, select, none {} other { (lo que cambia en {names} varía)}}',
+  ],
+  'resilience.write.untested.large': [
+    'it changes more than {limit} rows',
+    'elle modifie plus de {limit} lignes',
+    'cambia más de {limit} filas',
+  ],
+  'resilience.write.untested.limit': [
+    'a run tests at most {limit} writes',
+    'un test couvre au plus {limit} écritures',
+    'una prueba cubre como máximo {limit} escrituras',
+  ],
+  'resilience.write.untested.error': [
+    'an experiment failed: {reason}',
+    'une expérience a échoué : {reason}',
+    'un experimento falló: {reason}',
+  ],
+  'resilience.write.untracked': [
+    'The changes in {service} are neither compared nor undone: {cause}',
+    'Les modifications de {service} ne sont ni comparées ni annulées : {cause}',
+    'Los cambios en {service} no se comparan ni se deshacen: {cause}',
+  ],
+  'resilience.write.pairs-left-out': [
+    'Pairs that share a table and were left out: {count}. --write chooses among them',
+    'Paires qui partagent une table et n’ont pas été essayées : {count}. --write permet de choisir',
+    'Pares que comparten una tabla y se omitieron: {count}. --write permite elegir',
+  ],
+  'resilience.write.restarted': [
+    '{service} did not work after an experiment, and was restarted',
+    '{service} ne fonctionnait plus après une expérience, et a été redémarré',
+    '{service} no funcionaba tras un experimento y se reinició',
+  ],
+  'resilience.write.exited': [
+    '{service} exited by itself during an experiment',
+    '{service} s’est arrêté de lui-même pendant une expérience',
+    '{service} terminó por sí solo durante un experimento',
+  ],
+  'resilience.write.no-outages': [
+    '{faults} did not run: {reason}',
+    '{faults} n’a pas été exécuté : {reason}',
+    '{faults} no se ejecutó: {reason}',
+  ],
+  'resilience.write.headline': [
+    '{tested} of {count, plural, one {# write} other {# writes}} tested on a copy of {project}',
+    '{tested} sur {count, plural, one {# écriture testée} other {# écritures testées}} sur une copie de {project}',
+    '{tested} de {count, plural, one {# escritura probada} other {# escrituras probadas}} en una copia de {project}',
+  ],
+};
+
+export const experimentTexts: Texts = { ...findings, ...cells, ...coverage };

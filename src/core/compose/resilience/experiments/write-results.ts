@@ -1,0 +1,176 @@
+/** Builds a row for each write from its experiments. Pure. */
+import { edgeText, serviceSubject } from '../edge.ts';
+import { logLineOf } from '../logs/log-index.ts';
+import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
+import type { Experiment, WriteFault } from '../recording/experiment-events.ts';
+import { columnOf } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { planKey, type Experiments, type Recorded } from './experiments.ts';
+import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { isSameSighting, type Cause, type WriteCell, type WriteRow, type WriteWeakness } from './write-row.ts';
+
+const DIFFERENCES_MAX = 12;
+const NAMES_MAX = 4;
+
+const distinct = (names: readonly string[]): string[] => [...new Set(names)];
+
+export function listOf(names: readonly string[], max = NAMES_MAX): string {
+  const all = distinct(names);
+  return (all.length > max ? [...all.slice(0, max - 1), `+${all.length - max + 1}`] : all).join(', ');
+}
+
+/** The tables and the calls to unreadable services that are compared. */
+export const changesOf = (normal: NormalOutcome): string[] =>
+  distinct([
+    ...normal.effect.filter(({ store }) => !normal.isQueue(store)).map(placeOf),
+    ...normal.calls.flatMap(({ to, command, write }) => (write && normal.isUnreadable(to) ? `${to}: ${command}` : [])),
+    ...normal.effect.flatMap(({ store }) => (normal.isQueue(store) ? store : [])),
+  ]);
+
+/** `runMs` is when the run began. */
+export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[] {
+  const { writes, faults } = experiments.setting;
+  const faulted = experiments.all.filter((one) => experiments.faultOf(one) !== null);
+  return writes.map(({ request, appended }, write): WriteRow => {
+    const reason = experiments.untested.get(write);
+    const normal = experiments.normalOf(write);
+    const cells = faults.flatMap((fault) => {
+      const own = faulted.filter(
+        (one) => one.sent.some((sent) => experiments.parentOf(sent) === write) && experiments.faultOf(one) === fault,
+      );
+      return cellOf(experiments, { write, fault, own, runMs }) ?? [];
+    });
+    return {
+      request,
+      changes: normal.repeats.length > 1 ? changesOf(normal) : appended,
+      cells,
+      ...(reason && { reason }),
+    };
+  });
+}
+
+/** A wrong outcome counts if it came again, and a run without the fault after it was normal. */
+export function isConfirmed(experiments: Experiments, experiment: Recorded): boolean {
+  const write = experiments.parentOf(experiment.write);
+  const wrong = experiments.like(experiment).filter((one) => experiments.causesOf(one).length > 0);
+  const control = experiments.like({ write, sent: [write] }).find(({ startMs }) => startMs > experiment.startMs);
+  return (
+    wrong.length > 1 &&
+    control !== undefined &&
+    control.responses.every(({ isAcknowledged }) => isAcknowledged) &&
+    experiments.judge(control).kind === null
+  );
+}
+
+type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
+
+function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): WriteCell | null {
+  const wrong = own.filter((one) => experiments.causesOf(one).length > 0);
+  const sightings = wrong
+    .filter((one) => isConfirmed(experiments, one))
+    .flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
+  const weaknesses = sightings
+    .filter(({ cause }, index) => sightings.findIndex((other) => isSameSighting(cause, other.cause)) === index)
+    .map(({ one, cause }) => weaknessOf(experiments, one, cause, runMs));
+  const cell = (state: WriteCell['state'], ...said: ResilienceMessage[]): WriteCell => ({
+    fault,
+    state,
+    said,
+    weaknesses,
+  });
+  if (weaknesses.length > 0) return cell('weak');
+  if (!experiments.isTested(write, fault)) return null;
+  const [suspect] = wrong;
+  if (suspect !== undefined) {
+    const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
+    return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
+  }
+  const [planned, met] = [own, own.filter(({ isInForce }) => isInForce)].map((some) => new Set(some.map(planKey)).size);
+  if (planned === 0) return cell('none', message(`resilience.write.none.${fault}`));
+  if (met === 0) return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
+  const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
+  const { unsteady } = experiments.normalOf(write);
+  const details = {
+    unmet: String((planned ?? 0) - (met ?? 0) || ''),
+    remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
+    unsteady: listOf([...unsteady]),
+  };
+  return cell(
+    'fine',
+    message(`resilience.write.fine.${fault}`, { count: met ?? 0 }),
+    ...Object.entries(details).flatMap(([name, names]) =>
+      names ? message(`resilience.write.${name}`, { names }) : [],
+    ),
+  );
+}
+
+const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
+  distinct(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? ''));
+
+function whenOf({ action, sent }: Experiment): ResilienceMessage {
+  if (action === undefined) return message('resilience.write.when.again');
+  const { from, to, command, previous } = action.point;
+  return message(`resilience.write.when.${action.type}`, {
+    edge: edgeText(action.point),
+    service: from,
+    command: command ?? `a call to ${to}`,
+    previous: previous ?? 'none',
+    again: String(sent.length > 1),
+  });
+}
+
+function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
+  const { write, action, responses, waitedMs, startMs } = experiment;
+  const normal = experiments.normalOf(write);
+  const all = experiments.judge(experiment).differences;
+  const differences = cause.isShared ? all.filter((one) => cause.places.includes(placeOf(one))) : all;
+  const wrong = distinct(differences.map(placeOf));
+  const requests = requestsOf(experiments, experiment);
+  const race = wrong.length === 0 ? 'both' : requests.length === 1 ? 'twice' : 'pair';
+  const variant = action?.type === 'hold' ? race : action?.type === 'delay' ? 'lost-work' : cause.kind;
+  const said = message(`resilience.write.seen.${variant}`, {
+    request: requests[0] ?? '',
+    other: requests.at(-1) ?? '',
+    status: responses.map(({ status }) => status ?? '–').join(', '),
+    places: listOf(wrong),
+    kept: listOf(changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
+    time: formatRoundedMs(waitedMs),
+  });
+  const first = normal.calls.find(isWrite);
+  const { from, to, port } = action?.point ?? first ?? serviceSubject('');
+  const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
+  const logged = experiments.logs
+    .select({ services, range: experiment, wrong: [experiment], right: normal.repeats, isStrict: true })
+    .filter(({ pattern }) => pattern.level !== 'info');
+  return {
+    ...cause,
+    requests,
+    said,
+    when: whenOf(experiment),
+    remedy: message(`resilience.write.fix.${remedyOf(normal, experiment, { ...cause, requests, differences })}`),
+    edge: { from, to, port },
+    differences: differences.slice(0, DIFFERENCES_MAX),
+    runMs,
+    log: logged.map((line) => logLineOf(line, runMs, startMs)),
+  };
+}
+
+function remedyOf(
+  normal: NormalOutcome,
+  { action, sent }: Experiment,
+  { kind, requests, differences }: Pick<WriteWeakness, 'kind' | 'requests' | 'differences'>,
+): string {
+  if (action?.type === 'delay') return 'commit';
+  if (kind === 'race') {
+    if (requests.length > 1) return 'pair';
+    return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';
+  }
+  if (kind === 'repeated-write') return sent.length > 1 ? 'delivery' : 'retry';
+  if (normal.calls.some((call) => call.isJob && call.name === action?.point.name && call.from === action.point.from))
+    return 'job';
+  if (kind === 'false-success') return 'error';
+  const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
+  return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
+    ? 'outbox'
+    : 'transaction';
+}

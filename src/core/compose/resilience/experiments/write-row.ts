@@ -1,0 +1,74 @@
+/** The results of a sandbox's experiments, as they are stored and printed as JSON. They hold no value of any row. */
+import type { ServiceEdge } from '../edge.ts';
+import type { LogLine } from '../logs/circumstances.ts';
+import type { ResilienceMessage } from '../message.ts';
+import type { WriteFault } from '../recording/experiment-events.ts';
+import type { WeaknessKind } from '../weakness-kind.ts';
+import type { Difference } from './differences.ts';
+
+/** What tells one defect from another. */
+export type Cause = {
+  kind: WeaknessKind;
+  /** The tables that went wrong, sorted. */
+  places: string[];
+  /** Set if only appended rows differ, in a table to which many kinds of write append. */
+  isShared?: true;
+};
+
+export type WriteWeakness = Cause & {
+  /** The write, and for `pair` the one that ran meanwhile. */
+  requests: string[];
+  said: ResilienceMessage;
+  when: ResilienceMessage;
+  remedy: ResilienceMessage;
+  /** The connection of the call that met the fault. */
+  edge: ServiceEdge;
+  differences: Difference[];
+  /** When the run began. The texts of the differences' values are known under it. */
+  runMs: number;
+  log: LogLine[];
+};
+
+export type WriteCell = {
+  fault: WriteFault;
+  /** `none`: the write has no call at which the fault could do harm. */
+  state: 'fine' | 'weak' | 'unclear' | 'none';
+  said: ResilienceMessage[];
+  weaknesses: WriteWeakness[];
+  /** The weak spots that an earlier run found here. `reason` says why this run does not show the fix. */
+  retested?: (Cause & { reason?: ResilienceMessage })[];
+};
+
+export type WriteRow = {
+  request: string;
+  /** The tables and calls that are compared, such as `db: orders`. */
+  changes: string[];
+  cells: WriteCell[];
+  /** Why it was not tested. */
+  reason?: ResilienceMessage;
+};
+
+export type SandboxSummary = {
+  faults: WriteFault[];
+  experiments: number;
+  /** The weak spots of earlier runs that this one has not tested again. They count nowhere, but can still be fixed. */
+  earlier?: WriteRow[];
+};
+
+export const isExcluded = ({ reason }: WriteRow): boolean => reason?.text === 'resilience.write.untested.excluded';
+
+export const valueKey = (runMs: number, id: number): string => `${runMs}.v${id}`;
+
+/** A failed request's half and an acknowledged request's loss are two sides of one missing transaction. */
+export const familyOf = ({ kind }: Cause): string => (kind === 'repeated-write' || kind === 'race' ? kind : 'loss');
+
+/** Within one write, a later cut leaves out fewer tables than an earlier one. */
+export function isSameCause(a: Cause, b: Cause, isSameWrite: boolean): boolean {
+  if (familyOf(a) !== familyOf(b) || a.isShared !== b.isShared) return false;
+  // Two races in one table usually need two locks.
+  if (a.places.join() === b.places.join()) return isSameWrite || a.kind !== 'race' || a.isShared === true;
+  return isSameWrite && a.places.some((place) => b.places.includes(place));
+}
+
+/** Whether two wrong outcomes of one check say the same. */
+export const isSameSighting = (a: Cause, b: Cause): boolean => a.kind === b.kind && isSameCause(a, b, true);

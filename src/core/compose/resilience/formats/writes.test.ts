@@ -1,0 +1,143 @@
+/** A sandbox's writes, from their experiments to each form of the report. */
+import { describe, expect, test } from 'vitest';
+import { baselineText, compareWithBaseline, readBaseline } from '../baseline/baseline.ts';
+import { outcomeOf } from '../baseline/outcome.ts';
+import { valueIdsIn } from '../experiments/difference-rows.ts';
+import { at, call, inserted, Notes, updated } from '../experiments/experiments.testing.ts';
+import { valueKey } from '../experiments/write-row.ts';
+import { message } from '../message.ts';
+import { eventLine, HEADER_LINE, parseRecording, trailerLine } from '../recording/recording-text.ts';
+import { replay } from '../result/build-report.ts';
+import { withFixes } from '../result/comparison.ts';
+import { findingsOf } from '../result/findings.ts';
+import type { ResilienceReport } from '../result/report.ts';
+import { reportHtml } from './report-html.ts';
+import { reportJson } from './report-json.ts';
+import { reportJunit } from './report-junit.ts';
+import { reportMarkdown } from './report-markdown.ts';
+import { reportText, retestLines } from './report-text.ts';
+
+type Defects = { losesFeed?: boolean; hasFeed?: boolean; keepsName?: boolean; isFlaky?: boolean; only?: number };
+const REQUESTS = ['POST web:80/issues', 'POST web:80/comments', 'PATCH web:80/user', 'POST web:80/repos'];
+
+/** Three writes add a row to `feed`, and the fourth cannot be repeated. */
+function notesOf({ losesFeed, hasFeed = true, keepsName, isFlaky, only }: Defects = {}): Notes {
+  const notes = new Notes(
+    REQUESTS.map((request) => ({ request, appended: ['db: feed'] })),
+    { faults: ['cut'] },
+  );
+  const own = [
+    inserted('issues', { id: 1 }),
+    inserted('comments', { id: 1 }),
+    updated('users', { id: 1, name: 'Ada' }, { name: 'Grace' }),
+  ];
+  for (const [write, row] of own.entries()) {
+    if (only !== undefined && only !== write) {
+      notes.record({ type: 'write-untested', atMs: 0, write, reason: message('resilience.write.untested.excluded') });
+      continue;
+    }
+    const feed = hasFeed ? [inserted('feed', { id: 1 })] : [];
+    const rows = [...(keepsName && write === 2 ? [] : [row]), ...(losesFeed && write < 2 ? [] : feed)];
+    const cut = { write, sent: [write], action: at('cut-before', call('INSERT feed')) };
+    notes.learn(write, { rows: [row, ...feed] }).run(cut, { rows });
+    notes.run(cut, { rows: isFlaky ? [row, ...feed] : rows });
+    notes.run({ write, sent: [write] }, { rows: [row, ...feed] });
+    notes.record({ type: 'write-tested', atMs: 0, write, fault: 'cut' });
+  }
+  const reason = message('resilience.write.untested.rejected', { status: 409 });
+  notes.record({ type: 'write-untested', atMs: 0, write: 3, reason });
+  notes.record({ type: 'ended', atMs: 60_000, end: 'complete', leftWorking: null });
+  return notes;
+}
+
+const reportOf = (defects?: Defects): ResilienceReport => replay(notesOf(defects).events);
+const compare = (before: Defects, now: Defects) => {
+  const report = reportOf(now);
+  const comparison = compareWithBaseline(
+    readBaseline(new TextEncoder().encode(baselineText(reportOf(before))), 'b'),
+    report,
+  );
+  return { report, comparison, outcome: outcomeOf(report, comparison), remarks: [] };
+};
+
+test('every write has a row, with its states or its reason', () => {
+  expect(reportJson(reportOf({ losesFeed: true })).writes).toMatchObject([
+    { request: REQUESTS[0], states: { cut: 'weak' }, changes: ['db: issues', 'db: feed'] },
+    { request: REQUESTS[1], states: { cut: 'weak' } },
+    { request: REQUESTS[2], states: { cut: 'fine' } },
+    { request: REQUESTS[3], states: {}, reason: expect.stringContaining('status 409') },
+  ]);
+});
+
+test('one cause is one finding, and a shared log comes last', () => {
+  const findings = findingsOf(reportOf({ losesFeed: true, keepsName: true }));
+  expect(findings.map(({ writes }) => [writes?.places, writes?.requests])).toEqual([
+    [['db: users'], [REQUESTS[2]]],
+    [['db: feed'], REQUESTS.slice(0, 2)],
+  ]);
+  expect(reportText(reportOf({ losesFeed: true }), { width: 200, command: 'orrery' })).toContain(
+    `--ignore-destination feed\n   Check: orrery --write "${REQUESTS[0]}" --write "${REQUESTS[1]}" --faults cut`,
+  );
+});
+
+test('a wrong outcome that does not come again is neither a finding nor a pass', () => {
+  const report = reportOf({ keepsName: true, isFlaky: true });
+  expect([findingsOf(report), report.writes?.[2]?.cells[0]?.state]).toEqual([[], 'unclear']);
+});
+
+test('values appear in the terminal, and in no file', () => {
+  const notes = notesOf({ keepsName: true });
+  const report = replay(notes.events);
+  const ids = valueIdsIn(findingsOf(report)[0]?.writes?.differences ?? []);
+  const outputs = Object.fromEntries(ids.map((id) => [valueKey(0, id), notes.values.textOf(id)]));
+  expect(reportText(report, { width: 200, outputs })).toContain('db: users.name: no change, expected "Ada" → "Grace"');
+  const gate = { report, outcome: 'done' as const, comparison: null, remarks: [] };
+  const recording = HEADER_LINE + notes.events.map(eventLine).join('') + trailerLine(notes.events.length);
+  const files = [
+    reportHtml(report, ''),
+    reportMarkdown(gate, ''),
+    JSON.stringify(reportJson(report)),
+    reportJunit(gate),
+  ];
+  for (const file of files) expect(file).toContain('users');
+  for (const file of [...files, recording, baselineText(report)]) expect(file).not.toMatch(/Ada|Grace/);
+  expect(replay(parseRecording(recording, 'r'))).toEqual(report);
+});
+
+describe('a retest', () => {
+  const lines = (...runs: Defects[]) =>
+    retestLines(runs.map(reportOf).reduce((previous, next) => withFixes(previous, next))).map((line) =>
+      line.replace(/, cut.*/, ''),
+    );
+
+  test('says which writes are fixed, also one after the other', () => {
+    expect(lines({ losesFeed: true }, { only: 0 })).toEqual([`Fixed: ${REQUESTS[0]}`]);
+    expect(lines({ losesFeed: true }, { only: 0 }, { only: 1 })).toEqual([`Fixed: ${REQUESTS[1]}`]);
+    expect(lines({ losesFeed: true }, { losesFeed: true })).toEqual([]);
+  });
+
+  test('does not call a table fixed that is now never written', () => {
+    expect(lines({ losesFeed: true }, { hasFeed: false, only: 0 })).toEqual([`Fix not confirmed: ${REQUESTS[0]}`]);
+  });
+});
+
+describe('a baseline', () => {
+  test('accepts known weak spots, and fails on a new one in JUnit too', () => {
+    expect(compare({ losesFeed: true }, { losesFeed: true })).toMatchObject({
+      outcome: 'done',
+      comparison: { compared: 3 },
+    });
+    const gate = compare({ losesFeed: true }, { losesFeed: true, keepsName: true });
+    expect(gate).toMatchObject({ outcome: 'failed', comparison: { worse: [{ edge: REQUESTS[2], fault: 'cut' }] } });
+    expect(reportJunit(gate)).toContain(`name="${REQUESTS[2]}: cut" classname="${REQUESTS[2]}"><failure`);
+  });
+
+  test('shows fixes, and leaves out the writes that were not chosen', () => {
+    const { outcome, comparison } = compare({ losesFeed: true }, { only: 1 });
+    expect([outcome, comparison.fixed.length, comparison.excluded]).toEqual(['done', 1, 2]);
+  });
+
+  test('cannot be compared with a write that no longer changes a table', () => {
+    expect(compare({}, { hasFeed: false })).toMatchObject({ outcome: 'inconclusive', comparison: { fixed: [] } });
+  });
+});

@@ -1,0 +1,14 @@
+/** Divides the faults of a sandbox between its experiments and the run under traffic that follows them. Pure. */
+import { FAULT_NAMES, type AnyFault, type FaultName } from '../recording/events.ts';
+import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
+
+export function sandboxFaults(chosen: readonly AnyFault[] = [...FAULT_NAMES, 'pair']): {
+  ofWrites: WriteFault[];
+  underTraffic: FaultName[];
+} {
+  const ofWrites = WRITE_FAULTS.filter((fault) => chosen.includes(fault));
+  const hasOutages = chosen.some((fault) => !ofWrites.includes(fault as WriteFault));
+  // A pool that leaks and a crash show only when many calls are cut, reads among them.
+  const needsTraffic = (fault: FaultName): boolean => hasOutages && fault !== 'twice' && fault !== 'kill';
+  return { ofWrites, underTraffic: FAULT_NAMES.filter((fault) => chosen.includes(fault) && needsTraffic(fault)) };
+}

@@ -1,0 +1,106 @@
+/**
+ * What a recording keeps of a sandbox's experiments. A row's values are the user's data, so each is replaced by a
+ * number that is equal for equal values.
+ */
+import { z } from 'zod';
+import type { GatedCall } from '#protocol/call-gate.ts';
+
+/** The faults that a sandbox tries on each write. */
+export const WRITE_FAULTS = ['cut', 'twice', 'kill', 'pair'] as const;
+export type WriteFault = (typeof WRITE_FAULTS)[number];
+
+const [text, number, flag] = [z.string(), z.number(), z.literal(true).exactOptional()];
+
+const cell = z.object({
+  /** Missing in a new row. */
+  from: number.exactOptional(),
+  to: number,
+  /** `to` without the ids that the experiment has created, if it holds any. */
+  masked: number.exactOptional(),
+  /** How far a number has moved. */
+  by: number.exactOptional(),
+  /** A boolean or a single word, as a state would be. */
+  isLabel: flag,
+});
+export type ChangedCell = z.infer<typeof cell>;
+
+const change = z.object({
+  store: text,
+  table: text,
+  op: z.enum(['insert', 'update', 'delete']),
+  key: number,
+  /** All columns of a new row, and the changed ones of an updated row. */
+  cells: z.record(text, cell),
+});
+export type Change = z.infer<typeof change>;
+
+const callName = { from: text, to: text, port: number, name: text };
+const call = z.object({
+  ...callName,
+  command: text.nullable(),
+  role: z.custom<GatedCall['role']>((value) => typeof value === 'string'),
+  /** Equal for the calls on one connection. */
+  connection: number,
+  write: z.enum(['once', 'idempotent']).exactOptional(),
+  hash: text.exactOptional(),
+  /** No response is expected, so none can be cut. */
+  isOneWay: flag,
+  /** No request was waiting for its caller. */
+  isJob: flag,
+  isUnserved: flag,
+});
+export type ExperimentCall = z.infer<typeof call>;
+
+/** The `nth` call of that name, counted from 0. `previous` is the command that leads up to it. */
+const point = z.object({ ...callName, nth: number, command: text.nullable(), previous: text.nullable() });
+export type Point = z.infer<typeof point>;
+
+const plan = z.object({
+  /** The write before which the state was saved. */
+  write: number,
+  /** The writes that are sent: none to see the background, and in turn unless there is an `action`. */
+  sent: z.array(number),
+  /**
+   * `hold` keeps the first write's call waiting while the second write runs, and `delay` while the workers run. `kill`
+   * kills the caller while its call waits.
+   */
+  action: z.object({ type: z.enum(['cut-before', 'cut-after', 'kill', 'hold', 'delay']), point }).exactOptional(),
+});
+export type ExperimentPlan = z.infer<typeof plan>;
+
+const experiment = plan.extend({
+  startMs: number,
+  endMs: number,
+  /** For each sent write. It `isAcknowledged` if it looks like the normal response. */
+  responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean() })),
+  /** Whether the action took place. For `hold`, the second write must have made a call meanwhile. */
+  isInForce: z.boolean(),
+  calls: z.array(call),
+  changes: z.array(change),
+  /** How long after the last response the stores last changed, and how long they were watched. */
+  lateMs: number,
+  waitedMs: number,
+});
+export type Experiment = z.infer<typeof experiment>;
+
+export const experimentFields = experiment.shape;
+
+export const sandboxFields = {
+  faults: z.array(z.enum(WRITE_FAULTS)),
+  /** The services whose changes are read, and those of them that hold keys instead of tables. */
+  stores: z.array(text),
+  keyStores: z.array(text),
+  /** The patterns of the tables to leave out. */
+  ignored: z.array(text),
+  /** The write calls that are made without any request. */
+  background: z.array(z.object(callName)),
+  writes: z.array(
+    z.object({
+      request: text,
+      /** The tables to which it added rows when it was learned. */
+      appended: z.array(text),
+      /** It has a signature, a delivery id or an idempotency key, so that sending it again must change nothing. */
+      hasIdentity: flag,
+    }),
+  ),
+};

@@ -1,0 +1,51 @@
+/** Groups the weak spots of a sandbox's writes by their cause. Pure. */
+import { listOf } from '../experiments/write-results.ts';
+import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
+import { message } from '../message.ts';
+import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
+import type { Finding } from './finding.ts';
+
+type Sighting = WriteWeakness & { fault: WriteFault };
+
+const REQUESTS_NAMED_MAX = 6;
+
+/** A wrong acknowledged write comes before half a failed one, and a row in a shared log comes last. */
+const rankOf = ({ kind, isShared }: WriteWeakness): number =>
+  2 * Number(isShared === true) + Number(kind === 'partial-write');
+
+export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
+  const sightings = rows
+    .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
+    .toSorted((a, b) => rankOf(a) - rankOf(b));
+  const causes: [Sighting, ...Sighting[]][] = [];
+  for (const sighting of sightings) {
+    const isAlike = (other: Sighting): boolean =>
+      isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted()));
+    const cause = causes.find((group) => group.some(isAlike));
+    if (cause === undefined) causes.push([sighting]);
+    else cause.push(sighting);
+  }
+  return causes.map((group) => {
+    const [{ kind, places, requests, said, when, remedy, log, differences, runMs, edge, isShared }] = group;
+    const all = [...new Set(group.flatMap((one) => one.requests))];
+    const others = all.filter((request) => !requests.includes(request));
+    const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
+    const also = message('resilience.write.seen.also', { names: listOf(others, REQUESTS_NAMED_MAX) });
+    return {
+      key: [familyOf({ kind, places }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared])].join(' '),
+      kind,
+      title: message(`resilience.title.${kind}`),
+      isToReview: false,
+      weaknesses: [],
+      writes: { requests: all, faults, edge, places, differences, runMs, isShared: isShared === true },
+      seen: [said, ...(others.length > 0 ? [also] : [])],
+      when: [when],
+      log,
+      logNotes: [],
+      fix: [remedy],
+      settings: [],
+      moreSettings: [],
+      strips: [],
+    };
+  });
+}

@@ -1,0 +1,68 @@
+/** Compares a sandbox's writes with those of an earlier run: which weak spots are fixed. Pure. */
+import { serviceSubject } from '../edge.ts';
+import { isSameCause, type Cause, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import { message, type ResilienceMessage } from '../message.ts';
+import type { Fix, Unconfirmed } from './fix.ts';
+import type { ResilienceReport } from './report.ts';
+
+/** What a retest needs to know of an earlier run, or of a baseline. */
+export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']; weaknesses: readonly Cause[] }[] };
+
+/** Null if the cell shows the fix. A fix that drops a table from the outcome looks like a write that always loses it. */
+function whyNotFixed({ changes }: WriteRow, cell: WriteCell, { places }: Cause): ResilienceMessage | null {
+  if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
+  const gone = places.filter((place) => !changes.includes(place));
+  return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
+}
+
+/** Marks the cells with the earlier weak spots that they no longer show. */
+export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly WriteRow[]): WriteRow[] =>
+  rows.map((row) => {
+    const shown = row.cells.flatMap(({ weaknesses }) => weaknesses);
+    const before = earlier.flatMap(({ request, cells }) => (request === row.request ? cells : []));
+    const cells = row.cells.map((cell) => {
+      const retested = before
+        .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
+        .filter((cause) => !shown.some((one) => isSameCause(cause, one, true)))
+        .map(({ kind, places }) => {
+          const reason =
+            cell.state === 'weak' ? message('resilience.unconfirmed.hidden') : whyNotFixed(row, cell, { kind, places });
+          return { kind, places, ...(reason && { reason }) };
+        });
+      return retested.length === 0 ? cell : { ...cell, retested };
+    });
+    return { ...row, cells };
+  });
+
+/** The rows of the last run, and the weak spots of those before it that it did not test. */
+export const knownWrites = (report: ResilienceReport | null): WriteRow[] => [
+  ...(report?.writes ?? []),
+  ...(report?.sandbox?.earlier ?? []),
+];
+
+/** The weak spots of `earlier` that `rows` neither show again nor show to be fixed. */
+export const stillOpen = (earlier: readonly WriteRow[], rows: readonly WriteRow[]): WriteRow[] =>
+  earlier.flatMap((row) => {
+    const now = rows.find(({ request }) => request === row.request);
+    const cells = row.cells.filter(({ fault, state }) => {
+      const cell = now?.cells.find((one) => one.fault === fault);
+      return state === 'weak' && (cell === undefined || cell.retested?.some(({ reason }) => reason));
+    });
+    return cells.length === 0 ? [] : { ...row, cells };
+  });
+
+export function retestedWrites(rows: readonly WriteRow[] = []): { fixed: Fix[]; unconfirmed: Unconfirmed[] } {
+  const all = rows.flatMap(({ request, cells }) =>
+    cells.flatMap(({ fault, said: [now = message('resilience.said.copes')], retested = [] }) =>
+      [...Map.groupBy(retested, ({ kind }) => kind)].map(([kind, same]) => ({
+        check: { edge: serviceSubject(request), fault, was: message(`resilience.kind.${kind}`) },
+        reason: same.find(({ reason }) => reason)?.reason,
+        now,
+      })),
+    ),
+  );
+  return {
+    fixed: all.flatMap(({ check, reason, now }) => (reason ? [] : { ...check, now })),
+    unconfirmed: all.flatMap(({ check, reason }) => (reason ? { ...check, reason } : [])),
+  };
+}

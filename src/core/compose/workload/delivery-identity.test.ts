@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { hasOwnIdentity } from './delivery-identity.ts';
+import type { Captured } from './learned-requests.ts';
+
+const request = (body: unknown, headers: [string, string][] = [], more = {}) =>
+  ({ body: JSON.stringify(body), headers, startUs: 2, ...more }) as Captured;
+const ID = 'evt_1a2b3c4d5e6f';
+
+test.each([
+  ['a signature', request({}, [['Stripe-Signature', 't=1']]), true],
+  ['an idempotency key', request({}, [['Idempotency-Key', '1']]), true],
+  ['an id of its own', request({ id: ID }), true],
+  ['a number', request({ id: 7 }), false],
+  ['the id of a JSON-RPC call', request({ id: ID, method: 'add' }), false],
+  ['no JSON object', request(null), false],
+])('a request with %s', (_, captured, expected) => {
+  expect(hasOwnIdentity(captured, [])).toBe(expected);
+});
+
+test('an id that an earlier response supplied names a record', () => {
+  const earlier = request({}, [], { startUs: 1, response: { body: `{"id":"${ID}"}` } });
+  expect(hasOwnIdentity(request({ id: ID }), [earlier])).toBe(false);
+});
