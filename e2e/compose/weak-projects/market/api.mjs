@@ -1,0 +1,128 @@
+// Each route has a defect, and beside it a correct design for FIXED.
+import { randomUUID } from 'node:crypto';
+import http from 'node:http';
+import { text } from 'node:stream/consumers';
+import { isFixed, sql, transaction } from './database.mjs';
+
+const retryOnce = (work) => work().catch(work);
+const atomically = (work) => (isFixed ? transaction(work) : work(sql));
+const first = async (result) => (await result).rows[0];
+const created = (row) => [row ? 201 : 409, row];
+
+const settle = (state, refund) => (_, id) =>
+  transaction(async (run) => {
+    if (!isFixed && (await first(run('select state from orders where id = $1', id))).state !== 'open') return [409];
+    const guard = isFixed ? "and state = 'open'" : '';
+    if ((await run(`update orders set state = $2 where id = $1 ${guard}`, id, state)).rowCount === 0) return [409];
+    await run('update wallets set balance = balance + $1 where id = 1', refund);
+    return [200];
+  });
+
+/** Both write back the fields that they have read. The correct one checks a version column. */
+const edit = (field) => async (body) => {
+  const { title, price, version } = { ...(await first(sql('select * from products'))), [field]: body[field] };
+  const guard = isFixed ? ', version = $3 + 1 where version = $3' : 'where $3 > 0';
+  return [
+    (await sql(`update products set title = $1, price = $2 ${guard}`, title, price, version)).rowCount ? 200 : 409,
+  ];
+};
+
+/** Correct in both: opposite moves deadlock, and the victim tries again. */
+const move = (from, to) => async () => {
+  const work = async (run) => {
+    await run('update purses set coins = coins - 1 where id = $1', from);
+    await run('update purses set coins = coins + 1 where id = $1', to);
+  };
+  await transaction(work).catch((error) => (error.code === '40P01' ? transaction(work) : Promise.reject(error)));
+  return [200];
+};
+
+const routes = {
+  'POST /orders': ({ sku }) =>
+    atomically(async (run) => {
+      const order = await first(run('insert into orders default values returning id'));
+      const item = run('insert into items (order_id, sku) values ($1, $2)', order.id, sku);
+      await (isFixed ? item : item.catch(console.error));
+      return created(order);
+    }),
+  'POST /orders/*/pay': settle('paid', -20),
+  'POST /orders/*/cancel': settle('cancelled', 5),
+  async 'POST /transfers'({ amount }) {
+    const key = randomUUID();
+    await retryOnce(() =>
+      transaction(async (run) => {
+        const insert = 'insert into transfers values ($1, $2) on conflict do nothing';
+        if ((await run(insert, isFixed ? key : randomUUID(), amount)).rowCount === 0) return;
+        await run('update wallets set balance = balance - $1 where id = 2', amount);
+      }),
+    );
+    return [201];
+  },
+  'POST /members': ({ name }) =>
+    transaction(async (run) => {
+      if (isFixed) await run('select pg_advisory_xact_lock(hashtext($1))', name);
+      if (await first(run('select id from members where name = $1', name))) return [409];
+      return created(await first(run('insert into members (name) values ($1) returning id', name)));
+    }),
+  'PATCH /product/title': edit('title'),
+  'PATCH /product/price': edit('price'),
+  'POST /carts': async () => created(await first(sql('insert into carts default values returning id'))),
+  'POST /carts/*/checkout': (_, cart) =>
+    transaction(async (run) => {
+      if (!(await first(run('select 1 from carts where id = $1 and is_open for update', cart)))) return [409];
+      if ((await first(run(`select stock from products ${isFixed ? 'for update' : ''}`))).stock < 1) return [409];
+      await run('update products set stock = stock - 1');
+      await run('update carts set is_open = false where id = $1', cart);
+      return created(await first(run('insert into sales (cart) values ($1) returning id', cart)));
+    }),
+  'POST /webhook': ({ id, amount }) =>
+    transaction(async (run) => {
+      const isNew =
+        !isFixed || (await run('insert into deliveries values ($1) on conflict do nothing', id)).rowCount > 0;
+      if (isNew) await run('update wallets set balance = balance + $1 where id = 2', amount);
+      return [200];
+    }),
+  async 'POST /uploads'({ name }) {
+    const put = () => fetch(`http://files:8000/${name}`, { method: 'PUT', body: name }).then((r) => r.text());
+    if (isFixed) await put();
+    const upload = await first(sql('insert into uploads (name) values ($1) returning id', name));
+    if (!isFixed) await put();
+    return created(upload);
+  },
+  'POST /lists': async ({ name }) =>
+    created(await first(sql('insert into lists (name) values ($1) returning id', name))),
+  'POST /lists/*/entries': (body, list) =>
+    transaction(async (run) => {
+      if (!(await first(run(`select 1 from lists where id = $1 ${isFixed ? 'for share' : ''}`, list)))) return [404];
+      return created(
+        await first(run('insert into entries (list_id, text) values ($1, $2) returning id', list, body.text)),
+      );
+    }),
+  'DELETE /lists/*': (_, list) =>
+    transaction(async (run) => {
+      const { rowCount } = await run('delete from lists where id = $1', list);
+      await run('delete from entries where list_id = $1', list);
+      return [rowCount > 0 ? 204 : 404];
+    }),
+  'POST /purses/up': move(1, 2),
+  'POST /purses/down': move(2, 1),
+  // Correct in both: the last writer wins.
+  'PUT /note': async (body) => (await sql('update notes set text = $1', body.text), [200]),
+  'POST /invoices': () =>
+    transaction(async (run) => {
+      const invoice = await first(run('insert into invoices default values returning id'));
+      await (isFixed ? run : sql)('insert into jobs (invoice_id) values ($1)', invoice.id);
+      return created(invoice);
+    }),
+};
+
+http
+  .createServer(async (request, response) => {
+    const [, id] = /^\/\w+\/([\da-f-]+)(?:\/|$)/.exec(request.url) ?? [];
+    const route = routes[`${request.method} ${id ? request.url.replace(id, '*') : request.url}`] ?? (() => [404]);
+    const [status, body = {}] = await text(request)
+      .then((sent) => route(JSON.parse(sent || '{}'), id))
+      .catch((error) => (console.error(error), [503]));
+    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  })
+  .listen(8000);

@@ -1,0 +1,33 @@
+# A market on the PostgreSQL of the machine. Every write has a defect unless FIXED is set; README.md lists them.
+x-node: &node
+  image: ${ORRERY_IMAGE:-node:24-slim}
+  init: true
+  volumes: ['.:/market:ro', '${NODE_MODULES:-../../../../node_modules}:/node_modules:ro']
+  environment: { FIXED: '${FIXED:-}', DATABASE_URL: 'postgres://market:test@db/postgres' }
+
+services:
+  api:
+    <<: *node
+    entrypoint: ['/usr/local/bin/node', '/market/api.mjs']
+    ports: ['127.0.0.1::8000']
+    depends_on: { db: { condition: service_healthy } }
+  worker:
+    <<: *node
+    entrypoint: ['/usr/local/bin/node', '/market/worker.mjs']
+    depends_on: { db: { condition: service_healthy } }
+  files:
+    <<: *node
+    entrypoint: ['/usr/local/bin/node', '-e', 'http.createServer((_, response) => response.end()).listen(8000)']
+  db:
+    image: ${ORRERY_IMAGE:-node:24-slim}
+    entrypoint: ['/bin/sh', '/market/db.sh']
+    user: '65534'
+    stop_signal: SIGINT
+    environment: { POSTGRES_USER: market, POSTGRES_PASSWORD: test }
+    volumes:
+      - '.:/market:ro'
+      - '/usr/bin:/usr/bin:ro'
+      - '/usr/lib:/usr/lib:ro'
+      - '/usr/share:/usr/share:ro'
+      - '/etc/passwd:/etc/passwd:ro'
+    healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 1s, retries: 240 }

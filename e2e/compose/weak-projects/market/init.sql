@@ -1,0 +1,16 @@
+create table members (id serial primary key, name text, joined timestamptz default now());
+create table wallets (id int primary key, balance int); insert into wallets values (1, 100), (2, 100);
+create table purses (id int primary key, coins int); insert into purses values (1, 500), (2, 500);
+create table transfers (key uuid primary key, amount int);
+create table products (id int primary key, title text, price int, stock int, version int); insert into products values (1, 'Lamp', 20, 3, 1);
+create table carts (id uuid primary key default gen_random_uuid(), is_open boolean default true);
+create table sales (id serial primary key, cart uuid);
+create table orders (id serial primary key, state text default 'open');
+create table items (id serial primary key, order_id int, sku text);
+create table deliveries (event text primary key);
+create table uploads (id serial primary key, name text);
+create table lists (id serial primary key, name text);
+create table entries (id serial primary key, list_id int, text text);
+create table notes (id int primary key, text text); insert into notes values (1, 'empty');
+create table invoices (id serial primary key, is_sent boolean default false);
+create table jobs (id serial primary key, invoice_id int);

@@ -1,0 +1,28 @@
+// An ordinary smoke test: each write once, and never two at a time.
+import { execSync } from 'node:child_process';
+
+const address = execSync('docker compose port api 8000', { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
+
+async function send(method, path, body = {}) {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(`http://${address}${path}`, { method, headers, body: JSON.stringify(body) });
+  if (!response.ok) throw new Error(`${method} ${path}: ${response.status}`);
+  return response.status === 204 ? null : response.json();
+}
+
+await send('POST', '/members', { name: 'Ada' });
+await send('POST', `/orders/${(await send('POST', '/orders', { sku: 'lamp' })).id}/pay`);
+await send('POST', `/orders/${(await send('POST', '/orders', { sku: 'desk' })).id}/cancel`);
+await send('POST', '/transfers', { amount: 7 });
+await send('PATCH', '/product/title', { title: 'Desk lamp' });
+await send('PATCH', '/product/price', { price: 25 });
+await send('POST', `/carts/${(await send('POST', '/carts')).id}/checkout`);
+await send('POST', '/webhook', { id: 'evt_1a2b3c4d5e6f', amount: 30 });
+await send('POST', '/uploads', { name: 'photo' });
+const list = await send('POST', '/lists', { name: 'Wishes' });
+await send('POST', `/lists/${list.id}/entries`, { text: 'A shelf' });
+await send('DELETE', `/lists/${list.id}`);
+await send('POST', '/purses/up');
+await send('POST', '/purses/down');
+await send('PUT', '/note', { text: 'Closed on Sunday' });
+await send('POST', '/invoices');
