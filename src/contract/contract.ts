@@ -35,6 +35,7 @@ import { call, nothing, stream } from './methods.ts';
 import { CLUSTER_NAME, WORKERS_MAX } from './names.ts';
 import { failoverStart, type FailoverState } from './failover-schema.ts';
 import { resilienceMethods } from './resilience-schema.ts';
+import { sandboxMethods } from './sandbox-schema.ts';
 import { keptScenario, type KeptScenario, scenarioStart, type ScenarioState } from './scenarios-schema.ts';
 import { storeMethods } from './stores-schema.ts';
 
@@ -250,6 +251,7 @@ export const contract = {
   ...clusterMethods,
   ...resilienceMethods,
   ...learningMethods,
+  ...sandboxMethods,
   ...outsideMethods,
   ...copyMethods,
 

@@ -45,6 +45,8 @@ export const learningMethods = {
    * when the capture has begun. Throws `no-project`, `project-unwell`, `run-in-progress`.
    */
   'learning.capture': stream<LearningState>()(nothing),
+  /** Ends the capture. */
+  'learning.end': call<LearningState>()(nothing),
   /** Ends the capture, tries the reads, and chooses those that reach the most. `preferred` are a baseline's requests. */
   'learning.propose': call<LearningState>()(
     z.strictObject({ preferred: z.array(z.string()).max(500).default([]), rate: resilienceStart.shape.rate }),

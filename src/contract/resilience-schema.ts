@@ -5,13 +5,19 @@ import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/compose/workload/fo
 import { requestInputs } from '#core/compose/workload/request-schema.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
+import { WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { call, nothing, stream } from './methods.ts';
 import { outsidePolicy } from './outside-schema.ts';
 
 export const resilienceStart = z.strictObject({
-  faults: z.array(z.enum(FAULT_NAMES)).min(1),
+  /** The faults under continuous traffic. Empty only in a sandbox. */
+  faults: z.array(z.enum(FAULT_NAMES)),
+  /** First tries these faults on each write since `sandbox.prepare`. Patterns in `writes` narrow the choice. */
+  sandbox: z
+    .strictObject({ faults: z.array(z.enum(WRITE_FAULTS)), writes: z.array(z.string().max(8_000)).max(500) })
+    .optional(),
   /** The connections to test, such as `api → store`. An empty list selects all. */
   only: z.array(z.string().min(1).max(500)).max(500).default([]),
   /** Synthetic traffic, such as `GET web:8000/orders`. If empty, Orrery looks for requests. */
@@ -82,7 +88,12 @@ export const resilienceMethods = {
    * Starts a resilience run, which injects faults on the open project's connections. Throws `conflict` if a run is
    * already in progress. May also throw `no-project` or `project-unwell`.
    */
-  'resilience.start': call<null>()(resilienceStart),
+  'resilience.start': call<null>()(
+    resilienceStart.refine(
+      ({ faults, sandbox }) => faults.length + (sandbox?.faults.length ?? 0) > 0,
+      'no fault is chosen',
+    ),
+  ),
   /** Stops the resilience run. Resolves once its faults have been healed. */
   'resilience.stop': call<null>()(nothing),
   /** Streams the state of the current or most recent resilience run, with its report; null if none has run yet. */

@@ -48,6 +48,8 @@ import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { OutsideGuard } from '../../compose/outside/outside-guard.ts';
 import { runResilience } from '../../compose/resilience/run-resilience.ts';
 import { LearningService } from '../../compose/resilience/learning-service.ts';
+import { SandboxService } from '../../compose/sandbox/sandbox-service.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { ResilienceService } from '../../compose/resilience/resilience-service.ts';
 import { CopyService } from '../../compose/sandbox/copy/copy-service.ts';
 import { storeHandlers } from '../../compose/store-client/store-handlers.ts';
@@ -165,17 +167,44 @@ export function panelHandlers(services: PanelServices): Handlers {
 function testHandlers(
   services: PanelServices,
   connect: () => Client,
-): HandlersOf<'resilience' | 'learning' | 'outside' | 'failover' | 'copy'> {
+): HandlersOf<'resilience' | 'learning' | 'sandbox' | 'outside' | 'failover' | 'copy'> {
   const { projects, host, leases } = services;
   const guard = new OutsideGuard(() => projects.required().session, { leases, home: host.dataFolder });
-  const resilience = new ResilienceService(connect, host.dataFolder, (run) => runResilience({ ...run, guard }));
+  const runUnderTraffic: typeof runResilience = (run) => runResilience({ ...run, guard });
+  const resilience = new ResilienceService(
+    connect,
+    host.dataFolder,
+    ({ sandbox: choice, ...run }): Promise<ResilienceReport> =>
+      choice ? sandbox.run({ ...run, sandbox: choice }) : runUnderTraffic(run),
+  );
   const tapOf = (node: string) => projects.session?.taps.tapOf(node) ?? null;
-  const learning = new LearningService(connect, tapOf, () => resilience.isRunning, guard);
+  const learning: LearningService = new LearningService(
+    connect,
+    tapOf,
+    () => resilience.isRunning && !sandbox.isChoosing,
+    guard,
+  );
+  const sandbox = new SandboxService({
+    session: () => projects.required().session,
+    connect,
+    learning,
+    runUnderTraffic,
+  });
   resilience.learned = () => learning.workload();
   const failover = new FailoverService(services, connect);
-  projects.beforeClosing(() => Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget()));
+  projects.beforeClosing(async () => {
+    await Promise.all([resilience.close(), failover.close()]).finally(() => learning.forget());
+    await sandbox.close();
+  });
   const copy = new CopyService({ projects, guard, leases, home: host.dataFolder });
-  return { ...resilience.handlers, ...learning.handlers, ...guard.handlers, ...copy.handlers, ...failover.handlers };
+  return {
+    ...resilience.handlers,
+    ...learning.handlers,
+    ...sandbox.handlers,
+    ...guard.handlers,
+    ...copy.handlers,
+    ...failover.handlers,
+  };
 }
 
 function projectHandlers({ projects, host }: PanelServices): HandlersOf<'projects'> {

@@ -5,7 +5,7 @@ import { isPrintable } from './resilience-requests.ts';
 type RunOptions = Partial<
   Record<'request' | 'read' | 'header' | 'write' | 'expect' | 'ignoreDestination', readonly string[]> &
     Record<'learnFrom' | 'rate' | 'arrivalTimeout' | 'user' | 'password', string> &
-    Record<'learn' | 'allowOutside' | 'blockOutside', boolean>
+    Record<'sandbox' | 'learn' | 'allowOutside' | 'blockOutside', boolean>
 >;
 
 /** Both lack `--only` and `--faults`. `missing` says what the gaps in the terminal's form stand for. */
@@ -55,7 +55,8 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   );
   add(
     '--write',
-    options.write,
+    // In a sandbox, a finding's own --write options narrow the run.
+    options.sandbox ? [] : options.write,
     (pattern) => /^[A-Za-z_.:*/ -]+$/.test(pattern.replaceAll(/:\d+|\/v\d\b/g, '')),
     request,
   );
@@ -68,6 +69,7 @@ export function commandFor(project: string, options: RunOptions, platform = proc
   add('--ignore-destination', options.ignoreDestination);
   add('--header', options.header, never, (line) => withoutHeaderSecret(line, hide));
   const flags = Object.entries({
+    '--sandbox': options.sandbox,
     '--learn': options.learn,
     '--allow-outside': options.allowOutside,
     '--block-outside': options.blockOutside,

@@ -10,10 +10,10 @@ const OUTPUT_WITHIN_MS = 1_000;
 export type CommandEnd = { failure: string | null; output: string };
 
 /** Runs `command` in the user's shell, folder and environment. Aborting `signal` ends it and its children. Never rejects. */
-export function runCommand(command: string, signal: AbortSignal): Promise<CommandEnd> {
+export function runCommand(command: string, signal: AbortSignal, env = process.env): Promise<CommandEnd> {
   const { promise, resolve } = Promise.withResolvers<CommandEnd>();
   const hasGroups = process.platform !== 'win32';
-  const child = spawn(command, { shell: true, detached: hasGroups, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(command, { env, shell: true, detached: hasGroups, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => (output = (output + text).slice(-KEPT_CHARACTERS)));

@@ -14,6 +14,7 @@ import { runCommand, type CommandEnd } from './resilience-command-run.ts';
 import { outsidePolicyOf } from './resilience-outside.ts';
 
 export type LearnOptions = {
+  sandbox?: true;
   learn?: true;
   learnFrom?: string;
   write: string[];
@@ -29,6 +30,8 @@ type Context = {
   storeLogin: ResilienceStart['storeLogin'];
   /** Whether this command has opened the project. */
   isOwn?: boolean;
+  /** For the command of `--learn-from`, if it is not Orrery's own. */
+  environment?: NodeJS.ProcessEnv;
 };
 
 export const learns = ({ learn, learnFrom }: LearnOptions): boolean => learn === true || learnFrom !== undefined;
@@ -55,7 +58,7 @@ export async function withLearned(
   try {
     // An update may end sessions, so it comes first.
     const { project } = await client.call('cluster.picture', undefined);
-    const isFresh = context.isOwn && project?.before !== 'running';
+    const isFresh = options.sandbox || (context.isOwn && project?.before !== 'running');
     const opened =
       options.update && !isFresh && project && (await client.call('projects.open', { name: project.name }, { signal }));
     if (opened && opened.changes) ports.stderr(`${describeChanges(opened.changes)}\n`);
@@ -93,12 +96,15 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
     return null;
   };
   const { failure, output, result } = await whileUsed(context, true, () => {
+    // A sandbox needs no consent, and chooses among the requests itself.
+    if (options.sandbox) return client.call('learning.end', undefined, { signal });
     ports.stderr('trying the learned reads\n');
     return client.call('learning.propose', { preferred: [...preferred], rate: options.rate }, { signal });
   });
   if (result === null) return refuse('learn-failed', [`the command ${failure}.`], output);
   if (result.requests.length === 0)
     return refuse('nothing-learned', ['no request was learned.', ...noteLines(result)], output);
+  if (options.sandbox) return [];
   const { labels: named, state: matched } = await client.call('learning.match', { patterns: options.write });
   const state = await chooseWrites(context, matched, named.flat());
   ports.stderr(`${listLines(state, named.flat()).join('\n')}\n`);
@@ -115,7 +121,7 @@ async function learnRequests(context: Context, preferred: readonly string[]): Pr
 
 /** Captures while the command runs, or until Enter. Unless the command failed, `finish` then uses the capture. */
 async function whileUsed<Result>(
-  { ports, client, signal, options: { learnFrom } }: Context,
+  { ports, client, signal, options: { learnFrom }, environment }: Context,
   isFirst: boolean,
   finish: () => Promise<Result>,
 ): Promise<CommandEnd & { result: Result | null }> {
@@ -132,7 +138,7 @@ async function whileUsed<Result>(
       ports.stderr(`learning requests at ${addresses}: ${action}\n`);
       if (isFirst) printAsLearned(ports, client, ended).catch(() => undefined);
       if (learnFrom === undefined) await untilEnter(signal);
-      else end = await runCommand(learnFrom, signal);
+      else end = await runCommand(learnFrom, signal, environment);
     }
     signal.throwIfAborted();
     return { ...end, result: end.failure === null ? await finish() : null };
@@ -223,7 +229,10 @@ function listLines(state: LearningState, named: readonly string[]): string[] {
       chosen.flatMap((one) => requestLines(one, state)),
     ),
     ...group('Cannot be repeated:', rejected.flatMap(rejectionLines)),
-    ...group('Writes are repeated only if you name them; every copy changes data:', offered.map(offerLine)),
+    ...group(
+      'Writes are repeated only if you name them, because every copy changes data. --sandbox tests all on a copy:',
+      offered.map(offerLine),
+    ),
     ...noteLines(state),
   ];
 }

@@ -12,6 +12,7 @@ import { isDiscoveryNote } from '#core/compose/resilience/result/discovery-notes
 import { SIGNS } from '#core/compose/resilience/formats/report-text.ts';
 import { checksOf } from '#core/compose/resilience/result/report.ts';
 import { englishText, joinMessages } from '#core/compose/resilience/texts/texts.ts';
+import { writeProgressLines } from './resilience-write-progress.ts';
 
 const STEPS = {
   waiting: 'waiting until all services are ready',
@@ -45,7 +46,9 @@ export function progressPrinter(write: (text: string) => void): (progress: Resil
       // The key includes the port, because two connections between the same services may have the same text.
       printOnce(line, `${edge.port} ${line}`);
     }
-    if (step === 'trying' && trial === null) return;
+    for (const { key, line } of report ? writeProgressLines(report) : []) printOnce(line, key);
+    // A write's line appears when it is done.
+    if (step === 'trying' && (trial === null || (report?.sandbox && report.rows.length === 0))) return;
     const stepText = step === 'trying' ? `${trial?.fault}: ${trial?.edge}` : STEPS[step];
     if (stepText === lastStepText) return printWaits(progress);
     const left = `  (about ${formatRoundedMs(leftMs)} left)`;

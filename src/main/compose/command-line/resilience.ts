@@ -10,7 +10,7 @@ import { resilienceStart, type ResilienceStart, type ResilienceState } from '#co
 import { parseDuration, parseNames, throwUsageError } from '#core/shared/input/parse-values.ts';
 import { FAULTS } from '#core/compose/resilience/planning/faults.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
-import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
 import { RECORDING_BYTES_MAX } from '#core/compose/resilience/recording/recording-text.ts';
 import { replay } from '#core/compose/resilience/result/build-report.ts';
 import { hasUnfollowedLinks } from '#core/compose/resilience/result/discovery-notes.ts';
@@ -21,21 +21,20 @@ import { describeFailure, EXIT, type ExitCode } from '../../shared/command-line/
 import { collectValues, describeChanges, parseProjectArgument, withProject } from './open.ts';
 import { withPanelOr } from '../../shared/command-line/panel-client.ts';
 import type { CommandPorts, RunAction } from '../../shared/command-line/ports.ts';
-import { checkLearnOptions, learns, withLearned, type LearnOptions } from './resilience-learn.ts';
+import { checkLearnOptions, learns, withLearned } from './resilience-learn.ts';
 import { printNothingToTest } from './resilience-offer.ts';
 import { outsidePolicyOf, withOutsidePolicy, type OutsideOptions } from './resilience-outside.ts';
 import { progressPrinter } from './resilience-progress.ts';
 import { loadBaseline, reportPrinter, type OutputOptions, type PrintReport } from './resilience-report.ts';
+import { checkSandboxOptions, faultsOf, inSandbox, type SandboxOptions } from './resilience-sandbox.ts';
 import { commandFor } from './resilience-check-command.ts';
 import { readAuditOptions, readRequestOptions, servicesNamedIn } from './resilience-requests.ts';
 import { checkOutput, readAtMost, withFile } from '../../shared/command-line/user-files.ts';
 
 type ResilienceArguments = OutputOptions &
   OutsideOptions &
-  LearnOptions & {
-    faults: FaultName[];
+  SandboxOptions & {
     only: string[];
-    request: string[];
     header: string[];
     read: string[];
     ignoreDestination: string[];
@@ -50,7 +49,8 @@ type ResilienceArguments = OutputOptions &
   };
 
 const HELP = `
-Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}.
+Faults: ${FAULT_NAMES.map((name) => `${name} (${FAULTS[name].summary})`).join('; ')}; pair (two different writes at once, only with --sandbox).
+--sandbox stops the project, tests every learned write on a disposable copy, and starts the project again. Its data is not changed.
 Without --request, only / and health paths are requested; the links of / are listed, and never followed.
 Requests can end with curl's options, as in "POST web:8000/orders -b session=1 --json @order.json". --request @file reads them
 from a file. Their headers, bodies and query values are never stored; the terminal's Check command repeats them without credentials.
@@ -65,7 +65,8 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     .command('resilience')
     .description('try every fault on every connection of a Compose project, and report its weak spots')
     .argument('[project]', 'project folder, Compose file, or the name of a running project')
-    .option('--faults <names>', 'faults to inject, separated by commas', parseFaults, [...FAULT_NAMES])
+    .option('--faults <names>', 'faults to inject, separated by commas (default: all)', parseFaults)
+    .option('--sandbox', 'test every write on a disposable copy of the project, from the same state each time')
     .option(
       '--only <connection>',
       'only this connection ("api -> store") or service (api); repeatable',
@@ -80,7 +81,12 @@ export function addResilienceCommand(program: Command, act: RunAction): void {
     )
     .option('--learn', 'learn the requests while you use the application, until Enter')
     .option('--learn-from <command>', 'learn the requests while this command runs, such as a smoke test')
-    .option('--write <pattern>', 'also repeat a learned write: "POST /orders/*/items"; repeatable', collectValues, [])
+    .option(
+      '--write <pattern>',
+      'also repeat a learned write: "POST /orders/*/items"; with --sandbox, only this one; repeatable',
+      collectValues,
+      [],
+    )
     .option(
       '--expect <text>',
       'a write has succeeded only if its response contains this; repeatable',
@@ -134,6 +140,7 @@ async function runOrReplay(
   if ((file === undefined) === (project === undefined))
     throwUsageError('name either a project, or a recording with --replay');
   checkLearnOptions(ports, options);
+  if (file === undefined) checkSandboxOptions(options);
   if (options.rate !== undefined) gapOfRate(options.rate);
   const baseline = options.baseline === undefined ? null : loadBaseline(options.baseline);
   // A baseline without `services` is of a release that saw only the project's own traffic.
@@ -159,12 +166,14 @@ async function runOrReplay(
     options.allowOutside ||
     options.blockOutside ||
     options.save ||
+    options.sandbox ||
     options.update
   )
     throwUsageError(REPLAYS_ALL);
   const bytes = withFile(file, () => readAtMost(file, RECORDING_BYTES_MAX + 1));
   const report = replay(readRecording(bytes, file));
-  if (report.faults.some((fault) => !options.faults.includes(fault))) throwUsageError(REPLAYS_ALL);
+  if ([...report.faults, ...(report.sandbox?.faults ?? [])].some((fault) => options.faults?.includes(fault) === false))
+    throwUsageError(REPLAYS_ALL);
   return print(report);
 }
 
@@ -174,10 +183,11 @@ function parseArrivalTimeout(text: string | undefined): number | undefined {
   return data ?? throwUsageError('--arrival-timeout must be between 1s and 1h');
 }
 
-function parseFaults(text: string): FaultName[] {
+function parseFaults(text: string): AnyFault[] {
+  const names = [...FAULT_NAMES, 'pair'] as const;
   return parseNames(text.toLowerCase()).map((name) => {
-    const match = FAULT_NAMES.find((fault) => fault === name);
-    if (match === undefined) throw new InvalidArgumentError(`Allowed choices are ${FAULT_NAMES.join(', ')}.`);
+    const match = names.find((fault) => fault === name);
+    if (match === undefined) throw new InvalidArgumentError(`Allowed choices are ${names.join(', ')}.`);
     return match;
   });
 }
@@ -187,7 +197,7 @@ function settingsOf(ports: CommandPorts, options: ResilienceArguments) {
   const { requests, notes } = readRequestOptions(options.request, options.header);
   for (const note of notes) ports.stderr(`${note}\n`);
   return {
-    faults: options.faults,
+    ...faultsOf(options),
     only: options.only,
     requests,
     reads: readAuditOptions(options.read, options.header, requests, options.write.length > 0),
@@ -220,7 +230,8 @@ async function resilience(
   const { requests, storeLogin, outside } = settings;
   let hasReport = false;
   const test = async (client: Client, signal: AbortSignal, isOwn: boolean): Promise<ExitCode> => {
-    const isTemporary = isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running';
+    const isTemporary =
+      options.sandbox || (isOwn && (await client.call('cluster.picture', undefined)).project?.before !== 'running');
     const { run, failure } = await follow(ports, client, signal, {
       ...(learns(options) && { usesLearned: true }),
       ...settings,
@@ -259,11 +270,12 @@ async function resilience(
     return testLearned(client, stop.signal, false);
   };
   // `asked` names the services that the requests go to. The project is not started if it lacks one of them.
-  const code =
-    (await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
-    (await withProject(ports, { ...project, asked: servicesNamedIn(requests) }, ({ client, signal }) =>
-      testLearned(client, signal, true),
-    ));
+  const code = options.sandbox
+    ? await inSandbox(ports, project, { ...options, storeLogin }, (client, signal) => test(client, signal, false))
+    : ((await withPanelOr(ports.home, inRunningPanel, () => Promise.resolve(null))) ??
+      (await withProject(ports, { ...project, asked: servicesNamedIn(requests) }, ({ client, signal }) =>
+        testLearned(client, signal, true),
+      )));
   // If a signal stopped the run before it had a report, do not exit with success.
   if (hasReport || code !== EXIT.done) return code;
   ports.stderr('Inconclusive: stopped before the first check.\n');

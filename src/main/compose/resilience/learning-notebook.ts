@@ -310,7 +310,7 @@ export class Notebook {
 }
 
 /** As in a report. Null if the request cannot be repeated. */
-function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
+export function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
   try {
     const spec = { ...specOf({ kind, captured }), method: methodOf(captured) };
     return new ProjectRequest(spec, { service: captured.node, port: captured.port }, []).label;
@@ -320,7 +320,7 @@ function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | null {
 }
 
 /** A pattern may name the path as it was sent or as it is shown, and an action by its name or, in GraphQL, its hash. */
-function isNamed(pattern: string, { label, captured }: Noted): boolean {
+export function isNamed(pattern: string, { label, captured }: Noted): boolean {
   const [, method = '', host = '', shown = '', suffix = ''] = /^(\S+) ([^/]*)(\S*)(?: #(\S+))?$/.exec(label) ?? [];
   const type = headerOf(captured, 'content-type');
   // Arguments may be written into the operation.

@@ -77,6 +77,8 @@ async function hasOutsideJob(read: Noted, trials: Trials, calls: readonly Observ
 }
 
 export class LearningService {
+  /** Also receives each request of a first capture. */
+  onCaptured: ((captured: Noted['captured']) => void) | null = null;
   readonly #connect: () => Client;
   readonly #tapOf: TapOf;
   readonly #isTesting: () => boolean;
@@ -104,6 +106,7 @@ export class LearningService {
   get handlers(): HandlersOf<'learning'> {
     return {
       'learning.capture': (_, signal) => this.#captureRequests(signal),
+      'learning.end': () => this.endCapture(),
       'learning.propose': (input, context) => this.#propose(input, context?.signal),
       'learning.match': async ({ patterns }) => ({
         labels: this.#notebook.match(patterns),
@@ -129,6 +132,11 @@ export class LearningService {
     this.#guard.forget();
     this.#enter('idle');
     return null;
+  }
+
+  async endCapture(): Promise<LearningState> {
+    await this.#capture?.end();
+    return this.#enter('idle');
   }
 
   /** Null if no request is chosen. Throws `run-in-progress` while requests are being learned. */
@@ -176,6 +184,7 @@ export class LearningService {
     const listener = {
       onRequest: (request: Noted['captured']) => {
         notebook.add(request);
+        this.onCaptured?.(request);
         this.#enter(this.#phase);
       },
       onUnreadable: notebook.addUnreadable.bind(notebook),

@@ -12,25 +12,27 @@ import { OutsideDeclined } from '../outside/visit.ts';
 import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
-import { runResilience } from './run-resilience.ts';
+import { runResilience, type ResilienceOptions } from './run-resilience.ts';
 
 /** The setting that stores the last report. */
 const REPORT_SETTING = 'resilience.report';
 /** `followsLinks` is missing in the reports of earlier releases. Those that have `services` did follow links. */
 type StoredReport = ResilienceReport & { followsLinks?: boolean };
 
+type Run = (options: ResilienceOptions & Pick<ResilienceStart, 'sandbox' | 'usesLearned'>) => Promise<ResilienceReport>;
+
 export class ResilienceService {
   /** Supplies the learned requests that are chosen. */
   learned: () => LearnedWorkload | null = () => null;
   readonly #connect: () => Client;
   readonly #folder: string;
-  readonly #runReport: typeof runResilience;
+  readonly #runReport: Run;
   readonly #state = new Latest<ResilienceState | null>(null);
   #restored: Promise<void> | null = null;
   #running: { stop: AbortController; done: Promise<void> } | null = null;
 
   /** `connect` returns a client for Orrery's API in this same process. */
-  constructor(connect: () => Client, dataFolder: string, runReport = runResilience) {
+  constructor(connect: () => Client, dataFolder: string, runReport: Run = runResilience) {
     this.#folder = path.join(dataFolder, 'resilience');
     this.#connect = connect;
     this.#runReport = runReport;
@@ -91,7 +93,7 @@ export class ResilienceService {
     // them.
     if (faults.length > 0) throw new OrreryError('project-unwell', { reason: 'faults are active' });
     const { name } = project;
-    const learned = start.usesLearned ? this.learned() : null;
+    const learned = start.usesLearned && !start.sandbox ? this.learned() : null;
     const previous = this.#state.value;
     this.#state.set({
       ...(previous?.project === name && previous),

@@ -1,0 +1,142 @@
+/** Sees every call that a container of the project receives, and decides on each write before it is delivered. */
+import type { GatedCall, GateEvent, GateVerdict } from '#protocol/call-gate.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { ProjectSession } from '../project/project-session.ts';
+import type { Tap } from '../tap/tap.ts';
+
+export type SeenCall = {
+  call: ExperimentCall;
+  /** The calling container, or null for this machine; and the called one. */
+  caller: string | null;
+  callee: string;
+  callerPort: number;
+  /** Whether it is an HTTP request from this machine. */
+  isEntry: boolean;
+  /** Resolves when its response begins. */
+  ended: Promise<void>;
+};
+/** The verdict matters only for a write. */
+export type Decide = (seen: SeenCall) => GateVerdict | Promise<GateVerdict>;
+
+type Open = { seen: SeenCall; sinceMs: number; isHeld: boolean; isAwaited: boolean; end(): void };
+
+/** A call that has had no response for this long is taken for a stream. */
+const STREAM_MS = 5_000;
+
+export class Gates {
+  decide: Decide = () => 'pass';
+  /** The calls that are made without any request, by `callKey`. They do not count as activity. */
+  readonly background = new Set<string>();
+  readonly #session: ProjectSession;
+  readonly #gated = new Map<string, Tap>();
+  readonly #open = new Map<string, Open>();
+  readonly #connections = new Map<string, number>();
+  #activeMs = 0;
+
+  constructor(session: ProjectSession) {
+    this.#session = session;
+  }
+
+  /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
+  async refresh(): Promise<void> {
+    const { containers, taps } = this.#session;
+    await Promise.all(
+      containers.map(async ({ node, container }) => {
+        const tap = await taps.tapOf(node)?.catch(() => undefined);
+        if (tap === undefined || this.#gated.get(node) === tap) return;
+        for (const [key, { seen }] of this.#open) if (seen.callee === node) this.#end(key);
+        const except = [...container.addresses, ...taps.ignoredAddresses];
+        await tap.gate({ except }, (event) => this.#add(node, tap, event));
+        this.#gated.set(node, tap);
+      }),
+    );
+  }
+
+  /** Lets every call pass unseen, until the next `refresh`. */
+  async close(): Promise<void> {
+    const taps = [...this.#gated.values()];
+    this.#gated.clear();
+    for (const key of this.#open.keys()) this.#end(key);
+    await Promise.allSettled(taps.map(async (tap) => tap.gate(null, () => undefined)));
+  }
+
+  /** For how long no call has begun or ended, and none is being served. Held calls and the background do not count. */
+  get quietMs(): number {
+    const nowMs = Date.now();
+    const isBusy = this.#awaited.some(({ sinceMs }) => nowMs - sinceMs < STREAM_MS);
+    return isBusy ? 0 : nowMs - this.#activeMs;
+  }
+
+  /** For how long nothing has happened, and whether a call to one of `stores` has been waiting meanwhile. */
+  stallIn(stores: readonly string[]): { ms: number; isInStore: boolean } {
+    return {
+      ms: Date.now() - this.#activeMs,
+      isInStore: this.#awaited.some(({ seen }) => stores.includes(seen.call.to)),
+    };
+  }
+
+  get #awaited(): Open[] {
+    return [...this.#open.values()].filter(({ isHeld, isAwaited }) => isAwaited && !isHeld);
+  }
+
+  #add(callee: string, tap: Tap, event: GateEvent): void {
+    if (event.type === 'ended') return this.#end(`${callee} ${event.id}`);
+    const { id, peer, role, response } = event.call;
+    const send = (verdict: GateVerdict): void => void (role === 'write' && tap.decide(id, verdict));
+    if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
+    const seen = { ...this.#describe(callee, event.call), ended };
+    const isActivity = !this.background.has(callKey(seen.call));
+    const open = {
+      seen,
+      sinceMs: Date.now(),
+      isHeld: role === 'write',
+      isAwaited: isActivity && response === 'prompt',
+      end,
+    };
+    if (response === 'none') end();
+    else this.#open.set(`${callee} ${id}`, open);
+    const release = (verdict: GateVerdict): void => {
+      Object.assign(open, { isHeld: false, sinceMs: Date.now() });
+      if (isActivity) this.#activeMs = Date.now();
+      send(verdict);
+    };
+    if (isActivity) this.#activeMs = Date.now();
+    Promise.resolve(this.decide(seen)).then(release, () => release('pass'));
+  }
+
+  #end(key: string): void {
+    const open = this.#open.get(key);
+    if (open?.isAwaited) this.#activeMs = Date.now();
+    open?.end();
+    this.#open.delete(key);
+  }
+
+  #describe(callee: string, gated: GatedCall): Omit<SeenCall, 'ended'> {
+    const { peer, callerPort, port, protocol, name, command, role, response, write, hash } = gated;
+    const { containers } = this.#session;
+    const source = containers.find(({ container }) => container.addresses.includes(peer));
+    const serviceOf = (node: string): string => this.#session.find(node)?.service || node;
+    const key = `${peer} ${callerPort} ${callee}`;
+    const connection = this.#connections.get(key) ?? this.#connections.size;
+    this.#connections.set(key, connection);
+    const caller = source?.node ?? null;
+    const isServing = [...this.#open.values()].some(({ seen }) => seen.callee === caller);
+    const call = {
+      from: caller === null ? HOST : serviceOf(caller),
+      to: serviceOf(callee),
+      port,
+      name,
+      command,
+      role,
+      connection,
+      ...(write && { write }),
+      ...(hash && { hash }),
+      ...(response === 'none' && { isOneWay: true as const }),
+      ...(caller !== null && !isServing && { isJob: true as const }),
+    };
+    return { call, caller, callee, callerPort, isEntry: caller === null && protocol === 'http' };
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Lets the user's writes into the application one at a time, and saves the stores' state before each. It holds their
+ * headers and bodies, so it must stay in memory.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { RowChange } from '#protocol/store-changes.ts';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import type { Gates, SeenCall } from './gates.ts';
+import type { TrackedStores } from './tracked-stores.ts';
+
+/** One request that may write, with the state before it and what it changed. */
+export type Step = {
+  /** As the gate names it, such as `POST web:8000/orders/*`. */
+  name: string;
+  state: number;
+  /** Null until the response has been captured, and for good if the request could not be read. */
+  captured: Captured | null;
+  appended: string[];
+  changed: string[];
+};
+
+const POLL_MS = 15;
+/** A write has ended when no call has followed for this long. */
+const QUIET_MS = 60;
+/** A slow write, or a busy application, holds back the next write for at most this long. */
+const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
+/** Bounds the memory. */
+const READS_MAX = 200;
+
+export class Journey {
+  readonly steps: Step[] = [];
+  /** The latest capture of each GET, which may turn out to store something. */
+  readonly reads = new Map<string, Step>();
+  readonly #stores: TrackedStores;
+  readonly #gates: Gates;
+  readonly #onChange: () => void;
+  /** By connection, the steps whose capture is still to come. */
+  readonly #awaited = new Map<string, Step[]>();
+  #turn: Promise<unknown> = Promise.resolve();
+  #failure: unknown = null;
+  /** The state after the last write. */
+  #state: number;
+
+  constructor(stores: TrackedStores, gates: Gates, state: number, onChange: () => void) {
+    [this.#stores, this.#gates, this.#state, this.#onChange] = [stores, gates, state, onChange];
+    gates.decide = (seen) => (seen.isEntry && seen.call.role === 'write' ? this.#admit(seen) : 'pass');
+  }
+
+  add(captured: Captured): void {
+    const { method, node, callerPort, target } = captured;
+    if (method === 'GET') {
+      const step = { name: '', state: this.#state, captured, appended: [], changed: [] };
+      if (this.reads.size < READS_MAX) this.reads.set(`${node} ${target}`, step);
+    } else if (method !== 'HEAD' && method !== 'OPTIONS') {
+      const step = this.#awaited.get(`${node} ${callerPort}`)?.shift();
+      if (step !== undefined) step.captured = captured;
+      this.#onChange();
+    }
+  }
+
+  /** Sends a request that the user has named, after all others. */
+  async run<Response>(send: () => Promise<Response>): Promise<Step & { response: Response }> {
+    await this.end();
+    const step = await this.#stateNow('');
+    const response = await send();
+    await this.#finish(step, Promise.resolve());
+    return { ...step, response };
+  }
+
+  /** Resolves with the state after the last write. Rejects if a state could not be saved. */
+  async end(): Promise<number> {
+    this.#gates.decide = () => 'pass';
+    await this.#turn;
+    if (this.#failure !== null) throw this.#failure;
+    return this.#state;
+  }
+
+  #admit({ call, callee, callerPort, ended }: SeenCall): Promise<'pass'> {
+    const [method, path] = (call.command ?? '').split(' ');
+    const begun = this.#turn.then(() => this.#stateNow(`${method} ${call.to}:${call.port}${path ?? ''}`));
+    this.#turn = begun
+      .then((step) => {
+        this.steps.push(step);
+        const key = `${callee} ${callerPort}`;
+        this.#awaited.set(key, [...(this.#awaited.get(key) ?? []), step]);
+        return this.#finish(step, ended);
+      })
+      .catch((error: unknown) => (this.#failure ??= error));
+    return begun.then(() => 'pass');
+  }
+
+  async #stateNow(name: string): Promise<Step> {
+    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [] };
+  }
+
+  async #finish(step: Step, response: Promise<unknown>): Promise<void> {
+    await Promise.race([response, delay(RESPONSE_MS, undefined, { ref: false })]);
+    const deadlineMs = Date.now() + SETTLE_MS;
+    do await delay(POLL_MS);
+    while (this.#gates.quietMs < QUIET_MS && Date.now() < deadlineMs);
+    const changes = (await this.#stores.changes()).filter(
+      ({ before, after }) => (after ?? before)?.['expires'] !== true,
+    );
+    const placesIn = (some: RowChange[]): string[] => [...new Set(some.map(placeOf))].toSorted();
+    [step.changed, step.appended] = [placesIn(changes), placesIn(changes.filter(({ before }) => before === null))];
+    this.#state = await this.#stores.save();
+    this.#onChange();
+  }
+}

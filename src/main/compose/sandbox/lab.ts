@@ -1,0 +1,199 @@
+/** Carries out one experiment: restores a state, sends writes, applies the fault, and reads what has changed. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { GateVerdict } from '#protocol/call-gate.ts';
+import type { Values } from '#core/compose/resilience/experiments/encode.ts';
+import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import type {
+  Experiment,
+  ExperimentCall,
+  ExperimentPlan,
+} from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Gates, SeenCall } from './gates.ts';
+import type { Services } from './services.ts';
+import type { TrackedStores } from './tracked-stores.ts';
+import type { Writes } from './writes.ts';
+
+type Response = Experiment['responses'][number];
+export type Bench = {
+  stores: TrackedStores;
+  gates: Gates;
+  services: Services;
+  values: Values;
+  setting: Pick<Setting, 'stores' | 'keyStores'>;
+  signal: AbortSignal;
+  writes: Writes;
+};
+export type Timing = {
+  /** How long after the last response to wait for further changes, given the outcome so far. */
+  patienceMs(draft: Experiment): number;
+  /** How long the jobs of one write take. */
+  jobsMs: number;
+};
+
+/** An outcome is read when no call has followed for this long. */
+const QUIET_MS = 50;
+const [POLL_MS, READ_MS] = [10, 200];
+/** An application that never falls quiet is read after this long. */
+const BUSY_MS = 2_000;
+/** While the first write is held, the second waits for a lock if a store does not respond for this long. */
+const LOCKED_MS = 200;
+/** It is not being served if nothing happens for this long. */
+const STALLED_MS = 2_000;
+const HOLD_MS_MAX = 6_000;
+
+export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
+  await bench.services.awaitRunning();
+  await untilQuiet(bench, 0);
+  await bench.stores.restore(bench.writes.stateOf(plan.write));
+  const trial = new Trial(bench, plan, timing);
+  bench.gates.decide = (seen) => trial.decide(seen);
+  try {
+    return await trial.run();
+  } finally {
+    bench.gates.decide = () => 'pass';
+    trial.release();
+  }
+}
+
+export async function untilQuiet({ gates, signal }: Bench, minMs: number): Promise<void> {
+  const startMs = Date.now();
+  const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= QUIET_MS || ms >= minMs + BUSY_MS);
+  while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
+}
+
+class Trial {
+  readonly #bench: Bench;
+  readonly #plan: ExperimentPlan;
+  readonly #timing: Timing;
+  readonly #startMs = Date.now();
+  readonly #calls: ExperimentCall[] = [];
+  readonly #reached = Promise.withResolvers<SeenCall>();
+  readonly #verdict = Promise.withResolvers<GateVerdict>();
+  #occurrences = 0;
+  #inFlight = 0;
+  #isInForce: boolean;
+  #writtenMs = 0;
+
+  constructor(bench: Bench, plan: ExperimentPlan, timing: Timing) {
+    [this.#bench, this.#plan, this.#timing] = [bench, plan, timing];
+    this.#isInForce = plan.action === undefined;
+  }
+
+  decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
+    const { gates, setting, services } = this.#bench;
+    if (seen.isEntry && !services.isOnHost) return 'pass';
+    const isLate = seen.caller === null && this.#inFlight === 0;
+    const call: ExperimentCall = { ...seen.call, ...(isLate && { isJob: true }) };
+    this.#calls.push(call);
+    if (isWrite(call) && !gates.background.has(callKey(call)) && !setting.keyStores.includes(call.to))
+      this.#writtenMs = Date.now();
+    const { action } = this.#plan;
+    if (action === undefined || callKey(call) !== callKey(action.point)) return 'pass';
+    if ((this.#occurrences += 1) !== action.point.nth + 1) return 'pass';
+    this.#reached.resolve(seen);
+    if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
+    if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
+    this.#isInForce = true;
+    return action.type;
+  }
+
+  release(): void {
+    this.#verdict.resolve('pass');
+  }
+
+  async run(): Promise<Experiment> {
+    const { sent, action } = this.#plan;
+    const responses: Response[] = [];
+    if (action?.type === 'hold') responses.push(...(await this.#sendAtOnce()));
+    else
+      for (const [index, write] of sent.entries()) {
+        if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs);
+        const response = this.#send(write);
+        if (index === 0 && action?.type === 'kill') await this.#kill(response);
+        if (action?.type === 'delay') await this.#delay(response);
+        responses.push(await response);
+      }
+    return this.#observe(responses);
+  }
+
+  async #send(write: number): Promise<Response> {
+    this.#inFlight += 1;
+    return this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
+  }
+
+  /** Null if the write and its jobs end without that call. */
+  #untilReached(response: Promise<unknown>): Promise<SeenCall | null> {
+    const missed = response.then(() => untilQuiet(this.#bench, 2 * this.#timing.jobsMs)).then(() => null);
+    missed.catch(() => undefined);
+    return Promise.race([this.#reached.promise, missed]);
+  }
+
+  async #kill(response: Promise<Response>): Promise<void> {
+    const node = (await this.#untilReached(response))?.caller;
+    if (!node) return this.release();
+    await this.#bench.services.kill(node);
+    this.#isInForce = true;
+    this.#verdict.resolve('cut-before');
+    await this.#bench.services.awaitRunning();
+  }
+
+  async #delay(response: Promise<Response>): Promise<void> {
+    this.#isInForce = (await this.#untilReached(response)) !== null;
+    if (this.#isInForce) await untilQuiet(this.#bench, this.#timing.jobsMs);
+    this.release();
+  }
+
+  async #sendAtOnce(): Promise<Response[]> {
+    const { gates, setting, signal } = this.#bench;
+    const [one = 0, other = 0] = this.#plan.sent;
+    const first = this.#send(one);
+    const held = await this.#untilReached(first);
+    if (held === null) this.release();
+    const [heldMs, earlier] = [Date.now(), this.#calls.length];
+    const second = this.#send(other);
+    let endedMs = Infinity;
+    second.then(() => (endedMs = Date.now())).catch(() => undefined);
+    const mayRelease = (): boolean => {
+      const { ms, isInStore } = gates.stallIn(setting.stores);
+      const jobsMs = held?.call.isJob ? this.#timing.jobsMs : 0;
+      const limitMs = isInStore ? LOCKED_MS : Date.now() >= endedMs + jobsMs ? QUIET_MS : STALLED_MS;
+      return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
+    };
+    while (held !== null && !mayRelease()) await delay(POLL_MS, undefined, { signal });
+    const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
+    const meanwhile = this.#calls.slice(earlier).filter(isOwn);
+    this.#isInForce =
+      held !== null &&
+      (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
+    this.release();
+    return Promise.all([first, second]);
+  }
+
+  async #observe(responses: Response[]): Promise<Experiment> {
+    const { stores, values, signal } = this.#bench;
+    const respondedMs = Date.now();
+    for (;;) {
+      await untilQuiet(this.#bench, 0);
+      const count = this.#calls.length;
+      const changes = values.encode(await stores.changes());
+      const waitedMs = Date.now() - respondedMs;
+      const draft: Experiment = {
+        ...this.#plan,
+        startMs: this.#startMs,
+        endMs: Date.now(),
+        responses,
+        isInForce: this.#isInForce,
+        // Only the plain repeats need their reads, to say what precedes a write.
+        calls: this.#calls.filter((call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2)),
+        changes,
+        lateMs: Math.max(0, this.#writtenMs - respondedMs),
+        waitedMs,
+      };
+      // A fault that has not met its call may still meet it in a job.
+      const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
+      const isStale = this.#calls.slice(count).some((call) => !this.#bench.gates.background.has(callKey(call)));
+      if (leftMs <= 0 && (!isStale || leftMs <= -BUSY_MS)) return draft;
+      await delay(Math.max(POLL_MS, Math.min(leftMs, READ_MS)), undefined, { signal });
+    }
+  }
+}

@@ -1,0 +1,108 @@
+/** Turns the steps of a journey into the writes that a sandbox tests. */
+import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import { templateOf, type Template } from '#core/compose/workload/carried-values.ts';
+import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
+import { kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
+import { fromByteString } from '#core/compose/workload/shell-words.ts';
+import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
+import { bodyOf, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
+import { addressOf, isNamed } from '../resilience/learning-notebook.ts';
+import { ProjectRequest } from '../resilience/project-request.ts';
+import type { Journey, Step } from './journey.ts';
+
+/** The time of a run grows with each write, and their bodies stay in memory. */
+const WRITES_MAX = 500;
+/** How many earlier writes are searched for the source of an id. */
+const SUPPLIERS_MAX = 30;
+
+export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'changed'> & {
+  label: string;
+  /** The request as it was sent, and its response then. Null if it cannot be sent again. */
+  original: { request: ProjectRequest; response: HttpResponse } | null;
+  /** Null unless it was learned. It has placeholders for the ids that earlier writes supplied. */
+  template: Template | null;
+  hasIdentity: boolean;
+  /** The patterns of `--write` that name it. */
+  patterns: string[];
+  /** Why it is not tested. */
+  reason: ResilienceMessage | null;
+};
+
+export function requestOf({ node, port, method, target, headers, body }: Captured): ProjectRequest {
+  const spec = {
+    method,
+    address: `${node}:${port}${fromByteString(target)}`,
+    headers: repeatableHeaders(headers.map(([name, value]): Header => [name, fromByteString(value)])),
+    ...bodyOf(body === '' ? null : body),
+    source: 'curl' as const,
+  };
+  return new ProjectRequest(spec, { service: node, port }, []);
+}
+
+const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
+
+/** `shown` is null for a step that an earlier one stands for, because it has the same label and changes the same tables. */
+function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
+  const labels = labelWrites(
+    steps.map(({ name, captured }) => ({
+      address: addressIn(captured) ?? name,
+      action: actionOf(captured ?? { target: '', headers: [], body: '' }),
+    })),
+  );
+  const kept = new Map<string, Step[]>();
+  return steps.map((step, index) => {
+    const label = labels[index] ?? '';
+    const earlier = kept.get(label) ?? [];
+    if (earlier.some(({ changed }) => step.changed.every((place) => changed.includes(place))))
+      return { step, label, shown: null };
+    kept.set(label, [...earlier, step]);
+    return { step, label, shown: earlier.length === 0 ? label : `${label} (${earlier.length + 1})` };
+  });
+}
+
+/** The writes so far. */
+export const seenIn = ({ steps }: Journey): SeenWrite[] =>
+  labelled(steps.filter(({ captured }) => captured && kindOf(captured) === 'write')).flatMap(({ step, shown }) =>
+    shown === null ? [] : { label: shown, changed: step.changed },
+  );
+
+/** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
+export function writesOf(
+  { steps, reads }: Journey,
+  patterns: readonly string[],
+  storingReads: readonly string[],
+): LearnedWrite[] {
+  const all = labelled([
+    ...steps.filter(({ captured }) => captured === null || kindOf(captured) === 'write'),
+    ...[...reads.values()].filter(({ captured }) => storingReads.includes(addressIn(captured) ?? '')),
+  ]);
+  const history = all.flatMap(({ step: { captured }, label }): Noted | [] =>
+    captured ? { label, kind: 'write', captured } : [],
+  );
+  const responses = [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
+  const reasonOf = (noted: Noted, index: number): string | false => {
+    if (patterns.some((pattern) => isNamed(pattern, noted))) return false;
+    if (patterns.length > 0) return 'excluded';
+    return noted.captured.method === 'GET' ? 'read' : index >= WRITES_MAX && 'limit';
+  };
+  return all
+    .filter(({ shown }) => shown !== null)
+    .map(({ step: { captured, state, appended, changed }, shown }, index): LearnedWrite => {
+      const position = history.findIndex((one) => one.captured === captured);
+      const noted = addressIn(captured) === null ? undefined : history[position];
+      const reason = noted ? reasonOf(noted, index) : 'unread';
+      return {
+        label: shown ?? '',
+        state,
+        appended,
+        changed,
+        original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
+        template: noted ? templateOf(noted, history.slice(0, position).slice(-SUPPLIERS_MAX), () => true) : null,
+        patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
+        hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
+        reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
+      };
+    });
+}

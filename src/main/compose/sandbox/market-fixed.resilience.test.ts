@@ -1,0 +1,23 @@
+/** The negative control of the sandbox: each defect's correct twin. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+test('accuses no correct design', { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS }, async () => {
+  const market = openMarket();
+  vi.stubEnv('FIXED', '1');
+  const report = await market.test('--faults', 'cut,twice,pair,kill');
+  expect([report.findings, checksIn(report, 'unclear')]).toEqual([[], []]);
+  const passed = checksIn(report, 'fine');
+  expect(passed.filter((check) => / (?:cut|twice)$/.test(check))).toHaveLength(2 * 18);
+  expect(passed).toEqual(
+    expect.arrayContaining([
+      'POST /orders/*/cancel pair',
+      'PATCH /product/price pair',
+      'POST /carts/*/checkout pair',
+      'DELETE /lists/* pair',
+      'POST /purses/up pair',
+      'POST /invoices kill',
+    ]),
+  );
+});

@@ -1,0 +1,38 @@
+/** Chooses the learned requests that run continuously during a sandbox's outages. */
+import type { Experiments } from '#core/compose/resilience/experiments/experiments.ts';
+import { connectionKey } from '#core/compose/resilience/edge.ts';
+import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+
+/** Each write that is tried takes seconds, and each that is chosen slows every check. */
+const [TRIED_MAX, CHOSEN_MAX] = [6, 3];
+
+/** Chooses the reads as any run does, and the few writes that reach the most connections. */
+export async function chooseTraffic(
+  { client, signal, rate, storeLogin }: ResilienceOptions,
+  experiments: Experiments | null,
+): Promise<void> {
+  const learned = await client.call('learning.propose', { preferred: [], rate }, { signal });
+  const steps = learned.requests.flatMap(({ label, isWrite }) => (isWrite ? label : []));
+  const candidates = (experiments?.setting.writes ?? [])
+    .flatMap(({ request: label, appended }, write) => {
+      if (!steps.includes(label) || experiments?.untested.has(write) !== false) return [];
+      const reach = new Set(experiments.normalOf(write).calls.map(connectionKey));
+      return { label, reach, appends: appended.length };
+    })
+    // A write that adds rows is the likeliest to accept fresh copies.
+    .toSorted((a, b) => b.reach.size - a.reach.size || b.appends - a.appends);
+  const [reached, counts] = [new Set<string>(), { tried: 0, chosen: 0 }];
+  for (const { label, reach } of candidates) {
+    if (counts.tried >= TRIED_MAX || counts.chosen >= CHOSEN_MAX) return;
+    if (counts.chosen > 0 && [...reach].every((connection) => reached.has(connection))) continue;
+    counts.tried += 1;
+    const { requests } = await client.call(
+      'learning.choose',
+      { label, isChosen: true, steps, storeLogin, rate },
+      { signal },
+    );
+    if (!requests.some((one) => one.label === label && one.isChosen)) continue;
+    counts.chosen += 1;
+    for (const connection of reach) reached.add(connection);
+  }
+}

@@ -1,0 +1,112 @@
+/** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
+import { messageOf } from '#protocol/errors.ts';
+import { pairsOf } from '#core/compose/resilience/experiments/pairs.ts';
+import { cutsOf, delaysOf, holdsOf, killsOf } from '#core/compose/resilience/experiments/points.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import { Tester, type Context } from './tester.ts';
+import { atLastItem, onSameRecord, supplierOf } from './variants.ts';
+
+export class Procedure {
+  readonly #context: Context;
+  readonly #tester: Tester;
+  readonly #onCheck: (write: number, fault: WriteFault) => void;
+
+  constructor(context: Context, onCheck: (write: number, fault: WriteFault) => void) {
+    [this.#context, this.#tester, this.#onCheck] = [context, new Tester(context), onCheck];
+  }
+
+  async run(): Promise<void> {
+    const { experiments, record, bench } = this.#context;
+    await this.#forEach(async (write) => {
+      const reason = await this.#tester.learn(write);
+      if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
+      await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
+      await this.#check(write, 'twice', () => this.#sendTwice(write));
+    });
+    if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
+    const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
+    await this.#forEach((write) =>
+      this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
+    );
+  }
+
+  get #testable(): number[] {
+    const { setting, untested } = this.#context.experiments;
+    return [...setting.writes.keys()].filter((write) => !untested.has(write));
+  }
+
+  /** No single write ends the run. */
+  async #forEach(work: (write: number) => Promise<void>): Promise<void> {
+    for (const write of this.#testable)
+      await work(write).catch((error: unknown) => {
+        this.#context.bench.signal.throwIfAborted();
+        const reason = message('resilience.write.untested.error', { reason: messageOf(error) });
+        this.#context.record({ type: 'write-untested', atMs: Date.now(), write, reason });
+      });
+  }
+
+  async #check(write: number, fault: WriteFault, work: () => Promise<void>): Promise<void> {
+    const { experiments, record } = this.#context;
+    if (!experiments.setting.faults.includes(fault)) return;
+    this.#onCheck(write, fault);
+    await work();
+    record({ type: 'write-tested', atMs: Date.now(), write, fault });
+  }
+
+  /** A sender that gives its request an identity also delivers it again after a failure. */
+  async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
+    const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
+    for (const action of actions) await this.#tester.test({ write, sent, action });
+  }
+
+  async #sendTwice(write: number): Promise<void> {
+    const { experiments } = this.#context;
+    if (experiments.hasIdentity(write)) await this.#tester.test({ write, sent: [write, write] });
+    await this.#race(write, write);
+    for (const action of delaysOf(experiments.normalOf(write)))
+      await this.#tester.test({ write, sent: [write], action });
+    if (!supplierOf(this.#context, write)) await this.#raceForLastItem(write);
+  }
+
+  async #checkPairs(): Promise<void> {
+    const { experiments, record } = this.#context;
+    const { chosen, leftOut } = pairsOf(experiments, this.#testable);
+    await this.#forEach(async (write) => {
+      this.#onCheck(write, 'pair');
+      if (supplierOf(this.#context, write)) await this.#raceForLastItem(write);
+      for (const [, other] of chosen.filter(([first]) => first === write)) {
+        const variant = onSameRecord(this.#context, write, other);
+        if (variant !== null) await this.#race(write, variant);
+        if (!(await this.#race(write, other))) await this.#race(other, write);
+      }
+    });
+    for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
+    const note = message('resilience.write.pairs-left-out', { count: leftOut });
+    if (leftOut > 0) record({ type: 'note', atMs: Date.now(), note });
+  }
+
+  async #raceForLastItem(write: number): Promise<void> {
+    const copies = await atLastItem(this.#context, write);
+    if (copies !== null) await this.#race(...copies);
+  }
+
+  /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
+  async #race(write: number, other: number): Promise<boolean> {
+    const { experiments } = this.#context;
+    const known = async (...sent: number[]) =>
+      experiments.like({ write, sent })[0] ?? (await this.#tester.refer({ write, sent }));
+    for (const one of [other, write]) {
+      const { responses, changes } = await known(one);
+      if (!responses[0]?.isAcknowledged || (one !== write && experiments.normalOf(one).compared(changes).length === 0))
+        return false;
+    }
+    await known(write, other);
+    await known(other, write);
+    const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
+    for (const sent of [[write, other], ...(isSymmetric ? [] : [[other, write]])])
+      for (const action of holdsOf(experiments.normalOf(sent[0] ?? write)))
+        if ((await this.#tester.test({ write, sent, action })) && write !== other) return true;
+    return true;
+  }
+}

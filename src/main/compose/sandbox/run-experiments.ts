@@ -1,0 +1,154 @@
+/** The shell of a sandbox's experiments: sets the bench up, records what happens, and reports progress. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Values } from '#core/compose/resilience/experiments/encode.ts';
+import { valueIdsIn } from '#core/compose/resilience/experiments/difference-rows.ts';
+import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { valueKey } from '#core/compose/resilience/experiments/write-row.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
+import { readLogs } from '../resilience/log-reader.ts';
+import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import type { Gates } from './gates.ts';
+import type { Bench } from './lab.ts';
+import type { LearnedWrite } from './learned-writes.ts';
+import { Procedure } from './procedure.ts';
+import type { Services } from './services.ts';
+import type { TrackedStores } from './tracked-stores.ts';
+import { Writes } from './writes.ts';
+
+/** For the estimate, until the first check has been timed. */
+const CHECK_MS = 4_000;
+
+export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services };
+
+/** Resolves with the assessment, also if `signal` aborts. */
+export async function runExperiments(
+  options: ResilienceOptions,
+  site: Site,
+  writes: readonly LearnedWrite[],
+  faults: WriteFault[],
+): Promise<SandboxAssessment> {
+  const { client, signal, onEvents, logTexts, arrivalMs } = options;
+  const began: EventOf<'began'> = { type: 'began', atMs: Date.now(), project: site.project, faults: [], only: [] };
+  const [assessment, values, closing] = [new SandboxAssessment(began), new Values(), new AbortController()];
+  const run = { startedAtMs: began.atMs, trialCount: 0, timeline: { exits: site.services.exits } };
+  const { nodes } = await client.call('cluster.picture', undefined);
+  const takeLogs = readLogs({ client, closed: closing.signal, run, texts: logTexts }, nodes);
+  const progress = new Progress(options, assessment, writes.filter(({ reason }) => !reason).length * faults.length);
+  const record = (event: RecordedEvent): void => {
+    const events = [...takeLogs(Date.now()), event];
+    for (const one of events) assessment.add(one);
+    onEvents?.(events);
+    if (event.type === 'experiment' && event.action) run.trialCount += 1;
+    const found = progress.follow(event);
+    for (const id of valueIdsIn(found)) logTexts?.set(valueKey(began.atMs, id), values.textOf(id));
+  };
+  onEvents?.([began]);
+  const setting = await settingOf(options, site, writes, faults);
+  record(setting);
+  for (const { service, cause } of site.stores.untracked)
+    record({ type: 'note', atMs: Date.now(), note: message('resilience.write.untracked', { service, cause }) });
+  for (const [write, { reason }] of writes.entries())
+    if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
+  const bench: Bench = { ...site, values, setting, signal, writes: new Writes(options, writes) };
+  const { experiments } = assessment;
+  try {
+    const onCheck = (write: number, fault: WriteFault): void => {
+      // What plain repeats log is normal, up to the first fault.
+      run.trialCount ||= 1;
+      progress.begin(writes[write]?.label ?? '', fault);
+    };
+    if (experiments && faults.length > 0) await new Procedure({ bench, experiments, arrivalMs, record }, onCheck).run();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    closing.abort();
+  }
+  for (const service of new Set(site.services.exits.map((exit) => exit.service)))
+    record({ type: 'note', atMs: Date.now(), note: message('resilience.write.exited', { service }) });
+  record({ type: 'ended', atMs: Date.now(), end: signal.aborted ? 'stopped' : 'complete', leftWorking: null });
+  return assessment;
+}
+
+/** Watches the idle project, to learn the calls that it makes by itself. */
+async function settingOf(
+  { ignoredDestinations = [], onProgress, signal }: ResilienceOptions,
+  { stores, gates }: Site,
+  writes: readonly LearnedWrite[],
+  faults: WriteFault[],
+): Promise<EventOf<'sandbox'>> {
+  onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
+  const calls: ExperimentCall[] = [];
+  gates.decide = ({ call }) => (calls.push(call), 'pass');
+  // The last write's jobs run in the first period. Only what both have is background.
+  await delay(POLL_PERIOD_MS, undefined, { signal });
+  const early = new Set(calls.splice(0).map(callKey));
+  await delay(POLL_PERIOD_MS, undefined, { signal });
+  gates.decide = () => 'pass';
+  const recurring = new Map(
+    calls.flatMap((call) => (early.has(callKey(call)) ? [[callKey(call), call] as const] : [])),
+  );
+  for (const key of recurring.keys()) gates.background.add(key);
+  return {
+    type: 'sandbox',
+    atMs: Date.now(),
+    faults,
+    stores: stores.stores.map(({ name }) => name),
+    keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
+    ignored: [...ignoredDestinations],
+    background: [...recurring.values()].filter(isWrite).map(({ from, to, port, name }) => ({ from, to, port, name })),
+    writes: writes.map(({ label, appended, hasIdentity }) => ({
+      request: label,
+      appended,
+      ...(hasIdentity && { hasIdentity }),
+    })),
+  };
+}
+
+class Progress {
+  readonly #options: ResilienceOptions;
+  readonly #assessment: SandboxAssessment;
+  readonly #startMs = Date.now();
+  #total: number;
+  #done = 0;
+  #trial: { fault: WriteFault; edge: string } | null = null;
+
+  constructor(options: ResilienceOptions, assessment: SandboxAssessment, total: number) {
+    [this.#options, this.#assessment, this.#total] = [options, assessment, total];
+  }
+
+  begin(edge: string, fault: WriteFault): void {
+    this.#trial = { fault, edge };
+    this.#publish();
+  }
+
+  /** Returns the differences that the report shows now. */
+  follow(event: RecordedEvent) {
+    if (event.type === 'write-tested') this.#done += 1;
+    // A plain run may confirm a finding.
+    const isNews = event.type === 'experiment' ? event.action === undefined && event.sent.length === 1 : true;
+    const report = isNews ? this.#assessment.report(Date.now()) : null;
+    const tested = report?.writes?.filter(({ reason }) => reason === undefined).length;
+    if (report && tested !== undefined)
+      this.#total = Math.max(this.#done, tested * (report.sandbox?.faults.length ?? 0));
+    const found = (report?.writes ?? []).flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
+    if (report) queueMicrotask(() => this.#publish(report));
+    return found.flatMap(({ differences }) => differences);
+  }
+
+  #publish(report = this.#assessment.report(Date.now())): void {
+    const [done, of] = [this.#done, this.#total];
+    const checkMs = done === 0 ? CHECK_MS : (Date.now() - this.#startMs) / done;
+    this.#options.onProgress({
+      step: 'trying',
+      trial: this.#trial,
+      done,
+      of,
+      leftMs: Math.round(checkMs * (of - done)),
+      report,
+    });
+  }
+}

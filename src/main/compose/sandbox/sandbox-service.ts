@@ -1,0 +1,188 @@
+/** Tests the writes of a disposable copy: first one at a time from a saved state, then under outages and traffic. */
+import { messageOf, OrreryError } from '#protocol/errors.ts';
+import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
+import type { ResilienceStart } from '#contract/resilience-schema.ts';
+import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
+import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
+import { throwUsageError } from '#core/shared/input/parse-values.ts';
+import { Latest } from '../../shared/latest.ts';
+import { lockForRun } from '../../shared/store/project-lock.ts';
+import type { ProjectSession } from '../project/project-session.ts';
+import { awaitReady } from '../resilience/await-ready.ts';
+import type { LearningService } from '../resilience/learning-service.ts';
+import { ProjectRequest } from '../resilience/project-request.ts';
+import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import { readRequestsOf } from '../resilience/synthetic-traffic.ts';
+import { Gates } from './gates.ts';
+import { Journey } from './journey.ts';
+import { seenIn, writesOf, type LearnedWrite } from './learned-writes.ts';
+import { chooseTraffic } from './outage-traffic.ts';
+import { runExperiments } from './run-experiments.ts';
+import { Services } from './services.ts';
+import { trackStores, type TrackedStores } from './tracked-stores.ts';
+
+type Dependencies = {
+  session(): ProjectSession;
+  connect(): Client;
+  learning: LearningService;
+  runUnderTraffic(options: ResilienceOptions): Promise<ResilienceReport>;
+};
+type Tracked = { stores: TrackedStores; gates: Gates; journey: Journey };
+export type SandboxOptions = ResilienceOptions &
+  Pick<ResilienceStart, 'usesLearned'> & { sandbox: NonNullable<ResilienceStart['sandbox']> };
+
+export class SandboxService {
+  /** Set while a run chooses learned requests, which is otherwise refused during a run. */
+  isChoosing = false;
+  readonly #dependencies: Dependencies;
+  readonly #seen = new Latest<SeenWrite[]>([]);
+  #tracked: Tracked | null = null;
+
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  get handlers(): HandlersOf<'sandbox'> {
+    return {
+      'sandbox.prepare': (input, context) => this.#prepare(input, context?.signal ?? new AbortController().signal),
+      'sandbox.follow': (_, signal) => this.#seen.follow(signal),
+    };
+  }
+
+  async close(): Promise<void> {
+    const tracked = this.#tracked;
+    [this.#tracked, this.#dependencies.learning.onCaptured] = [null, null];
+    this.#seen.set([]);
+    await Promise.allSettled([tracked?.gates.close(), tracked?.stores.close()]);
+  }
+
+  async #prepare({ storeLogin }: InputOf<'sandbox.prepare'>, signal: AbortSignal): Promise<null> {
+    const { learning, connect } = this.#dependencies;
+    const session = this.#dependencies.session();
+    if (session.project.copy === undefined) throwUsageError('a sandbox needs a copy of the project');
+    await this.close();
+    const client = connect();
+    await awaitReady(client, signal).finally(() => client.close());
+    const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
+      storeLogin ?? {};
+    const [stores, gates] = [
+      await trackStores(session, { ...(user && { user }), ...(password && { password }) }),
+      new Gates(session),
+    ];
+    const publish = (): void => this.#seen.set(seenIn(journey));
+    const journey = new Journey(stores, gates, await stores.save(), publish);
+    this.#tracked = { stores, gates, journey };
+    learning.onCaptured = (captured) => journey.add(captured);
+    await gates.refresh();
+    return null;
+  }
+
+  /** Throws `bad-usage` before `sandbox.prepare` or if a pattern names no write, and as `runResilience` does. */
+  async run(options: SandboxOptions): Promise<ResilienceReport> {
+    const { client, signal, sandbox } = options;
+    const { stores, gates, journey } = this.#tracked ?? throwUsageError('the sandbox has not been prepared');
+    const { learning } = this.#dependencies;
+    const session = this.#dependencies.session();
+    const releaseLock = lockForRun(await client.call('cluster.picture', undefined));
+    let assessment: SandboxAssessment;
+    let writes: LearnedWrite[];
+    try {
+      const { requests } = await learning.endCapture();
+      learning.onCaptured = null;
+      await awaitReady(client, signal);
+      await gates.refresh();
+      const services = new Services({ session, gates, client, signal });
+      const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
+      writes = [...writesOf(journey, sandbox.writes, storingReads), ...(await namedWrites(options, journey, services))];
+      const lastState = await journey.end();
+      const unmatched = sandbox.writes.filter((pattern) => !writes.some(({ patterns }) => patterns.includes(pattern)));
+      if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
+      assessment = await runExperiments(
+        options,
+        { project: session.project.name, stores, gates, services },
+        writes,
+        sandbox.faults,
+      );
+      if (!signal.aborted) await services.awaitRunning().then(() => stores.restore(lastState));
+    } finally {
+      await gates.close();
+      releaseLock();
+    }
+    const traffic =
+      options.faults.length === 0 || signal.aborted ? null : await this.#underTraffic(options, assessment);
+    return assessment.report(Date.now(), traffic);
+  }
+
+  /** Null if it could not begin. Its events are held back until then, so that the recording has none of them. */
+  async #underTraffic(options: SandboxOptions, assessment: SandboxAssessment): Promise<ResilienceReport | null> {
+    const { learning, runUnderTraffic } = this.#dependencies;
+    const { signal, onEvents, onProgress } = options;
+    let held: RecordedEvent[] | null = [];
+    try {
+      onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0, report: assessment.report(Date.now()) });
+      this.isChoosing = options.usesLearned === true;
+      if (options.usesLearned)
+        await chooseTraffic(options, assessment.experiments).finally(() => (this.isChoosing = false));
+      return await runUnderTraffic({
+        ...options,
+        learned: options.usesLearned ? learning.workload() : null,
+        onEvents(events) {
+          held?.push(...events);
+          if (held !== null && !events.some(({ type }) => type === 'observed')) return;
+          onEvents?.(held ?? events);
+          held = null;
+        },
+        onProgress: (progress) =>
+          onProgress({ ...progress, report: assessment.report(Date.now(), progress.report ?? null) }),
+      });
+    } catch (error) {
+      if (held === null && !(signal.aborted || (error instanceof OrreryError && error.code === 'no-traffic')))
+        throw error;
+      const note = message('resilience.write.no-outages', {
+        faults: options.faults.join(', '),
+        reason: messageOf(error),
+      });
+      const event: RecordedEvent = signal.aborted
+        ? { type: 'ended', atMs: Date.now(), end: 'stopped', leftWorking: null }
+        : { type: 'note', atMs: Date.now(), note };
+      assessment.add(event);
+      onEvents?.([event]);
+      return null;
+    }
+  }
+}
+
+/** Sends each write of `--request` once, as a further step of the journey. */
+async function namedWrites(
+  { client, requests, signal }: ResilienceOptions,
+  journey: Journey,
+  services: Services,
+): Promise<LearnedWrite[]> {
+  const { nodes } = await client.call('cluster.picture', undefined);
+  const writes: LearnedWrite[] = [];
+  for (const [index, named] of readRequestsOf(requests, nodes)
+    .filter(({ spec }) => isWrite(spec))
+    .entries()) {
+    const request = new ProjectRequest(withMark(named.spec, markOf('zqsand', index + 1)), named.target, nodes);
+    services.isOnHost ||= request.service === HOST;
+    const { response, ...step } = await journey.run(() => request.fetch(request.spec, nodes, { signal }));
+    const isTaken = writes.some(({ label }) => label === named.label);
+    const isServed = response !== null && response.status < 400;
+    writes.push({
+      ...step,
+      label: isTaken ? `${named.label} (${index + 1})` : named.label,
+      original: isServed ? { request, response } : null,
+      template: null,
+      patterns: [],
+      hasIdentity: Object.keys(request.spec.headers).some((name) => /idempotency/i.test(name)),
+      reason: isServed ? null : message('resilience.write.untested.failed', { status: response?.status ?? 'none' }),
+    });
+  }
+  return writes;
+}

@@ -1,0 +1,181 @@
+/** Runs experiments with the right patience, records them, and confirms what is wrong. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
+import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
+import { isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { jobsMs, patienceMs, POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import { changesOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
+import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
+import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import { runExperiment, type Bench } from './lab.ts';
+
+/** The recording keeps every changed row of every experiment. */
+const ROWS_MAX = 5_000;
+/** The longest that the jobs of a plain repeat are followed. */
+const JOBS_MS_MAX = 20_000;
+const IDLE_MS_MIN = 150;
+/** Times with a resolution of a second must differ between two repeats, to be recognized. */
+const REPEAT_GAP_MS = 1_100;
+/** How long a service may take to work again, before and after Orrery restarts it. */
+const [RECOVERY_MS, RESTART_MS] = [20_000, 90_000];
+const RETRY_MS = 200;
+const REJECTIONS_MAX = 10;
+
+export type Context = {
+  bench: Bench;
+  experiments: Experiments;
+  arrivalMs: number | undefined;
+  record(event: RecordedEvent): void;
+};
+
+export class Tester {
+  readonly #context: Context;
+  /** The wrong outcomes that are confirmed, and the writes whose unfinished jobs were waited for in vain. */
+  readonly #confirmed: { write: number; fault: WriteFault | null; cause: Cause }[] = [];
+  readonly #waitedFor = new Set<number>();
+  #slowestRecoveryMs = 0;
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  #try(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs = 0): Promise<Experiment> {
+    return runExperiment(this.#context.bench, plan, { patienceMs: patience, jobsMs: waitsMs });
+  }
+
+  #keep(experiment: Experiment): Recorded {
+    const event: Recorded = { type: 'experiment', atMs: Date.now(), ...experiment };
+    this.#context.record(event);
+    return event;
+  }
+
+  /** Returns why the write cannot be tested, or null. */
+  async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
+    const { experiments, bench } = this.#context;
+    const plain = { write, sent: [write] };
+    const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
+      response?.isAcknowledged
+        ? null
+        : message('resilience.write.untested.rejected', { status: response?.status ?? 'none' });
+    const first = await this.#try(plain, (draft) =>
+      rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS),
+    );
+    if (rejection(first)) return rejection(first);
+    const { service } =
+      bench.stores.untracked.find((one) => first.calls.some((call) => call.write && call.to === one.service)) ?? {};
+    if (service !== undefined) return message('resilience.write.untested.untracked', { service });
+    if (first.changes.length > ROWS_MAX) return message('resilience.write.untested.large', { limit: ROWS_MAX });
+    const alone = new NormalOutcome(experiments.setting, [first], []);
+    const idleMs = hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : IDLE_MS_MIN;
+    const idle = await this.#try({ write, sent: [] }, () => idleMs);
+    // An earlier write's job was still pending when the state was saved.
+    if (!isDrained && idle.lateMs > 0) {
+      bench.writes.moveTo(write, await bench.stores.save());
+      return this.learn(write, true);
+    }
+    const second = await this.#try(plain, (draft) =>
+      unservedIn(alone, draft).some(({ to, isJob }) => isJob && (hasJobs(alone) || !alone.isQueue(to)))
+        ? first.lateMs + POLL_PERIOD_MS
+        : 0,
+    );
+    for (const experiment of [first, idle, second]) this.#keep(experiment);
+    const normal = experiments.normalOf(write);
+    const names = listOf(second.changes.map(placeOf)) || 'none';
+    return (
+      rejection(second) ??
+      (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
+    );
+  }
+
+  #jobsMs({ sent }: ExperimentPlan): number {
+    return Math.max(0, ...sent.map((write) => jobsMs(this.#context.experiments.normalOf(write))));
+  }
+
+  /** Sends writes in turn, to learn an outcome that is right. */
+  async refer(plan: ExperimentPlan): Promise<Recorded> {
+    const waitMs = this.#jobsMs(plan);
+    return this.#keep(await this.#try(plan, () => waitMs, waitMs));
+  }
+
+  /** Returns whether the outcome was wrong. A new kind of wrong outcome is repeated, and followed by a plain run. */
+  async test(plan: ExperimentPlan): Promise<boolean> {
+    const { experiments, bench } = this.#context;
+    const write = experiments.parentOf(plan.write);
+    const fault = experiments.faultOf(plan);
+    let suspect = await this.#run(plan, false);
+    if (!suspect.isInForce && (await this.#recover(write))) suspect = await this.#run(plan, false);
+    const isListed = (cause: Cause): boolean =>
+      this.#confirmed.some((one) => one.write === write && one.fault === fault && isSameSighting(cause, one.cause));
+    if (experiments.causesOf(suspect).every(isListed)) return experiments.causesOf(suspect).length > 0;
+    if (plan.action?.type === 'hold') {
+      const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
+      await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
+        signal: bench.signal,
+      });
+      for (const order of new Set(references.map(({ sent }) => sent.join())))
+        if (references.filter(({ sent }) => sent.join() === order).length < 2)
+          await this.refer({ write: plan.write, sent: order.split(',').map(Number) });
+      if (experiments.causesOf(suspect).length === 0) return false;
+    }
+    await this.#run(plan, true);
+    await this.#run({ write, sent: [write] }, true);
+    if (isConfirmed(experiments, suspect))
+      this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, fault, cause })));
+    return true;
+  }
+
+  async #run(plan: ExperimentPlan, isRepeat: boolean): Promise<Recorded> {
+    const { experiments, arrivalMs, bench } = this.#context;
+    const write = experiments.parentOf(plan.write);
+    if (bench.services.hasRestarted) await this.#recover(write);
+    const normal = experiments.normalOf(write);
+    let [wasWrong, lastMs] = [false, 0];
+    const patience = (draft: Experiment): number => {
+      const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
+      const isKnown = (cause: Cause): boolean =>
+        this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write));
+      const hasWaited = isRepeat || (causes.length > 0 ? causes.every(isKnown) : this.#waitedFor.has(write));
+      if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
+        this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
+      wasWrong = judgement.kind !== null;
+      const slowestRecoveryMs = this.#slowestRecoveryMs;
+      lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, { arrivalMs, hasWaited, slowestRecoveryMs }) : 0;
+      return Math.max(lastMs, plan.action?.type === 'hold' ? this.#jobsMs(plan) : 0);
+    };
+    const experiment = this.#keep(await this.#try(plan, patience, this.#jobsMs(plan)));
+    if (!wasWrong && lastMs > jobsMs(normal)) this.#waitedFor.add(write);
+    return experiment;
+  }
+
+  /** Repeats the write until it works again, if need be after a restart. Returns whether it had to wait. */
+  async #recover(write: number): Promise<boolean> {
+    const { experiments, bench, record } = this.#context;
+    const normal = experiments.normalOf(write);
+    const patience = (draft: Experiment): number => (experiments.judge(draft).kind === null ? 0 : jobsMs(normal));
+    const works = async (withinMs: number): Promise<number | null> => {
+      for (let [attempts, deadlineMs] = [1, Date.now() + withinMs]; Date.now() < deadlineMs; attempts += 1) {
+        const plain = await this.#try({ write, sent: [write] }, patience);
+        bench.services.hasRestarted = false;
+        if (plain.responses[0]?.isAcknowledged && experiments.judge(plain).kind === null) return attempts;
+        const status = plain.responses[0]?.status ?? 0;
+        // No restart renews a token or a signature that has expired.
+        if (status >= 400 && status < 500 && attempts >= REJECTIONS_MAX)
+          throw new Error(`the write now gets status ${status} without a fault`);
+        await delay(RETRY_MS, undefined, { signal: bench.signal });
+      }
+      return null;
+    };
+    const attempts = await works(bench.services.hasRestarted ? RESTART_MS : RECOVERY_MS);
+    if (attempts !== null) return attempts > 1;
+    for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
+      for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);
+      record({ type: 'note', atMs: Date.now(), note: message('resilience.write.restarted', { service }) });
+    }
+    if ((await works(RESTART_MS)) === null) throw new Error('the write no longer works without a fault');
+    return true;
+  }
+}
