@@ -111,11 +111,13 @@ async function measureCost(bench: Bench): Promise<Figures> {
   say(
     `requests per processor second with a tap ${describe(rates.a, 0)}, without ${describe(rates.b, 0)}; looked one tenth of a second in ${sampledOneIn}`,
   );
+  // Compares neighbouring rounds, because the machine's speed changes over time.
+  const ratios = rates.a.map((rate, round) => rate / (rates.b[round] ?? Number.NaN));
+  say(`their ratio by round ${describe(ratios, 2)}; the tap's fraction of the CPU time ${describe(shares.later, 3)}`);
   say(`p50 of one connection with a tap ${describe(latencies.a, 3)} ms, without ${describe(latencies.b, 3)} ms`);
   say(`memory of the tap after that load: ${describe(ofRates)} MB`);
   return {
-    // Compares neighbouring rounds, because the machine's speed changes over time.
-    tap_throughput_share: median(rates.a.map((rate, round) => rate / (rates.b[round] ?? Number.NaN))),
+    tap_throughput_share: median(ratios),
     tap_cpu_share: median(shares.later),
     tap_first_cpu_share: median(shares.first),
     tap_added_p50_ms: median(latencies.a) - median(latencies.b),
