@@ -22,6 +22,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
+import { isTrackingName } from './table-names.ts';
 import { readTables, sqlNumbers, type Catalog, type Table, type Wanted } from './tables.ts';
 
 const SYSTEM_DATABASES = new Set(['information_schema', 'performance_schema', 'mysql', 'sys']);
@@ -213,12 +214,12 @@ async function tablesIn(server: StoreServer, database: string, only?: string): P
 
 function contentReader(server: StoreServer, source: Source, summable: Column[]): Table['read'] {
   const { from } = source;
-  const sums = new Map<string, string>();
+  const values = new Map<string, string>();
   const labels = new Map(source.columns.map((column) => [column[1], labelOf(column)]));
   for (const [, name, type] of summable) {
-    if (INTEGER_TYPE.test(type) || type === 'decimal') sums.set(name, `sum(${quote(name)})`);
+    if (INTEGER_TYPE.test(type) || type === 'decimal') values.set(name, quote(name));
     // A sum of floating-point numbers would depend on the order of the rows.
-    if (FLOAT_TYPE.test(type)) sums.set(name, `sum(CAST(${quote(name)} AS DECIMAL(65, 6)))`);
+    if (FLOAT_TYPE.test(type)) values.set(name, `CAST(${quote(name)} AS DECIMAL(65, 6))`);
   }
   const query = (expressions: string, clauses = '') => select(server, `SELECT ${expressions} FROM ${from} ${clauses}`);
   return async (wanted) => {
@@ -228,7 +229,7 @@ function contentReader(server: StoreServer, source: Source, summable: Column[]):
       // A statement uses only one core, so the two scans run side by side.
       const [found, numbers] = await Promise.all([
         marksIn(server, source, wanted),
-        sqlNumbers(wanted, { sums, labels }, query),
+        sqlNumbers(wanted, { values, labels }, query),
       ]);
       return { ...found, numbers, expires: false };
     } catch (error) {
@@ -255,7 +256,7 @@ const catalog: Catalog = {
   databases: async (server) =>
     (await select<[string]>(server, 'SELECT schema_name FROM information_schema.schemata ORDER BY 1'))
       .flat()
-      .filter((name) => !SYSTEM_DATABASES.has(name) && !name.startsWith('#mysql50#')),
+      .filter((name) => !SYSTEM_DATABASES.has(name) && !isTrackingName(name) && !name.startsWith('#mysql50#')),
   tables: async (server, database) => ({
     tables: await tablesIn(server, database),
     isComplete: !(await isHidden(server, database, 'orrery_no_such_table')),

@@ -209,15 +209,15 @@ function tableOf(server: StoreServer, database: string, [schema, table, all, sto
   const from = `${pg.escapeIdentifier(schema)}.${pg.escapeIdentifier(table)}`;
   const summed = (all ?? []).filter(({ name, kind }) => kind !== null && kind !== 'text' && !isKeyName(name));
   // A sum of floating-point numbers would depend on the order of the rows.
-  const sumOf = ({ name, kind }: Column) => `sum(${pg.escapeIdentifier(name)}${kind === 'decimal' ? '::numeric' : ''})`;
-  const sums = new Map(summed.map((column) => [column.name, sumOf(column)]));
+  const valueOf = ({ name, kind }: Column) => `${pg.escapeIdentifier(name)}${kind === 'decimal' ? '::numeric' : ''}`;
+  const values = new Map(summed.map((column) => [column.name, valueOf(column)]));
   const labels = new Map((all ?? []).map((column) => [column.name, labelOf(column)]));
   const read: Table['read'] = async (wanted) => {
     const { search } = wanted;
     const found = search ? await marksIn(server, from, all ?? [], storage, search) : { serials: [] };
     const query = (expressions: string, clauses = '') =>
       select(server, `SELECT ${expressions} FROM ${from} ${clauses}`);
-    return { ...found, numbers: await sqlNumbers(wanted, { sums, labels }, query), expires: false };
+    return { ...found, numbers: await sqlNumbers(wanted, { values, labels }, query), expires: false };
   };
   return {
     database,

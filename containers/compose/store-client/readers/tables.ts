@@ -1,4 +1,5 @@
 /** Reads a store that consists of databases with tables or collections. Each system supplies a `Catalog`. */
+import { fieldOfChecksum } from '../../../shared/protocol/number-fields.ts';
 import { fieldOfState, isStateName, NULL, STATES, stateOfField } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import type { FoundMarks, ReadRequest, ServerReading, ServerScope } from '../../../shared/protocol/store-reading.ts';
@@ -15,6 +16,7 @@ import {
   Unreadable,
   type StoreReader,
 } from './reader.ts';
+import { isTrackingName, nameOf, quote, type TablePath } from './table-names.ts';
 
 const GIB = 1024 ** 3;
 /** A search of the whole store skips larger tables. A table that is requested by name has only the timeout. */
@@ -32,9 +34,6 @@ const largeTables = new LargePlaces<RowKey>();
 
 /** A primary key that usually grows with each insert. Only the system that returned it can interpret it. */
 type RowKey = object | bigint | number;
-
-/** `schema` is null in systems that have none. */
-export type TablePath = { database: string; schema: string | null; table: string };
 
 /** What to read of a table. A null field is the number of rows. `after` limits the search to higher keys. */
 export type Wanted = {
@@ -62,14 +61,6 @@ export type Catalog = Required<Pick<StoreReader, 'databases' | 'translate'>> & {
   /** Null if there is no such table. */
   table(server: StoreServer, path: TablePath): Promise<Table | null>;
 };
-
-const quote = (part: string): string => (/[."*]/.test(part) ? `"${part.replaceAll('"', '""')}"` : part);
-
-/** Such as `orders`, `billing.orders` or `shop.public.orders`: the database and schema are left out where they are the default. */
-function nameOf({ database, schema, table }: TablePath, home: string | null, { defaultSchema }: Catalog): string {
-  const parts = database === home ? [schema === defaultSchema ? null : schema, table] : [database, schema, table];
-  return parts.flatMap((part) => (part === null ? [] : quote(part))).join('.');
-}
 
 /** The inverse of `nameOf`. */
 function pathOf(name: string, home: string | null, { defaultSchema }: Catalog): TablePath | null {
@@ -101,7 +92,7 @@ class TableReading {
     for (const database of await this.#catalog.databases(server))
       await this.#attempt(`${quote(database)}.*`, async () => {
         const listing = await this.#catalog.tables(server, database);
-        tables.push(...listing.tables);
+        tables.push(...listing.tables.filter(({ schema, table }) => ![schema, table].some(isTrackingName)));
         if (!listing.isComplete) throw PARTLY_FORBIDDEN;
       });
     // Smallest first, so that as few tables as possible are left when the time is used up.
@@ -179,19 +170,30 @@ export async function readTables(catalog: Catalog, request: ReadRequest): Promis
   return reading.result;
 }
 
-/** By column: the expression for its sum if it is numeric, and that for its label. */
-type Expressions = Record<'sums' | 'labels', ReadonlyMap<string, string>>;
+/** By column: the expression for its exact value if it is numeric, and that for its label. */
+type Expressions = Record<'values' | 'labels', ReadonlyMap<string, string>>;
 /** Returns the rows for a list of expressions, and the clauses that follow `FROM`. */
 type Select = (expressions: string, clauses?: string) => Promise<unknown[][]>;
+
+/** A checksum adds the squares of the values modulo this prime. Each fits into a 32-bit integer. */
+const MODULUS = 9973;
+/** PostgreSQL selects at most 1,664 expressions, and a table may have 1,600 columns. */
+const EXPRESSIONS_MAX = 1_664;
 
 /** Counts and sums in one SQL statement, and counts by state in another. */
 export async function sqlNumbers(
   { fields }: Wanted,
-  { sums, labels }: Expressions,
+  { values, labels }: Expressions,
   select: Select,
 ): Promise<TableContent['numbers']> {
   const isWanted = (field: string | null): boolean => fields === 'all' || fields.includes(field);
-  const wanted = [[null, 'count(*)'] as const, ...sums].filter(([field]) => isWanted(field));
+  const sums = [...values].map(([column, value]) => [column, `sum(${value})`] as const);
+  const checksums = [...values].map(
+    ([column, value]) => [fieldOfChecksum(column), `sum((${value} % ${MODULUS}) * (${value} % ${MODULUS}))`] as const,
+  );
+  const wanted = [[null, 'count(*)'] as const, ...sums, ...checksums]
+    .filter(([field]) => isWanted(field))
+    .slice(0, EXPRESSIONS_MAX);
   const [row] = wanted.length === 0 ? [] : await select(wanted.map(([, expression]) => expression).join(', '));
   const numbers = wanted.map(([field], index) => [field, Number(row?.[index] ?? 0)] as const);
   return new Map([...numbers, ...(isWanted(STATES) ? await stateCounts(labels, select) : [])]);

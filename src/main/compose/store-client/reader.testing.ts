@@ -1,4 +1,5 @@
 /** For tests: runs the store client's readers in this process, against a server on loopback. */
+import { isAuxiliary } from '#protocol/number-fields.ts';
 import { probeServer, readerOf, readServer } from '#containers/compose/store-client/readers/read-server.ts';
 import type { Login, StoreResult } from '#protocol/store-client.ts';
 import type { ReadableSystem, ServerReading, ServerScope } from '#protocol/store-reading.ts';
@@ -30,6 +31,10 @@ export async function readOrThrow(...input: Parameters<typeof tryReading>): Prom
 export const serialsByName = ({ marks }: Pick<ServerReading, 'marks'>): Record<string, number[]> =>
   Object.fromEntries(marks.map(({ name, serials }) => [name, serials.toSorted((a, b) => a - b)]));
 
-/** By `name` for a count, and by `name/field` for a sum. */
+/** By `name` for a count, and by `name/field` for a sum. Checksums are left out. */
 export const valuesByName = ({ numbers }: Pick<ServerReading, 'numbers'>): Record<string, number> =>
-  Object.fromEntries(numbers.map(({ name, field, value }) => [field === null ? name : `${name}/${field}`, value]));
+  Object.fromEntries(
+    numbers
+      .filter(({ field }) => !isAuxiliary(field))
+      .map(({ name, field, value }) => [field === null ? name : `${name}/${field}`, value]),
+  );
