@@ -1,6 +1,6 @@
 /** The settings of connection pools, application servers and job queues, which add to those of the driver. */
 import type { Text } from '../../../shared/texts.ts';
-import { joinNotes, timeout, type Framework, type Setting } from './settings-entry.ts';
+import { joinNotes, queryTimeout, timeout, type Framework, type Setting } from './settings-entry.ts';
 
 const SQL = ['postgres', 'mysql'];
 const SQLALCHEMY_DOCS = 'https://docs.sqlalchemy.org/en/20/core';
@@ -32,6 +32,11 @@ const POOLS: Framework[] = [
     marker: /^node_modules\/knex$/,
     replacesPool: true,
     settings: [
+      queryTimeout('mysql', 'query.timeout({5000 ms})', 'https://knexjs.org/guide/query-builder.html#timeout', [
+        'on each query; the mysql2 driver has no setting for all of them',
+        'sur chaque requête ; le pilote mysql2 n’a pas de réglage pour toutes',
+        'en cada consulta; el controlador mysql2 no tiene un ajuste para todas',
+      ]),
       timeout(
         SQL,
         'acquireConnectionTimeout: {5000 ms to connect}',
