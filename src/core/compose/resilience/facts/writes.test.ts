@@ -13,6 +13,11 @@ test('any call may write, unless it plainly does not', () => {
   expect(mayWrite(query(0, 1, { write: 'once' }))).toBe(true);
 });
 
+test('closing a cursor is no write', () => {
+  const commands = ['DECLARE', 'FETCH', 'CLOSE', 'CALL'];
+  expect(commands.filter((command) => mayWrite(query(0, 1, { protocol: 'postgres', command })))).toEqual(['CALL']);
+});
+
 test('a request asks for a change by its method', () => {
   expect(['POST /', 'DELETE /a', 'GET /', 'GET /POST /', 'POSTGRES'].map(isWriteRequest)).toEqual([
     true,

@@ -11,11 +11,15 @@ import type { CheckFacts } from './check-facts.ts';
 const COMMIT = /^(?:COMMIT|END|EXEC)$/i;
 const BOUNDARY = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|BEGIN|START|MULTI)\b/i;
 
+/** Moving or closing a cursor only reads. */
+const CURSOR = /^(?:DECLARE|FETCH|MOVE|CLOSE)\b/;
+
 /** A statement without a name may write, and so may any encrypted call. */
 export const mayWrite = (call: Call): boolean =>
   call.write !== undefined ||
   !(
     nameOf(call).startsWith('SELECT') ||
+    (call.protocol === 'postgres' && CURSOR.test(nameOf(call))) ||
     isReadCommand(call.protocol, call.command) ||
     isHousekeeping(call) ||
     isBlockingRead(call) ||
