@@ -25,5 +25,20 @@ test('keeps what last steps added or changed, and the rows of other writes', () 
   const wasSent = new Map([unsent, untouched, changed, added, doubled].map((serial) => [serial, serial !== unsent]));
   const paid = [changed, added, doubled, doubled];
   const stored = reading({ cart: [unsent, untouched, added, foreign], paid }, { lines: 5, payments: 4 });
-  expect(footprint.subtract(stored, wasSent)).toEqual(reading({ cart: [foreign], paid }, { payments: 4 }));
+  expect(footprint.subtract(stored, wasSent).marks).toEqual(reading({ cart: [foreign], paid }).marks);
+});
+
+test('subtracts what steps alone have moved, and says when last steps were sent among them', () => {
+  const footprint = new Footprint(['db: lines']);
+  const wasSent = new Map<number, boolean>();
+  /** The number of lines, that of payments, and how often the first was disturbed. */
+  const valuesAt = (lines: number): number[] =>
+    footprint.subtract(reading({}, { lines, payments: 7 }), wasSent).numbers.map(({ value }) => value);
+  expect(valuesAt(10)).toEqual([10, 7, 0]);
+  wasSent.set(1, false).set(2, false);
+  expect(valuesAt(16)).toEqual([10, 7, 0]);
+  wasSent.set(1, true);
+  expect(valuesAt(15)).toEqual([9, 7, 0]);
+  wasSent.set(3, true);
+  expect(valuesAt(17)).toEqual([11, 7, 1]);
 });

@@ -1,8 +1,16 @@
 /** What the preparing steps of one copy leave in the stores. It is no evidence about the last step. Pure. */
-import { isMilestone, isStateName, type RowState } from '#protocol/row-state.ts';
+import { fieldOfSteps, isAuxiliary } from '#protocol/number-fields.ts';
+import { isMilestone, isStateName, stateOfField, STATES, type RowState } from '#protocol/row-state.ts';
 import { numberKey, placeKey, type Reading } from '../resilience/recording/reading.ts';
 
 type Marks = Reading['marks'][number];
+type Numbers = Reading['numbers'];
+
+/**
+ * A number at its last reading, with the copies that had been `prepared` and `sent` by then. Steps have moved it by
+ * `offset`, and on `disturbances` occasions by an unknown amount.
+ */
+type Followed = Record<'value' | 'prepared' | 'sent' | 'offset' | 'disturbances', number>;
 
 /** Other fields may differ from row to row. */
 const phaseOf = (state: RowState): string =>
@@ -20,6 +28,8 @@ export function movedBetween(before: Reading, after: Reading): string[] {
 export class Footprint {
   readonly #places = new Map<string, { rows: number; phases: Set<string> }>();
   readonly #numbers: Set<string>;
+  /** By the copies of one run, and then by number. */
+  readonly #followed = new WeakMap<object, Map<string, Followed>>();
 
   /** `numbers` are those that the steps move. */
   constructor(numbers: readonly string[] = []) {
@@ -50,8 +60,34 @@ export class Footprint {
     return {
       ...reading,
       marks: reading.marks.map((place) => this.#subtractIn(place, wasSent)),
-      numbers: reading.numbers.filter((number) => !this.#numbers.has(numberKey(number))),
+      numbers: this.#subtractFrom(reading.numbers, wasSent),
     };
+  }
+
+  /** What steps move is known only between two readings that no last step lies between. */
+  #subtractFrom(numbers: Numbers, wasSent: ReadonlyMap<number, boolean>): Numbers {
+    const followed = this.#followed.get(wasSent) ?? new Map<string, Followed>();
+    this.#followed.set(wasSent, followed);
+    const [prepared, sent] = [wasSent.size, [...wasSent.values()].filter(Boolean).length];
+    const result = new Map(numbers.map((number) => [numberKey(number), number]));
+    for (const [key, number] of new Map(result)) {
+      const { field, value } = number;
+      if (!this.#numbers.has(key)) continue;
+      // Rows are counted by state only as a whole, which cannot leave out those of the steps.
+      if (field === STATES || stateOfField(field) !== null) result.delete(key);
+      if (!result.has(key) || isAuxiliary(field)) continue;
+      const last = followed.get(key) ?? { value, prepared, sent, offset: 0, disturbances: 0 };
+      const [hasSteps, hasWrites] = [prepared > last.prepared, sent > last.sent];
+      const offset = last.offset + (hasSteps && !hasWrites ? value - last.value : 0);
+      const disturbances = last.disturbances + Number(hasSteps && hasWrites);
+      followed.set(key, { value, prepared, sent, offset, disturbances });
+      const steps = { ...number, field: fieldOfSteps(field) };
+      // The steps of another write may move it too.
+      const others = result.get(numberKey(steps))?.value ?? 0;
+      result.set(key, { ...number, value: value - offset });
+      result.set(numberKey(steps), { ...steps, value: others + disturbances });
+    }
+    return [...result.values()];
   }
 
   #subtractIn(place: Marks, wasSent: ReadonlyMap<number, boolean>): Marks {

@@ -64,6 +64,12 @@ const EXPECTED: Record<string, [destinations: string[], ...checks: string[]]> = 
   'drops-without-fault': [['db: orders', 'db: receipts'], 'api → db cut: lost-work 3, partial-write 2'],
   // A payment is retried without a key. The read lists only orders, so the packets decide.
   'charges-twice': [['api: GET /orders', 'db: orders'], 'api → pay cut: repeated-write'],
+  // Each order has two items without a mark. The first run left 100 orders and 194 items.
+  'items-after-order': [['db: items', 'db: orders'], 'api → db cut: partial-write 3'],
+  'items-in-transaction': [['db: items', 'db: orders'], 'api → db cut: cleared'],
+  // A transfer between two accounts. In the first run, its debit is retried outside of the transaction, and 47.50 vanished.
+  'debit-retried': [['db: accounts.balance', 'db: transfers'], 'api → db cut: repeated-write'],
+  'transfer-in-transaction': [['db: accounts.balance', 'db: transfers'], 'api → db cut: cleared'],
 };
 
 const AUDITED_KINDS = ['false-success', 'lost-work', 'repeated-write', 'partial-write'] as const;

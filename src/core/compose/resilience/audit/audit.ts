@@ -128,7 +128,7 @@ export class Audit {
   #lossesOf({ key, counter, amount }: Destination): Loss[] {
     const { ledger } = this;
     if (counter === null) return ledger.holdings.get(key)?.losses ?? [];
-    if (this.movesBothWays(key)) return [];
+    if (amount === 0 || this.movesBothWays(key)) return [];
     return ledger.periods.flatMap((period) => {
       const end = period.gauges.get(key)?.offset ?? 0;
       const fall = -(ledger.movement(key, period) ?? NaN) / amount;

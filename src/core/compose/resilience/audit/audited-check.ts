@@ -6,6 +6,7 @@ import { isInFlightAt, maxOf, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.
 import type { CheckFacts } from '../facts/check-facts.ts';
 import type { Usage } from '../facts/usage.ts';
 import { mayWrite, survivorOfCut } from '../facts/writes.ts';
+import { namesPlace } from '../logs/cut-points.ts';
 import type { Call, FaultName } from '../recording/events.ts';
 import type { TimeRange } from '../recording/timeline.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
@@ -79,6 +80,19 @@ export class AuditedCheck {
 
   get hasFailedCalls(): boolean {
     return this.#calls.some(hasFailed);
+  }
+
+  /** How many calls that may have written to the destination lost their response, without failing their request. */
+  survivedCuts({ place }: Destination, { writes, request }: Tally): number {
+    const others = request.destinations.filter((one) => one.place.name !== place.name);
+    const failed = writes.filter(({ isAcknowledged }) => !isAcknowledged);
+    return this.#calls.filter(
+      (call) =>
+        call.isCut &&
+        mayWrite(call) &&
+        !others.some((other) => namesPlace(nameOf(call), other.place.name)) &&
+        !failed.some(({ startMs, atMs }) => startMs <= call.startMs && call.startMs <= atMs),
+    ).length;
   }
 
   since(atMs: number): number {

@@ -1,11 +1,13 @@
 /** What a check says about counts that show nothing wrong. Pure. */
 import { message, type ResilienceMessage } from '../message.ts';
+import { isBalance } from './destinations.ts';
 import { isNowhere, keysOf, statesOf, stuckPlacesOf } from './outcome.ts';
 import { listOf } from './summary.ts';
 import type { Tally } from './tally.ts';
 
 export const describeCounts = (tallies: readonly Tally[]): ResilienceMessage[] => [
   describeAcknowledged(tallies),
+  ...describeNumbers(tallies),
   ...[describeFurtherRows(tallies), describeResults(tallies), ...describeFailed(tallies)].filter(
     ({ values }) => (values?.['count'] ?? values?.['stored']) !== 0,
   ),
@@ -22,11 +24,28 @@ function describeAcknowledged(tallies: readonly Tally[]): ResilienceMessage {
   );
   const names = [
     ...marked.map(({ key, amount }) => (amount === 1 ? key : `${key} (×${amount})`)),
-    ...tallies.flatMap(({ totals }) => totals.map(({ destination }) => destination.key)),
+    ...tallies.flatMap(({ totals, imbalances }) =>
+      totals.flatMap(({ destination }) =>
+        imbalances.some(({ ahead }) => ahead.includes(destination)) ? [] : destination.key,
+      ),
+    ),
   ];
   const how = marked.every(({ amount }) => amount === 1) ? 'stored-once-in' : 'stored-as-normal';
   const isMarked = tallies.every((tally) => tally.marked.length > 0);
   return message(`resilience.audit.${isMarked ? how : 'totals-match'}`, { count, places: listOf([...new Set(names)]) });
+}
+
+function describeNumbers(tallies: readonly Tally[]): ResilienceMessage[] {
+  const places = {
+    balanced: tallies.flatMap(({ request, disturbed }) =>
+      request.destinations.filter((one) => isBalance(one) && !disturbed.includes(one)),
+    ),
+    attempts: tallies.flatMap(({ imbalances }) => imbalances.flatMap(({ ahead }) => ahead)),
+    disturbed: tallies.flatMap(({ disturbed }) => disturbed),
+  };
+  return Object.entries(places).flatMap(([name, some]) =>
+    some.length === 0 ? [] : message(`resilience.audit.${name}`, { places: keysOf(some) }),
+  );
 }
 
 function describeFurtherRows(tallies: readonly Tally[]): ResilienceMessage {

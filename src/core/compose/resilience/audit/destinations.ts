@@ -4,7 +4,7 @@
  */
 import { classOf } from '../facts/normal.ts';
 import { placeKey, type Place } from '../recording/reading.ts';
-import { countersOf } from './counters.ts';
+import { countersOf, disturbedNumbers } from './counters.ts';
 import { FinalStates } from './final-states.ts';
 import type { Holdings } from './holdings.ts';
 import type { Ledger, Write } from './ledger.ts';
@@ -16,7 +16,7 @@ export type Destination = {
   place: Place;
   /** Set for a number, which holds no marks and so can be audited only in total. */
   counter: { field: string | null } | null;
-  /** The copies of each write, or the amount by which it moves the number. */
+  /** The copies of each write, or the amount by which it moves the number: 0 for a balance. */
   amount: number;
   /** How long after its response a write was found here. */
   lagMs: number;
@@ -43,8 +43,14 @@ export type AuditedRequest = {
   /** The places to which it adds rows without a mark, whether or not those are coalesced. */
   unmarked: { place: Place; amount: number }[];
   /** The places that it reaches, and that are no destinations. */
-  rejected: { key: string; reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' | 'omitted' }[];
+  rejected: {
+    key: string;
+    reason: 'ignored' | 'temporary' | 'uneven' | 'coalesced' | 'bookkeeping' | 'omitted' | 'steps';
+  }[];
 };
+
+/** A sum that each write leaves as it is, while it changes its values, as a transfer between two accounts does. */
+export const isBalance = ({ amount }: Pick<Destination, 'amount'>): boolean => amount === 0;
 
 /** Matches `orders`, `db: orders`, `db` or `db: order*`, in any case. */
 export function destinationFilter(patterns: readonly string[]): (key: string, place: Place) => boolean {
@@ -97,7 +103,9 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
         key: placeKey(one.place),
         reason: isLeftOut(one) ? 'ignored' : one.expires ? 'temporary' : 'uneven',
       }));
-    const counters = countersOf(ledger, own, isAcknowledged);
+    const marked = new Set(groups.flat().map(({ place }) => placeKey(place)));
+    const counters = countersOf(ledger, own, isAcknowledged).filter(({ key }) => !marked.has(key));
+    rejected.push(...disturbedNumbers(ledger, own).map((key) => ({ key, reason: 'steps' as const })));
     const unmarked = counters.filter(({ key, place, field }) => field === null && !isIgnored(key, place));
     for (const { field, ...counter } of counters) {
       const { key, place, isContended } = counter;
@@ -107,7 +115,9 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
       else if (isContended && field === null) rejected.push({ key, reason: 'coalesced' });
       else destinations.push({ ...counter, counter: { field }, isQueue: false });
     }
-    return { own, isMarked, isAcknowledged, destinations, unmarked, rejected };
+    // A balance cannot show that a write is stored.
+    const counted = destinations.every(isBalance) ? [] : destinations;
+    return { own, isMarked, isAcknowledged, destinations: counted, unmarked, rejected };
   });
 }
 

@@ -48,6 +48,14 @@ export class FinalStates {
     return [...this.#pinned].map(([field, label]) => `${field}=${label}`).toSorted();
   }
 
+  /** The final states that few rows have, and that sound unfinished. Only the user knows whether they are. */
+  get doubtful(): string[] {
+    const rows = this.#rowsOf(this.#reference);
+    return [...this.#ends].flatMap(([field, ends]) =>
+      [...ends].filter((label) => ends.size > 1 && soundsOpen(label) && this.#isRare(label, labelsOf(rows, field))),
+    );
+  }
+
   /** Follows each reading. */
   update(): void {
     const { states, transitions, readMs } = this.#holdings;
@@ -127,20 +135,20 @@ export class FinalStates {
     return writes.flatMap(({ serial }) => this.#holdings.states.get(serial)?.rows ?? []);
   }
 
+  #isRare(label: string, labels: readonly string[]): boolean {
+    return labels.filter((one) => one === label).length <= (1 - MOST) * this.#reference.length;
+  }
+
   /** A state that other reference rows have passed through is not final, unless only a scattered few have left it. */
   #endsAmong(labels: readonly string[], field: string): string[] {
     const last = this.#reference.at(-1)?.serial ?? 0;
     const isPassed = (label: string): boolean =>
       this.#holdings.transitions.some((one) => one.field === field && one.from === label && one.serial <= last);
-    const isRare = (label: string): boolean =>
-      labels.filter((one) => one === label).length <= (1 - MOST) * this.#reference.length;
     // Slow work ends in the order of the writes.
     const isLeftInOrder = (label: string): boolean =>
       labels.indexOf(label) > labels.filter((one) => one !== label).length / 2;
     const all = [...new Set(labels)];
-    const ends = all.filter(
-      (label) => !(isPassed(label) ? isRare(label) || isLeftInOrder(label) : soundsOpen(label) && isRare(label)),
-    );
+    const ends = all.filter((label) => !(isPassed(label) && (this.#isRare(label, labels) || isLeftInOrder(label))));
     return ends.length > 0 ? ends : all;
   }
 

@@ -1,4 +1,5 @@
 /** Indexes the audit's events: the writes that were sent, and where the stores held them. Pure. */
+import { fieldOfSteps } from '#protocol/number-fields.ts';
 import { HOST } from '../edge.ts';
 import { maxOf } from '../facts/calls.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
@@ -106,8 +107,23 @@ export class Ledger {
     return { index: this.periods.length, trial, endMs, writes, gauges: new Map(this.gauges), samples: this.#samples };
   }
 
+  /** The gauge that tells when preparing steps may have moved this number; undefined if no step moves it. */
+  stepsKeyOf(key: string): string | undefined {
+    const gauge = this.gauges.get(key);
+    const stepsKey = gauge && numberKey({ ...gauge.place, field: fieldOfSteps(gauge.field) });
+    return this.gauges.has(stepsKey ?? '') ? stepsKey : undefined;
+  }
+
+  /** Whether preparing steps were sent among the period's writes, so that the number says nothing about those. */
+  isDisturbed(key: string, period: Period): boolean {
+    const stepsKey = this.stepsKeyOf(key) ?? '';
+    const [start, end] = [this.periods[period.index - 1], period].map((one) => one?.gauges.get(stepsKey)?.offset ?? 0);
+    return start !== end;
+  }
+
   /** How far a number moved in a period; null unless it was read after the last write of this period and the one before. */
   movement(key: string, period: Period): number | null {
+    if (this.isDisturbed(key, period)) return null;
     const [start, end] = [this.periods[period.index - 1], period].map((one) => {
       const gauge = one?.gauges.get(key);
       return gauge && one?.writes.every(({ atMs }) => atMs <= gauge.readMs) ? gauge.offset : undefined;

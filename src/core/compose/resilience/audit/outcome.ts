@@ -20,6 +20,10 @@ export type TalliedWrite = Write & {
 
 export const isNowhere = ({ stored }: TalliedWrite): boolean => stored.every((count) => count === 0);
 
+/** Whether each destination holds these writes, although some not as often as normal. */
+export const hasFewerCopies = (writes: readonly TalliedWrite[]): boolean =>
+  writes.every(({ stored }) => stored.every((count) => count > 0));
+
 /** A failed write whose row says so is an honest record, and no partial write. */
 export const isPartial = (write: TalliedWrite): boolean =>
   !write.isAcknowledged &&

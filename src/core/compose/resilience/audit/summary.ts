@@ -2,10 +2,10 @@
 import { isStateName } from '#protocol/row-state.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Audit } from './audit.ts';
-import type { AuditedRequest, Destination } from './destinations.ts';
+import { isBalance, type AuditedRequest, type Destination } from './destinations.ts';
 import type { PinnedDestination } from './pinned.ts';
 import { referenceTallies, unfaultedIn } from './unfaulted.ts';
-import type { Unread } from '../recording/reading.ts';
+import { placeKey, type Unread } from '../recording/reading.ts';
 
 /** Stored, and printed as JSON. */
 export type AuditSummary = {
@@ -23,6 +23,10 @@ export type AuditSummary = {
       isQueue?: true;
       /** Set if the application removed a write from it during the run. */
       hasRemovals?: true;
+      /** Set for a number in a place with marks, or that preparing steps move too. */
+      isShared?: true;
+      /** The rare final states that may be none. */
+      doubtfulStates?: string[];
     })[];
     /** The places that the request reaches, and that were left out. */
     rejected: AuditedRequest['rejected'];
@@ -37,7 +41,16 @@ export function auditSummaryOf(audit: Audit): AuditSummary | null {
     unfaultedIn(tally).flatMap(({ how, places }) => places.filter((one) => how === 'repeated' || tally.isOverdue(one))),
   );
   const describe = (destination: Destination) => {
-    const { key, amount, lagMs, counter, isQueue, states: { labels: states = [] } = {} } = destination;
+    const {
+      key,
+      amount,
+      lagMs,
+      counter,
+      isQueue,
+      place,
+      states: { labels: states = [], doubtful = [] } = {},
+    } = destination;
+    const isShared = counter !== null && (ledger.holdings.has(placeKey(place)) || ledger.stepsKeyOf(key) !== undefined);
     return {
       name: key,
       amount,
@@ -45,7 +58,9 @@ export function auditSummaryOf(audit: Audit): AuditSummary | null {
       isCounter: counter !== null,
       ...(isQueue && { isQueue }),
       ...(audit.hasRemovals(destination) && { hasRemovals: true as const }),
+      ...(isShared && { isShared }),
       ...(states.length > 0 && { states }),
+      ...(doubtful.length > 0 && { doubtfulStates: doubtful }),
       ...(uneven.includes(destination) && { isUneven: true as const }),
     };
   };
@@ -101,7 +116,7 @@ export const isAuditBlocked = ({ requests, unread }: AuditSummary): boolean =>
     ({ isMarked, destinations, rejected }) =>
       isMarked &&
       destinations.length === 0 &&
-      (unread.length > 0 || rejected.every(({ reason }) => reason === 'bookkeeping' || reason === 'coalesced')),
+      (unread.length > 0 || rejected.every(({ reason }) => ['bookkeeping', 'coalesced', 'steps'].includes(reason))),
   );
 
 const NAMES_MAX = 5;
@@ -128,16 +143,20 @@ function describeRequest({
   rejected,
 }: AuditSummary['requests'][number]): ResilienceMessage[] {
   const places = destinations.map(({ name, amount, lagMs, isCounter, states = [] }) => {
-    const size = isCounter ? `${amount > 0 ? '+' : ''}${Number(amount.toFixed(6))}` : `×${amount}`;
+    const sign = isBalance({ amount }) ? '±' : amount > 0 ? '+' : '';
+    const size = isCounter ? `${sign}${Number(amount.toFixed(6))}` : `×${amount}`;
     const details = [size, ...states.filter(isOfStateField), ...(lagMs === 0 ? [] : [formatRoundedMs(lagMs)])];
     return `${name} (${details.join(', ')})`;
   });
   const left = [...Map.groupBy(rejected, ({ reason }) => reason)].map(([reason, group]) =>
     message(`resilience.audit.${reason}`, { request, names: listOf(group.map(({ key }) => key)) }),
   );
+  const doubts = destinations.flatMap(({ name, doubtfulStates: states }) =>
+    states ? message('resilience.audit.unlike-most', { request, places: name, states: states.join(', ') }) : [],
+  );
   if (places.length > 0)
-    return [message('resilience.audit.destinations', { request, places: places.join(', ') }), ...left];
-  const cause = rejected.some(({ reason }) => reason !== 'bookkeeping')
+    return [message('resilience.audit.destinations', { request, places: places.join(', ') }), ...left, ...doubts];
+  const cause = rejected.some(({ reason }) => reason !== 'bookkeeping' && reason !== 'steps')
     ? 'no-destination'
     : isMarked
       ? 'not-found'

@@ -2,7 +2,8 @@
 import { maxOf } from '../facts/calls.ts';
 import { placeKey } from '../recording/reading.ts';
 import type { Audit } from './audit.ts';
-import { arrivedIn, type AuditedRequest, type Destination } from './destinations.ts';
+import { arrivedIn, isBalance, type AuditedRequest, type Destination } from './destinations.ts';
+import { driftOf, imbalancesOf, type Drift, type Imbalance } from './imbalances.ts';
 import { stuckJobsIn, type StuckJobs } from './job-tables.ts';
 import { recoveredMs, type Ledger, type Period } from './ledger.ts';
 import { isIncomplete, outcomesOf, type TalliedWrite } from './outcome.ts';
@@ -19,6 +20,10 @@ export class Tally {
   readonly marked: Destination[];
   readonly writes: TalliedWrite[];
   readonly totals: Total[];
+  readonly imbalances: Imbalance[];
+  readonly drifts: Drift[];
+  /** The numbers that preparing steps moved meanwhile. They are not judged. */
+  readonly disturbed: Destination[];
   /** The destinations that a restart emptied, with the number of earlier writes that each lost. */
   readonly wiped: { destination: Destination; count: number }[];
   /** The destinations that were not read after the period's last write. */
@@ -35,8 +40,9 @@ export class Tally {
       counter === null
         ? own.every(({ atMs }) => atMs <= (ledger.holdings.get(key)?.readMs ?? 0))
         : ledger.movement(key, period) !== null;
+    this.disturbed = request.destinations.filter(({ key, counter }) => counter && ledger.isDisturbed(key, period));
     const read = request.destinations.filter(wasRead);
-    this.unread = request.destinations.filter((destination) => !read.includes(destination));
+    this.unread = request.destinations.filter((one) => !read.includes(one) && !this.disturbed.includes(one));
     const wiped = read.map((destination) => ({ destination, count: audit.wipedIn(destination, period) }));
     // What a queue loses shows further on, unless it was finished.
     this.wiped = wiped.filter(({ destination, count }) => count > 0 && !destination.isQueue);
@@ -44,7 +50,9 @@ export class Tally {
     this.marked = intact.filter(({ counter }) => counter === null);
     this.writes = outcomesOf(audit, request, period, this.marked);
     this.stuck = audit.jobTables.flatMap((table) => stuckJobsIn(table, period, audit.requests, ledger) ?? []);
-    this.totals = intact.flatMap((destination) => (destination.counter ? totalOf(audit, destination, period) : []));
+    this.totals = intact.flatMap((one) => (one.counter && !isBalance(one) ? totalOf(audit, one, period) : []));
+    this.imbalances = imbalancesOf(this.totals, this.marked);
+    this.drifts = intact.filter(isBalance).flatMap((balance) => driftOf(ledger, balance, period) ?? []);
   }
 
   /** Such as `POST /orders`. */
@@ -68,24 +76,16 @@ export class Tally {
 
   /** Whether nothing more is expected to arrive. */
   get isComplete(): boolean {
-    return (
-      this.unread.length === 0 &&
-      !this.writes.some(isIncomplete) &&
-      this.totals.every(({ deficit }) => deficit === 0) &&
-      this.unevenTotals.length === 0
-    );
+    return this.unread.length === 0 && !this.writes.some(isIncomplete) && !this.lacksTotals;
   }
 
-  /** The row counts, if they differ from each other. Other numbers are left out: a sequence may have gaps. */
-  get unevenTotals(): Total[] {
-    const rows = this.totals.filter(
-      ({ destination, mayBeCoalesced }) => destination.counter?.field === null && !mayBeCoalesced,
+  /** Whether a number is behind. Unlike a mark, it cannot be judged once the next period has begun. */
+  get lacksTotals(): boolean {
+    return (
+      this.totals.some(({ deficit }) => deficit > 0) ||
+      this.imbalances.some(({ mayRunAhead }) => !mayRunAhead) ||
+      this.drifts.length > 0
     );
-    const comparable = rows.filter(({ acknowledged }) => acknowledged === rows[0]?.acknowledged);
-    const counts = comparable.map(({ stored }) => stored);
-    // Each write that its marks show to be unfinished explains a difference of one.
-    const explained = this.writes.filter(({ stuck }) => stuck.length > 0).length;
-    return Math.max(...counts) - Math.min(...counts) > explained ? comparable : [];
   }
 
   /** Whether what the destination lacks has had its time since the recovery, and is not just behind a backlog. */
@@ -126,7 +126,7 @@ export class Tally {
         const { key, counter, amount, lagMs, place } = destination;
         const due = this.acknowledged.filter((write) => write.atMs + lagMs < readMs);
         // The application is not read while it is under a fault.
-        if (place.kind === 'request') return false;
+        if (place.kind === 'request' || isBalance(destination) || this.disturbed.includes(destination)) return false;
         if (counter === null) return due.some(({ serial }) => arrivedIn(ledger, destination, serial) > atMs);
         const start = ledger.periods[this.period.index - 1]?.gauges.get(key)?.offset ?? 0;
         const { offset = start } = this.period.samples.findLast((one) => one.key === key && one.atMs <= atMs) ?? {};

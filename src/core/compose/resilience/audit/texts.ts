@@ -52,6 +52,41 @@ export const auditTexts = {
     'Exclu de l’audit de {request}, car l’enregistrement n’en a aucun comptage : {names}',
     'Excluido de la auditoría de {request}, porque la grabación no tiene sus recuentos: {names}',
   ],
+  'resilience.audit.steps': [
+    'Left out of the audit of {request}, because its copies cannot be prepared ahead, and their steps also move: {names}',
+    'Exclus de l’audit de {request}, car ses copies ne peuvent pas être préparées à l’avance, et leurs étapes modifient aussi : {names}',
+    'Fuera de la auditoría de {request}, porque sus copias no se pueden preparar de antemano, y sus pasos también cambian: {names}',
+  ],
+  'resilience.audit.disturbed': [
+    'not seen: {places}, which preparing steps changed meanwhile',
+    'non observé : {places}, que des étapes préparatoires ont modifié entre-temps',
+    'no observado: {places}, que los pasos previos cambiaron mientras tanto',
+  ],
+  'resilience.audit.balanced': [
+    'the sum of {places} is unchanged',
+    'la somme de {places} est inchangée',
+    'la suma de {places} no ha cambiado',
+  ],
+  'resilience.audit.attempts': [
+    '{places} also counted writes that were not stored, as a sequence or a job table may',
+    '{places} a aussi compté des écritures non stockées, comme peut le faire une séquence ou une table de tâches',
+    '{places} también contó escrituras no guardadas, como puede hacer una secuencia o una tabla de tareas',
+  ],
+  'resilience.audit.by-chance': [
+    '{request} was not always stored in {places}, but the fault may not be the cause',
+    '{request} n’a pas toujours été stocké dans {places}, mais la panne n’en est peut-être pas la cause',
+    '{request} no siempre se guardó en {places}, pero puede que el fallo no sea la causa',
+  ],
+  'resilience.audit.unlike-most': [
+    'Without any fault, some {request} end in {places} as {states}, unlike most. If that is no final state, they are lost work',
+    'Sans aucune panne, certains {request} finissent dans {places} à l’état {states}, contrairement à la plupart. Si ce n’est pas un état final, c’est du travail perdu',
+    'Sin ningún fallo, algunos {request} terminan en {places} como {states}, a diferencia de la mayoría. Si no es un estado final, es trabajo perdido',
+  ],
+  'resilience.unconfirmed.marked': [
+    '{names} had no mark then, and is counted differently now',
+    '{names} n’avait alors pas de marque, et est maintenant compté autrement',
+    '{names} no tenía marca entonces, y ahora se cuenta de otra forma',
+  ],
   'resilience.audit.may-coalesce': [
     '{name} lacks rows, which simultaneous writes may have shared, as with a debounced job',
     'il manque à {name} des lignes, que des écritures simultanées ont pu partager, comme pour une tâche regroupée',
@@ -131,6 +166,16 @@ export const auditTexts = {
     'Without any fault, {count} of {total} acknowledged {request} never reached {places}',
     'Sans aucune panne, {count} {request} acquittés sur {total} n’ont jamais atteint {places}',
     'Sin ningún fallo, {count} de {total} {request} confirmados nunca llegaron a {places}',
+  ],
+  'resilience.weak.unfaulted.fewer': [
+    'Without any fault, every {request} is stored in {places}, but {count} of {total} less often than the others',
+    'Sans aucune panne, chaque {request} est stocké dans {places}, mais {count} sur {total} moins souvent que les autres',
+    'Sin ningún fallo, cada {request} se guarda en {places}, pero {count} de {total} menos veces que los demás',
+  ],
+  'resilience.remedy.fewer': [
+    'Either these writes lack a row, or the others are duplicates. If a job runs on each replica, let one of them claim each row first.',
+    'Soit il manque une ligne à ces écritures, soit les autres sont des doublons. Si une tâche tourne sur chaque réplique, faites d’abord réserver chaque ligne par une seule.',
+    'O a estas escrituras les falta una fila, o las demás son duplicados. Si una tarea se ejecuta en cada réplica, haga que una sola reserve antes cada fila.',
   ],
   'resilience.weak.unfaulted.stuck': [
     'Without any fault, {count} of {total} acknowledged {request} {count, plural, one {stays} other {stay}} in {places} as {states}',

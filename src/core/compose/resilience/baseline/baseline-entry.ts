@@ -50,6 +50,7 @@ export const entrySchema = z.object({
         earlierFaults: z.array(z.enum(FAULT_NAMES)).exactOptional(),
         storedOnce: z.array(z.string()).exactOptional(),
         destinations: z.array(pinnedDestination).exactOptional(),
+        unmarked: z.array(z.string()).exactOptional(),
       }),
     )
     .optional(),
@@ -104,7 +105,12 @@ export function toEntry({ rows }: ResilienceReport, edge: ServiceEdge, cell: Cel
     const storedOnce = [...new Set(all.flatMap((one) => one.storedOnce ?? []))];
     const pinned = all.flatMap((one) => one.destinations ?? []);
     const destinations = [...new Map(pinned.map((one) => [`${one.request} ${one.name}`, one])).values()];
-    const united = { ...(storedOnce.length > 0 && { storedOnce }), ...(destinations.length > 0 && { destinations }) };
+    const unmarked = all.flatMap((one) => one.unmarked ?? []);
+    const united = {
+      ...(storedOnce.length > 0 && { storedOnce }),
+      ...(destinations.length > 0 && { destinations }),
+      ...(unmarked.length > 0 && { unmarked }),
+    };
     return own ? [[kind, { ...own, ...united }] as const] : [];
   });
   const unaffected =

@@ -26,7 +26,7 @@ import { isStoreLink } from '../result/coverage.ts';
 import { checksOf, REPORT_VERSION, type ResilienceReport } from '../result/report.ts';
 import { changedDestinations, pinnedDestination } from '../audit/pinned.ts';
 import { destinationsOf, destinationsToPin } from '../audit/summary.ts';
-import { READS_BODIES, REVISION, revisionOf, unknownTo } from './revisions.ts';
+import { ACCEPTS_RARE_STATES, READS_BODIES, REVISION, revisionOf, unknownTo } from './revisions.ts';
 import { compareWrites, writeEntries, writeEntriesOf } from './write-entries.ts';
 
 const entries = z.record(z.string(), z.partialRecord(z.enum(FAULT_NAMES), entrySchema));
@@ -150,7 +150,9 @@ function isListed(baseline: Baseline, edge: ServiceEdge, fault: FaultName, weakn
     const known = Object.values({ ...baseline.connections, ...baseline.services })
       .flatMap((faults) => Object.values(faults))
       .flatMap((entry) => unevenIn(entry.shownBy?.[kind]));
-    return known.length > 0 && unevenIn(shownBy).every((place) => known.includes(place));
+    // Before revision 3, an entry named only one of the requests that go wrong.
+    const places = [...known, ...unevenIn({ destinations: baseline.destinations ?? [] })];
+    return known.length > 0 && unevenIn(shownBy).every((place) => places.includes(place));
   }
   // A write that is not atomic is torn by whichever fault happens to fall between its steps.
   if (kind === 'partial-write')
@@ -194,12 +196,15 @@ function retestBaseline(baseline: Baseline, report: ResilienceReport) {
 
 /** A destination that has gone or changed is reported at the first check that counted writes. */
 function compareDestinations(
-  { destinations = [] }: Baseline,
+  baseline: Baseline,
   report: ResilienceReport,
 ): Pick<BaselineComparison, 'worse' | 'notCompared'> {
   const [{ audit }, checks] = [report, checksOf(report)];
   const check = checks.find(({ cell }) => cell.counted !== undefined) ?? checks[0];
   if (audit === undefined || check === undefined) return { worse: [], notCompared: [] };
+  const destinations = (baseline.destinations ?? []).map((one) =>
+    one.isUneven && revisionOf(baseline) < ACCEPTS_RARE_STATES ? { ...one, states: [] } : one,
+  );
   const expected = destinations.filter(({ request, name }) =>
     audit.requests.some(
       (sent) =>

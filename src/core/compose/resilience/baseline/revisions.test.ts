@@ -138,6 +138,17 @@ test('a defect without a fault is known under any check, but only of its kind an
   expect(later.map((report) => compareWithBaseline(baseline, report).worse.length)).toEqual([0, 1, 1]);
 });
 
+test('such a defect is also known where only the destinations of the baseline list it', () => {
+  const unfaulted = (name: string): Weakness => ({
+    ...spot('unfaulted.missing'),
+    kind: 'lost-work',
+    shownBy: shownIn(name),
+  });
+  const baseline = { ...baselineOf(reportOf(weak('cut', unfaulted('receipts')))), ...shownIn('receipts', 'tags') };
+  const report = reportOf(weak('cut', unfaulted('receipts'), unfaulted('tags')));
+  expect(compareWithBaseline({ ...baseline, revision: 2 }, report).worse).toEqual([]);
+});
+
 test('an entry keeps the destinations of all its races', () => {
   const races = ['teams', 'tokens'].map((name) => ({ ...spot('race'), shownBy: shownIn(name) }));
   const [entry] = Object.values(baselineOf(reportOf(weak('twice', ...races))).connections);

@@ -10,9 +10,11 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import type { BaselineEntry } from './baseline-entry.ts';
 import { isOnlyInExcusedPlaces } from './excused-places.ts';
 
-export const REVISION = 2;
+export const REVISION = 3;
 /** From this revision on, a response can be a failure by its body. */
 export const READS_BODIES = 2;
+/** From this revision on, its name does not make a rare final state a weak spot. */
+export const ACCEPTS_RARE_STATES = 3;
 
 /** Before revision 1, baselines had neither `revision` nor `requests`. The first ones have no `services`. */
 export function revisionOf({
@@ -74,6 +76,15 @@ const ON_FAILURES: readonly WeaknessKind[] = [
   'fails-when-slow',
 ];
 
+/** Whether only numbers show it that share their place with marks, or that preparing steps move too. */
+const inSharedNumbers: Means = ({ said }, _cell, _before, { audit }) => {
+  const shared = (audit?.requests ?? []).flatMap(({ destinations }) =>
+    destinations.flatMap(({ name, isShared }) => (isShared ? name : [])),
+  );
+  const places = String(said.values?.['places']).split(', ');
+  return places.every((place) => shared.includes(place));
+};
+
 const FINDS_SINCE: Readonly<Record<number, readonly Means[]>> = {
   0: [
     ofKinds('crashes', 'false-success', 'repeated-write', 'pool-leak'),
@@ -97,6 +108,12 @@ const FINDS_SINCE: Readonly<Record<number, readonly Means[]>> = {
     keepsFailing,
     afterRepair,
     (weakness, _cell, _before, report) => isOnlyInExcusedPlaces(weakness, report),
+  ],
+  3: [
+    byRules('partial-write.total', 'repeated-write.uneven', 'repeated-write.key.partly', 'balance'),
+    inSharedNumbers,
+    // Overlapping writes that are missing used to be a weak spot of another kind.
+    ({ kind, proof }) => kind === 'race' && proof?.writes.some(({ steps }) => steps !== undefined),
   ],
 };
 

@@ -9,7 +9,7 @@ import type { PinnedDestination } from '../audit/pinned.ts';
 import type { Proof } from '../audit/proof.ts';
 import { markOf } from '../recording/reading.ts';
 import { describeCounts, isHonestRecord } from '../audit/basis.ts';
-import { keysOf, statesOf } from '../audit/outcome.ts';
+import { hasFewerCopies, isPartial, keysOf, statesOf } from '../audit/outcome.ts';
 import {
   auditSummaryOf,
   destinationsOf,
@@ -20,10 +20,12 @@ import {
 import { talliesOf, type Tally } from '../audit/tally.ts';
 import { referenceTallies, unfaultedIn } from '../audit/unfaulted.ts';
 import { maxOf } from '../facts/calls.ts';
-import { message } from '../message.ts';
+import { message, type ResilienceMessage } from '../message.ts';
 import type { Weakness } from './cell.ts';
 import { inconclusive, type Discrepancy, type Inconclusive } from './claim.ts';
 import { CLAIMS } from './claims.ts';
+import { asLostUpdates } from './race.ts';
+import type { Series } from '../races/rounds.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Evidence } from './verdict.ts';
 
@@ -32,16 +34,27 @@ const [PROOF_WRITES_MAX, PROOF_DIAGRAMS_MAX] = [400, 200];
 
 type Finding = { kind: WeaknessKind; tally: Tally; discrepancy: Discrepancy };
 
+/** What else the run knows: the trials of the check's `earlier` attempts, and the `series` of `twice`. */
+type Context = { earlier: readonly number[]; series: readonly Series[] };
+
 /** `seen` has the weak spots that the traffic showed. */
-export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, seen: readonly Weakness[]): Evidence {
-  const period = audit.periodOf(trial);
-  const tallies = period === undefined ? [] : talliesOf(audit, period);
+export function auditEvidence(
+  audit: Audit,
+  check: AuditedCheck,
+  trial: number,
+  seen: readonly Weakness[],
+  { earlier, series }: Context = { earlier: [], series: [] },
+): Evidence {
+  const tallies = talliesIn(audit, trial);
   const all = findingsIn(tallies, check, audit);
-  const findings = all.filter(({ discrepancy: { lacking, wrong, writes } }) =>
+  const blamed = all.filter(({ discrepancy: { lacking, wrong, writes } }) =>
     check.isBlamedFor(
       [...lacking, ...wrong],
       writes.some(({ stuck }) => stuck.length > 0),
     ),
+  );
+  const { findings = [], coincidences = [] } = Object.groupBy(blamed, (finding) =>
+    !finding.discrepancy.mayBeChance || recurs(finding, audit, check, earlier) ? 'findings' : 'coincidences',
   );
   // A write is missing only when it has had its time.
   const proven = findings.filter(
@@ -49,38 +62,80 @@ export function auditEvidence(audit: Audit, check: AuditedCheck, trial: number, 
   );
   const summary = auditSummaryOf(audit);
   const jobStates = tallies.flatMap(({ name }) => audit.jobTables.flatMap((table) => finalStatesOf(table, name)));
-  const shown = [...Map.groupBy(proven, ({ kind }) => kind).values()].flatMap((group) => group.slice(0, 1));
+  const attributed = proven.map((finding): Finding => {
+    const discrepancy = asLostUpdates(finding.discrepancy, finding.tally, series);
+    return discrepancy === null ? finding : { ...finding, kind: 'race', discrepancy };
+  });
+  const shown = firstOfEach(firstOfEach(attributed, spotOf), causeOf);
   const weaknesses = shown.map((finding) => ({
     ...weaknessOf(finding, audit, check),
-    shownBy: { destinations: pinnedBy(finding, summary, jobStates) },
+    shownBy: {
+      destinations: pinnedBy(finding, summary, jobStates),
+      ...(!finding.tally.request.isMarked && { unmarked: [finding.tally.name] }),
+    },
     ...(!seen.some(({ kind }) => kind === finding.kind) && { isCountedOnly: true as const }),
   }));
   const unusual = shown
     .flatMap(({ discrepancy }) => discrepancy.writes)
     .filter((write) => write.isAcknowledged && write.isUnusual).length;
-  const remarks = unusual === 0 ? [] : [message('resilience.audit.unusual', { count: unusual })];
+  const chances = coincidences.map(describeChance);
+  const remarks = [...(unusual === 0 ? [] : [message('resilience.audit.unusual', { count: unusual })]), ...chances];
   if (findings.length > proven.length) return { weaknesses, said: remarks, doubt: LATE };
-  const gap = gapIn(tallies, check);
+  const gap = gapIn(tallies, check) ?? (chances[0] && weaknesses.length === 0 ? inconclusive(chances[0]) : null);
   if (gap !== null) return { weaknesses, said: remarks, doubt: check.isAudited ? gap : null };
-
-  // These counts can show a race only in a number.
-  const hasNumber = tallies.some(({ totals }) => totals.some(({ destination }) => destination.counter?.field));
-  const cleared = CLAIMS.flatMap(({ kind, audit: isCounted }) =>
-    isCounted && (kind !== 'race' || hasNumber) && !all.some((one) => one.kind === kind) ? kind : [],
-  );
+  const cleared = clearedBy(tallies, all);
   const count = tallies.reduce((sum, { writes }) => sum + writes.length, 0);
   // Beside any finding, "stored exactly once" would be false.
   const basis = all.length === 0 ? describeCounts(tallies) : [];
-  const elsewhere = all.length > 0 && findings.length === 0 ? [message('resilience.audit.elsewhere')] : [];
+  const elsewhere = all.length > 0 && blamed.length === 0 ? [message('resilience.audit.elsewhere')] : [];
   const ruledOut = basis[0] ?? message('resilience.audit.not-among', { count });
+  const disturbed = tallies.flatMap((tally) => tally.disturbed.map(({ key }) => key));
+  const destinations = [...destinationsOf(summary).filter(({ name }) => !disturbed.includes(name)), ...jobStates];
+  const marked = tallies.flatMap(({ request, name }) => (request.isMarked ? name : []));
   return {
     weaknesses,
     said: [...remarks, ...(check.isAudited ? [...basis, ...elsewhere] : basis.filter(isHonestRecord))],
     held: check.isAudited ? cleared : [],
     ruledOut: Object.fromEntries(check.isAudited ? cleared.map((kind) => [kind, ruledOut]) : []),
-    counted: { destinations: [...destinationsOf(summary), ...jobStates], cleared },
+    counted: { destinations, cleared, marked },
   };
 }
+
+function talliesIn(audit: Audit, trial: number): Tally[] {
+  const period = audit.periodOf(trial);
+  return period === undefined ? [] : talliesOf(audit, period);
+}
+
+function clearedBy(tallies: readonly Tally[], findings: readonly Finding[]): WeaknessKind[] {
+  // These counts can show a race only in a number.
+  const hasNumber = tallies.some(({ request, disturbed }) =>
+    request.destinations.some((one) => one.counter?.field && !disturbed.includes(one)),
+  );
+  return CLAIMS.flatMap(({ kind, audit: isCounted }) =>
+    isCounted && (kind !== 'race' || hasNumber) && !findings.some((one) => one.kind === kind) ? kind : [],
+  );
+}
+
+const firstOfEach = (findings: readonly Finding[], keyOf: (finding: Finding) => unknown): Finding[] =>
+  [...Map.groupBy(findings, keyOf).values()].flatMap((group) => group.slice(0, 1));
+
+const spotOf = ({ kind, tally }: Finding): string => `${kind} ${tally.name}`;
+
+/** A number that several requests share is wrong for all of them at once. */
+const causeOf = (finding: Finding): unknown =>
+  finding.discrepancy.writes.length > 0 ? finding : `${finding.kind} ${keysOf(placesOf(finding))}`;
+
+/** Whether an earlier attempt showed the same, and the writes before the first fault did not. */
+function recurs(finding: Finding, audit: Audit, check: AuditedCheck, earlier: readonly number[]): boolean {
+  const isNormal = referenceTallies(audit).some(
+    ({ name, writes }) => name === finding.tally.name && writes.some(isPartial),
+  );
+  const before = earlier.flatMap((trial) => findingsIn(talliesIn(audit, trial), check, audit));
+  return !isNormal && before.some((one) => spotOf(one) === spotOf(finding));
+}
+
+const describeChance = ({ tally, discrepancy }: Finding): ResilienceMessage =>
+  message('resilience.audit.by-chance', { request: tally.name, places: keysOf(discrepancy.lacking) });
 
 const LATE = inconclusive(message('resilience.audit.late'), { isContrary: true, isFinal: true });
 
@@ -110,12 +165,19 @@ const unfaultedFindings = (tally: Tally): Finding[] =>
       request: tally.name,
       places: keysOf(places),
     };
-    const description = message(`resilience.weak.unfaulted.${how}`, {
+    const rule = how === 'missing' && hasFewerCopies(writes) ? 'fewer' : how;
+    const description = message(`resilience.weak.unfaulted.${rule}`, {
       ...values,
       ...(how === 'stuck' && { states: statesOf(writes) }),
     });
     const [lacking, wrong] = how === 'repeated' ? [[], places] : [places, []];
-    const discrepancy = { description, remedy: message('resilience.remedy.unfaulted'), writes, lacking, wrong };
+    const discrepancy = {
+      description,
+      remedy: message(`resilience.remedy.${rule === 'fewer' ? rule : 'unfaulted'}`),
+      writes,
+      lacking,
+      wrong,
+    };
     return { kind: how === 'repeated' ? 'repeated-write' : 'lost-work', tally, discrepancy };
   });
 

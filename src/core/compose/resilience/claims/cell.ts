@@ -26,6 +26,8 @@ export type Conditions = Partial<Exposure> & {
   requests?: string[];
   storedOnce?: string[];
   destinations?: PinnedDestination[];
+  /** The writes that had no mark. With one, the same defect can show as another kind, or as an honest record. */
+  unmarked?: string[];
 };
 
 /** A weak spot. `said` describes it. The optional fields are missing in reports of earlier releases. */
@@ -67,7 +69,7 @@ export type Cell = Verdict & {
   /** The kinds of weak spots whose claims hold. */
   held?: WeaknessKind[];
   /** Where its writes were counted, and the kinds of weak spots that are ruled out in those places. */
-  counted?: { destinations: PinnedDestination[]; cleared: WeaknessKind[] };
+  counted?: { destinations: PinnedDestination[]; cleared: WeaknessKind[]; marked?: string[] };
   exposure?: Exposure;
   /** Under `twice`: each request and destination that stores two equal writes in turn only once. */
   storedOnce?: string[];
@@ -89,6 +91,9 @@ export type Cell = Verdict & {
 
 export const isInconclusive = ({ state }: Pick<Cell, 'state'>): boolean => state === 'unclear';
 
+/** A check has one weak spot of each kind for each write that the audit found wrong. */
+export const spotOf = ({ kind, proof }: Weakness): string => `${kind} ${proof?.request ?? ''}`;
+
 export const labelOf = ({ kind, label }: Weakness): ResilienceMessage => label ?? message(`resilience.kind.${kind}`);
 
 /** What the check could not see. Several claims may give the same reason. */
@@ -106,7 +111,7 @@ export const describeCell = ({
   fault,
   exposure,
 }: Verdict & Pick<Cell, 'otherAttempts' | 'unseen' | 'fault' | 'exposure'>): ResilienceMessage[] => [
-  ...weaknesses.map(labelOf),
+  ...new Map(weaknesses.map(labelOf).map((label) => [JSON.stringify(label), label])).values(),
   ...said,
   ...(exposure && state !== 'unclear' && (fault === 'refused' || fault === 'restarted')
     ? [timed('resilience.said.outage', exposure.outageMs)]

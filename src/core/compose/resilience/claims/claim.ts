@@ -86,6 +86,8 @@ export type Discrepancy = {
   /** The destinations that lack writes, which may yet arrive, and those that are wrong for good. */
   lacking: readonly Destination[];
   wrong: readonly Destination[];
+  /** Set if it may be a coincidence. It is a weak spot only if a repeat of the check shows it too. */
+  mayBeChance?: boolean;
 };
 
 export type Claim = {

@@ -1,7 +1,7 @@
 /** Claim: a write that is acknowledged reaches every destination, and its final state there. Only the audit can decide that. */
 import type { AuditedCheck } from '../audit/audited-check.ts';
 import { placeKey } from '../recording/reading.ts';
-import { isNowhere, keysOf, statesOf, stuckPlacesOf, type TalliedWrite } from '../audit/outcome.ts';
+import { hasFewerCopies, isNowhere, keysOf, statesOf, stuckPlacesOf, type TalliedWrite } from '../audit/outcome.ts';
 import type { Tally } from '../audit/tally.ts';
 import { REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
@@ -44,8 +44,9 @@ function missingMarks(tally: Tally, isWorker: boolean): Discrepancy | null {
     waiting: waiting.length,
     queues: [...new Set(waiting.flatMap((write) => tally.waitingIn(write)))].slice(0, 2).join(', '),
   };
+  const rule = waiting.length > 0 ? '.waiting' : hasFewerCopies(writes) ? '.fewer' : '';
   return {
-    description: timed(`resilience.weak.lost-work${waiting.length > 0 ? '.waiting' : ''}`, tally.arrivalMs, values),
+    description: timed(`resilience.weak.lost-work${rule}`, tally.arrivalMs, values),
     ...(waiting.length === writes.length && { label: message('resilience.kind.lost-work.waiting') }),
     writes,
     lacking,
@@ -124,6 +125,11 @@ export const lostWork: Claim = {
       '{count} of {total} acknowledged {request} never reached {places} (waited {time})',
       '{count} {request} acquittés sur {total} n’ont jamais atteint {places} (après {time} d’attente)',
       '{count} de {total} {request} confirmados nunca llegaron a {places} (tras esperar {time})',
+    ],
+    'resilience.weak.lost-work.fewer': [
+      '{count} of {total} acknowledged {request} {count, plural, one {is} other {are}} stored in {places}, but less often than without a fault (waited {time})',
+      '{count} {request} acquittés sur {total} sont stockés dans {places}, mais moins souvent que sans panne (après {time} d’attente)',
+      '{count} de {total} {request} confirmados están guardados en {places}, pero menos veces que sin fallo (tras esperar {time})',
     ],
     'resilience.weak.lost-work.waiting': [
       '{count} of {total} acknowledged {request} {count, plural, one {has} other {have}} not reached {places} {time} after the recovery; {waiting} of them {waiting, plural, one {is} other {are}} still in {queues}',

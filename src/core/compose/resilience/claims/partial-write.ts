@@ -1,11 +1,14 @@
 /** Claim: a write that fails is stored everywhere, nowhere, or in a state that says so. Only the audit can decide that. */
-import { isPartial } from '../audit/outcome.ts';
+import type { AuditedCheck } from '../audit/audited-check.ts';
+import type { Destination } from '../audit/destinations.ts';
+import { isPartial, keysOf } from '../audit/outcome.ts';
 import type { Tally } from '../audit/tally.ts';
 import { message } from '../message.ts';
 import { FAULT_NAMES } from '../recording/events.ts';
 import { notApplicable, type Claim, type Discrepancy } from './claim.ts';
+import { driftAs, repeatsIn } from './imbalance-causes.ts';
 
-function partialMarks({ writes: all, marked, name: request }: Tally): Discrepancy | null {
+function partialMarks({ writes: all, marked, name: request }: Tally, check: AuditedCheck): Discrepancy | null {
   const failed = all.filter(({ isAcknowledged }) => !isAcknowledged);
   const writes = failed.filter(isPartial);
   if (writes.length === 0) return null;
@@ -24,21 +27,32 @@ function partialMarks({ writes: all, marked, name: request }: Tally): Discrepanc
     writes,
     lacking,
     wrong: [],
+    // Few requests wait for a worker.
+    mayBeChance: check.isWorker,
   };
 }
 
-/** Tables that hold all acknowledged writes, and yet differ, differ in the failed ones. */
-function unevenTotals({ unevenTotals: totals, name: request }: Tally): Discrepancy | null {
-  const sorted = totals.toSorted((a, b) => a.stored - b.stored);
-  const [least, most] = [sorted[0], sorted.at(-1)];
-  if (least === undefined || most === undefined || least.deficit > 0 || most.surplus > 0) return null;
-  const [kept, places] = [most.destination.key, least.destination.key];
-  const values = { count: most.stored - least.stored, total: most.failed, request, kept, places };
+const isRowCount = ({ counter }: Destination): boolean => counter?.field === null;
+
+/** Destinations that hold all acknowledged writes, and yet differ, differ in the failed ones. */
+function partialTotals(tally: Tally, check: AuditedCheck): Discrepancy | null {
+  const total = tally.writes.length - tally.acknowledged.length;
+  const [first] = tally.imbalances
+    .map((imbalance) => ({ ...imbalance, count: imbalance.count - repeatsIn(imbalance, tally, check) }))
+    .filter(({ count, mayRunAhead }) => count > 0 && !mayRunAhead);
+  // A counter that several requests share is judged with those that failed.
+  if (first === undefined || total === 0) return null;
+  const { ahead, behind, count } = first;
+  const values = { count, total, request: tally.name, kept: keysOf(ahead), places: keysOf(behind) };
   return {
-    description: message('resilience.weak.partial-write', values),
+    description: message(
+      `resilience.weak.partial-write${[...ahead, ...behind].every(isRowCount) ? '' : '.total'}`,
+      values,
+    ),
     writes: [],
-    lacking: [least.destination],
-    wrong: [],
+    lacking: behind,
+    wrong: ahead.filter(({ counter }) => counter !== null),
+    mayBeChance: check.isWorker,
   };
 }
 
@@ -47,7 +61,8 @@ export const partialWrite: Claim = {
   faults: FAULT_NAMES,
   neverWaits: FAULT_NAMES,
   evaluate: () => notApplicable('the audit decides'),
-  audit: (tally) => partialMarks(tally) ?? unevenTotals(tally),
+  audit: (tally, check) =>
+    partialMarks(tally, check) ?? partialTotals(tally, check) ?? driftAs('partial-write', tally, check),
   texts: {
     'resilience.title.partial-write': ['Partial write', 'Écriture partielle', 'Escritura parcial'],
     'resilience.kind.partial-write': [
@@ -64,6 +79,16 @@ export const partialWrite: Claim = {
       '{count} of {total} failed {request} {count, plural, one {is} other {are}} stored only in part in {places}',
       '{count} {request} en échec sur {total} ne sont stockés qu’en partie dans {places}',
       '{count} de {total} {request} fallidos están guardados solo en parte en {places}',
+    ],
+    'resilience.weak.partial-write.total': [
+      'After {total} failed {request}, {kept} counts {count} more of them than {places}',
+      'Après {total} {request} en échec, {kept} en compte {count} de plus que {places}',
+      'Tras {total} {request} fallidos, {kept} cuenta {count} más que {places}',
+    ],
+    'resilience.weak.balance': [
+      'The sum of {places} changed by {amount}, although {request} normally only moves values between its rows',
+      'La somme de {places} a varié de {amount}, alors que {request} ne fait normalement que déplacer des valeurs entre ses lignes',
+      'La suma de {places} cambió en {amount}, aunque {request} normalmente solo mueve valores entre sus filas',
     ],
     'resilience.remedy.partial-write': [
       'Make the writes in one transaction. If they go to different stores, commit one together with a record of the other (an outbox), and deliver that later.',

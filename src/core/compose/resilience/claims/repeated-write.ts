@@ -3,7 +3,7 @@
  * sent and accepted twice, but not that it took effect only once.
  */
 import type { AuditedCheck } from '../audit/audited-check.ts';
-import type { TalliedWrite } from '../audit/outcome.ts';
+import { keysOf, type TalliedWrite } from '../audit/outcome.ts';
 import type { Tally } from '../audit/tally.ts';
 import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isDatabase, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
@@ -22,6 +22,7 @@ import {
   type Result,
 } from './claim.ts';
 import { uncutWrites, withoutAudit } from './cut-writes.ts';
+import { driftAs, repeatsIn } from './imbalance-causes.ts';
 
 /** This many writes more than the requests account for cannot be an effect of the fault's start and end. */
 const MIN_SURPLUS = 3;
@@ -65,6 +66,20 @@ function storedTwice(tally: Tally, { hasSurvivor, edge }: AuditedCheck): Discrep
           count: total.surplus,
         });
   return { description, writes, lacking: [], wrong };
+}
+
+/** A failed write could explain what a counter has too much, but the other destinations show that it was not stored. */
+function countedTwice(tally: Tally, check: AuditedCheck): Discrepancy | null {
+  const found = tally.imbalances.find((imbalance) => repeatsIn(imbalance, tally, check) > 0);
+  if (found === undefined) return null;
+  const { ahead, behind, mayRunAhead } = found;
+  const description = message('resilience.weak.repeated-write.uneven', {
+    request: tally.name,
+    places: keysOf(ahead),
+    others: keysOf(behind),
+    count: repeatsIn(found, tally, check),
+  });
+  return { description, writes: [], lacking: mayRunAhead ? [] : behind, wrong: ahead };
 }
 
 /** Null unless a write whose response was cut seems to have been accepted again, or the check has to wait for that. */
@@ -200,7 +215,8 @@ export const repeatedWrite: Claim = {
   kind: 'repeated-write',
   faults: FAULT_NAMES,
   evaluate: noWriteIsRepeated,
-  audit: storedTwice,
+  audit: (tally, check) =>
+    storedTwice(tally, check) ?? countedTwice(tally, check) ?? driftAs('repeated-write', tally, check),
   texts: {
     'resilience.title.repeated-write': ['Repeated write', 'Écriture répétée', 'Escritura repetida'],
     'resilience.kind.repeated-write': ['writes twice', 'écrit deux fois', 'escribe dos veces'],
@@ -213,6 +229,11 @@ export const repeatedWrite: Claim = {
       '{places} counted {count} more {request} than had been sent',
       '{places} a compté {count} {request} de plus que le nombre envoyé',
       '{places} contó {count} {request} más de los enviados',
+    ],
+    'resilience.weak.repeated-write.uneven': [
+      'After a retry, {places} counts {count} more {request} than {others}',
+      'Après une nouvelle tentative, {places} compte {count} {request} de plus que {others}',
+      'Tras un reintento, {places} cuenta {count} {request} más que {others}',
     ],
     'resilience.weak.repeated-write': [
       'When the response is lost, {from} sends {name} twice, and {to} accepts it twice. Audit the request to see whether it is stored twice',

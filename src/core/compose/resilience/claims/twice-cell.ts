@@ -110,16 +110,29 @@ function racesIn(series: Series, all: readonly Comparison[]): Weakness[] {
   );
 }
 
-/** If some destination has the write once, the key is honoured, and the others record each attempt. */
+/** A second row in a state of its own, such as `duplicate`, records the attempt. */
 function ignoredKey(series: Series, all: readonly Comparison[]): Weakness[] {
   const [round] = series.of('in-turn');
-  const doubled = all.filter(({ inTurn }) => inTurn >= 2);
-  if (!round?.hasKey || doubled[0] === undefined || series.acknowledgedIn(round).length < 2) return [];
-  if (series.targets.some(({ destination }) => series.storedIn(round, destination) === 1)) return [];
+  if (!round?.hasKey || series.acknowledgedIn(round).length < 2) return [];
+  const doubled = all.filter(
+    ({ inTurn, target }) => inTurn >= 2 && !target.destination.states?.unfinished(round.writes[0]?.serial ?? 0).length,
+  );
+  if (doubled[0] === undefined) return [];
+  // A table of keys has the write once, whether or not anything checks it.
+  const once = series.targets.filter(({ destination }) => series.storedIn(round, destination) === 1);
+  const said = message(`resilience.weak.repeated-write.key${once.length > 0 ? '.partly' : ''}`, {
+    ...valuesOf(series, doubled),
+    ...(once.length > 0 && {
+      once: valuesOf(
+        series,
+        once.map((target) => ({ target })),
+      ).places,
+    }),
+  });
   return [
     {
       kind: 'repeated-write',
-      said: message('resilience.weak.repeated-write.key', valuesOf(series, doubled)),
+      said,
       remedy: message('resilience.remedy.repeated-write.key', { table: doubled[0].target.destination.place.name }),
       shownBy: { requests: requestsOf(series), storedOnce: [onceKey(doubled[0])] },
     },

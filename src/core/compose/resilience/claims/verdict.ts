@@ -8,7 +8,7 @@ import { nameOf } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { withCachedReads } from '../facts/variation.ts';
 import { message, type ResilienceMessage } from '../message.ts';
-import type { Cell, Conditions, Exposure, Weakness } from './cell.ts';
+import { spotOf, type Cell, type Conditions, type Exposure, type Weakness } from './cell.ts';
 import type { EvidenceStep } from '../facts/evidence-step.ts';
 import { inconclusive, type Claim, type Inconclusive, type Result, type Violated } from './claim.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
@@ -245,15 +245,17 @@ export function combine(attempts: readonly Attempt[]): Cell | null {
     attempts.find(({ doubt, cell }) => doubt === null && cell.fault === 'kill' && cell.counted !== undefined) ??
     sound.at(-1);
   if (chosen === undefined) return null;
-  const byKind = Map.groupBy(
-    weak.flatMap(({ cell }) => cell.weaknesses.filter(stands)),
-    ({ kind }) => kind,
+  const found = weak.flatMap(({ cell }) => cell.weaknesses.filter(stands));
+  // What the packets showed in one attempt, the counts may have shown in another.
+  const bySpot = Map.groupBy(
+    found.filter(({ kind, proof }) => proof || !found.some((one) => one.kind === kind && one.proof)),
+    spotOf,
   );
   const others = own.filter((attempt) => attempt !== chosen).map(({ cell: { state, said } }) => ({ state, said }));
   return {
     ...chosen.cell,
     said: [...chosen.cell.said, ...withdrawn.map(({ ifUnconfirmed }) => ifUnconfirmed)],
-    weaknesses: [...byKind.values()].flatMap((group) => group.slice(0, 1)),
+    weaknesses: [...bySpot.values()].flatMap((group) => group.slice(0, 1)),
     ...(others.length > 0 && { otherAttempts: others }),
   };
 }

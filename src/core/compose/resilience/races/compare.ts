@@ -41,6 +41,18 @@ export function compareAll(series: Series, targets: readonly Target[]): Comparis
   });
 }
 
+/** Whether simultaneous copies of the request were shown to overwrite each other in this place. */
+export const losesUpdates = (all: readonly Series[], own: number, key: string): boolean =>
+  all.some(
+    (series) =>
+      series.request.own === own &&
+      series.targets.some(
+        (target) =>
+          target.destination.key === key &&
+          compare(series, target)?.races.some(({ effect }) => effect === 'lost-update'),
+      ),
+  );
+
 /** Null if the write does not reach the destination by itself, because one of its preparing steps does. */
 export function compare(series: Series, target: Target): Comparison | null {
   const stored = (round: Round): number => series.storedIn(round, target.destination);

@@ -74,6 +74,8 @@ export class Series {
   /** How much of a round the destination holds, in writes; NaN if it was not read after the round. */
   storedIn(round: Round, destination: Destination): number {
     const [{ writes, before, after }, { key, counter, amount }] = [round, destination];
+    const stepsKey = this.ledger.stepsKeyOf(key) ?? '';
+    if (counter !== null && before.get(stepsKey) !== after.get(stepsKey)) return NaN;
     // Sums of decimal columns are inexact.
     if (counter !== null) return Number((((after.get(key) ?? NaN) - (before.get(key) ?? NaN)) / amount).toFixed(4));
     if (writes.some(({ atMs }) => atMs > (this.ledger.holdings.get(key)?.readMs ?? 0))) return NaN;
@@ -84,10 +86,12 @@ export class Series {
   /** The numbers that have been read since this time. */
   numbersSince(sinceMs: number): Map<string, number> {
     return new Map(
-      this.targets.flatMap(({ destination: { key } }) => {
-        const gauge = this.ledger.gauges.get(key);
-        return gauge !== undefined && gauge.readMs >= sinceMs ? [[key, gauge.offset] as const] : [];
-      }),
+      this.targets
+        .flatMap(({ destination: { key } }) => [key, this.ledger.stepsKeyOf(key) ?? key])
+        .flatMap((key) => {
+          const gauge = this.ledger.gauges.get(key);
+          return gauge !== undefined && gauge.readMs >= sinceMs ? [[key, gauge.offset] as const] : [];
+        }),
     );
   }
 

@@ -1,6 +1,6 @@
 /** Chooses the connections that `twice` delays, and the one on which each destination is checked. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
-import type { AuditedRequest, Destination } from '../audit/destinations.ts';
+import { isBalance, type AuditedRequest, type Destination } from '../audit/destinations.ts';
 import { writePath, writersOn } from '../audit/write-path.ts';
 import { isDatabase, nameOf } from '../facts/calls.ts';
 import type { Normal } from '../facts/normal.ts';
@@ -36,7 +36,7 @@ export function targetsOf(normal: Normal, { own, destinations }: AuditedRequest)
   return destinations.flatMap((destination) => {
     const { place, lagMs, isQueue, awaitsNext, shards = [place] } = destination;
     // A queue may hold a job twice, and a place that is always one write behind says nothing about a round.
-    if (isQueue || awaitsNext) return [];
+    if (isQueue || awaitsNext || isBalance(destination)) return [];
     const direct = path.filter(({ to }) => shards.some(({ store }) => store === to) && place.kind !== 'request');
     const writeOn = (usage: Usage): Call | undefined =>
       usage.calls.find((call) => mayWrite(call) && isOnPlace(call, place));

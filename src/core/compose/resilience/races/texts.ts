@@ -34,6 +34,11 @@ export const raceTexts: Record<string, Text> = {
     'Deux {request} successifs avec la même Idempotency-Key sont tous deux stockés dans {places}',
     'Dos {request} seguidos con la misma Idempotency-Key se guardan ambos en {places}',
   ],
+  'resilience.weak.repeated-write.key.partly': [
+    'Two {request} with the same Idempotency-Key, sent in turn, are stored once in {once}, but twice in {places}. If that only logs attempts, name it with --ignore-destination',
+    'Deux {request} successifs avec la même Idempotency-Key sont stockés une fois dans {once}, mais deux fois dans {places}. Si ce n’est qu’un journal des tentatives, indiquez-le avec --ignore-destination',
+    'Dos {request} seguidos con la misma Idempotency-Key se guardan una vez en {once}, pero dos veces en {places}. Si solo registra intentos, indíquelo con --ignore-destination',
+  ],
   'resilience.remedy.repeated-write.key': [
     'Store the key under a unique constraint, in the same transaction as the write to {table}. For a known key, return the first response.',
     'Stockez la clé sous une contrainte d’unicité, dans la même transaction que l’écriture dans {table}. Pour une clé connue, renvoyez la première réponse.',

@@ -186,12 +186,18 @@ export class Assessment {
     );
   }
 
-  #completed({ trial, attempt, check }: Checked): Attempt {
+  #completed({ trial, subject, attempt, check }: Checked): Attempt {
     const { audit } = this;
     const period = audit.periodOf(trial);
     // The second restart of a service is counted together with the first.
     if (check === null || (period === undefined && (attempt.isFollowUp || !check.isAudited))) return attempt;
-    return addEvidence(attempt, auditEvidence(audit, check, trial, attempt.cell.weaknesses));
+    const earlier = (this.#checked.get(connectionKey(subject)) ?? []).flatMap((one) =>
+      one.trial < trial && one.attempt.cell.fault === attempt.cell.fault ? one.trial : [],
+    );
+    return addEvidence(
+      attempt,
+      auditEvidence(audit, check, trial, attempt.cell.weaknesses, { earlier, series: this.rounds.series }),
+    );
   }
 
   /** A count can show that a destination is none, which changes what later checks may rely on. */

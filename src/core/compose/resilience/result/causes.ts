@@ -60,13 +60,21 @@ function isShownByExperiments({ writes = [] }: ResilienceReport, { kind, proof }
 const writesOf = ({ sightings }: Cause): number =>
   sightings.reduce((sum, one) => sum + (one.proof ? countOf(one) : 0), 0);
 
+/** Each write that the audit found wrong has a cause of its own. What only the packets showed belongs to the first. */
+function byRequest(sightings: readonly ReportedWeakness[]): ReportedWeakness[][] {
+  const first = sightings.find(({ proof }) => proof)?.proof;
+  return [...Map.groupBy(sightings, ({ proof = first }) => proof?.request).values()];
+}
+
 /** Wrong data first, by the number of writes; then outages that last, and last what may be intended. */
 export function causesOf(report: ResilienceReport, only?: readonly ReportedWeakness[]): Cause[] {
-  const spots = sightingsOf(report).flatMap((all) => {
-    const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
-    if (best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best))) return [];
-    return isShownByExperiments(report, best) ? [] : { best, others };
-  });
+  const spots = sightingsOf(report)
+    .flatMap(byRequest)
+    .flatMap((all) => {
+      const [best, ...others] = all.toSorted((a, b) => precisionOf(b) - precisionOf(a) || countOf(b) - countOf(a));
+      if (best === undefined || only?.every((one) => weakSpotKey(one) !== weakSpotKey(best))) return [];
+      return isShownByExperiments(report, best) ? [] : { best, others };
+    });
   return [...Map.groupBy(spots, ({ best }) => causeOf(best))]
     .flatMap(([key, group]): Cause | [] => {
       const weaknesses = group.map(({ best }) => best);

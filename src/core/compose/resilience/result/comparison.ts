@@ -66,6 +66,8 @@ export function whyNotFixed(
   const { destinations } = shownBy;
   const [changed] = changedDestinations(destinations ?? [], counted?.destinations ?? []);
   if (counted && changed) return changed;
+  const marked = (shownBy.unmarked ?? []).filter((request) => counted?.marked?.includes(request));
+  if (marked.length > 0) return message('resilience.unconfirmed.marked', { names: marked.join(', ') });
   // The places that showed a weak spot can show its fix, even if the audit cannot clear the whole connection.
   if (destinations?.length ? counted?.cleared.includes(kind) : cell.held?.includes(kind)) return null;
   const unseen = cell.unseen?.find((one) => one.kind === kind);

@@ -101,6 +101,7 @@ export function* learn(run: Run): Procedure {
     const bursts = [...BURSTS.map((count) => [burst(count)]), Array.from({ length: AT_ONCE }, () => burst(1))];
     for (const [index, actions] of bursts.entries()) {
       if (run.isInterrupted || gauges.length === 0 || (index > 0 && !hasCounters(own))) break;
+      if (hasSteps(run)) yield* prepareBurst(run, own, scope());
       yield* run.perform(...actions);
       // A number that each write computes anew is wrong only until the next one.
       if (actions.length > 1) yield* run.perform(burst(1));
@@ -109,6 +110,15 @@ export function* learn(run: Run): Procedure {
   }
   yield* drainJobs(run);
   run.record({ type: 'learned' });
+}
+
+export const hasSteps = ({ assessment }: Run): boolean =>
+  assessment.audit.ledger.setup?.requests.some((request) => request.hasSteps) === true;
+
+/** The reading separates what the preparing steps move from what the writes do. */
+function* prepareBurst(run: Run, request: number, scope: ReadingScope): Procedure {
+  yield* run.perform({ type: 'prepare-rounds', request, count: AT_ONCE + 1 });
+  yield* run.perform({ type: 'count', scope, sinceMs: run.nowMs });
 }
 
 /** If even the first write looks unfinished, its job gets more time. Otherwise its state would be taken for the final one. */
@@ -185,7 +195,7 @@ export function* sampleCounters(run: Run, isOver: () => boolean): Procedure {
   const { audit } = run.assessment;
   const isWorthwhile = (): boolean =>
     talliesOf(audit, audit.ledger.openPeriod(null, run.nowMs)).some(
-      ({ request, writes }) => !request.isMarked && writes.every(({ isAcknowledged }) => isAcknowledged),
+      ({ marked, writes }) => marked.length === 0 && writes.every(({ isAcknowledged }) => isAcknowledged),
     );
   while (!(yield* run.until(isOver, SAMPLE_MS)) && isWorthwhile()) {
     yield* run.perform({ type: 'send-writes', requests: [] });
@@ -210,8 +220,7 @@ export function* countWrites(run: Run, trial: number | null): Procedure {
     const isCounted = audit.destinations.some(({ counter }) => counter !== null);
     const quietMs = run.nowMs - Math.max(stoppedMs, changedMs(run));
     if (incomplete.length === 0) return !(isCounted && hasFailures) || lagMs === 0 || quietMs > lagMs;
-    const lacksTotals = incomplete.some((tally) => !tally.writes.some(isIncomplete) && tally.unread.length === 0);
-    return lacksTotals
+    return incomplete.some(({ lacksTotals, unread }) => lacksTotals && unread.length === 0)
       ? waitedMs >= ledger.arrivalMs && quietMs >= BACKLOG_MS + POLL_MS
       : quietMs >= Math.max(STALLED_MS, 3 * lagMs);
   };

@@ -5,43 +5,13 @@
 import { expect, test } from 'vitest';
 import { outcomeOf } from '../baseline/outcome.ts';
 import type { FaultName } from '../recording/events.ts';
-import { checksOf } from '../result/report.ts';
-import { joinMessages } from '../texts/texts.ts';
-import type { AuditModel, ProjectModel, QueueConsumer, Step } from './model.testing.ts';
+import type { ProjectModel, Step } from './model.testing.ts';
+import { BOOK_ONCE, DB, IGNORES, insert, RETRIES, shop, update, verdictsIn } from './shops.testing.ts';
 import { simulate } from './simulate.testing.ts';
 
-const DB = { to: 'db', timeoutMs: 1_000 };
-const RETRIES = { attempts: 3, backoffMs: 100, retriesResets: true };
-const IGNORES = { onError: 'ignore' } as const;
-const insert = (table: string, row: Partial<Step['stores']> = {}, more: Partial<Step> = {}): Step => ({
-  ...DB,
-  command: `INSERT ${table}`,
-  stores: { table, ...row },
-  ...more,
-});
-const update = (table: string, state: string | null, more: Partial<Step> = {}): Step => ({
-  ...DB,
-  command: `UPDATE ${table}`,
-  updates: { table, state },
-  ...more,
-});
 const sometimes = (state: string): Partial<Step> => ({ rarely: { every: 5, updates: { table: 'orders', state } } });
 
-const shop = (steps: Step[], consumer?: Partial<QueueConsumer>, audit: Partial<AuditModel> = {}): ProjectModel => ({
-  services: {
-    api: { routes: { 'POST /orders': steps } },
-    db: { protocol: 'postgres' },
-    books: { protocol: 'postgres' },
-    ...(consumer && { worker: { consumer: { to: 'db', queue: 'todo', steps: [BOOK_ONCE], ...consumer } } }),
-  },
-  requests: [{ to: 'api', command: 'POST /orders', everyMs: 200 }],
-  audit: { isMarked: true, ...audit },
-});
-
-const [BOOK, BOOK_ONCE] = [
-  insert('entries', {}, { to: 'books' }),
-  insert('entries', { isUnique: true }, { to: 'books' }),
-];
+const BOOK = insert('entries', {}, { to: 'books' });
 const UNPAID = insert('orders', { state: 'unpaid' });
 const ATTEMPT = [insert('attempts', { state: 'tried' }), BOOK_ONCE, update('attempts', 'delivered')];
 const KEPT = { expiresMs: 5_000 };
@@ -86,12 +56,6 @@ test.each<[string, ProjectModel, string, RegExp]>([
     shop([UNPAID, update('orders', 'paid', sometimes('review'))]),
     'cut api -> db',
     /^passes:/,
-  ],
-  [
-    'leaves some in progress',
-    shop([UNPAID, update('orders', 'paid', sometimes('processing'))]),
-    'slow api -> db',
-    /^lost-work: Without any fault, .* as processing/,
   ],
   [
     'finishes orders after 20 s',
@@ -154,6 +118,12 @@ test.each<[string, ProjectModel, string, RegExp]>([
     'slow api -> db',
     /^passes: .*as often as without a fault in db: orders \(×2\)/,
   ],
+  [
+    'mostly stores two',
+    shop([insert('orders'), BOOK, { ...BOOK, cached: 0.2 }]),
+    'slow api -> db',
+    /^lost-work: Without any fault, every .* is stored in books: entries, but \d+ of \d+ less often/,
+  ],
   ['debounces a job', shop(anonymous(3)), 'cut api -> books', /^passes: .*once in db: orders$/],
   [
     'never finishes such a job after a kill',
@@ -187,12 +157,18 @@ test.each<[string, ProjectModel, string, RegExp]>([
 ])('a shop that %s', (_, model, check, expected) => {
   const [fault, ...edge] = check.split(' ');
   const { report } = simulate(model, { faults: [fault as FaultName], only: [edge.join(' ')] });
-  const verdicts = checksOf(report).flatMap(({ cell: { state, said, weaknesses } }) =>
-    state === 'weak'
-      ? weaknesses.map((one) => `${one.kind}: ${joinMessages([one.said])}`)
-      : `${state === 'unclear' ? state : 'passes'}: ${joinMessages(said)}`,
+  expect(verdictsIn(report)).toEqual([expect.stringMatching(expected)]);
+});
+
+test('a rare state that sounds unfinished gets a warning, and no other verdict', () => {
+  const [pending, review] = ['pending', 'review'].map(
+    (state) => simulate(shop([UNPAID, update('orders', 'paid', sometimes(state))]), { faults: ['slow'] }).report,
   );
-  expect(verdicts).toEqual([expect.stringMatching(expected)]);
+  expect(verdictsIn(pending ?? expect.unreachable())).toEqual([expect.stringMatching(/^passes:/)]);
+  expect([pending, review].map((one) => one?.notes.filter(({ text }) => text.endsWith('unlike-most')))).toMatchObject([
+    [{ values: { places: 'db: orders', states: 'pending' } }],
+    [],
+  ]);
 });
 
 test('a mark that is found nowhere makes the run inconclusive', () => {

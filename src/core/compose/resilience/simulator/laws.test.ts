@@ -1,98 +1,72 @@
-/** Three laws that every verdict on writes obeys, on generated shops. */
+/** Four laws that every verdict on writes obeys, on generated shops. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
-import type { FaultName, RecordedEvent } from '../recording/events.ts';
+import { describe, expect, test } from 'vitest';
+import type { RecordedEvent } from '../recording/events.ts';
 import { replay } from '../result/build-report.ts';
 import { fixesOf, withFixes } from '../result/comparison.ts';
 import { checksOf, weaknessesOf, type ResilienceReport } from '../result/report.ts';
-import type { ProjectModel, Step } from './model.testing.ts';
-import { simulate, type Simulation } from './simulate.testing.ts';
+import { changes, DEFECTS, run, shopsWith, type Shop } from './generated-shops.testing.ts';
+import type { Simulation } from './simulate.testing.ts';
 
-/** For each law and defect. Raise it after a change of the rules. */
-const RUNS = Number(process.env['ORRERY_LAW_RUNS'] ?? 1);
+/** For each defect. Raise it after a change of the rules. */
+const SHOP_COUNT = Number(process.env['ORRERY_LAW_RUNS'] ?? 2);
+const SHOPS = DEFECTS.flatMap((defect, seed) =>
+  fc.sample(shopsWith(defect), { seed, numRuns: SHOP_COUNT, unbiased: true }),
+);
 
-/** What happens to the second row of an order, and the fault that shows it. */
-const DEFECTS = { lost: 'refused', halved: 'refused', doubled: 'cut', stuck: 'refused' } satisfies Record<
-  string,
-  FaultName
->;
-type Defect = keyof typeof DEFECTS;
-
-/**
- * `every`: so often, the defect needs no fault. `spares`: only so often, it needs one. `forgets`: a restart also empties
- * the second store.
- */
-type Shop = { defect: Defect; seed: number; table?: string; store?: string; forgets?: boolean } & Partial<
-  Record<'every' | 'spares', number>
->;
-
-function stepsOf({ defect, table = 'receipts', store = 'archive', every, spares }: Shop): Step[] {
-  const call = { to: store, command: `INSERT ${table}`, timeoutMs: 1_000 };
-  const insert = { ...call, stores: { table } };
-  const often = (step: Step, change: Partial<Step>): Step => {
-    const undone = Object.fromEntries(Object.keys(change).map((key) => [key, step[key as keyof Step]]));
-    if (spares !== undefined) return { ...step, ...change, rarely: { every: spares, ...undone } };
-    return every === undefined ? step : { ...step, rarely: { every, ...change } };
-  };
-  if (defect === 'doubled')
-    return [
-      { ...insert, attempts: 3, backoffMs: 100, retriesResets: true },
-      often({ ...call, command: 'SELECT prices' }, insert),
-    ];
-  if (defect === 'stuck')
-    return [
-      { ...insert, to: 'db', stores: { table, state: 'open' } },
-      often({ to: store, command: 'POST /close', timeoutMs: 1_000, onError: 'ignore' }, { command: 'POST /skip' }),
-    ];
-  return [often({ ...insert, onError: defect === 'lost' ? 'ignore' : 'fail' }, { updates: { table, state: null } })];
-}
-
-function run(shop: Shop, ...laterFaults: FaultName[]): Simulation {
-  const { defect, seed, table = 'receipts', store = 'archive', forgets = false } = shop;
-  const order: Step = { to: 'db', command: 'INSERT orders', timeoutMs: 1_000, stores: { table: 'orders' } };
-  const close: Step = { to: 'db', command: `UPDATE ${table}`, timeoutMs: 1_000, updates: { table, state: 'closed' } };
-  const model: ProjectModel = {
-    services: {
-      api: { routes: { 'POST /orders': [order, ...stepsOf(shop)] } },
-      db: { protocol: 'postgres' },
-      [store]: defect === 'stuck' ? { routes: { 'POST /close': [close] } } : { protocol: 'postgres', forgets },
-    },
-    requests: [{ to: 'api', command: 'POST /orders', everyMs: 200 }],
-    audit: { isMarked: true },
-  };
-  return simulate(model, { seed, faults: [DEFECTS[defect], ...laterFaults], only: [`api -> ${store}`] });
-}
-
+const countedIn = (report: ResilienceReport) => weaknessesOf(report).filter(({ proof }) => proof);
 const findingsIn = (report: ResilienceReport): string[] =>
-  weaknessesOf(report).flatMap(({ kind, proof, said }) => (proof ? `${kind} ${said.values?.['count']}` : []));
+  countedIn(report).map(({ kind, said: { values } }) => `${kind} ${values?.['count'] ?? values?.['amount']}`);
+const kindsIn = (report: ResilienceReport): string[] => countedIn(report).map(({ kind }) => kind);
+
+const simulations = new Map<Shop, Simulation>();
 
 function law<Change>(
   name: string,
-  changes: fc.Arbitrary<Change>,
+  arbitrary: fc.Arbitrary<Change>,
   check: (shop: Shop, before: Simulation, change: Change) => void,
+  shops = SHOPS,
 ): void {
-  test.each(Object.keys(DEFECTS) as Defect[])(`${name}: %s rows`, (defect) => {
-    const property = fc.property(fc.nat(1_000), changes, (seed, change) => {
-      const before = run({ defect, seed });
+  describe(name, () => {
+    test.each(shops)('$defect $change under $fault, seed $seed', (shop) => {
+      const before = simulations.get(shop) ?? run(shop);
+      simulations.set(shop, before);
       expect(findingsIn(before.report), 'the defect is found').not.toEqual([]);
-      check({ defect, seed }, before, change);
+      const property = fc.property(arbitrary, (change) => {
+        check(shop, before, change);
+      });
+      fc.assert(property, { seed: shop.seed, numRuns: 1, endOnFailure: true, unbiased: true });
     });
-    fc.assert(property, { seed: name.length + defect.length, numRuns: RUNS, endOnFailure: true });
   });
 }
 
-law('worse is never better, if it also happens without a fault', fc.integer({ min: 2, max: 30 }), (shop, _, every) => {
-  expect(findingsIn(run({ ...shop, every }).report)).not.toEqual([]);
+function expectStillWeak(before: ResilienceReport, after: ResilienceReport): void {
+  expect(findingsIn(after)).not.toEqual([]);
+  expect(fixesOf(withFixes(before, after))).toEqual([]);
+}
+
+law('worse is never better, with a second defect', changes, (shop, { report }, alsoLoses) => {
+  expectStillWeak(report, run({ ...shop, alsoLoses }).report);
 });
+
+// A number that the writes move unevenly is no destination. A state that some end in is final, unless it forms a streak.
+law(
+  'worse is never better, if it also happens without a fault',
+  fc.integer({ min: 2, max: 30 }),
+  (shop, _, every) => expect(findingsIn(run({ ...shop, every }).report)).not.toEqual([]),
+  SHOPS.map((shop) => ({ ...shop, change: 'marked row', ...(shop.defect === 'stuck' && { fault: 'refused' }) })),
+);
 
 // One run cannot tell these from the design of the application, but a retest can.
-law('worse is never fixed, if it mostly happens', fc.integer({ min: 3, max: 30 }), (shop, { report }, spares) => {
-  expect(fixesOf(withFixes(report, run({ ...shop, spares }).report))).toEqual([]);
-});
-
-law('worse is never fixed, if it happens always', fc.constant(1), (shop, { report }, every) => {
-  expect(fixesOf(withFixes(report, run({ ...shop, every }).report))).toEqual([]);
-});
+law(
+  'worse is never fixed, if it happens without a fault',
+  fc.oneof(
+    fc.record({ spares: fc.integer({ min: 3, max: 30 }) }),
+    fc.record({ every: fc.constant(1) }),
+    fc.record({ every: fc.integer({ min: 2, max: 7 }) }),
+  ),
+  (shop, { report }, worse) => expect(fixesOf(withFixes(report, run({ ...shop, ...worse }).report))).toEqual([]),
+);
 
 law('worse is never better, if a restart also loses data', fc.constant(true), (shop, _, forgets) => {
   const check = checksOf(run({ ...shop, forgets }, 'restarted').report).find(({ cell }) => cell.fault !== 'restarted');
@@ -102,10 +76,21 @@ law('worse is never better, if a restart also loses data', fc.constant(true), (s
 const names = fc.record({
   table: fc.constantFrom('print_jobs', 'time_logs', 'checkout_sessions', 'outbox', 'audit_log', 'AuditLog', 'cache'),
   store: fc.constantFrom('cache', 'queue', 'logs', 'metrics'),
+  open: fc.constantFrom('done', 'paid', 'pending', 'failed'),
+  closed: fc.constantFrom('active', 'new', 'review', 'error'),
 });
 
 law('a name never excuses', names, (shop, { report }, renamed) => {
-  expect(findingsIn(run({ ...shop, ...renamed }).report)).toEqual(findingsIn(report));
+  expect(findingsIn(run({ ...shop, names: renamed }).report)).toEqual(findingsIn(report));
+});
+
+law('seeing more never removes a finding, with a mark', fc.constant(false), (shop, { report }, isMarked) => {
+  expectStillWeak(run({ ...shop, isMarked }).report, report);
+});
+
+law('seeing more never removes a finding, with a further table', changes, (shop, { report }, change) => {
+  const after = run({ ...shop, others: [...shop.others, change] }).report;
+  expect(kindsIn(after)).toEqual(expect.arrayContaining(kindsIn(report)));
 });
 
 /** The recording with one more count, at which these writes have left every table. */

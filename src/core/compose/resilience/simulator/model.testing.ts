@@ -20,6 +20,8 @@ type StoredRow = {
   debounceMs?: number;
 };
 
+export type Addition = { table: string; field: string; by: number; row?: string };
+
 /** One call in a request or a job, with the client's behaviour on that code path. */
 export type Step = {
   to: string;
@@ -56,6 +58,10 @@ export type Step = {
   stores?: StoredRow;
   /** Gives the latest row of its request a state, or deletes it. */
   updates?: { table: string; state: string | null };
+  /** Changes one value of a numeric column. */
+  adds?: Addition;
+  /** Further steps whose changes it makes too, in one transaction. */
+  includes?: Step[];
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
   publish?: 'confirmed' | 'one-way';
 };
@@ -141,7 +147,14 @@ export type Overload = {
 };
 
 /** `unreadable` names the stores for which Orrery has no password. */
-export type AuditModel = { isMarked: boolean; ignored?: string[]; unreadable?: string[]; arrivalMs?: number };
+export type AuditModel = {
+  isMarked: boolean;
+  ignored?: string[];
+  unreadable?: string[];
+  arrivalMs?: number;
+  /** What the steps that prepare each copy do. */
+  steps?: Addition & { to: string };
+};
 
 export type ProjectModel = {
   services: Record<string, ServiceModel>;

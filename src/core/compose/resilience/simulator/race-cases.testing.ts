@@ -117,6 +117,16 @@ export const recomputedTotal: Design = (isCorrect, counter) => {
   };
 };
 
+/** Each write adds its mark to one document. The twin saves what it has read, and so drops what another added meanwhile. */
+export const sharedDocument: Design = (isCorrect) => {
+  let version = 0;
+  return function* (call) {
+    const read = yield* query(call, 'SELECT orders', () => version);
+    yield* query(call, 'UPDATE orders', (step) => (isCorrect || read === version) && (version += 1) && store(step));
+    return null;
+  };
+};
+
 export function shopWith(design: Design, isCorrect: boolean, api: ServiceModel = {}): ProjectModel {
   const counter = { name: 'stock', field: 'units', value: 1_000_000 };
   return {

@@ -13,6 +13,7 @@ import {
   lock,
   recomputedTotal,
   serializable,
+  sharedDocument,
   shopWith,
   unchecked,
   uniqueIndex,
@@ -96,6 +97,24 @@ test('equal writes may both be stored, unless they have the same Idempotency-Key
   expect(statesOf(reportOf(unchecked, true))).toEqual(['fine']);
   expect(kindsOf(run(shopWith(unchecked, true), { intercept }).report)).toEqual(['repeated-write']);
   expect(statesOf(run(shopWith(lock, true), { intercept }).report)).toEqual(['fine']);
+});
+
+test('a proven lost update is not also a false success', () => {
+  const reportUnder = (isCorrect: boolean, ...faults: ('slow' | 'twice')[]): ResilienceReport => {
+    const requests = [{ to: 'api', command: 'POST /orders', everyMs: 100 }];
+    return run({ ...shopWith(sharedDocument, isCorrect), requests }, { faults }).report;
+  };
+  const [unproven, proven] = [reportUnder(false, 'slow'), reportUnder(false, 'slow', 'twice')];
+  expect([unproven, proven, reportUnder(true, 'slow', 'twice')].map(kindsOf)).toEqual([
+    ['false-success'],
+    ['race'],
+    [],
+  ]);
+
+  const earlier = readBaseline(Buffer.from(baselineText(proven)), 'base.json');
+  for (const { slow } of Object.values(earlier.connections))
+    Object.assign(slow ?? {}, { weaknesses: ['false-success'] });
+  expect(compareWithBaseline({ ...earlier, revision: 2 }, proven)).toMatchObject({ worse: [], fixed: [] });
 });
 
 test('removing the check does not fix its race', () => {

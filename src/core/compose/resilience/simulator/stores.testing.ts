@@ -1,10 +1,12 @@
 /** The data of a simulated project, the user's writes to it, and the readings that an audit takes. */
+import { fieldOfChecksum } from '#protocol/number-fields.ts';
 import { fieldOfState, STATES } from '#protocol/row-state.ts';
+import { Footprint } from '../../workload/footprint.ts';
 import type { Action } from '../runner/run.ts';
 import { CountRecorder } from '../recording/count-recorder.ts';
-import { placeKey, type Place, type Reading } from '../recording/reading.ts';
+import { numberKey, placeKey, type Place, type Reading } from '../recording/reading.ts';
 import type { Task } from './clock.testing.ts';
-import type { AuditModel, QueueConsumer, Step } from './model.testing.ts';
+import type { Addition, AuditModel, QueueConsumer, Step } from './model.testing.ts';
 import type { Cause, Message, Reply } from './network.testing.ts';
 import type { Process } from './process.testing.ts';
 import type { World } from './world.testing.ts';
@@ -17,9 +19,10 @@ const JOB_MS = 300;
 const TAKE_MS = 5;
 
 /** `cause` is the request that wrote it. A job is not handed out before `lockedUntilMs`. */
-type Row = { cause: Cause; atMs: number; lockedUntilMs: number; state: string | undefined };
+type Row = { cause: Cause; atMs: number; lockedUntilMs: number; state: string | undefined; isAnonymous: boolean };
 
-const serialsOf = (rows: readonly Row[]): number[] => rows.map(({ cause }) => cause.id);
+const serialsOf = (rows: readonly Row[]): number[] =>
+  rows.flatMap(({ cause, isAnonymous }) => (isAnonymous ? [] : cause.id));
 
 export class Stores {
   /** The indexes of the write requests that are not being sent. */
@@ -29,15 +32,26 @@ export class Stores {
   readonly #tables = new Map<string, { place: Place; rows: Row[] }>();
   /** The writes of open transactions, by the caller's port. */
   readonly #uncommitted = new Map<number, Message>();
-  readonly #anonymous = new Set<Row[]>();
   readonly #expiring = new Set<Row[]>();
   readonly #recorder = new CountRecorder();
+  readonly #columns = new Map<string, { place: Place; field: string; values: Map<string, number> }>();
+  readonly #footprint: Footprint;
+  /** For each prepared copy, whether it was sent. The numbers are negative, because they stand for no mark. */
+  readonly #wasSent = new Map<number, boolean>();
+  readonly #stock: number[] = [];
+  readonly #taken = new WeakSet<Cause>();
   #inFlight = 0;
 
   constructor(world: World, model: AuditModel | undefined, writers: readonly number[]) {
     [this.#world, this.#model] = [world, model];
+    const { steps } = model ?? {};
+    this.#footprint = new Footprint(steps && [numberKey({ store: steps.to, name: steps.table, field: steps.field })]);
     if (model === undefined) return;
-    const requests = writers.map((own) => ({ own, isMarked: model.isMarked }));
+    const requests = writers.map((own) => ({
+      own,
+      isMarked: model.isMarked,
+      ...(steps && { hasSteps: true as const }),
+    }));
     const { ignored = [], arrivalMs } = model;
     world.inbox.push({
       type: 'audit',
@@ -60,22 +74,48 @@ export class Stores {
   apply(message: Message): void {
     const { step, socket, cause } = message;
     if (step.transaction) return void this.#uncommitted.set(socket.port, message);
-    const { to, stores, updates } =
-      step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
+    this.#change(step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step, cause);
     this.#uncommitted.delete(socket.port);
+  }
+
+  #change({ to, stores, updates, adds, includes = [] }: Step, cause: Cause | undefined): void {
+    for (const step of includes) this.#change({ ...step, to }, cause);
     if (stores && cause) this.#insert(to, stores, cause);
     if (updates && cause) this.#update(to, updates, cause);
+    if (adds) this.#add(to, adds);
+  }
+
+  #add(store: string, { table: name, field, by, row = '' }: Addition): void {
+    const place = { store, name, kind: 'table' } as const;
+    const { values } = this.#columns.get(numberKey({ ...place, field })) ?? { values: new Map<string, number>() };
+    this.#columns.set(numberKey({ ...place, field }), { place, field, values });
+    values.set(row, (values.get(row) ?? 0) + by);
+  }
+
+  /** Sends the preparing steps until this many copies are ready. */
+  prepare(count: number): void {
+    for (const steps = this.#model?.steps; steps && this.#stock.length < count;) {
+      this.#add(steps.to, steps);
+      this.#stock.push(-1 - this.#wasSent.size);
+      this.#wasSent.set(-1 - this.#wasSent.size, false);
+    }
+  }
+
+  #take(cause: Cause): void {
+    if (this.#taken.has(cause)) return;
+    this.#taken.add(cause);
+    this.prepare(1);
+    for (const copy of this.#stock.splice(0, 1)) this.#wasSent.set(copy, true);
   }
 
   #insert(store: string, stored: NonNullable<Step['stores']>, cause: Cause): void {
     const { table, state, shards, debounceMs = 0, keeps = Infinity } = stored;
     const atMs = this.#world.clock.nowMs;
     const rows = this.rowsOf(store, shards ? `${table}_${cause.id % shards}` : table);
-    if (stored.isAnonymous) this.#anonymous.add(rows);
     if (stored.expires) this.#expiring.add(rows);
     if (atMs - (rows.at(-1)?.atMs ?? -Infinity) < debounceMs) return;
     if (!(stored.isUnique && rows.some((row) => row.cause === cause)))
-      rows.push({ cause, atMs, lockedUntilMs: 0, state });
+      rows.push({ cause, atMs, lockedUntilMs: 0, state, isAnonymous: stored.isAnonymous === true });
     rows.splice(0, rows.length - keeps);
   }
 
@@ -96,6 +136,7 @@ export class Stores {
   *write(own: number, cause: Cause, send: Task<Reply>): Task {
     const { clock, inbox } = this.#world;
     const startMs = clock.nowMs;
+    this.#take(cause);
     this.#inFlight += 1;
     const { outcome, status = null, flags } = yield* send;
     this.#inFlight -= 1;
@@ -132,8 +173,7 @@ export class Stores {
       stores,
       marks: tables
         .filter(
-          ({ place, rows }) =>
-            isMarked && !this.#anonymous.has(rows) && (scope === 'all' ? rows.length > 0 : isIn(scope.marks, place)),
+          ({ place, rows }) => isMarked && (scope === 'all' ? serialsOf(rows).length > 0 : isIn(scope.marks, place)),
         )
         .map(({ place, rows }) => ({
           ...place,
@@ -159,7 +199,18 @@ export class Stores {
     for (const store of stores)
       for (const number of this.#world.modelOf(store).numbers ?? [])
         reading.numbers.push({ store, kind: 'table', ...number });
-    inbox.push(this.#recorder.record(reading, scope === 'all', clock.nowMs, clock.nowMs));
+    reading.numbers.push(...this.#sumsIn(stores));
+    const own = this.#footprint.subtract(reading, this.#wasSent);
+    inbox.push(this.#recorder.record(own, scope === 'all', clock.nowMs, clock.nowMs));
+  }
+
+  #sumsIn(stores: readonly string[]): Reading['numbers'] {
+    return [...this.#columns.values()]
+      .filter(({ place }) => stores.includes(place.store))
+      .flatMap(({ place, field, values }) => [
+        { ...place, field, value: [...values.values()].reduce((sum, value) => sum + value, 0) },
+        { ...place, field: fieldOfChecksum(field), value: Math.hypot(...values.values()) },
+      ]);
   }
 
   /** Polls a queue, and works on each of its jobs. */
