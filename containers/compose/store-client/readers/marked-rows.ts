@@ -8,6 +8,8 @@ const LETTER = String.raw`[^\x01-\x40\x5b-\x60\x7b-\x7f]`;
 export const LABEL = `^${LETTER}(${LETTER}|[_ -]){0,31}$`;
 /** A state field may also hold a code. */
 export const CODE = '^-?[0-9]{1,3}$';
+/** A query puts this before the value of an enum, which the schema declares and which is therefore never data. */
+export const DECLARED = '(enum) ';
 const [IS_LABEL, IS_CODE] = [new RegExp(LABEL), new RegExp(CODE)];
 
 /** A document with more fields is a map, whose keys are data. */
@@ -21,6 +23,7 @@ export const mayHoldState = (field: string): boolean =>
 export function stateLabelOf(field: string, value: unknown): string {
   if (value instanceof Date || value === TIME) return TIME;
   const text = typeof value === 'object' ? '' : String(value as string | number | boolean);
+  if (text.startsWith(DECLARED)) return text.slice(DECLARED.length);
   return IS_LABEL.test(text) || (isStateName(field) && IS_CODE.test(text)) ? text : DATA;
 }
 

@@ -3,7 +3,7 @@ import { createConnection, escape, type Connection } from 'mysql2';
 import { DATA, isStateName, TIME } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { ConnectionPool, hostOf } from '../connections.ts';
-import { MarkedRows, mayHoldState } from './marked-rows.ts';
+import { DECLARED, MarkedRows, mayHoldState } from './marked-rows.ts';
 import {
   CONNECTION_LOST,
   FORBIDDEN,
@@ -152,8 +152,9 @@ async function isSmall(server: StoreServer, { from, bytes }: Source): Promise<bo
 /** The expression for a column's label. `BOOLEAN` is an alias of `TINYINT`. */
 function labelOf([, name, type]: Column): string {
   const column = quote(name);
+  if (type === 'enum') return `CONCAT('${DECLARED}', CONVERT(${column} USING utf8mb4))`;
   const isFlag = /^(tinyint|bit)$/.test(type) && !isStateName(name);
-  const isShort = /char|text|enum/.test(type) || (INTEGER_TYPE.test(type) && isStateName(name));
+  const isShort = /char|text/.test(type) || (INTEGER_TYPE.test(type) && isStateName(name));
   const flag = isFlag ? `WHEN ${column} = 0 THEN 'false' WHEN ${column} = 1 THEN 'true'` : '';
   const label = isShort ? `WHEN CHAR_LENGTH(${column}) <= 32 THEN CONVERT(${column} USING utf8mb4)` : '';
   return `CASE WHEN ${column} IS NULL THEN NULL ${flag} ${label} ELSE '${/date|time/.test(type) ? TIME : DATA}' END`;

@@ -4,7 +4,7 @@ import { messageOf } from '../../../shared/protocol/errors.ts';
 import { DATA, isStateName, TIME } from '../../../shared/protocol/row-state.ts';
 import type { StoreServer } from '../../../shared/protocol/store-client.ts';
 import { causeOf, ConnectionPool, hostOf, NotSent } from '../connections.ts';
-import { CODE, LABEL, MarkedRows, mayHoldState } from './marked-rows.ts';
+import { CODE, DECLARED, LABEL, MarkedRows, mayHoldState } from './marked-rows.ts';
 import type { MarkSearch } from './marks.ts';
 import {
   CONNECTION_LOST,
@@ -167,8 +167,9 @@ const horizons = new Map<string, { incarnation: string; xid: number }>();
 /** The expression for a column's label, by its type's category: date, boolean, enum, string or number. */
 function labelOf({ name, category }: Column): string {
   const column = pg.escapeIdentifier(name);
+  if (category === 'E') return `'${DECLARED}' || ${column}::text COLLATE "C"`;
   const pattern = isStateName(name) ? `${LABEL}|${CODE}` : LABEL;
-  const label = 'BESN'.includes(category)
+  const label = 'BSN'.includes(category)
     ? `WHEN left(${column}::text, 64) COLLATE "C" ~ ${pg.escapeLiteral(pattern)} THEN ${column}::text COLLATE "C"`
     : '';
   return `CASE WHEN ${column} IS NULL THEN NULL ${label} ELSE '${category === 'D' ? TIME : DATA}' END`;
@@ -239,6 +240,15 @@ async function tablesIn(login: StoreServer, database: string, query: pg.QueryCon
   return rows.map((row) => tableOf(server, database, row));
 }
 
+const LARGE_OBJECTS = new Unreadable('place', 'large objects are not searched');
+
+/** Large objects, as of Hibernate's `@Lob`, lie outside the tables that refer to them. They are only listed as unread. */
+async function largeObjectsIn(login: StoreServer, database: string): Promise<Table[]> {
+  const found = await select(inDatabase(login, database), 'SELECT 1 FROM pg_largeobject_metadata LIMIT 1');
+  const path = { database, schema: 'pg_catalog', table: 'pg_largeobject' };
+  return found.map(() => ({ ...path, bytes: 0, read: () => Promise.reject(LARGE_OBJECTS) }));
+}
+
 const catalog: Catalog = {
   defaultSchema: 'public',
   translate,
@@ -248,7 +258,9 @@ const catalog: Catalog = {
   },
   async tables(server, database) {
     const text = `SELECT n.nspname, c.relname, (${COLUMNS}), (${STORAGE}) ${TABLES} ORDER BY 1, 2`;
-    return { tables: await tablesIn(server, database, { text }), isComplete: true };
+    const tables = await tablesIn(server, database, { text });
+    const largeObjects = tables.length === 0 ? [] : await largeObjectsIn(server, database);
+    return { tables: [...tables, ...largeObjects], isComplete: true };
   },
   async table(server, { database, schema, table }) {
     const text = `SELECT n.nspname, c.relname, (${COLUMNS}), (${STORAGE}) ${TABLES} AND n.nspname = $1 AND c.relname = $2`;

@@ -190,6 +190,29 @@ test('only short labels of marked rows are read as their states', async () => {
   ]);
 });
 
+test('the labels of an enum are states, with digits and at any length', async () => {
+  const label = 'awaiting_3ds_v2_confirmation_by_the_issuer';
+  await psql(
+    'primary',
+    'shop',
+    `CREATE TYPE payment_state AS ENUM ('${label}'); CREATE TABLE payments (note text, status payment_state, code text);
+    INSERT INTO payments VALUES ('${mark(1)}', '${label}', '${label}'), ('other', NULL, NULL)`,
+  );
+  const reading = await stores.read({ marks: [table('payments')], numbers: [{ ...table('payments'), field: STATES }] });
+  expect(reading.marks[0]?.states).toEqual([
+    { state: { note: '(data)', status: label, code: '(data)' }, serials: [1] },
+  ]);
+  expect(valuesByName(reading)).toMatchObject({ [`payments/(state ${label})`]: 1, 'payments/(state (null))': 1 });
+});
+
+test('large objects are listed as unread', async () => {
+  const id = await psql('primary', 'shop', `SELECT lo_from_bytea(0, '${mark(1)}')`);
+  const { unread } = await stores.read('all');
+  await psql('primary', 'shop', `SELECT lo_unlink(${id})`);
+  const cause = 'large objects are not searched';
+  expect(unread).toEqual([{ store: 'primary', name: 'pg_catalog.pg_largeobject', cause }]);
+});
+
 test('rows are counted by their state, without other text', async () => {
   await psql(
     'primary',

@@ -116,6 +116,18 @@ test('only short labels of marked rows are read as their states', async () => {
   ]);
 });
 
+test('the labels of an enum are states, with digits and at any length', async () => {
+  const label = 'awaiting_3ds_v2_confirmation_by_the_issuer';
+  await sql(`USE shop; CREATE TABLE payments (note text, status enum('${label}'), code text);
+    INSERT INTO payments VALUES ('${mark(1)}', '${label}', '${label}'), ('other', NULL, NULL)`);
+  const numbers = [{ name: 'payments', field: STATES }];
+  const reading = await readOrThrow(store, APP, { marks: ['payments'], numbers });
+  expect(reading.marks[0]?.states).toEqual([
+    { state: { note: '(data)', status: label, code: '(data)' }, serials: [1] },
+  ]);
+  expect(valuesByName(reading)).toMatchObject({ [`payments/(state ${label})`]: 1, 'payments/(state (null))': 1 });
+});
+
 test('rows are counted by their state, without other text', async () => {
   await sql(`USE shop;
     CREATE TABLE exports (job_status varchar(40));
