@@ -36,6 +36,8 @@ export class AuditedCheck {
   readonly #signalMs: number | undefined;
   /** Whether the service was delivering a result when it was stopped or killed. */
   readonly #wasDelivering: boolean;
+  /** Since when the consumers of a queue were held back for its restart. */
+  readonly #heldMs: number | undefined;
   readonly #calls: Call[];
   readonly #events: EvidenceStep[];
 
@@ -53,6 +55,7 @@ export class AuditedCheck {
       .map((usage) => ({ usage, isBackground: isBackground(usage) }));
     this.hasSurvivor = fault === 'cut' && survivorOfCut(facts) !== undefined;
     this.#signalMs = trial.phases.signalled;
+    this.#heldMs = fault === 'restarted' ? trial.phases.injected : undefined;
     const range = { startMs: during.startMs - REPORTED_WITHIN_MS, endMs: nowMs };
     this.#calls = (isService(edge) ? usages : usages.slice(0, 1))
       .flatMap((usage) => timeline.seen(usage, range, fault === 'cut' ? 'callee' : 'caller'))
@@ -93,6 +96,12 @@ export class AuditedCheck {
         !others.some((other) => namesPlace(nameOf(call), other.place.name)) &&
         !failed.some(({ startMs, atMs }) => startMs <= call.startMs && call.startMs <= atMs),
     ).length;
+  }
+
+  /** Whether the first write that was left to wait in the restarted queue is missing. The queue was still up for that one. */
+  hasEmptiedQueue({ acknowledged }: Tally): boolean {
+    const first = acknowledged.find(({ startMs }) => startMs >= (this.#heldMs ?? Infinity));
+    return first !== undefined && first.missing.length > 0;
   }
 
   since(atMs: number): number {

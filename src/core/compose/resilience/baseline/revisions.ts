@@ -112,6 +112,7 @@ const FINDS_SINCE: Readonly<Record<number, readonly Means[]>> = {
   3: [
     byRules('partial-write.total', 'repeated-write.uneven', 'repeated-write.key.partly', 'balance'),
     inSharedNumbers,
+    ({ remedy }) => remedy?.text === 'resilience.remedy.lost-work.queue',
     // Overlapping writes that are missing used to be a weak spot of another kind.
     ({ kind, proof }) => kind === 'race' && proof?.writes.some(({ steps }) => steps !== undefined),
   ],

@@ -195,7 +195,7 @@ export const falseSuccess: Claim = {
   evaluate: acknowledgedWritesArrive,
   audit(tally, check) {
     const isRace = tally.marked.length === 0 && tally.totals.every((total) => isLostUpdate(total, tally, check));
-    return check.isWorker || isRace ? null : storedNowhere(tally);
+    return check.isWorker || isRace || check.hasEmptiedQueue(tally) ? null : storedNowhere(tally);
   },
   texts: {
     'resilience.title.false-success': ['False success', 'Faux succès', 'Éxito falso'],

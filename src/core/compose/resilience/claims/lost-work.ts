@@ -12,6 +12,7 @@ import { isLostUpdate } from './race.ts';
 
 const missingWork = (tally: Tally, check: AuditedCheck): Discrepancy | null =>
   removedByRestart(tally) ??
+  droppedByQueue(tally, check) ??
   larger(missingMarks(tally, check.isWorker), stuckRows(tally)) ??
   missingInTotal(tally, check) ??
   stuckJobs(tally, check);
@@ -24,6 +25,13 @@ function removedByRestart({ wiped: [first], name: request }: Tally): Discrepancy
   const { destination, count } = first;
   const description = message('resilience.weak.lost-work.restart', { count, request, places: destination.key });
   return { description, writes: [], lacking: [], wrong: [destination] };
+}
+
+function droppedByQueue(tally: Tally, check: AuditedCheck): Discrepancy | null {
+  const missing = check.hasEmptiedQueue(tally) ? missingMarks(tally, true) : null;
+  // Jobs that still wait in the queue have survived its restart.
+  if (missing === null || missing.label !== undefined) return null;
+  return { ...missing, remedy: message('resilience.remedy.lost-work.queue', { to: check.edge.to }) };
 }
 
 /** A write that is nowhere at all is a `false-success`, unless a worker had taken it over. */
@@ -175,6 +183,11 @@ export const lostWork: Claim = {
       'On the stop signal, take no more jobs, and exit only when those in progress are marked as done; a library’s stop call may return sooner. For crashes, let unfinished jobs expire soon, and retry them.',
       'Au signal d’arrêt, ne prenez plus de tâches, et ne quittez qu’une fois celles en cours marquées comme terminées ; l’appel d’arrêt d’une bibliothèque peut revenir plus tôt. Contre les plantages, faites vite expirer les tâches inachevées, et réessayez-les.',
       'Con la señal de parada, no tome más tareas, y salga solo cuando las que están en curso consten como terminadas; la llamada de parada de una biblioteca puede volver antes. Ante caídas, haga expirar pronto las tareas sin terminar, y reinténtelas.',
+    ],
+    'resilience.remedy.lost-work.queue': [
+      'Make {to} keep its waiting messages across a restart: declare the queue durable and send persistent messages, or turn on its persistence. Put its data on a volume.',
+      'Faites conserver à {to} ses messages en attente après un redémarrage : déclarez la file durable et envoyez des messages persistants, ou activez sa persistance. Placez ses données sur un volume.',
+      'Haga que {to} conserve sus mensajes en espera tras un reinicio: declare la cola duradera y envíe mensajes persistentes, o active su persistencia. Ponga sus datos en un volumen.',
     ],
     'resilience.remedy.lost-work': [
       'Store the job in the same transaction as the write (an outbox), or fail the request. Acknowledge a job only when it is done, retry it after an error, and keep it in a store that survives a restart.',
