@@ -91,7 +91,7 @@ export async function runResilience(options: ResilienceOptions): Promise<Resilie
     await awaitReady(client, signal);
     const named = [...options.requests, ...(options.learned?.requests ?? [])];
     const finds = named.length === 0 && options.findsRequests !== false;
-    const found = finds ? await findRequests(client, signal, options.legacyPaths) : null;
+    const found = finds ? await findRequests(client, signal, options.legacyPaths, options.outside) : null;
     if (found !== null) options.onOffer?.(found.offer);
     const notes = (found?.notes ?? []).map((note): Input => ({ type: 'note', atMs: Date.now(), note }));
     return await guardRun(
