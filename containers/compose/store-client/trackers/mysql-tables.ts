@@ -124,6 +124,43 @@ function indexesOf(columns: Column[], rows: string[][]): (Index & { isKey: boole
   return indexes.toSorted((a, b) => a.rank - b.rank);
 }
 
+/** A child's shadow also gets the index by which its rows are found from the parent. */
+async function addCascades(query: Query, tables: Map<string, Table>, indexes: Map<Table, Index[]>): Promise<void> {
+  const rules = await byTable(
+    query,
+    'referential_constraints',
+    'constraint_name',
+    `AND CONCAT(delete_rule, update_rule) REGEXP 'CASCADE|SET'`,
+  );
+  const references = await byTable(
+    query,
+    'key_column_usage',
+    'constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name',
+    'AND referenced_table_name IS NOT NULL ORDER BY ordinal_position',
+  );
+  for (const child of tables.values())
+    for (const [constraint] of rules.get(child.from) ?? []) {
+      const parts = (references.get(child.from) ?? []).filter(([name]) => name === constraint);
+      const parent = tables.get(quote(parts[0]?.[2] ?? '', parts[0]?.[3] ?? ''));
+      const columns = named(
+        child.columns,
+        parts.map(([, column]) => column),
+      );
+      parent?.cascades.push({
+        child,
+        columns,
+        referenced: named(
+          parent.columns,
+          parts.map((part) => part[4]),
+        ),
+      });
+      const index = indexes
+        .get(child)
+        ?.find((candidate) => columns.every((column, at) => candidate.columns[at] === column));
+      if (index !== undefined && !child.indexes.includes(index.definition)) child.indexes.push(index.definition);
+    }
+}
+
 export async function readTables(query: Query): Promise<Table[]> {
   const listed = await byTable(
     query,
@@ -142,18 +179,6 @@ export async function readTables(query: Query): Promise<Table[]> {
     'statistics',
     'index_name, non_unique, column_name, sub_part, nullable',
     `AND index_type IN ('BTREE', 'HASH') ORDER BY seq_in_index`,
-  );
-  const rules = await byTable(
-    query,
-    'referential_constraints',
-    'constraint_name',
-    `AND CONCAT(delete_rule, update_rule) REGEXP 'CASCADE|SET'`,
-  );
-  const references = await byTable(
-    query,
-    'key_column_usage',
-    'constraint_name, column_name, referenced_table_schema, referenced_table_name, referenced_column_name',
-    'AND referenced_table_name IS NOT NULL ORDER BY ordinal_position',
   );
   const tables = new Map<string, Table>();
   const indexes = new Map<Table, Index[]>();
@@ -183,26 +208,6 @@ export async function readTables(query: Query): Promise<Table[]> {
     tables.set(from, table);
     indexes.set(table, own);
   }
-  for (const child of tables.values())
-    for (const [constraint] of rules.get(child.from) ?? []) {
-      const parts = (references.get(child.from) ?? []).filter(([name]) => name === constraint);
-      const parent = tables.get(quote(parts[0]?.[2] ?? '', parts[0]?.[3] ?? ''));
-      const columns = named(
-        child.columns,
-        parts.map(([, column]) => column),
-      );
-      parent?.cascades.push({
-        child,
-        columns,
-        referenced: named(
-          parent.columns,
-          parts.map((part) => part[4]),
-        ),
-      });
-      const index = indexes
-        .get(child)
-        ?.find((candidate) => columns.every((column, at) => candidate.columns[at] === column));
-      if (index !== undefined && !child.indexes.includes(index.definition)) child.indexes.push(index.definition);
-    }
+  await addCascades(query, tables, indexes);
   return [...tables.values()];
 }
