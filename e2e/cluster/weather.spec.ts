@@ -45,15 +45,6 @@ test('a worker looks up a city, datanodes store it, and the window shows the tra
   });
 });
 
-test('a misspelt city is not found, which is no outage', async ({ window }) => {
-  await window.open('Weather');
-  const weather = new WeatherPage(window.page);
-  await weather.choose('Demo data');
-  await weather.lookUp('Xyzzyville');
-  await expect(weather.current).toContainText('City not found');
-  await expect(weather.current.getByRole('button', { name: 'Try again' })).toBeHidden();
-});
-
 test('several cities are compared, on the chart and in the table', async ({ window }) => {
   await window.open('Weather');
   const weather = new WeatherPage(window.page);
@@ -83,9 +74,11 @@ test('several cities are compared, on the chart and in the table', async ({ wind
   await expect(window.page.getByRole('img', { name: /^Stored temperatures of .*Nairobi/ })).toBeHidden();
   await expectAccessible(window.page, 'what was found');
 
-  await test.step('an unknown city shows an error message', async () => {
+  await test.step('an unknown city is not found, which is no outage', async () => {
     await weather.lookUp('Nowhereville');
     await expect(weather.current.getByRole('alert')).toContainText('No city is known as Nowhereville');
+    await expect(weather.current).toContainText('City not found');
+    await expect(weather.current.getByRole('button', { name: 'Try again' })).toBeHidden();
     await expectAccessible(window.page, 'what was refused');
   });
 });

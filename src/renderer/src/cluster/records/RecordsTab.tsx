@@ -19,7 +19,8 @@ import { RowButton, Table } from '../../shared/ui/Table.tsx';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { EmptyState, Section } from '../../shared/ui/layout.tsx';
 import { primaryOf } from './Replicas.tsx';
-import { ExportDialog, ImportDialog } from './FileDialogs.tsx';
+import { ExportDialog } from './ExportDialog.tsx';
+import { ImportDialog } from './ImportDialog.tsx';
 import { RecordPanel, type RecordSelection } from './RecordPanel.tsx';
 import { addExampleRecords, deleteRecord, restoreRecord } from './record-writes.ts';
 

@@ -60,7 +60,7 @@ function Outcome({ query, result: { answer, refusal, request }, atMs }: OutcomeP
   if (answer !== null) return <Weather answer={answer} atMs={atMs} />;
   if (refusal?.code === 'unknown-city') {
     return (
-      <div className="pad" role="status">
+      <div className="pad" role="alert">
         <h3>{t('weather.not-found')}</h3>
         <p className="dim">{`${refusal.error} ${refusal.todo}`}</p>
       </div>
