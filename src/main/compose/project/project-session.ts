@@ -290,7 +290,7 @@ export class ProjectSession {
       this.#needsRefresh = false;
       try {
         this.taps.ignoreAddresses(await this.docker.storeClientAddresses(this.project.name));
-        const containers = await this.docker.containers(this.composeName);
+        const containers = await this.hooks.withGracePeriods(await this.docker.containers(this.composeName));
         if (this.#closing.signal.aborted) return;
         if (this.#isEngineLost) this.#options.journal.record({ type: 'engine-back' });
         this.#isEngineLost = false;
