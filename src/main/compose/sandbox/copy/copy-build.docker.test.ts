@@ -55,9 +55,9 @@ test('an update builds the edits for the copy, and leaves the original’s image
   write('web/main.cjs', server('edited'));
   await client.call('copy.open', { project: { name } });
   expect([await port(), await get()]).toEqual([firstPort, 'first']);
-  expect((await nodes()).map(({ node }) => node).sort()).toEqual(['sidecar', 'web', 'worker-1', 'worker-2']);
+  expect((await nodes()).map(({ node }) => node).sort()).toEqual(['sidecar', 'web', 'worker', 'worker-2']);
   const { changes } = await client.call('projects.open', { name });
-  expect(changes?.recreated).toEqual(expect.arrayContaining(['web', 'worker-1', 'worker-2']));
+  expect(changes?.recreated).toEqual(expect.arrayContaining(['web', 'worker', 'worker-2']));
   await expect.poll(get).toBe('edited');
 
   await client.call('copy.close', undefined);

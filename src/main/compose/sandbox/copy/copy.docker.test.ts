@@ -8,6 +8,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import type { Client } from '#contract/contract.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import { copyLabels, DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
+import { DockerOriginals } from '../../../shared/engine/docker/docker-engine-originals.ts';
 import { docker } from '../../tap/tapped-project.testing.ts';
 import { Layouts, PLACES } from './layouts.testing.ts';
 import { scriptEnvironment } from './script-environment.ts';
@@ -26,6 +27,8 @@ afterAll(() => project.remove());
 afterEach(() => void vi.restoreAllMocks());
 
 test('a project that was never created is copied without creating anything of it', async () => {
+  // As Podman and Docker before 26. The other tests mount parts of volumes.
+  vi.spyOn(DockerOriginals.prototype, 'traits').mockResolvedValue({ hasSubpaths: false, isDesktop: false });
   rmSync(path.join(project.folder, 'folder'), { recursive: true });
   const client = await openPanel();
   const { plan } = await client.call('copy.open', request);
@@ -33,6 +36,7 @@ test('a project that was never created is copied without creating anything of it
   expect(await project.send('POST', '/copy')).toMatch(/\/named\/seeds .* seeded$/m);
   expect(await client.call('projects.close', { then: 'leave' })).toEqual({ project: name, end: 'down' });
   expect([await project.containers(), await project.leftovers()]).toEqual([[''], '']);
+  expect(readFileSync(path.join(project.folder, 'file.db'), 'utf8')).toBe('');
   expect(await docker('volume', 'ls', '--quiet', '--filter', `name=${name}`)).toBe(`${name}-external`);
   expect(['folder', 'source/data'].filter((file) => existsSync(path.join(project.folder, file)))).toEqual([]);
 });
