@@ -21,10 +21,11 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   'public-bugs': () => import('./public-bugs.ts'),
   requests: () => import('./requests.ts'),
   readers: () => import('./readers.ts'),
+  trackers: () => import('./trackers.ts'),
   copy: () => import('./copy.ts'),
 };
 /** Benchmarks that accept arguments. */
-const WITH_ARGUMENTS = new Set(['public-bugs', 'readers', 'requests', 'tap-idle']);
+const WITH_ARGUMENTS = new Set(['public-bugs', 'readers', 'requests', 'tap-idle', 'trackers']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
 
