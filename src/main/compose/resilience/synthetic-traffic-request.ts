@@ -293,6 +293,8 @@ export class RepeatedRequest {
       end(isStream ? 'answered' : 'gave-up');
       this.#error = disconnect.signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : describeError(error);
     }
+    if (response !== null && this.classifier.needsPage(response))
+      response = await this.#request.withPage(copy.spec, response, nodes, signal);
     clearTimeout(timer);
     const flags = response && this.#classify(response, copy.mark);
     if (flags?.isFailed) this.#failedMs = [...this.#failedMs.slice(1 - RESPONSES_KEPT), Date.now()];

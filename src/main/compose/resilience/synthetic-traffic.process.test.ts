@@ -195,3 +195,15 @@ test.each([
 ])('the headers %j ask for a wait of %s ms', (headers, waitMs) => {
   expect(retryAfterMs(headers, 1_800_000_000_000)).toBe(waitMs);
 });
+
+test('an expected text is found on the page to which a form redirects', async () => {
+  const { server, record, nodes, signal } = await openProject();
+  let flash = 'Saved';
+  server.on('request', ({ method, headers }: http.IncomingMessage, response: http.ServerResponse) => {
+    if (method === 'POST') response.writeHead(302, { location: '/orders', 'set-cookie': `flash=${btoa(flash)}` }).end();
+    else response.end(atob(headers.cookie?.replace('flash=', '') ?? ''));
+  });
+  const { events, request } = await record(['POST web:80/orders -d note={value}'], { expected: ['Saved'] });
+  for (flash of ['Saved', 'Sorry', 'Saved']) await request.send(nodes, signal);
+  expect(events.map((event) => 'isFailed' in event)).toEqual([false, true, false]);
+});

@@ -10,6 +10,8 @@ export const responseFields = {
   isFailed: flag,
   /** A success whose body has other fields than normal. */
   isUnusual: flag,
+  /** It failed because the server has forgotten its persisted query. */
+  isForgotten: flag,
   /** Rejected by a rate limit, which is evidence of nothing. */
   isThrottled: flag,
   /** This copy of a write had been sent before, with the same mark. */
