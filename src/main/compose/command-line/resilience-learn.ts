@@ -42,7 +42,8 @@ export function checkLearnOptions({ isInputCutOff }: CommandPorts, options: Lear
   if (options.learn && isInputCutOff)
     throwUsageError('--learn cannot read Enter here; use --learn-from, or the window');
   if (options.learnFrom?.trim() === '') throwUsageError('--learn-from needs a command');
-  if (options.write.length > 0 && !learns(options)) throwUsageError('--write needs --learn or --learn-from');
+  if (options.write.length > 0 && !learns(options) && !options.sandbox)
+    throwUsageError('--write needs --learn or --learn-from');
   if (!options.write.every(isWritePattern))
     throwUsageError('--write is written like "POST /projects/*/issues", or names an action');
 }

@@ -6,22 +6,19 @@ import type { SeenWrite } from '#contract/sandbox-schema.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
-import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { Latest } from '../../shared/latest.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import { awaitReady } from '../resilience/await-ready.ts';
 import type { LearningService } from '../resilience/learning-service.ts';
-import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import { readRequestsOf } from '../resilience/synthetic-traffic.ts';
 import { Gates } from './gates.ts';
 import { Journey } from './journey.ts';
-import { seenIn, writesOf, type LearnedWrite } from './learned-writes.ts';
+import { seenIn, writesOf } from './learned-writes.ts';
+import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
 import { runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
@@ -91,7 +88,6 @@ export class SandboxService {
     const session = this.#dependencies.session();
     const releaseLock = lockForRun(await client.call('cluster.picture', undefined));
     let assessment: SandboxAssessment;
-    let writes: LearnedWrite[];
     try {
       const { requests } = await learning.endCapture();
       learning.onCaptured = null;
@@ -99,7 +95,9 @@ export class SandboxService {
       await gates.refresh();
       const services = new Services({ session, gates, client, signal });
       const storingReads = requests.flatMap((one) => (one.isWrite && one.label.startsWith('GET ') ? one.label : []));
-      writes = [...writesOf(journey, sandbox.writes, storingReads), ...(await namedWrites(options, journey, services))];
+      const named = await namedWrites(options, sandbox.writes, journey);
+      const writes = [...writesOf(journey, sandbox.writes, storingReads), ...named];
+      services.isOnHost = named.some(({ original }) => original?.request.service === HOST);
       const lastState = await journey.end();
       const unmatched = sandbox.writes.filter((pattern) => !writes.some(({ patterns }) => patterns.includes(pattern)));
       if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
@@ -109,7 +107,12 @@ export class SandboxService {
         writes,
         sandbox.faults,
       );
-      if (!signal.aborted) await services.awaitRunning().then(() => stores.restore(lastState));
+      // Traffic needs the records of all writes. It reports a project that does not work by itself.
+      if (options.faults.length > 0 && !signal.aborted)
+        await services
+          .awaitRunning()
+          .then(() => stores.restore(lastState))
+          .catch(() => undefined);
     } finally {
       await gates.close();
       releaseLock();
@@ -156,33 +159,4 @@ export class SandboxService {
       return null;
     }
   }
-}
-
-/** Sends each write of `--request` once, as a further step of the journey. */
-async function namedWrites(
-  { client, requests, signal }: ResilienceOptions,
-  journey: Journey,
-  services: Services,
-): Promise<LearnedWrite[]> {
-  const { nodes } = await client.call('cluster.picture', undefined);
-  const writes: LearnedWrite[] = [];
-  for (const [index, named] of readRequestsOf(requests, nodes)
-    .filter(({ spec }) => isWrite(spec))
-    .entries()) {
-    const request = new ProjectRequest(withMark(named.spec, markOf('zqsand', index + 1)), named.target, nodes);
-    services.isOnHost ||= request.service === HOST;
-    const { response, ...step } = await journey.run(() => request.fetch(request.spec, nodes, { signal }));
-    const isTaken = writes.some(({ label }) => label === named.label);
-    const isServed = response !== null && response.status < 400;
-    writes.push({
-      ...step,
-      label: isTaken ? `${named.label} (${index + 1})` : named.label,
-      original: isServed ? { request, response } : null,
-      template: null,
-      patterns: [],
-      hasIdentity: Object.keys(request.spec.headers).some((name) => /idempotency/i.test(name)),
-      reason: isServed ? null : message('resilience.write.untested.failed', { status: response?.status ?? 'none' }),
-    });
-  }
-  return writes;
 }

@@ -10,7 +10,7 @@ import { changesOf, isConfirmed, listOf } from '#core/compose/resilience/experim
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import type { Experiment, ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { runExperiment, type Bench } from './lab.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -35,7 +35,7 @@ export type Context = {
 export class Tester {
   readonly #context: Context;
   /** The wrong outcomes that are confirmed, and the writes whose unfinished jobs were waited for in vain. */
-  readonly #confirmed: { write: number; fault: WriteFault | null; cause: Cause }[] = [];
+  readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
   readonly #waitedFor = new Set<number>();
   #slowestRecoveryMs = 0;
 
@@ -105,11 +105,11 @@ export class Tester {
   async test(plan: ExperimentPlan): Promise<boolean> {
     const { experiments, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
-    const fault = experiments.faultOf(plan);
+    const check = `${experiments.writesIn(plan)} ${experiments.faultOf(plan)}`;
     let suspect = await this.#run(plan, false);
     if (!suspect.isInForce && (await this.#recover(write))) suspect = await this.#run(plan, false);
     const isListed = (cause: Cause): boolean =>
-      this.#confirmed.some((one) => one.write === write && one.fault === fault && isSameSighting(cause, one.cause));
+      this.#confirmed.some((one) => one.check === check && isSameSighting(cause, one.cause));
     if (experiments.causesOf(suspect).every(isListed)) return experiments.causesOf(suspect).length > 0;
     if (plan.action?.type === 'hold') {
       const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
@@ -124,7 +124,7 @@ export class Tester {
     await this.#run(plan, true);
     await this.#run({ write, sent: [write] }, true);
     if (isConfirmed(experiments, suspect))
-      this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, fault, cause })));
+      this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
     return true;
   }
 

@@ -68,6 +68,11 @@ export class Experiments {
     return this.#parents.get(write) ?? write;
   }
 
+  /** The learned writes that an experiment sends, each once, in the order of their learning. */
+  writesIn({ sent }: ExperimentPlan): number[] {
+    return [...new Set(sent.map((write) => this.parentOf(write)))].toSorted((a, b) => a - b);
+  }
+
   normalOf(variant: number): NormalOutcome {
     const write = this.parentOf(variant);
     const normal =

@@ -30,14 +30,15 @@ export const changesOf = (normal: NormalOutcome): string[] =>
 /** `runMs` is when the run began. */
 export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[] {
   const { writes, faults } = experiments.setting;
-  const faulted = experiments.all.filter((one) => experiments.faultOf(one) !== null);
+  const checks = Map.groupBy(
+    experiments.all.flatMap((one) => experiments.writesIn(one).map((write) => ({ one, write }))),
+    ({ one, write }) => `${write} ${experiments.faultOf(one)}`,
+  );
   return writes.map(({ request, appended }, write): WriteRow => {
     const reason = experiments.untested.get(write);
     const normal = experiments.normalOf(write);
     const cells = faults.flatMap((fault) => {
-      const own = faulted.filter(
-        (one) => one.sent.some((sent) => experiments.parentOf(sent) === write) && experiments.faultOf(one) === fault,
-      );
+      const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
       return cellOf(experiments, { write, fault, own, runMs }) ?? [];
     });
     return {
@@ -62,6 +63,7 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   );
 }
 
+type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
 function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): WriteCell | null {
@@ -69,8 +71,10 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
   const sightings = wrong
     .filter((one) => isConfirmed(experiments, one))
     .flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
+  const isAlike = (a: Sighting, b: Sighting): boolean =>
+    isSameSighting(a.cause, b.cause) && String(experiments.writesIn(a.one)) === String(experiments.writesIn(b.one));
   const weaknesses = sightings
-    .filter(({ cause }, index) => sightings.findIndex((other) => isSameSighting(cause, other.cause)) === index)
+    .filter((sighting) => sightings.find((other) => isAlike(sighting, other)) === sighting)
     .map(({ one, cause }) => weaknessOf(experiments, one, cause, runMs));
   const cell = (state: WriteCell['state'], ...said: ResilienceMessage[]): WriteCell => ({
     fault,
