@@ -8,6 +8,7 @@ import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Login } from '#protocol/store-client.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
+import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
 import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
 
@@ -130,12 +131,14 @@ describe.for(Object.entries(SERVERS))('%s', ([product, start]) => {
   test.for([[{ user: 'app' }, {}], [{ user: 'app' }]])(
     'with the logins %j %j, every restored state equals the saved one',
     async (logins) => {
-      const { app, tracked } = await setUp(logins);
+      const { app, tracked, store } = await setUp(logins);
       await expectExactRestores(tracked, {
         write: (draw) => app(randomStatement(draw)),
         dump: () => dump(app),
         rounds: 25,
       });
+      const { numbers, unread } = await readOrThrow(store, { database: 'shop' }, 'all');
+      expect([...numbers, ...unread].filter(({ name }) => name.includes('orrery'))).toEqual([]);
     },
   );
 

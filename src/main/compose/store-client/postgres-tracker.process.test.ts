@@ -129,6 +129,7 @@ test('changes are net, committed, typed, and named as in the audit', async () =>
   ]);
   const { numbers, unread } = await readOrThrow(store, { user: 'orrery', database }, 'all');
   expect(numbers.map(({ name }) => name)).toEqual(expect.arrayContaining(changes.map(({ table }) => table)));
+  expect(numbers.filter(({ name }) => name.includes('orrery'))).toEqual([]);
   expect(unread).toEqual([]);
 });
 
