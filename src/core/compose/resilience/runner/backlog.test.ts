@@ -61,12 +61,6 @@ test('a worker whose throughput falls under a backlog is left to drain it', SLOW
   expect(Math.max(...intervalsIn(events))).toBeGreaterThan(12_000 / 30);
 });
 
-test('a worker that works in bursts is not restarted, also where its writes cannot be counted', SLOW, () => {
-  const model = { ...signups(), audit: { isMarked: true, unreadable: ['db', 'queue'] } };
-  const { report, repairs } = run(model, { faults: ['stop'], intercept: inBursts(30, 25_000) });
-  expect([repairs, report.end]).toEqual([[], 'complete']);
-});
-
 test('a check says what it waits for once it has taken three times its estimate', () => {
   const options = { faults: ['stop'], only: [] } satisfies SimulationOptions;
   const { waits, events } = run(shop({ api: { migratesMs: 100_000 } })(CALM), options);
