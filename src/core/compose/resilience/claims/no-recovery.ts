@@ -316,7 +316,7 @@ function lastingFailures(facts: CheckFacts, { abnormal }: Recovery, after: TimeR
 const remedyIfAnswered = (call: Call | undefined): ResilienceMessage =>
   message(`resilience.remedy.no-recovery.${call?.errorCode === 'NOSCRIPT' ? 'script' : 'answered'}`);
 
-/** The note about requests from outside that are now redirected or denied, because a restart ended their session. */
+/** The note about requests from outside that are now denied, because a restart ended their session or persisted query. */
 export function lostLoginsOf(
   { timeline, normal, fault }: Pick<CheckFacts, 'timeline' | 'normal' | 'fault'>,
   lately: TimeRange,
@@ -331,7 +331,11 @@ export function lostLoginsOf(
     const isLost = before !== null && before < 300 && during !== null && [302, 303, 307, 401, 403].includes(during);
     return isLost ? { name: origin.name, status: { before, during } } : [];
   });
-  return lost.length === 0 ? null : message('resilience.note.logged-out', { names: namesOf(lost) });
+  if (lost.length > 0) return message('resilience.note.logged-out', { names: namesOf(lost) });
+  const forgotten = origins.filter((origin) =>
+    requestsOf(timeline, origin, lately).some(({ trace }) => timeline.responses.byTrace(trace)?.isForgotten),
+  );
+  return forgotten.length === 0 ? null : message('resilience.note.forgotten-query', { names: namesOf(forgotten) });
 }
 
 export const noRecovery: Claim = {

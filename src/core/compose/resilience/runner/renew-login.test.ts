@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { FaultName } from '../recording/events.ts';
 import { checksOf } from '../result/report.ts';
-import { shop } from '../simulator/cases.testing.ts';
+import { kindsIn, shop } from '../simulator/cases.testing.ts';
 import { simulate } from '../simulator/simulate.testing.ts';
 import type { World } from '../simulator/world.testing.ts';
 
@@ -52,4 +52,23 @@ test.each([
 
 test('does not renew a login that works', () => {
   expect(run(() => false)).toMatchObject({ faultsAtRenewals: [], judged: FAULTS.toSorted(), notes: [] });
+});
+
+test.each([
+  [{ isForgotten: true }, [], ['resilience.note.forgotten-query']],
+  [{}, ['no-recovery'], []],
+] as const)('reads that fail with %j after a restart', (flags, kinds, notes) => {
+  const model = { ...shop({ api: { isTraced: true } })({ everyMs: 350, workMs: 20, timeoutMs: 1_500 }), responses: {} };
+  const { report } = simulate(model, {
+    faults: ['stop'],
+    only: ['api'],
+    intercept: (inputs, { processes }) =>
+      inputs.map((input) =>
+        input.type === 'read' && Number.isFinite(processes.get('api')?.startedMs)
+          ? { ...input, isFailed: true, ...flags }
+          : input,
+      ),
+  });
+  expect(kindsIn(report)).toEqual(kinds);
+  expect(report.notes.map(({ text }) => text).filter((text) => text.includes('query'))).toEqual(notes);
 });
