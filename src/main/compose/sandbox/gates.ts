@@ -84,7 +84,7 @@ export class Gates {
   #add(callee: string, tap: Tap, event: GateEvent): void {
     if (event.type === 'ended') return this.#end(`${callee} ${event.id}`);
     const { id, peer, role, response } = event.call;
-    const send = (verdict: GateVerdict): void => void (role === 'write' && tap.decide(id, verdict));
+    const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const seen = { ...this.#describe(callee, event.call), ended };
