@@ -5,6 +5,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { findingsOf } from '#core/compose/resilience/result/findings.ts';
 import { startSocketProxy } from '../../shared/engine/docker/socket-proxy.testing.ts';
+import { docker } from '../tap/tapped-project.testing.ts';
 import { openWeakProject, RUN_LIMIT_MS, weakSpots } from './weak-project.testing.ts';
 
 /** Sets this process's clock ahead of Docker's by the returned object's `aheadMs`. */
@@ -41,5 +42,9 @@ test(
       log: [{ service: 'web', source: expect.stringMatching(/web\.mjs:\d+$/) }],
       weaknesses: [{ circumstances: { cuts: [{ name: 'POST /bookings', lost: 'response' }] } }],
     });
+
+    expect(await docker('inspect', '--format', '{{.Config.StopTimeout}}', `${tickets.name}-web-1`)).toBe('1');
+    const { nodes } = await tickets.client.call('cluster.picture', undefined);
+    expect(new Set(nodes.map(({ service }) => service?.lifecycle?.graceMs))).toEqual(new Set([10_000]));
   },
 );

@@ -145,7 +145,10 @@ class Trial {
 
   async #sendAtOnce(): Promise<Response[]> {
     const { gates, setting, signal } = this.#bench;
-    const [one = 0, other = 0] = this.#plan.sent;
+    const {
+      sent: [one = 0, other = 0],
+      action,
+    } = this.#plan;
     const first = this.#send(one);
     const held = await this.#untilReached(first);
     if (held === null) this.release();
@@ -155,7 +158,9 @@ class Trial {
     second.then(() => (endedMs = Date.now())).catch(() => undefined);
     const mayRelease = (): boolean => {
       const { ms, isInStore } = gates.stallIn(setting.stores);
-      const jobsMs = held?.call.isJob ? this.#timing.jobsMs : 0;
+      // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
+      const awaitsJob = held?.call.isJob && this.#occurrences <= (action?.point.nth ?? 0) + 1;
+      const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const limitMs = isInStore ? LOCKED_MS : Date.now() >= endedMs + jobsMs ? QUIET_MS : STALLED_MS;
       return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
     };

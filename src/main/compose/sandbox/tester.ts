@@ -34,9 +34,9 @@ export type Context = {
 
 export class Tester {
   readonly #context: Context;
-  /** The wrong outcomes that are confirmed, and the writes whose unfinished jobs were waited for in vain. */
+  /** The wrong outcomes that are confirmed, and the checks whose unfinished jobs were waited for in vain. */
   readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
-  readonly #waitedFor = new Set<number>();
+  readonly #waitedFor = new Set<string>();
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
@@ -133,12 +133,13 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
+    const check = `${write} ${experiments.faultOf(plan)}`;
     let [wasWrong, lastMs] = [false, 0];
     const patience = (draft: Experiment): number => {
       const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
       const isKnown = (cause: Cause): boolean =>
         this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write));
-      const hasWaited = isRepeat || (causes.length > 0 ? causes.every(isKnown) : this.#waitedFor.has(write));
+      const hasWaited = isRepeat || (causes.length > 0 ? causes.every(isKnown) : this.#waitedFor.has(check));
       if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
@@ -147,7 +148,7 @@ export class Tester {
       return Math.max(lastMs, plan.action?.type === 'hold' ? this.#jobsMs(plan) : 0);
     };
     const experiment = this.#keep(await this.#try(plan, patience, this.#jobsMs(plan)));
-    if (!wasWrong && lastMs > jobsMs(normal)) this.#waitedFor.add(write);
+    if (!wasWrong && lastMs > jobsMs(normal)) this.#waitedFor.add(check);
     return experiment;
   }
 

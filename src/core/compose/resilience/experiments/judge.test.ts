@@ -145,6 +145,14 @@ describe('two requests at once', () => {
     expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)] })).toBe('race');
   });
 
+  test('have no race if one times out during the hold, and repeats its call', () => {
+    const insert = call('INSERT orders');
+    const notes = new Notes(WRITES).learn(0, { rows: [member(1)], calls: [insert] });
+    notes.run({ write: 0, sent: [0, 0] }, { rows: [member(1), member(2)], calls: [insert, insert] });
+    const atOnce = notes.run(HOLD, { rows: [1, 2, 3].map(member), calls: [insert, insert, insert] });
+    expect(notes.experiments.judge(atOnce).kind).toBe('repeated-write');
+  });
+
   function kindOfPair([a, b, ab, ba]: Seen[], atOnce: Seen) {
     const notes = new Notes(WRITES).learn(0, a as Seen).learn(1, b as Seen);
     for (const [index, sent] of [[1], [0, 1], [1, 0]].entries())

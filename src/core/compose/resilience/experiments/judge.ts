@@ -138,5 +138,11 @@ export function judgeRace(
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);
   const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
-  return { kind: isPossible && differences.length === 0 ? null : 'race', differences, remarks };
+  if (isPossible && differences.length === 0) return { kind: null, differences, remarks };
+  // A caller that times out during the hold, and sends its call again, needs no second request to store it twice.
+  const timesIn = ({ calls }: Experiment): number =>
+    calls.filter((call) => experiment.action && callKey(call) === callKey(experiment.action.point)).length;
+  const perRequest = Math.max(...normals.flatMap(({ repeats }) => repeats.map(timesIn)));
+  const isRetried = timesIn(experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
+  return { kind: isRetried ? 'repeated-write' : 'race', differences, remarks };
 }

@@ -131,7 +131,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
   const race = wrong.length === 0 ? 'both' : requests.length === 1 ? 'twice' : 'pair';
-  const variant = action?.type === 'hold' ? race : action?.type === 'delay' ? 'lost-work' : cause.kind;
+  const variant = action?.type === 'delay' ? 'lost-work' : cause.kind === 'race' ? race : cause.kind;
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
@@ -169,7 +169,7 @@ function remedyOf(
     if (requests.length > 1) return 'pair';
     return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';
   }
-  if (kind === 'repeated-write') return sent.length > 1 ? 'delivery' : 'retry';
+  if (kind === 'repeated-write') return sent.length > 1 && action?.type !== 'hold' ? 'delivery' : 'retry';
   if (normal.calls.some((call) => call.isJob && call.name === action?.point.name && call.from === action.point.from))
     return 'job';
   if (kind === 'false-success') return 'error';

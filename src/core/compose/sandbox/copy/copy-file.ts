@@ -112,7 +112,8 @@ export function buildFile(
   { name, labels }: Pick<CopyParts, 'name' | 'labels'>,
   tags: ReadonlyMap<string, string>,
 ): ComposeModel {
-  const services = mapValues(model.services, ({ profiles: _, ...service }, key): ServiceModel => {
+  const services = mapValues(model.services, (original, key): ServiceModel => {
+    const { profiles: _, ...service } = original;
     const [image, { tags: __, cache_to: ___, ...build }] = [tags.get(key), service.build ?? {}];
     return image === undefined
       ? service

@@ -110,7 +110,9 @@ describe('a running project', () => {
     const image = await docker('inspect', '--format', '{{.Config.Image}}', `${name}-app`);
     const serve = ['-e', 'http.createServer((_, response) => response.end("reached")).listen(80)'];
     const start = async (other: string, ...options: string[]): Promise<void> => {
-      onTestFinished(async () => void (await docker('rm', '--force', other)));
+      onTestFinished(async () => {
+        await docker('rm', '--force', other);
+      });
       await docker('run', '--detach', '--user', '0', '--name', other, ...options, image, ...serve);
     };
     await start(`${name}-mail`, '--network', `${name}-shared`);

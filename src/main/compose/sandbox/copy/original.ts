@@ -27,7 +27,9 @@ async function inOrder(
   const named = (name: string): OriginalContainer[] => containers.filter((one) => one.name === name);
   const outcomes = await outcomesOf(
     containers.map(({ name }) => name),
-    async (name) => void (await Promise.all(named(name).map(work))),
+    async (name) => {
+      await Promise.all(named(name).map(work));
+    },
     (name) => named(name).flatMap((one) => containers.flatMap((other) => (waitsFor(one, other) ? other.name : []))),
   );
   return outcomes
