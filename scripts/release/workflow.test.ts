@@ -20,10 +20,10 @@ test('actionlint accepts every workflow and rejects a broken one', async () => {
   expect(complaints(broken).map(({ kind }) => kind)).toEqual(['job-needs']);
 });
 
-test("the guide's job is valid, audits a write, and uses nothing that a fork lacks", async () => {
+test("the guide's job is valid, tests writes against a baseline, and uses nothing that a fork lacks", async () => {
   const [, job = ''] = /^```yaml\r?\n([^]*?)^```/m.exec(read('docs/resilience-ci.md')) ?? [];
   expect((await createLinter())(job, RELEASE).filter(({ kind }) => kind !== 'runner-label')).toEqual([]);
-  expect(job).toMatch(/--request 'POST .*\{value\}/);
+  expect(job).toMatch(/--sandbox --learn-from \S+\s+--baseline /);
   expect(job).not.toMatch(/\b(vars|secrets)\./);
 });
 
