@@ -32,8 +32,8 @@ export default defineConfig({
           'fault-watchdog': resolve(root, 'src/main/app/fault-watchdog.ts'),
           'generator-thread': resolve(root, 'src/main/shared/load/generator-thread.ts'),
         },
-        // The installed package has a size limit. Names stay, for stack traces.
-        output: { chunkFileNames: 'chunks/[name]-[hash].js', minify: { mangle: false } },
+        // The installed package has a size limit. The names of functions stay, for stack traces.
+        output: { chunkFileNames: 'chunks/[name]-[hash].js', minify: { mangle: { keepNames: true } } },
       },
     },
   },

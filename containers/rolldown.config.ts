@@ -56,8 +56,8 @@ export default defineConfig(
       file: `out/containers/${program}.mjs`,
       format: 'esm' as const,
       codeSplitting: false,
-      // V8 keeps the source in memory, and the installed package has a size limit. Names stay, for stack traces.
-      minify: { mangle: false },
+      // V8 keeps the source in memory, and the installed package has a size limit. Stack traces need the names of functions.
+      minify: { mangle: { keepNames: true } },
       // The database libraries are large. Their errors need the classes' names.
       ...(program === 'store-client' && { minify: true, keepNames: true }),
     },
