@@ -92,6 +92,7 @@ test('a Compose project is opened, broken, healed and closed with nothing left b
 
   await test.step('start and stop a resilience run', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
+    await page.getByText('The project itself', { exact: true }).click();
     await page.getByText('Paste a request instead').click();
     const requests = page.getByRole('textbox', { name: 'Requests to repeat' });
     const stop = page.getByRole('main').getByRole('button', { name: 'Stop the test' });

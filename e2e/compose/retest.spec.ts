@@ -74,6 +74,7 @@ test('a learned write is tested, fixed and retested @docker @resilience', async 
 
   await test.step('using the application fills in the map, and offers its write', async () => {
     await page.getByRole('link', { name: 'Resilience' }).click();
+    await page.getByText('The project itself', { exact: true }).click();
     await page.getByRole('button', { name: 'Learn requests' }).click();
     const site = await page.getByRole('link', { name: /^http:/ }).innerText();
     const form = { method: 'POST', body: new URLSearchParams({ name: 'Ada' }), headers: { accept: 'text/html' } };

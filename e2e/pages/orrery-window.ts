@@ -15,6 +15,7 @@ export const PAGE_NAMES = [
   'Latency',
   'Logs',
   'Load',
+  'Resilience',
   'Autoscaling',
   'Tasks',
   'Records',

@@ -8,7 +8,7 @@ test('every page passes the accessibility checks in both themes and has no missi
   window,
   shared: { api },
 }) => {
-  // Checks twelve pages in two themes each.
+  // Checks thirteen pages in two themes each.
   test.slow();
   const { page, calculator, record } = window;
   await api.put('axe', 'clean');

@@ -4,8 +4,8 @@ import { PAGE_NAMES } from '../pages/orrery-window.ts';
 
 const PAGES = {
   en: PAGE_NAMES.join(' '),
-  fr: 'Topologie Battements Latence Journaux Charge Autoscaling Tâches Données Météo Scénarios Cours Réglages',
-  es: 'Topología Latidos Latencia Logs Carga Escalado Tareas Registros Clima Escenarios Cursos Ajustes',
+  fr: 'Topologie Battements Latence Journaux Charge Résilience Autoscaling Tâches Données Météo Scénarios Cours Réglages',
+  es: 'Topología Latidos Latencia Logs Carga Resiliencia Escalado Tareas Registros Clima Escenarios Cursos Ajustes',
 };
 
 test('switching between English, French and Spanish applies at once and persists', async ({

@@ -75,6 +75,8 @@ test('the built-in cluster', async ({ own, openWindow }) => {
       const route = (await window.link(name).getAttribute('href')) ?? '';
       const file = route.slice('#/'.length);
       expect(guide, 'the guide shows every page').toContain(`](pages/${file}.jpg)`);
+      // Its screenshot shows a Compose project.
+      if (name === 'Resilience') continue;
       await window.open(name);
       // The doctor's checks and the record keys load asynchronously.
       await expect(page.getByText('Checking…')).toBeHidden();

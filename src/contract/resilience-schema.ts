@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { ErrorBody } from '#protocol/errors.ts';
 import { LEGACY_HEALTH_PATHS, type OfferedLink } from '#core/compose/workload/found-requests.ts';
 import { requestInputs } from '#core/compose/workload/request-schema.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { FAULT_NAMES } from '#core/compose/resilience/recording/events.ts';
 import { WRITE_FAULTS } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -83,6 +84,10 @@ export type ResilienceState = {
   failure: ErrorBody | null;
 };
 
+export type SavedRun = Required<Pick<ResilienceReport, 'project' | 'startedAtMs' | 'tookMs' | 'end'>> & {
+  headline: ResilienceMessage[];
+};
+
 export const resilienceMethods = {
   /**
    * Starts a resilience run, which injects faults on the open project's connections. Throws `conflict` if a run is
@@ -98,4 +103,8 @@ export const resilienceMethods = {
   'resilience.stop': call<null>()(nothing),
   /** Streams the state of the current or most recent resilience run, with its report; null if none has run yet. */
   'resilience.follow': stream<ResilienceState | null>()(nothing),
+  /** The saved runs of all projects, the newest first. */
+  'resilience.list': call<SavedRun[]>()(nothing),
+  /** The report of one run by itself; null if it is not saved. */
+  'resilience.read': call<ResilienceReport | null>()(z.strictObject({ startedAtMs: z.number().min(0) })),
 };

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { Client } from '#contract/contract.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { EMPTY_SNAPSHOT } from '#core/shared/state/cluster-snapshot.ts';
+import { cellOf, reportOf } from '#core/compose/resilience/result/example-report.testing.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { ResilienceService } from './resilience-service.ts';
 import type { ResilienceOptions } from './run-resilience.ts';
@@ -75,6 +76,19 @@ test('the last report survives a restart', async () => {
     report: REPORT,
     failure: null,
   });
+});
+
+test('a run is saved by itself, and so is the last one of a release that kept no list', async () => {
+  const cells = [cellOf('slow', { atMs: 500 }), cellOf('hung', { atMs: 1_500 })];
+  const stored = { ...reportOf(...cells), startedAtMs: 1_000, isMerged: true };
+  const { keeper, handlers, resolve } = keeperOf(SHOP, { 'resilience.report': stored });
+  await handlers['resilience.start'](START);
+  resolve({ ...reportOf(cellOf('refused', { atMs: 2_500 })), startedAtMs: 2_000 });
+  await keeper.close();
+  writeFileSync(path.join(folder, 'resilience-runs/3000.report.json'), '{"version":');
+  const runs = (await handlers['resilience.list'](undefined)).slice(0, 2);
+  const reports = await Promise.all(runs.map(({ startedAtMs }) => handlers['resilience.read']({ startedAtMs })));
+  expect(reports.map((report) => report?.rows[0]?.cells.map(({ fault }) => fault))).toEqual([['refused'], ['hung']]);
 });
 
 test('offered links outlast the next run, and are not stored', async () => {

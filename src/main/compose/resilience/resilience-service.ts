@@ -6,13 +6,16 @@ import type { ResilienceRun, ResilienceStart, ResilienceState } from '#contract/
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
 import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
+import { withoutEarlier } from '#core/compose/resilience/result/earlier-results.ts';
 import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { Latest } from '../../shared/latest.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
 import type { LearnedWorkload } from './learning-service.ts';
 import { RecordingFile } from './recording-file.ts';
 import { runResilience, type ResilienceOptions } from './run-resilience.ts';
+import { SavedRuns } from './saved-runs.ts';
 
 /** The setting that stores the last report. */
 const REPORT_SETTING = 'resilience.report';
@@ -26,6 +29,7 @@ export class ResilienceService {
   learned: () => LearnedWorkload | null = () => null;
   readonly #connect: () => Client;
   readonly #folder: string;
+  readonly #saved: SavedRuns;
   readonly #runReport: Run;
   readonly #state = new Latest<ResilienceState | null>(null);
   #restored: Promise<void> | null = null;
@@ -34,6 +38,7 @@ export class ResilienceService {
   /** `connect` returns a client for Orrery's API in this same process. */
   constructor(connect: () => Client, dataFolder: string, runReport: Run = runResilience) {
     this.#folder = path.join(dataFolder, 'resilience');
+    this.#saved = new SavedRuns(path.join(dataFolder, 'resilience-runs'));
     this.#connect = connect;
     this.#runReport = runReport;
   }
@@ -50,6 +55,8 @@ export class ResilienceService {
         return null;
       },
       'resilience.follow': (_, signal) => this.#follow(signal),
+      'resilience.list': () => (this.#restored ??= this.#restore()).then(() => this.#saved.list()),
+      'resilience.read': ({ startedAtMs }) => this.#saved.read(startedAtMs),
     };
   }
 
@@ -68,6 +75,8 @@ export class ResilienceService {
     const stored = settings[REPORT_SETTING] as StoredReport | undefined;
     if (stored?.version !== REPORT_VERSION || this.#state.value !== null) return;
     const { followsLinks = stored.services !== undefined, ...report } = stored;
+    // Earlier releases kept only this report.
+    if ((await this.#saved.read(report.startedAtMs)) === null) await this.#saved.add(withoutEarlier(report));
     this.#state.set({
       project: report.project,
       progress: null,
@@ -104,7 +113,7 @@ export class ResilienceService {
       failure: null,
     });
     const stop = new AbortController();
-    const done = this.#run(name, { ...start, learned }, stop.signal).finally(() => {
+    const done = this.#run(project, { ...start, learned }, stop.signal).finally(() => {
       this.#running = null;
     });
     this.#running = { stop, done };
@@ -113,7 +122,7 @@ export class ResilienceService {
 
   /** Runs the test, and publishes and stores its report. Never rejects: errors are published as `failure`. */
   async #run(
-    name: string,
+    { name, copy }: ProjectInfo,
     { update, ...start }: ResilienceStart & { learned: LearnedWorkload | null },
     signal: AbortSignal,
   ): Promise<void> {
@@ -140,10 +149,12 @@ export class ResilienceService {
           this.#update({ progress, run: { ...run, report: null } });
         },
       });
-      run.report = withFixes(previous, result);
+      // A run under traffic alone tests the copy too, and leaves the weak spots of its writes open.
+      run.report = withFixes(previous, { ...(copy && { sandbox: { faults: [], experiments: 0 } }), ...result });
       // A run that was stopped before its first verdict does not change the last report.
       if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
         const report = mergeReports(previous, run.report);
+        await this.#saved.add(run.report);
         ending = { report, mayHaveFollowedLinks: undefined };
         const value: StoredReport = { ...report, followsLinks: false };
         await client.call('settings.write', { name: REPORT_SETTING, value });

@@ -23,6 +23,7 @@ import { fireAndForget } from '../shared/event-handlers.ts';
 import { Suspicion } from '../cluster/heartbeats/Suspicion.tsx';
 import { QuickActions } from '../cluster/parts/QuickActions.tsx';
 import { ProjectBar, ProjectGone } from '../compose/project/ProjectBar.tsx';
+import { CopyBanner } from '../compose/resilience/copy/CopyBanner.tsx';
 import { OutsideDialog } from '../compose/resilience/OutsideDialog.tsx';
 import { WeakSpotBadge } from '../compose/resilience/WeakSpotBadge.tsx';
 import { Slots } from '../shared/parts/slots.ts';
@@ -67,6 +68,7 @@ function Frame() {
         <ConnectionBanner />
         <PlaybackBar />
         <RecorderBar />
+        <CopyBanner />
         <Boundary key={page} area="page">
           <PageBody page={page} />
         </Boundary>

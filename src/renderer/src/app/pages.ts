@@ -43,10 +43,10 @@ type PageRecord = {
   icon: Icon;
   Body: ComponentType;
   /**
-   * When the page is available: with Orrery's own cluster (`cluster`), with a Compose project (`project`), with either
-   * (`system`), or even when nothing is running (`window`).
+   * When the page is available: with Orrery's own cluster (`cluster`), also with a Compose project (`system`), or
+   * even when nothing is running (`window`).
    */
-  about: 'cluster' | 'project' | 'system' | 'window';
+  about: 'cluster' | 'system' | 'window';
   /** The heading under which the rail lists the page; null puts it at the bottom. */
   group: (typeof PAGE_GROUPS)[number] | null;
 };
@@ -63,7 +63,7 @@ export const PAGES = {
   latency: { name: 'page.latency', icon: IconChartLine, Body: LatencyPage, about: 'system', group: 'observe' },
   logs: { name: 'page.logs', icon: IconTerminal2, Body: LogsPage, about: 'system', group: 'observe' },
   load: { name: 'page.load', icon: IconGauge, Body: LoadPage, about: 'window', group: 'test' },
-  resilience: { name: 'page.resilience', icon: IconShieldHalf, Body: ResiliencePage, about: 'project', group: 'test' },
+  resilience: { name: 'page.resilience', icon: IconShieldHalf, Body: ResiliencePage, about: 'window', group: 'test' },
   elastic: { name: 'page.elastic', icon: IconArrowsHorizontal, Body: ElasticPage, about: 'cluster', group: 'test' },
   tasks: { name: 'page.tasks', icon: IconListCheck, Body: TasksPage, about: 'cluster', group: 'data' },
   records: { name: 'page.records', icon: IconDatabase, Body: RecordsPage, about: 'cluster', group: 'data' },
@@ -80,7 +80,7 @@ export const pageNamed = (name: string): PageName | undefined => NAMES.find((can
 
 /** Pages available for a Compose project or for a cluster. */
 export const pagesFor = (isProject: boolean): PageName[] =>
-  NAMES.filter((name) => PAGES[name].about !== (isProject ? 'cluster' : 'project'));
+  NAMES.filter((name) => !isProject || PAGES[name].about !== 'cluster');
 
 /** The current page; falls back to Topology if the requested one is unavailable. */
 export function usePage(): PageName {

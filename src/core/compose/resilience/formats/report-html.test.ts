@@ -12,7 +12,8 @@ test('the findings come before the checks, with their evidence and the command t
     'api has had no response for 33 s',
     '--faults hung',
     '<span class="fail">Weak spot',
-    '<span class="none">Fails (expected)',
+    '<span class="pass">Passed',
+    '<h2>Notes</h2><p>Not tested',
   ];
   const positions = parts.map((part) => html.indexOf(part));
   expect(positions).not.toContain(-1);

@@ -8,7 +8,10 @@ import { firstWrongWrite, totalsTable } from '../../diagrams/proof-layout.ts';
 import { proofSvg } from '../../diagrams/proof-svg.ts';
 import { sequenceInEnglish } from '../../../shared/sequence/texts.ts';
 import { weaknessSequence } from '../../diagrams/weakness-sequence.ts';
-import { raceLines } from '../races/proof-lines.ts';
+import { differenceRows } from '../experiments/difference-rows.ts';
+import { formatRoundedMs } from '../message.ts';
+import type { RaceProof } from '../races/proof.ts';
+import { raceSteps } from '../races/proof-lines.ts';
 import type { FaultName } from '../recording/events.ts';
 import { describeCell, type Cell, type CellState } from '../claims/cell.ts';
 import { edgeLabel, headlineOf, notesOf, unseenLines, untestedLines } from '../result/coverage.ts';
@@ -21,16 +24,18 @@ import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
 import { connectionFaultsOf, faultsOf, type ReportedWeakness, type ResilienceReport } from '../result/report.ts';
 import { englishText, joinMessages } from '../texts/texts.ts';
 
+const PASSED = { name: 'Passed', className: 'pass' };
 const STATES: Record<CellState, { name: string; className: string }> = {
-  fine: { name: 'OK', className: 'pass' },
-  slower: { name: 'Slower', className: 'none' },
-  broken: { name: 'Fails (expected)', className: 'none' },
+  fine: PASSED,
+  slower: PASSED,
+  broken: PASSED,
   weak: { name: 'Weak spot', className: 'fail' },
   unclear: { name: 'Inconclusive', className: 'inconclusive' },
 };
 
 const TIME = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' });
-const STYLE = '<style>td{vertical-align:top;overflow-wrap:anywhere}table{table-layout:fixed;margin:8px 0}</style>';
+const STYLE = `<style>td{vertical-align:top;overflow-wrap:anywhere}table{table-layout:fixed;margin:8px 0}
+dl{display:grid;grid-template-columns:48px minmax(0,1fr);gap:6px 16px}dt{color:var(--dim)}dd,dd>p,dd>table{margin:0}</style>`;
 
 /** `command` repeats the run. `comparison` holds the lines that compare it with a baseline. */
 export function reportHtml(report: ResilienceReport, command: string, comparison: readonly string[] = []): string {
@@ -51,7 +56,6 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
     `<p class="none">${TIME.format(startedAtMs)} UTC</p>`,
     `<p class="verdict ${tone}">${escapeText(headlineOf(report))}</p>`,
     ...[...new Set([...retestLines(report), ...comparison])].map(paragraph),
-    ...remarks,
     ...findings.map((group, index) => findingHtml(report, group, index + 1, command)),
     head === undefined
       ? ''
@@ -64,15 +68,17 @@ export function reportHtml(report: ResilienceReport, command: string, comparison
       matrix('Connection', connectionFaultsOf(rows), connections) +
         matrix('Service', faultsOf(services.find(({ isKilled }) => isKilled) ?? {}), callers),
     ),
+    remarks.length === 0 ? '' : section('Notes', remarks.join('')),
     responses.length === 0 ? '' : section('Requests', table(['Request', 'Status without a fault'], responses, false)),
   ]);
 }
 
 function findingHtml(report: ResilienceReport, finding: Finding, number: number, command: string): string {
-  const { title, weaknesses, isToReview } = finding;
-  const rows = findingRows(finding, { isVerbose: true }).flatMap(({ label, texts }) =>
-    texts.map((text, index) => paragraph(index === 0 ? `${label}: ${text}` : text)),
-  );
+  const { title, weaknesses, isToReview, writes } = finding;
+  const rows = findingRows(finding, { isVerbose: true }).map(({ label, texts }) => {
+    const content = label === 'Rows' && writes ? differencesHtml(writes) : texts.map(paragraph).join('');
+    return `<dt>${label}</dt><dd>${content}</dd>`;
+  });
   const evidence = weaknesses.map((weakness, index) => {
     const [content, summary] = [evidenceHtml(weakness), escapeText(`Evidence: ${englishText(weakness.said)}`)];
     return content === ''
@@ -82,13 +88,30 @@ function findingHtml(report: ResilienceReport, finding: Finding, number: number,
   const check = `<p>Check: <code>${escapeText(`${command} ${checkOptions(report, [finding])}`)}</code></p>`;
   return section(
     `${number}. ${englishText(title)}${isToReview ? ' (to review)' : ''}`,
-    [...rows, ...evidence, check].join(''),
+    [`<dl>${rows.join('')}</dl>`, ...evidence, check].join(''),
   );
+}
+
+function differencesHtml({ differences, runMs }: NonNullable<Finding['writes']>): string {
+  const rows = differenceRows(differences, runMs).map(({ subject, expected, seen }) => [
+    subject,
+    englishText(expected),
+    englishText(seen),
+  ]);
+  return table(['Table', 'Expected', 'Seen'], rows, false);
+}
+
+function raceHtml({ request, sides }: RaceProof): string {
+  const rows = raceSteps(sides).map(({ side, atMs, name, action }) => [
+    formatRoundedMs(atMs),
+    ...sides.map((_, column) => (column === side ? `${action} ${name}` : '')),
+  ]);
+  return table(['At', ...sides.map(({ mark }) => `${request} ${mark ?? ''}`)], rows, false);
 }
 
 function evidenceHtml(weakness: ReportedWeakness): string {
   const { proof, race } = weakness;
-  if (race) return `<pre>${escapeText(raceLines(race).join('\n'))}</pre>`;
+  if (race) return raceHtml(race);
   const sequence = weaknessSequence(weakness, sequenceInEnglish, englishText);
   const totals = proof && totalsTable(proof, sequenceInEnglish);
   return [

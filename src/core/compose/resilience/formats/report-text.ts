@@ -15,8 +15,9 @@ import { GAP } from './credentials.ts';
 import { checkOptions, findingRows, ignoreOffer, logTexts, type RowOptions } from './finding-rows.ts';
 import { WRITE_LEGEND, writeCheckLines, writeTable } from './write-table.ts';
 
-export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '~', broken: '✗', weak: '!', unclear: '?' };
-const LEGEND = '✓ fine  ~ slower  ✗ fails (expected)  ! weak spot  ? inconclusive';
+/** Requests may be slower, or fail cleanly, while a dependency is down. That is no weak spot. */
+export const SIGNS: Record<CellState, string> = { fine: '✓', slower: '✓', broken: '✓', weak: '!', unclear: '?' };
+const LEGEND = '✓ passed  ! weak spot  ? inconclusive';
 /** About one screen. */
 const FINDING_LINES_MAX = 50;
 

@@ -1,4 +1,4 @@
-/** The proof of a race as two columns of text. Pure. */
+/** The proof of a race as two columns. Pure. */
 import type { RaceProof, RaceSide } from './proof.ts';
 
 const columnOf = ({ calls, status, endMs }: RaceSide, title: string, height: number): string[] => [
@@ -9,6 +9,15 @@ const columnOf = ({ calls, status, endMs }: RaceSide, title: string, height: num
   }),
   `${String(endMs).padStart(9)} ms  → ${status ?? 'no response'}`,
 ];
+
+/** The calls and responses of both requests, in the order of time. */
+export const raceSteps = (sides: RaceProof['sides']) =>
+  sides
+    .flatMap(({ calls, status, endMs }, side) => [
+      ...calls.map(({ name, atMs, isWrite }) => ({ side, atMs, name, action: isWrite ? 'writes' : 'reads' }) as const),
+      { side, atMs: endMs, name: String(status ?? '–'), action: 'responds' } as const,
+    ])
+    .toSorted((a, b) => a.atMs - b.atMs);
 
 export function raceLines({ sides: [first, second] }: RaceProof): string[] {
   const height = Math.max(first.calls.length, second.calls.length);

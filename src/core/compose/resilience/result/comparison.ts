@@ -183,7 +183,8 @@ export function withFixes(previous: ResilienceReport | null, next: ResilienceRep
   const writes = withRetests(known, next.writes ?? []);
   return {
     ...next,
-    ...(next.sandbox && { writes, sandbox: { ...next.sandbox, earlier: stillOpen(known, writes) } }),
+    ...(next.writes && { writes }),
+    ...(next.sandbox && { sandbox: { ...next.sandbox, earlier: stillOpen(known, writes) } }),
     rows: next.rows.map((row) => ({ ...row, cells: mark(row, row.cells) })),
     services: (next.services ?? []).map((row) => ({ ...row, cells: mark(serviceSubject(row.service), row.cells) })),
   };
@@ -206,6 +207,8 @@ const mergeCells = (old: readonly Cell[], fresh: readonly Cell[], oldMs: number)
 /** The earlier warnings about the user's requests, except those about a request or a matter that `next` has checked again. */
 const keptWarnings = (previous: ResilienceReport, next: ResilienceReport): ResilienceMessage[] =>
   previous.notes.filter(({ text, values = {} }) => {
+    // The writes of an earlier run are still in the user's data.
+    if (text === 'resilience.audit.marks' || text === 'resilience.audit.writes') return previous.sandbox === undefined;
     if (!text.startsWith('resilience.preflight.') && text !== 'resilience.note.unreached') return false;
     return values['request'] === undefined
       ? !next.notes.some((note) => note.text === text)
@@ -220,7 +223,7 @@ export function mergeReports(previous: ResilienceReport | null, next: Resilience
   const isComplete =
     next.end === 'complete' &&
     (next.only ?? []).length === 0 &&
-    FAULT_NAMES.every((fault) => next.faults.includes(fault));
+    FAULT_NAMES.every((fault) => [...next.faults, ...(next.sandbox?.faults ?? [])].includes(fault));
   if (previous?.project !== next.project || isComplete) return next;
   const merge = <Row extends { cells: Cell[] }>(old: Row[], fresh: Row[], keyOf: (row: Row) => string): Row[] =>
     [...new Map([...old, ...fresh].map((row) => [keyOf(row), row])).values()].map((row) => {

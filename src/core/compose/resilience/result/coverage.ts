@@ -84,31 +84,31 @@ function writesTested({ writes, project }: ResilienceReport): ResilienceMessage[
 type TranslateMessage = (said: ResilienceMessage) => string;
 
 /** Counts the findings, as in "2 weak spots, 1 to review; 7 checks ran, 1 of them inconclusive; 8 left out". */
-export function headlineOf(report: ResilienceReport, translate: TranslateMessage = englishText): string {
+export const headlineOf = (report: ResilienceReport, translate: TranslateMessage = englishText): string =>
+  joinMessages(headlineParts(report), translate);
+
+export function headlineParts(report: ResilienceReport): ResilienceMessage[] {
   const { checks, judged, skipped } = coverageOf(report);
   const [causes, ran, planned] = [
     [...writeFindingsOf(report.writes), ...causesOf(report)],
     checksOf(report).length + writeChecksOf(report).length,
     checks - skipped,
   ];
-  if (judged === 0 && report.writes) return joinMessages(writesTested(report), translate);
-  if (judged === 0) return translate(message('resilience.summary.nothing', { checks: planned || checks }));
+  if (judged === 0 && report.writes) return writesTested(report);
+  if (judged === 0) return [message('resilience.summary.nothing', { checks: planned || checks })];
   const review = causes.filter(({ isToReview }) => isToReview).length;
   const count = causes.length - review;
-  return joinMessages(
-    [
-      message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
-      ...writesTested(report),
-      message('resilience.headline.ran', {
-        ran,
-        planned,
-        unfinished: planned - ran,
-        inconclusive: ran - judged,
-        skipped,
-      }),
-    ],
-    translate,
-  );
+  return [
+    message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
+    ...writesTested(report),
+    message('resilience.headline.ran', {
+      ran,
+      planned,
+      unfinished: planned - ran,
+      inconclusive: ran - judged,
+      skipped,
+    }),
+  ];
 }
 
 /** The start of `summary` in the JSON, which scripts may parse. It counts the entries of `weaknesses`. */

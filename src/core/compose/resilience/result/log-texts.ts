@@ -1,6 +1,7 @@
 import { valueIdsIn } from '../experiments/difference-rows.ts';
 import { valueKey } from '../experiments/write-row.ts';
 import { checksOf, type ResilienceReport } from './report.ts';
+import { knownWrites } from './write-retest.ts';
 
 /** Those of the `texts` to which the log lines and the rows of these reports refer. */
 export function logTextsOf(
@@ -14,7 +15,7 @@ export function logTextsOf(
       ...strips.flatMap(({ calls }) => calls.flatMap(({ log }) => log)),
     ]);
   const ofWrites = reports
-    .flatMap((report) => report?.writes ?? [])
+    .flatMap(knownWrites)
     .flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses))
     .flatMap(({ log, differences, runMs }) => [
       ...log.map(({ key }) => key),

@@ -13,8 +13,11 @@ export type ResilienceProgress = {
    * did not recover, or `restoring` the project at the end.
    */
   step: 'waiting' | 'watching' | 'restarting' | 'trying' | 'restoring';
-  /** The trial that started last, preferably one with frequent traffic; null before the first. */
-  trial: { fault: AnyFault; edge: string } | null;
+  /**
+   * The trial that started last, preferably one with frequent traffic; null before the first. In a sandbox's experiments,
+   * `edge` names the write, and `point` is where the fault is injected.
+   */
+  trial: { fault: AnyFault; edge: string; point?: ServiceEdge } | null;
   done: number;
   /** The number of planned checks, of which `done` have run. 0 until the first fault, and constant from then on. */
   of: number;

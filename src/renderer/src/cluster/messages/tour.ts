@@ -38,6 +38,11 @@ export const tour = {
     'Les messages passent à nouveau et le datanode revient. Chaque nœud vérifie ensuite qu’il ne reste rien de la panne.',
     'Los mensajes vuelven a pasar y el datanode se reincorpora. Después, cada nodo comprueba que no queda nada del fallo.',
   ],
+  'tour.resilience': [
+    'Next: test an application',
+    'Ensuite : tester une application',
+    'Siguiente: probar una aplicación',
+  ],
   'tour.over': [
     'All replicas are restored.',
     'Toutes les répliques sont restaurées.',

@@ -9,6 +9,7 @@ import { fireAndForget } from '../../shared/event-handlers.ts';
 import { usePlayback } from '../../shared/player/playback.ts';
 import { clusterStore, readyNodes, useEvents, useCluster } from '../../shared/stores/cluster-store.ts';
 import { edgeOf, useSampled } from '../../shared/stores/samples-store.ts';
+import { openPage } from '../../shared/stores/navigation-store.ts';
 import { clearSelection } from '../../shared/stores/selection-store.ts';
 import { savedStep, showStep, tourStore, useTour } from '../../shared/stores/tour-store.ts';
 import { showWhatHappened } from '../../shared/features/sequence/what-happened.ts';
@@ -163,6 +164,7 @@ function End() {
           {t('tour.what-happened', { node: killed })}
         </Button>
       )}
+      <Button onClick={() => (closeTour(), openPage('resilience'))}>{t('tour.resilience')}</Button>
       <Button onClick={closeTour}>{t('tour.finish')}</Button>
     </>
   );

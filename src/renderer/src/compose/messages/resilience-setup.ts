@@ -2,7 +2,12 @@
 import type { Messages } from '../../shared/messages/i18n.ts';
 
 export const resilienceSetup = {
-  'resilience.example': ['Find a double booking', 'Trouver une double réservation', 'Encontrar una reserva doble'],
+  'resilience.example.orders': ['Find a double payment', 'Trouver un double paiement', 'Encontrar un pago doble'],
+  'resilience.example.tickets': [
+    'Find a double booking',
+    'Trouver une double réservation',
+    'Encontrar una reserva doble',
+  ],
   'resilience.example-hint': ['in the example {name}', 'dans l’exemple {name}', 'en el ejemplo {name}'],
   'resilience.new': ['New test', 'Nouveau test', 'Nueva prueba'],
   'resilience.step.use': ['Use your application', 'Utilisez votre application', 'Use su aplicación'],

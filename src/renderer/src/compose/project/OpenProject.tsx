@@ -8,7 +8,7 @@ import { getClient, hasDesktop } from '../../shared/bridge.ts';
 import { callPanel, openProject } from '../../shared/actions.ts';
 import { useCluster } from '../../shared/stores/cluster-store.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
-import { EXAMPLE, openExampleTest } from '../resilience/setup/example.ts';
+import { EXAMPLE_TESTS, openExampleTest, type ExampleTest } from '../resilience/setup/example.ts';
 
 type OpenProjectProps = {
   /** Initial value of the path input. */
@@ -19,7 +19,7 @@ type OpenProjectProps = {
 /** Props of a button that looks like a link. */
 const LINK = { variant: 'subtle', px: 4 };
 
-type ExamplesProps = { isDisabled: boolean; onChoose(folder: string): void; onTest(): void };
+type ExamplesProps = { isDisabled: boolean; onChoose(folder: string): void; onTest(example: ExampleTest): void };
 
 function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
   const [names = [], setNames] = useState<string[]>();
@@ -29,14 +29,14 @@ function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
   if (names.length === 0) return null;
   return (
     <>
-      {names.includes(EXAMPLE) && (
-        <div className="row">
-          <Button disabled={isDisabled} onClick={onTest}>
-            {t('resilience.example')}
+      {EXAMPLE_TESTS.filter(({ name }) => names.includes(name)).map((example) => (
+        <div key={example.name} className="row">
+          <Button disabled={isDisabled} onClick={() => onTest(example)}>
+            {t(`resilience.example.${example.name}`)}
           </Button>
-          <span className="dim">{t('resilience.example-hint', { name: EXAMPLE })}</span>
+          <span className="dim">{t('resilience.example-hint', { name: example.name })}</span>
         </div>
-      )}
+      ))}
       <div className="row" role="group" aria-label={t('projects.examples')}>
         <span className="dim">{t('projects.examples')}</span>
         {names.map((name) => (
@@ -99,7 +99,11 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined }
           )}
         </div>
       </form>
-      <Examples isDisabled={busy} onChoose={(folder) => open({ path: folder })} onTest={() => begin(openExampleTest)} />
+      <Examples
+        isDisabled={busy}
+        onChoose={(folder) => open({ path: folder })}
+        onTest={(example) => begin(() => openExampleTest(example))}
+      />
       <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
     </>
   );

@@ -1,11 +1,11 @@
 /** Every check of a report: a table of connections and one of services, with a column per fault. A cell expands. */
-import { IconAlertTriangle, IconCircleCheck, IconCircleDashed, IconClockPlus, IconMinus } from 'virtual:icons';
 import { useState } from 'react';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import { SERVICE_FAULTS, type FaultName } from '#core/compose/resilience/recording/events.ts';
-import { describeCell, type Cell, type CellState } from '#core/compose/resilience/claims/cell.ts';
+import { describeCell, type Cell } from '#core/compose/resilience/claims/cell.ts';
 import { edgeLabel } from '#core/compose/resilience/result/coverage.ts';
+import { isEarlier } from '#core/compose/resilience/result/earlier-results.ts';
 import {
   connectionFaultsOf,
   describeOrigins,
@@ -14,26 +14,19 @@ import {
 } from '#core/compose/resilience/result/report.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { t, type MessageKey } from '../messages/i18n.ts';
-import type { Icon } from '../../shared/ui/drawn-icon.tsx';
 import table from '../../shared/ui/table.module.css';
 import { Age } from './Age.tsx';
+import { CellButton, NoResult } from './CellButton.tsx';
 import { CellEvidence } from './CellEvidence.tsx';
 import { translate } from './resilience-view.ts';
 import styles from './resilience.module.css';
 
-/** Only a weak spot has a warning's colour. */
-const STATE_ICONS: Record<CellState, { Sign: Icon; tone: string }> = {
-  fine: { Sign: IconCircleCheck, tone: 'ok' },
-  slower: { Sign: IconClockPlus, tone: 'dim' },
-  broken: { Sign: IconMinus, tone: 'dim' },
-  weak: { Sign: IconAlertTriangle, tone: 'error' },
-  unclear: { Sign: IconCircleDashed, tone: 'unknown' },
-};
-
 type Subject = { edge: ServiceEdge; cells: Cell[]; applying?: readonly FaultName[] | undefined; about?: string };
-type Props = { report: ResilienceReport; progress: ResilienceProgress | null };
+/** `isOutdated`: whether a later run has begun, so that every result is an earlier one. */
+type Props = { report: ResilienceReport; progress: ResilienceProgress | null; isOutdated: boolean };
 
-export function Matrix({ report, progress }: Props) {
+export function Matrix(run: Props) {
+  const { report } = run;
   const connections = report.rows.map((row) => ({
     edge: row,
     cells: row.cells,
@@ -46,7 +39,6 @@ export function Matrix({ report, progress }: Props) {
     applying: faultsOf(row),
   }));
   const serviceFaults = SERVICE_FAULTS.filter((fault) => services.some(({ applying }) => applying.includes(fault)));
-  const run = { report, progress };
   return (
     <>
       <Checks
@@ -89,7 +81,7 @@ function Checks({ title, subjects, ...shared }: TableProps & { title: string; su
   );
 }
 
-function Row({ subject, faults, report, progress }: TableProps & { subject: Subject }) {
+function Row({ subject, faults, report, progress, isOutdated }: TableProps & { subject: Subject }) {
   const { edge, cells, applying = faults, about } = subject;
   const [openFault, setOpenFault] = useState<FaultName | null>(null);
   const openCell = cells.find(({ fault }) => fault === openFault);
@@ -108,11 +100,15 @@ function Row({ subject, faults, report, progress }: TableProps & { subject: Subj
           return (
             <td key={fault} data-selected={isOpen}>
               {cell !== undefined && pending !== 'resilience.testing' ? (
-                <CellButton cell={cell} isOpen={isOpen} onClick={() => setOpenFault(isOpen ? null : fault)} />
+                <CellButton
+                  state={cell.state}
+                  said={describeCell(cell).map(translate)}
+                  isEarlier={isOutdated || isEarlier(report, cell)}
+                  isOpen={isOpen}
+                  onClick={() => setOpenFault(isOpen ? null : fault)}
+                />
               ) : (
-                <span className={`${pending === 'resilience.testing' ? 'dotted' : 'dim'} ${styles['untested']}`}>
-                  {t(pending)}
-                </span>
+                <NoResult text={pending} />
               )}
             </td>
           );
@@ -138,19 +134,4 @@ function pendingState(progress: ResilienceProgress | null, edge: ServiceEdge, fa
   const subjects = [...rows, ...services.map(({ service }) => serviceSubject(service))];
   const isQueued = faults.includes(fault) && subjects.some((subject) => isOnEdge(subject, edge));
   return isQueued ? 'resilience.queued' : 'resilience.not-tested';
-}
-
-function CellButton({ cell, isOpen, onClick }: { cell: Cell; isOpen: boolean; onClick(): void }) {
-  const { Sign, tone } = STATE_ICONS[cell.state];
-  const said = describeCell(cell).map(translate);
-  return (
-    <button type="button" className={styles['cell']} aria-expanded={isOpen} title={said.join('\n')} onClick={onClick}>
-      <span className="outcome" data-tone={tone}>
-        <Sign size={16} />
-      </span>
-      <span>
-        {t(`resilience.state.${cell.state}`)} <span className={styles['detail']}>{said[0]}</span>
-      </span>
-    </button>
-  );
 }

@@ -1,48 +1,40 @@
 /**
- * Resilience page of the open project: the steps to a test, its findings, and every check. A second tab tests failover, if the
- * project has a replicated store.
+ * Resilience page: the steps to a test of the open project, and its results. Further tabs list the saved runs, and test
+ * failover if the project has a replicated store.
  */
-import { Button, Menu, Progress, SegmentedControl } from '@mantine/core';
-import { useFileDialog } from '@mantine/hooks';
+import { Button, SegmentedControl } from '@mantine/core';
 import { useEffect } from 'react';
 import { IconChevronDown, IconChevronUp } from 'virtual:icons';
 import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
-import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
-import { mergeReports } from '#core/compose/resilience/result/comparison.ts';
 import { connectionKey, edgeText } from '#core/compose/resilience/edge.ts';
 import { unreachedIn } from '#core/compose/resilience/result/discovery-notes.ts';
-import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
-import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
-import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { formatElapsed } from '#core/shared/format.ts';
-import { withErrorNotice } from '../../shared/actions.ts';
-import { StopTest } from '../../shared/parts/RunningTest.tsx';
 import { t } from '../messages/i18n.ts';
-import { fireAndForget } from '../../shared/event-handlers.ts';
-import { saveFile } from '../../shared/save-file.ts';
-import { useCluster } from '../../shared/stores/cluster-store.ts';
-import { Page } from '../../shared/ui/layout.tsx';
+import { useCluster, useLoaded } from '../../shared/stores/cluster-store.ts';
+import { EmptyState, Page } from '../../shared/ui/layout.tsx';
 import { FailoverTab, useHasFailover } from '../failover/FailoverTab.tsx';
-import { Findings } from './findings/Findings.tsx';
+import { OpenProject } from '../project/OpenProject.tsx';
+import { followWrites, isSwitching, useCopy } from './copy/copy-store.ts';
+import { CopyOutcome, CopyProgress } from './copy/CopyStatus.tsx';
 import { followLearning } from './learning-store.ts';
-import { Matrix } from './Matrix.tsx';
 import { Preflight } from './Preflight.tsx';
-import {
-  compareWith,
-  followResilience,
-  setSetupOpen,
-  setTab,
-  useProjectState,
-  useResilience,
-} from './resilience-store.ts';
+import { followResilience, setSetupOpen, setTab, useProjectState, useResilience } from './resilience-store.ts';
 import { isAboutRequests, translate } from './resilience-view.ts';
+import { Results } from './Results.tsx';
+import { Running } from './Running.tsx';
+import { RunsTab } from './runs/RunsTab.tsx';
 import { LoginRequest } from './setup/LearnedRequests.tsx';
 import { Setup } from './setup/Setup.tsx';
 import styles from './resilience.module.css';
 
+const TABS = { test: TestTab, runs: RunsTab, failover: FailoverTab };
+
 export function ResiliencePage() {
+  useEffect(followResilience, []);
+  useEffect(followLearning, []);
+  useEffect(followWrites, []);
   const hasFailover = useHasFailover();
-  const tab = useResilience((resilience) => resilience.tab);
+  const tab = useResilience((state) => (state.tab === 'failover' && !hasFailover ? 'test' : state.tab));
+  const Tab = TABS[tab];
   const tabs = (
     <SegmentedControl
       className="push"
@@ -50,36 +42,46 @@ export function ResiliencePage() {
       value={tab}
       onChange={setTab}
       data={[
-        { value: 'connections', label: t('resilience.tab-connections') },
-        { value: 'failover', label: t('resilience.tab-failover') },
+        { value: 'test', label: t('resilience.tab-test') },
+        { value: 'runs', label: t('load.runs') },
+        ...(hasFailover ? [{ value: 'failover' as const, label: t('resilience.tab-failover') }] : []),
       ]}
     />
   );
   return (
-    <Page title={t('page.resilience')} text={t('resilience.text')} aside={hasFailover && tabs}>
-      {hasFailover && tab === 'failover' ? <FailoverTab /> : <ConnectionsTab />}
+    <Page title={t('page.resilience')} text={t('resilience.text')} aside={tabs}>
+      <Tab />
     </Page>
   );
 }
 
-function ConnectionsTab() {
-  useEffect(followResilience, []);
-  useEffect(followLearning, []);
-  const project = useCluster((snapshot) => snapshot.project?.name ?? '');
+function TestTab() {
+  const project = useCluster(({ phase, project: open }) => (phase === 'stopped' ? undefined : open?.name));
+  const [isLoaded, isBusy] = [useLoaded(), useCopy(isSwitching)];
+  if (isBusy) return <CopyProgress />;
+  return (
+    <>
+      <CopyOutcome />
+      {project !== undefined && <ProjectTest project={project} />}
+      {project === undefined && isLoaded && (
+        <EmptyState title={t('resilience.no-project')} text={t('resilience.no-project-text')}>
+          <div className={`stack ${styles['open']}`}>
+            <OpenProject />
+          </div>
+        </EmptyState>
+      )}
+    </>
+  );
+}
+
+function ProjectTest({ project }: { project: string }) {
   const isSetupOpen = useResilience((resilience) => resilience.isSetupOpen);
   const { checks, notes, warnings, unreached } = useRequestResults();
   const state = useProjectState();
   const { progress = null, report = null, failure = null } = state ?? {};
-  const checked = progress?.report ? mergeReports(report, progress.report) : report;
   return (
     <>
       {progress !== null && <Running progress={progress} />}
-      {progress?.waits?.map(({ overdue, waitsFor }) => (
-        <p key={translate(overdue ?? waitsFor)} className="dotted" data-tone="dim" role="status">
-          {overdue !== null && `${translate(overdue)}; `}
-          {translate(waitsFor)}
-        </p>
-      ))}
       {progress === null && report !== null && (
         <div className="row">
           <Button
@@ -89,7 +91,6 @@ function ConnectionsTab() {
           >
             {t('resilience.new')}
           </Button>
-          <BaselineMenu report={report} />
         </div>
       )}
       <LoginRequest />
@@ -119,8 +120,7 @@ function ConnectionsTab() {
           </span>
         </p>
       ))}
-      {state !== null && <Findings state={state} />}
-      {checked !== null && <Matrix report={checked} progress={progress} />}
+      {state !== null && <Results state={state} isLive />}
       {checks.length > 0 && (
         <div className="section">
           <Preflight checks={checks} notes={notes} />
@@ -146,53 +146,4 @@ function useRequestResults() {
     warnings: notes.filter((note) => (unfinished === null ? isAboutRequests(note) : !isAuditScope(note))),
     unreached: unfinished === null && report !== null ? unreachedIn(report).join(', ') : '',
   };
-}
-
-function BaselineMenu({ report }: { report: ResilienceReport }) {
-  // Checks that are missing from a baseline could later get worse unnoticed.
-  const isComplete = outcomeOf(report, null) === 'done';
-  const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
-  const dialog = useFileDialog({
-    accept: '.json,application/json',
-    multiple: false,
-    resetOnOpen: true,
-    onChange: (files) => fireAndForget(withErrorNotice(() => compareWith(files?.[0] ?? null))),
-  });
-  return (
-    <Menu position="bottom-end">
-      <Menu.Target>
-        <Button variant="subtle" className="push">
-          {t('resilience.baseline')}
-        </Button>
-      </Menu.Target>
-      <Menu.Dropdown>
-        <Menu.Item
-          title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
-          disabled={!isComplete}
-          onClick={save}
-        >
-          {t('resilience.save-baseline')}
-        </Menu.Item>
-        <Menu.Item onClick={dialog.open}>{t('resilience.compare')}</Menu.Item>
-      </Menu.Dropdown>
-    </Menu>
-  );
-}
-
-/** Progress bar and Stop button. */
-function Running({ progress: { step, done, of, leftMs } }: { progress: ResilienceProgress }) {
-  return (
-    <div className="row">
-      <StopTest test="resilience" />
-      <Progress
-        className={styles['progress'] ?? ''}
-        aria-label={t('page.resilience')}
-        value={of === 0 ? 0 : (100 * done) / of}
-      />
-      <span role="status">
-        {step === 'trying' ? t('resilience.checks-done', { done, of }) : t(`resilience.${step}`)}
-      </span>
-      {of > 0 && <span className="dim">{t('resilience.left', { time: formatElapsed(leftMs) })}</span>}
-    </div>
-  );
 }

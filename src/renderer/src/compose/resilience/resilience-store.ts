@@ -8,7 +8,7 @@ import { checkRequestFileSize, parseHar, type HarRequests } from '#core/compose/
 import { parseRequests } from '#core/compose/workload/parse-requests.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { decodeText, detectEncoding } from '#core/shared/input/file-encoding.ts';
-import { checkBaselineSize, readBaseline, type Baseline } from '#core/compose/resilience/baseline/baseline.ts';
+import type { Finding } from '#core/compose/resilience/result/finding.ts';
 import { gapOfRate } from '#core/compose/resilience/planning/request-rate.ts';
 import type { ResilienceProgress } from '#core/compose/resilience/runner/progress.ts';
 import type { ReportedWeakness, ResilienceReport } from '#core/compose/resilience/result/report.ts';
@@ -18,15 +18,16 @@ import { t } from '../messages/i18n.ts';
 import { clusterStore, useCluster } from '../../shared/stores/cluster-store.ts';
 import { addFeed, keepReading } from '../../shared/stores/feeds.ts';
 import { ignoredIn, readsProblem, usedReads, writesIn } from './audit-view.ts';
+import { hasCopy, isSwitching, prepareCopy, seenWrites } from './copy/copy-store.ts';
 import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
-import { retestKey, retestOf, type Checks } from './retest.ts';
+import { fixKeys, retestOf, writeRetestOf, type Checks } from './retest.ts';
 
 export type InputName = 'requests' | 'reads' | 'ignored' | 'expect' | 'rate';
 type ByInput = Partial<Record<InputName, string | undefined>>;
 
 type Resilience = {
-  tab: 'connections' | 'failover';
+  tab: 'test' | 'runs' | 'failover';
   state: ResilienceState | null;
   /**
    * The latest progress update, kept after the run ends. A failed run has no report, so its request results and
@@ -43,8 +44,10 @@ type Resilience = {
   areOptionsOpen: boolean;
   /** The keys of the weak spots that the last run retested. */
   retested: readonly string[];
-  /** A previously saved report that the current report is compared with. */
-  baseline: { file: string; content: Baseline } | null;
+  /** Whether the next test runs on a copy. While one is open, it always does. */
+  isOnCopy: boolean;
+  /** The requests that the user must repeat on a copy before a retest. */
+  lacking: readonly string[];
 };
 
 const UNTOUCHED = {
@@ -55,14 +58,15 @@ const UNTOUCHED = {
   isPasting: false,
   areOptionsOpen: false,
   retested: [],
-  baseline: null,
+  isOnCopy: true,
+  lacking: [],
 };
 
-const store = createStore<Resilience>(() => ({ tab: 'connections', state: null, lastProgress: null, ...UNTOUCHED }));
+const store = createStore<Resilience>(() => ({ tab: 'test', state: null, lastProgress: null, ...UNTOUCHED }));
 
 // Consent to a write holds for one project. The next may well have a service of the same name.
 clusterStore.subscribe(({ snapshot }, { snapshot: { project: before } }) => {
-  if (before !== null && before.name !== snapshot.project?.name) store.setState(UNTOUCHED);
+  if (before !== null && before.name !== snapshot.project?.name && !isSwitching()) store.setState(UNTOUCHED);
 });
 
 export const useResilience = <T>(select: (state: Resilience) => T): T => useStore(store, select);
@@ -126,6 +130,8 @@ export const setTab = (tab: Resilience['tab']): void => store.setState({ tab });
 
 export const setSetupOpen = (isSetupOpen: boolean): void => store.setState({ isSetupOpen });
 
+export const setOnCopy = (isOnCopy: boolean): void => store.setState({ isOnCopy });
+
 export const setPasting = (isPasting: boolean): void => store.setState({ isPasting });
 
 /** The reads are checked against the requests, so their error goes too. */
@@ -136,7 +142,8 @@ export const setInput = (name: InputName, text: string): void =>
   }));
 
 /** Shows the steps with these inputs, and no others. */
-export const prepareTest = (inputs: ByInput): void => store.setState({ ...UNTOUCHED, inputs, isSetupOpen: true });
+export const prepareTest = (inputs: ByInput, isOnCopy: boolean): void =>
+  store.setState({ ...UNTOUCHED, inputs, isOnCopy, tab: 'test', isSetupOpen: true });
 
 /** What each input adds to a run. A parser throws if its text is invalid. */
 const PARSERS: Record<InputName, (text: string) => Partial<ResilienceStart>> = {
@@ -191,14 +198,17 @@ export async function openHar(file: File | null): Promise<void> {
 
 export const closeHar = (): void => store.setState({ har: null });
 
-/** Starts a run with the user's requests. `retested` are the keys of the weak spots whose fix it is to confirm. */
+/**
+ * Applies the user's edits, and starts a run with the user's requests. `retested` are the keys of the weak spots whose
+ * fix it is to confirm.
+ */
 export async function startResilience(checks: Checks, retested: readonly string[] = []): Promise<void> {
   const start: InputOf<'resilience.start'> = {
     ...checks,
     requests: [],
     usesLearned: true,
     outside: 'ask',
-    update: retested.length > 0,
+    update: clusterStore.getState().snapshot.project?.folder !== null,
   };
   for (const name of Object.keys(PARSERS) as InputName[]) {
     const options = checkInput(name);
@@ -206,12 +216,28 @@ export async function startResilience(checks: Checks, retested: readonly string[
     Object.assign(start, options);
   }
   store.setState({ retested: [], errors: {} });
+  if (checks.sandbox && !(await (hasCopy() ? callPanel('learning.end', undefined) : prepareCopy()))) return;
   const started = await callPanel('resilience.start', start);
-  if (started !== undefined) store.setState({ retested, isSetupOpen: false });
+  if (started !== undefined) store.setState({ retested, lacking: [], isSetupOpen: false });
 }
 
-/** Applies the user's changes, and repeats the checks that showed the weak spots. */
-export async function retest(report: ResilienceReport, weaknesses: readonly ReportedWeakness[]): Promise<void> {
+/** Applies the user's edits, and repeats the checks that showed the finding. */
+export async function retest(report: ResilienceReport, finding: Finding): Promise<void> {
+  const { writes, weaknesses } = finding;
+  // What was found on a copy is never retested on the user's own data without a new choice.
+  const needsCopy = writes !== undefined || report.sandbox !== undefined;
+  const learned = seenWrites().map(({ label }) => label);
+  const hasPasted = writesIn(requestsText(store.getState())).length > 0;
+  const requests = writes?.requests ?? report.requests?.map(({ request }) => request) ?? [];
+  const isKnown = writes === undefined || hasPasted || requests.every((request) => learned.includes(request));
+  if (needsCopy && !(hasCopy() && isKnown))
+    store.setState({ isOnCopy: true, isSetupOpen: true, lacking: hasPasted ? [] : requests });
+  else if (writes) await startResilience(writeRetestOf(writes, learned), fixKeys(finding));
+  else if (hasRequestsOf(report, weaknesses)) await startResilience(retestOf(report, weaknesses), fixKeys(finding));
+}
+
+/** Asks for the requests that a retest under traffic lacks. */
+function hasRequestsOf(report: ResilienceReport, weaknesses: readonly ReportedWeakness[]): boolean {
   const {
     inputs: { requests, reads },
     har,
@@ -225,12 +251,6 @@ export async function retest(report: ResilienceReport, weaknesses: readonly Repo
   const lacksReads = isAudited && usedReads(report) && !reads?.trim() && !hasLearnedWrite();
   if (lacksRequests) reject('requests', t('resilience.requests-again'));
   if (lacksReads) reject('reads', t('resilience.reads-again'));
-  if (!lacksRequests && !lacksReads) await startResilience(retestOf(report, weaknesses), weaknesses.map(retestKey));
-}
-
-export async function compareWith(file: File | null): Promise<void> {
-  if (file === null) return;
-  checkBaselineSize(file.size, file.name);
-  const content = readBaseline(new Uint8Array(await file.arrayBuffer()), file.name);
-  store.setState({ baseline: { file: file.name, content } });
+  if (lacksRequests || lacksReads) setOnCopy(false);
+  return !lacksRequests && !lacksReads;
 }

@@ -2,7 +2,10 @@
 import type { ResilienceRun, ResilienceStart } from '#contract/resilience-schema.ts';
 import { connectionKey, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { raceKey } from '#core/compose/resilience/claims/race.ts';
-import type { Cell, Weakness } from '#core/compose/resilience/claims/cell.ts';
+import type { Weakness } from '#core/compose/resilience/claims/cell.ts';
+import type { AnyFault } from '#core/compose/resilience/recording/events.ts';
+import type { Finding } from '#core/compose/resilience/result/finding.ts';
+import { retestedWrites } from '#core/compose/resilience/result/write-retest.ts';
 import {
   checksShowing,
   checksToRepeat,
@@ -15,10 +18,33 @@ import { reportLines, type ProjectChanges } from '#core/shared/services/project-
 import { t } from '../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
 
-export type Checks = Pick<ResilienceStart, 'faults' | 'only'>;
+export type Checks = Pick<ResilienceStart, 'faults' | 'only' | 'sandbox'>;
 
 /** Identifies a weak spot across runs. One check can hold the races of several writes. */
-export const retestKey = (weakness: Weakness & WeakSpot): string => raceKey(weakness) ?? weakSpotKey(weakness);
+const retestKey = (weakness: Weakness & WeakSpot): string => raceKey(weakness) ?? weakSpotKey(weakness);
+
+const writeKey = (request: string, fault: AnyFault): string => `${request} ${fault}`;
+
+/** Identifies the weak spots of a finding across runs. */
+export const retestKeys = ({ key, weaknesses, writes }: Finding): string[] =>
+  writes?.requests.map((request) => `${key} ${request}`) ?? weaknesses.map(retestKey);
+
+/** The keys of what a retest of this finding can show to be fixed. */
+export const fixKeys = (finding: Finding): string[] => [
+  ...retestKeys(finding),
+  ...(finding.writes?.requests.flatMap((one) => finding.writes?.faults.map((fault) => writeKey(one, fault)) ?? []) ??
+    []),
+];
+
+/** `learned` are the labels of the copy's writes. Pasted ones are always sent, and no pattern names them. */
+export function writeRetestOf(
+  { requests, faults }: NonNullable<Finding['writes']>,
+  learned: readonly string[],
+): Checks {
+  // The number that tells equal labels apart is no part of a pattern.
+  const writes = requests.filter((one) => learned.includes(one)).map((one) => one.replace(/ \(\d+\)$/, ''));
+  return { faults: [], only: [], sandbox: { faults, writes: [...new Set(writes)] } };
+}
 
 /** Selects every check that showed a finding, because it is fixed only when none of them does, and what led to them. */
 export function retestOf(report: ResilienceReport, weakSpots: readonly WeakSpot[]): Checks {
@@ -49,7 +75,28 @@ export function describeRetest(
     : t('resilience.retest.unclear', { reason: translate(doubt.reason) });
 }
 
-export type FixedSpot = { key: string; edge: ServiceEdge; cell: Cell; sentence: string };
+/** Why a finding of a sandbox is still open after `run` has retested it. */
+export function describeWriteRetest(
+  run: ResilienceRun | undefined,
+  { requests, faults }: NonNullable<Finding['writes']>,
+): string {
+  const rows = run?.report?.writes?.filter(({ request }) => requests.includes(request)) ?? [];
+  const cells = rows.flatMap((row) => row.cells.filter(({ fault }) => faults.includes(fault)));
+  if (cells.some(({ state }) => state === 'weak')) return t('resilience.retest.fails');
+  const { reason } = [...cells.flatMap(({ retested = [] }) => retested), ...rows].find((one) => one.reason) ?? {};
+  return reason ? t('resilience.retest.unclear', { reason: translate(reason) }) : t('resilience.retest.missed');
+}
+
+export type FixedSpot = { key: string; edge: ServiceEdge; fault: AnyFault; atMs: number | undefined; sentence: string };
+
+const fixedWrites = ({ writes, startedAtMs, tookMs }: ResilienceReport): FixedSpot[] =>
+  retestedWrites(writes).fixed.map(({ edge, fault, was, now }) => ({
+    key: writeKey(edge.from, fault),
+    edge,
+    fault,
+    atMs: startedAtMs + tookMs,
+    sentence: t('resilience.fixed-plain', { was: translate(was), now: translate(now) }),
+  }));
 
 /** The weak spots that are gone, newest first. One that another check still shows is not fixed. */
 export function fixedIn(report: ResilienceReport): FixedSpot[] {
@@ -67,8 +114,8 @@ export function fixedIn(report: ResilienceReport): FixedSpot[] {
         fix.now.text === 'resilience.said.gives-up'
           ? t('resilience.fixed', { from: edge.from, ...values })
           : t('resilience.fixed-plain', values);
-      return { key, edge, cell, sentence };
+      return { key, edge, fault: cell.fault, atMs: cell.atMs, sentence };
     }),
   );
-  return fixed.toSorted((a, b) => (b.cell.atMs ?? 0) - (a.cell.atMs ?? 0));
+  return [...fixedWrites(report), ...fixed].toSorted((a, b) => (b.atMs ?? 0) - (a.atMs ?? 0));
 }

@@ -16,27 +16,29 @@ import { Age } from '../Age.tsx';
 import { Field, Fields } from '../Field.tsx';
 import { retest, useResilience } from '../resilience-store.ts';
 import { translate } from '../resilience-view.ts';
-import { describeChanges, describeRetest, retestKey } from '../retest.ts';
+import { describeChanges, describeRetest, describeWriteRetest, retestKeys } from '../retest.ts';
+import { Differences } from '../writes/Differences.tsx';
 import { CallStrip, describeCut } from './CallStrip.tsx';
 import { Evidence, hasEvidence } from './Evidence.tsx';
 import styles from './findings.module.css';
 
-/** A finding to review has no `number`, and is one line until it is opened. */
-type Props = { finding: Finding; report: ResilienceReport; state: ResilienceState; number?: number; isOpen?: boolean };
+type Subject = { finding: Finding; report: ResilienceReport; state: ResilienceState };
+/** A finding to review, or of an earlier run, has no `number`, and is one line until it is opened. */
+type Props = Subject & { isLive: boolean; number?: number; isOpen?: boolean; isEarlier?: boolean };
 /** A call in one of the finding's strips, by position, because each update of a report replaces its objects. */
 type Cut = { strip: number; call: number };
 
-export function FindingView({ finding, report, state: { progress, run }, number, isOpen = false }: Props) {
-  const { title, seen, weaknesses, strips, isToReview } = finding;
+export function FindingView({ finding, report, state, isLive, number, isOpen = false, isEarlier = false }: Props) {
+  const { title, seen, weaknesses, strips, writes } = finding;
+  const isBrief = finding.isToReview || isEarlier;
   const [shown, setShown] = useState<Cut | 'evidence' | null>(isOpen ? 'evidence' : null);
-  const isRetested = useResilience(({ retested }) => weaknesses.some((one) => retested.includes(retestKey(one))));
   const check = checksOf(report).find(({ edge, cell }) =>
     weaknesses.some((one) => isOnEdge(one.edge, edge) && one.fault === cell.fault),
   );
-  const [cut, texts] = [shown === 'evidence' ? null : shown, run?.outputs ?? {}];
+  const [cut, texts] = [shown === 'evidence' ? null : shown, state.run?.outputs ?? {}];
   const strip = cut && strips[cut.strip];
   const call = cut && strip?.calls[cut.call];
-  const isLine = isToReview && shown === null;
+  const isLine = isBrief && shown === null;
   return (
     <section className={styles['finding']} aria-label={translate(title)}>
       <header>
@@ -45,15 +47,15 @@ export function FindingView({ finding, report, state: { progress, run }, number,
             <strong>{translate(title)}</strong> <span className="dim">{joinMessages(seen, translate)}.</span>
           </p>
         ) : (
-          <h3 className="outcome" data-tone={isToReview ? undefined : 'error'}>
+          <h3 className="outcome" data-tone={isBrief ? undefined : 'error'}>
             {number && `${number}. `}
             {translate(title)}
           </h3>
         )}
         <span className="dim small">
-          <Age atMs={check?.cell.atMs ?? report.startedAtMs} />
+          <Age atMs={check?.cell.atMs ?? writes?.runMs ?? report.startedAtMs} />
         </span>
-        {(isToReview || weaknesses.some(hasEvidence)) && (
+        {(isBrief || weaknesses.some(hasEvidence)) && (
           <Button
             variant="subtle"
             aria-expanded={shown === 'evidence'}
@@ -62,22 +64,17 @@ export function FindingView({ finding, report, state: { progress, run }, number,
             {t('resilience.evidence')}
           </Button>
         )}
-        <Button
-          title={t('resilience.retest-hint')}
-          disabled={progress !== null}
-          onClick={onSingleClick(() => retest(report, weaknesses))}
-        >
-          {t('resilience.retest')}
-        </Button>
+        {isLive && (
+          <Button
+            title={t('resilience.retest-hint')}
+            disabled={state.progress !== null}
+            onClick={onSingleClick(() => retest(report, finding))}
+          >
+            {t('resilience.retest')}
+          </Button>
+        )}
       </header>
-      {isRetested && (
-        <p role="status" className="dotted" data-tone={progress === null ? 'error' : 'asked'}>
-          <strong>
-            {progress === null ? describeRetest(report, run, weaknesses) : t('resilience.retest.running')}
-          </strong>{' '}
-          {describeChanges(run?.changes)}
-        </p>
-      )}
+      {isLive && <RetestStatus {...{ finding, report, state }} />}
       {!isLine && <Facts finding={finding} texts={texts} cut={cut} onCut={setShown} />}
       {strip && call && (
         <SequenceDiagram sequence={cutSequence(strip, call, describeCut(call), texts, t)} layoutWidthMax={2_000} />
@@ -87,15 +84,32 @@ export function FindingView({ finding, report, state: { progress, run }, number,
   );
 }
 
+function RetestStatus({ finding, report, state: { progress, run } }: Subject) {
+  const isRetested = useResilience(({ retested }) => retestKeys(finding).some((key) => retested.includes(key)));
+  if (!isRetested) return null;
+  const { writes, weaknesses } = finding;
+  const outcome = writes ? describeWriteRetest(run, writes) : describeRetest(report, run, weaknesses);
+  return (
+    <p role="status" className="dotted" data-tone={progress === null ? 'error' : 'asked'}>
+      <strong>{progress === null ? outcome : t('resilience.retest.running')}</strong> {describeChanges(run?.changes)}
+    </p>
+  );
+}
+
 type FactsProps = { finding: Finding; texts: LogTexts; cut: Cut | null; onCut: (cut: Cut | null) => void };
 
 function Facts({ finding, texts, cut, onCut }: FactsProps) {
-  const { seen, when, logNotes, strips, fix, settings, moreSettings } = finding;
+  const { seen, when, logNotes, strips, fix, settings, moreSettings, writes } = finding;
   // A stored report has no texts.
   const log = finding.log.filter(({ key, source, code }) => (texts[key] ?? source ?? code) !== undefined);
   return (
     <Fields>
       <Field name={t('resilience.field.seen')}>{sentences(seen)}</Field>
+      {writes !== undefined && writes.differences.length > 0 && (
+        <Field name={t('resilience.field.rows')}>
+          <Differences {...writes} texts={texts} />
+        </Field>
+      )}
       {when.length > 0 && <Field name={t('resilience.field.when')}>{joinMessages(when, translate)}.</Field>}
       {log.length + logNotes.length > 0 && (
         <Field name={t('resilience.field.log')}>

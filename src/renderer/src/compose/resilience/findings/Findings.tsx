@@ -1,77 +1,99 @@
-/** The findings of a resilience report: what was fixed, the weak spots, and what may be intended. */
+/** The findings of the last run: what was fixed, the weak spots, and what may be intended. Then those of earlier runs. */
 import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
 import { edgeText } from '#core/compose/resilience/edge.ts';
-import {
-  compareWithBaseline,
-  describeComparison,
-  type BaselineComparison,
-} from '#core/compose/resilience/baseline/baseline.ts';
 import { headlineOf, unseenLines, untestedLines } from '#core/compose/resilience/result/coverage.ts';
-import { findingsOf } from '#core/compose/resilience/result/findings.ts';
-import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
+import type { Finding } from '#core/compose/resilience/result/finding.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { t } from '../../messages/i18n.ts';
 import { Section } from '../../../shared/ui/layout.tsx';
 import { Age } from '../Age.tsx';
 import { FindingView } from './FindingView.tsx';
 import { useResilience } from '../resilience-store.ts';
 import { isAboutRequests, translate } from '../resilience-view.ts';
+import { countEarlier, latestOf, splitFindings } from '../results-view.ts';
 import { describeChanges, fixedIn, type FixedSpot } from '../retest.ts';
+import { ExportMenu } from '../runs/ExportMenu.tsx';
 import styles from './findings.module.css';
 
-/** During a run, the last finished report stays, because a pass can still be withdrawn until the run ends. */
-export function Findings({ state }: { state: ResilienceState }) {
-  const { baseline, retested } = useResilience((resilience) => resilience);
+/** Nothing is shown as fixed during a run, because a pass can still be withdrawn until the run ends. */
+export function Findings({ state, isLive }: { state: ResilienceState; isLive: boolean }) {
+  const retested = useResilience((resilience) => resilience.retested);
   const report = state.report ?? state.progress?.report;
   if (report === undefined) return null;
-  const [findings, isFinished] = [findingsOf(report), state.report !== null];
-  if (!isFinished && findings.length === 0) return null;
-  const gaps = isFinished ? [...unseenLines(report, translate), ...untestedLines(report, translate, () => '')] : [];
-  const notes =
-    state.progress === null ? report.notes.filter((note) => !isAboutRequests(note) && !isAuditScope(note)) : [];
-  const { weak = [], review = [] } = Object.groupBy(findings, ({ isToReview }) => (isToReview ? 'review' : 'weak'));
+  const [latest, { current, earlier: open }] = [latestOf(state), splitFindings(state)];
+  const earlier = isLive ? open : [];
+  const { weak = [], review = [] } = Object.groupBy(current, ({ isToReview }) => (isToReview ? 'review' : 'weak'));
+  const shared = { report, state, isLive };
   return (
     <>
-      <Section title={isFinished ? headlineOf(report, translate) : t('resilience.found')}>
-        <div role="status">
-          {fixedIn(report).map((spot) => (
-            <Fixed
-              key={spot.key}
-              spot={spot}
-              changes={retested.includes(spot.key) ? describeChanges(state.run?.changes) : null}
+      {(latest !== null || weak.length > 0) && (
+        <Section
+          title={latest === null ? t('resilience.found') : titleOf(latest, earlier)}
+          aside={latest && <ExportMenu report={latest} />}
+        >
+          <div role="status">
+            {(latest === null ? [] : fixedIn(report)).map((spot) => (
+              <Fixed
+                key={spot.key + spot.sentence}
+                spot={spot}
+                changes={isLive && retested.includes(spot.key) ? describeChanges(state.run?.changes) : null}
+              />
+            ))}
+          </div>
+          {weak.map((finding, index) => (
+            <FindingView
+              key={finding.key}
+              {...shared}
+              finding={finding}
+              number={index + 1}
+              isOpen={weak.length === 1}
             />
           ))}
-        </div>
-        {weak.map((finding, index) => (
-          <FindingView
-            key={finding.key}
-            {...{ finding, report, state }}
-            number={index + 1}
-            isOpen={weak.length === 1}
-          />
-        ))}
-        {gaps.map((gap) => (
-          <p key={gap} className={`dim ${styles['note']}`}>
-            {gap}.
-          </p>
-        ))}
-        {notes.map((note) => (
-          <p key={translate(note)} className={note.text === 'resilience.note.left-broken' ? 'alert' : styles['note']}>
-            {translate(note)}.
-          </p>
-        ))}
-      </Section>
+          {latest !== null && <Notes latest={latest} report={report} />}
+        </Section>
+      )}
       {review.length > 0 && (
         <Section title={t('resilience.review')} aside={<span className="dim">{t('resilience.review-hint')}</span>}>
           {review.map((finding) => (
-            <FindingView key={finding.key} {...{ finding, report, state }} />
+            <FindingView key={finding.key} {...shared} finding={finding} />
           ))}
         </Section>
       )}
-      {baseline !== null && isFinished && (
-        <Changes file={baseline.file} comparison={compareWithBaseline(baseline.content, report)} />
+      {earlier.length > 0 && (
+        <Section title={t('resilience.earlier')} aside={<span className="dim">{t('resilience.earlier.hint')}</span>}>
+          {[...earlier.entries()].map(([index, finding]) => (
+            <FindingView key={`${finding.key} ${index}`} {...shared} finding={finding} isEarlier />
+          ))}
+        </Section>
       )}
+    </>
+  );
+}
+
+function titleOf(latest: ResilienceReport, earlier: readonly Finding[]): string {
+  const text = t('resilience.runs.headline', { end: latest.end ?? 'complete', text: headlineOf(latest, translate) });
+  return earlier.length === 0 ? text : t('resilience.earlier.open', { text, count: earlier.length });
+}
+
+function Notes({ latest, report }: Record<'latest' | 'report', ResilienceReport>) {
+  const count = countEarlier(report);
+  const gaps = [...unseenLines(latest, translate), ...untestedLines(latest, translate, () => '')];
+  const notes = report.notes.filter((note) => !isAboutRequests(note) && !isAuditScope(note));
+  return (
+    <>
+      {count > 0 && <p className={styles['note']}>{t('resilience.earlier.checks', { count })}</p>}
+      {gaps.map((gap) => (
+        <p key={gap} className={`dim ${styles['note']}`}>
+          {gap}.
+        </p>
+      ))}
+      {[...notes.entries()].map(([index, note]) => (
+        <p key={index} className={note.text === 'resilience.note.left-broken' ? 'alert' : styles['note']}>
+          {translate(note)}.
+        </p>
+      ))}
     </>
   );
 }
@@ -82,7 +104,7 @@ function reveal(element: HTMLElement | null): void {
 }
 
 /** `changes` is null unless the last run retested it. */
-function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; changes: string | null }) {
+function Fixed({ spot: { edge, fault, atMs, sentence }, changes }: { spot: FixedSpot; changes: string | null }) {
   return (
     <div ref={changes === null ? null : reveal} className={`row ${styles['fixed']}`}>
       <span className="outcome" data-tone="ok">
@@ -90,29 +112,8 @@ function Fixed({ spot: { edge, cell, sentence }, changes }: { spot: FixedSpot; c
       </span>
       <strong>{sentence}</strong>
       <span className="dim">
-        {edgeText(edge)}, {t(`resilience.fault.${cell.fault}`).toLowerCase()}, <Age atMs={cell.atMs} />. {changes}
+        {edgeText(edge)}, {t(`resilience.fault.${fault}`).toLowerCase()}, <Age atMs={atMs} />. {changes}
       </span>
     </div>
-  );
-}
-
-function Changes({ file, comparison }: { file: string; comparison: BaselineComparison }) {
-  const changes = [...comparison.worse, ...comparison.notCompared, ...comparison.added];
-  return (
-    <Section title={joinMessages(describeComparison(comparison, file), translate)}>
-      {changes.length > 0 && (
-        <ul className={styles['changes']}>
-          {changes.map((change) => (
-            <li
-              key={`${change.edge} ${change.fault}`}
-              className={comparison.worse.includes(change) ? undefined : 'dim'}
-            >
-              <span className="mono">{change.edge}</span>, {t(`resilience.fault.${change.fault}`).toLowerCase()}:{' '}
-              {translate(change.said)}
-            </li>
-          ))}
-        </ul>
-      )}
-    </Section>
   );
 }

@@ -1,18 +1,14 @@
 /** Two simultaneous requests side by side, with time running down. */
 import { formatRoundedMs } from '#core/compose/resilience/message.ts';
 import type { RaceProof } from '#core/compose/resilience/races/proof.ts';
+import { raceSteps } from '#core/compose/resilience/races/proof-lines.ts';
 import { t } from '../../messages/i18n.ts';
 import styles from './findings.module.css';
 
 const SIDES = [0, 1] as const;
 
 export function RaceTable({ race: { request, place, stored, sides } }: { race: RaceProof }) {
-  const rows = sides
-    .flatMap(({ calls, status, endMs }, side) => [
-      ...calls.map(({ name, atMs, isWrite }) => ({ side, atMs, name, action: isWrite ? 'writes' : 'reads' }) as const),
-      { side, atMs: endMs, name: String(status ?? '–'), action: 'responds' } as const,
-    ])
-    .toSorted((a, b) => a.atMs - b.atMs);
+  const rows = raceSteps(sides);
   return (
     <table className={styles['race']} aria-label={t('resilience.pair', { request })}>
       <thead>

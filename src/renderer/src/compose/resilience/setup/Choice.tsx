@@ -1,7 +1,8 @@
 /** The choice of checks for the next run. It survives a reload of the window. */
 import { Button, Checkbox } from '@mantine/core';
 import { useSessionStorage } from '@mantine/hooks';
-import { FAULT_NAMES, type FaultName } from '#core/compose/resilience/recording/events.ts';
+import { FAULT_NAMES, type AnyFault } from '#core/compose/resilience/recording/events.ts';
+import { sandboxFaults } from '#core/compose/resilience/planning/sandbox-faults.ts';
 import { t } from '../../messages/i18n.ts';
 import type { Checks } from '../retest.ts';
 import styles from './setup.module.css';
@@ -9,7 +10,7 @@ import styles from './setup.module.css';
 /** Faults and connections are selected by default, and third parties are not. */
 type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
   /** The faults that are offered. */
-  faults: readonly FaultName[];
+  faults: readonly AnyFault[];
   checks: Checks;
   /** The selected connections, including third parties. */
   selected: string[];
@@ -19,18 +20,26 @@ type Choice = Record<'connections' | 'thirdParties', readonly string[]> & {
 
 const NONE: string[] = [];
 
+const ALL_FAULTS: readonly AnyFault[] = [...FAULT_NAMES, 'pair'];
+
 const storageKey = (project: string): string => `orrery.checks.${project}`;
 
 /** Takes effect when the choice is next shown. */
-export const chooseOnlyFault = (project: string, fault: FaultName): void =>
-  sessionStorage.setItem(storageKey(project), JSON.stringify(FAULT_NAMES.filter((other) => other !== fault)));
+export const chooseFaults = (project: string, faults: readonly AnyFault[]): void =>
+  sessionStorage.setItem(storageKey(project), JSON.stringify(ALL_FAULTS.filter((other) => !faults.includes(other))));
 
-/** `twice` and `kill` are judged by the audit alone, so they are offered only if a request writes. */
+function faultsToRun(chosen: readonly AnyFault[], isOnCopy: boolean): Omit<Checks, 'only'> {
+  if (!isOnCopy) return { faults: FAULT_NAMES.filter((fault) => chosen.includes(fault)) };
+  const { ofWrites, underTraffic } = sandboxFaults(chosen);
+  return { faults: underTraffic, sandbox: { faults: ofWrites, writes: [] } };
+}
+
+/** `twice`, `kill` and `pair` are offered only if a request writes, and `pair` only on a copy. */
 export function useChoice(
   project: string,
   connections: readonly string[],
   thirdParties: readonly string[],
-  hasWrites: boolean,
+  { hasWrites, isOnCopy }: Record<'hasWrites' | 'isOnCopy', boolean>,
 ): Choice {
   // The names whose selection differs from the default.
   const [changed, setChanged] = useSessionStorage({
@@ -40,7 +49,9 @@ export function useChoice(
   });
   const isSelected = (name: string): boolean => changed.includes(name) === thirdParties.includes(name);
   const edges = [...connections, ...thirdParties];
-  const faults = FAULT_NAMES.filter((fault) => (fault !== 'kill' && fault !== 'twice') || hasWrites);
+  const faults = ALL_FAULTS.filter((fault) =>
+    fault === 'pair' ? hasWrites && isOnCopy : (fault !== 'kill' && fault !== 'twice') || hasWrites,
+  );
   const [areFaultsDefault, selected] = [faults.every(isSelected), edges.filter(isSelected)];
   const areEdgesDefault = !edges.some((edge) => changed.includes(edge));
   return {
@@ -49,7 +60,7 @@ export function useChoice(
     faults,
     // An empty list also tests the connections that have not been seen yet.
     checks: {
-      faults: areFaultsDefault ? [...FAULT_NAMES] : faults.filter(isSelected),
+      ...faultsToRun(areFaultsDefault ? ALL_FAULTS : faults.filter(isSelected), isOnCopy),
       only: areEdgesDefault ? [] : selected,
     },
     selected,
@@ -64,7 +75,7 @@ export function ChoiceOfChecks({ choice }: { choice: Choice }) {
   const faults = choice.faults.map((name) => ({
     name,
     label: t(`resilience.fault.${name}`),
-    hint: t(`resilience.hint.${name}`),
+    hint: t(name === 'pair' ? 'resilience.writes.hint.pair' : `resilience.hint.${name}`),
   }));
   return (
     <div className={styles['choice']}>

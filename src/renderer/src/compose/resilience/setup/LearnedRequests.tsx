@@ -1,6 +1,6 @@
 /** Learns the requests of the next run while the user uses the application, and lists them with checkboxes. */
 import { Button, Checkbox, Loader } from '@mantine/core';
-import { useTransition } from 'react';
+import { useTransition, type ReactNode } from 'react';
 import type { LearnedRequest, LearningState } from '#contract/learning-schema.ts';
 import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { onSingleClick } from '../../../shared/event-handlers.ts';
@@ -63,7 +63,8 @@ export function LearnedRequests({ state, pastedWrites }: { state: LearningState;
 /** `isNext`: whether learning is the user's next step. */
 type ControlsProps = { state: LearningState; isNext: boolean };
 
-export function LearningControls({ state: { phase, addresses, requests, needsLogin }, isNext }: ControlsProps) {
+export function LearningControls({ state, isNext }: ControlsProps) {
+  const { phase, requests, needsLogin } = state;
   if (phase === 'idle')
     return (
       <div className="row">
@@ -77,6 +78,17 @@ export function LearningControls({ state: { phase, addresses, requests, needsLog
         )}
       </div>
     );
+  return (
+    <Capturing state={state}>
+      <Button variant="filled" onClick={onSingleClick(() => withTrialOptions(endLearning))}>
+        {text('done')}
+      </Button>
+    </Capturing>
+  );
+}
+
+/** Where the user can use the application, or what Orrery is waiting for. */
+export function Capturing({ state: { phase, addresses }, children }: { state: LearningState; children?: ReactNode }) {
   if (phase === 'trying' || addresses.length === 0)
     return (
       <span className="row dim" style={{ minHeight: 'var(--row)' }} role="status">
@@ -91,9 +103,7 @@ export function LearningControls({ state: { phase, addresses, requests, needsLog
           {address}
         </a>
       ))}
-      <Button variant="filled" onClick={onSingleClick(() => withTrialOptions(endLearning))}>
-        {text('done')}
-      </Button>
+      {children}
     </div>
   );
 }

@@ -19,7 +19,7 @@ import {
 import { translate } from '../resilience-view.ts';
 import { Input } from './Input.tsx';
 
-export function PastedRequests() {
+export function PastedRequests({ isOnCopy }: { isOnCopy: boolean }) {
   const { isPasting, inputs, har } = useResilience((resilience) => resilience);
   const requests = useResilience(requestsText);
   const linkCount = useProjectState()?.offer?.links.length ?? 0;
@@ -39,7 +39,7 @@ export function PastedRequests() {
             aria-label={t('resilience.requests')}
             placeholder={t('resilience.requests-hint', { mark: '{value}' })}
           />
-          {markHints(writesIn(requests)).map((hint) => (
+          {markHints(isOnCopy ? [] : writesIn(requests)).map((hint) => (
             <p key={hint} className="dotted" data-tone="retry">
               {hint}
             </p>

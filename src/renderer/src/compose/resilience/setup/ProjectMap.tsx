@@ -1,6 +1,7 @@
-/** The project's services, with the connections that the user's requests reach. */
+/** The project's services, with the connections that the user's requests reach, or during a run with its faults. */
 import { useMemo } from 'react';
-import { edgeText } from '#core/compose/resilience/edge.ts';
+import { edgeText, isService, type ServiceEdge } from '#core/compose/resilience/edge.ts';
+import type { AnyFault } from '#core/compose/resilience/recording/events.ts';
 import { routeEdges } from '../../../shared/features/topology/edge-routing.ts';
 import { useParsed } from '../../../shared/features/topology/use-parsed.ts';
 import { useCluster } from '../../../shared/stores/cluster-store.ts';
@@ -14,11 +15,19 @@ import styles from './setup.module.css';
 const REACHES: readonly Reach[] = ['reached', 'background', 'unreached'];
 const ZOOM_MAX = 1.2;
 
-export function ProjectMap() {
+type Fault = ServiceEdge & { fault: AnyFault };
+
+/** The service that a fault stops; undefined if it acts on a connection. */
+const victimOf = (one: Fault): string | undefined =>
+  one.fault === 'restarted' ? one.to : one.fault === 'kill' || isService(one) ? one.from : undefined;
+
+export function ProjectMap({ faults }: { faults?: readonly Fault[] }) {
   const nodes = useCluster((snapshot) => snapshot.nodes);
   const { phase, requests = [] } = useLearning() ?? {};
   // Nothing is chosen until the requests have been tried.
-  const reached = requests.flatMap(({ isChosen, connections }) => (isChosen || phase !== 'idle' ? connections : []));
+  const reached = faults
+    ? []
+    : requests.flatMap(({ isChosen, connections }) => (isChosen || phase !== 'idle' ? connections : []));
   const links = useParsed<MapLink[]>(useSampled(() => JSON.stringify(linksOf(nodes, allConnections(), reached))));
   const { placed, box, edges } = useMemo(() => {
     const layout = layOutMap([...new Set(nodes.map(({ node }) => serviceIn(nodes, node)))], links);
@@ -34,20 +43,25 @@ export function ProjectMap() {
   const [width, height] = [box.right - box.left, box.bottom - box.top];
   const used = new Set(links.flatMap(({ from, to, reach }) => (reach === 'reached' ? [from, to] : [])));
   return (
-    <figure className={styles['map']} aria-label={t('resilience.map')}>
+    <figure className={styles['map']} data-compact={faults !== undefined} aria-label={t('resilience.map')}>
       <svg viewBox={`${box.left} ${box.top} ${width} ${height}`} style={{ maxWidth: ZOOM_MAX * width }}>
         {edges.map(({ id, from, to, paths }) => {
           const reach = links.find((link) => link.from === from && link.to === to)?.reach ?? 'unreached';
+          const hit = faults?.find((one) => one.from === from && one.to === to && victimOf(one) === undefined);
+          const text = t(hit ? `resilience.fault.${hit.fault}` : `resilience.map.${reach}`);
           return (
-            <g key={id} role="img" data-reach={reach}>
-              <title>{`${edgeText({ from, to })}: ${t(`resilience.map.${reach}`)}`}</title>
+            <g key={id} role="img" data-reach={hit ? 'fault' : reach}>
+              <title>{`${edgeText({ from, to })}: ${text}`}</title>
               <path d={paths.startStub + paths.line.replace('M', 'L')} className={styles['link']} />
               <path d={paths.endArrow} fill="currentcolor" />
             </g>
           );
         })}
         {placed.map(({ id, x, y, ...size }) => (
-          <g key={id} data-reach={used.has(id) ? 'reached' : 'unreached'}>
+          <g
+            key={id}
+            data-reach={faults?.some((one) => victimOf(one) === id) ? 'fault' : used.has(id) ? 'reached' : 'unreached'}
+          >
             <rect x={x - size.width / 2} y={y - size.height / 2} width={size.width} height={size.height} rx={6} />
             <text x={x} y={y} className="mono">
               {id}
@@ -55,13 +69,15 @@ export function ProjectMap() {
           </g>
         ))}
       </svg>
-      <figcaption className="legend">
-        {REACHES.map((reach) => (
-          <span key={reach}>
-            <i data-reach={reach} /> {t(`resilience.map.${reach}`)}
-          </span>
-        ))}
-      </figcaption>
+      {faults === undefined && (
+        <figcaption className="legend">
+          {REACHES.map((reach) => (
+            <span key={reach}>
+              <i data-reach={reach} /> {t(`resilience.map.${reach}`)}
+            </span>
+          ))}
+        </figcaption>
+      )}
     </figure>
   );
 }

@@ -16,55 +16,59 @@ import type { Workload } from './workload.ts';
 /** More connections are counted, not named. */
 const NAMED_MAX = 4;
 
-type Props = { workload: Workload; isNext: boolean; isLearning: boolean };
+/** A typical check of one write under one fault, on a copy. */
+const WRITE_CHECK_MS = 4_000;
 
-export function Review({ workload, isNext, isLearning }: Props) {
+type Props = { workload: Workload; isOnCopy: boolean; isNext: boolean; isReady: boolean };
+
+export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
   useSamplesTick();
   const project = useCluster((snapshot) => snapshot.project?.name ?? '');
   const nodes = useCluster((snapshot) => snapshot.nodes);
   const areOptionsOpen = useResilience((resilience) => resilience.areOptionsOpen);
   const known = [...(useProjectState()?.report?.rows ?? []), ...allConnections()];
   const [connections, writes] = [connectionsOf(known, nodes), workload.writes.length];
-  const choice = useChoice(project, [...new Set(connections.map(edgeText))], thirdPartiesOf(known, nodes), writes > 0);
+  const names = [...new Set(connections.map(edgeText))];
+  const choice = useChoice(project, names, thirdPartiesOf(known, nodes), { hasWrites: writes > 0, isOnCopy });
   const { checks, selected, isSelected } = choice;
   const faults = choice.faults.filter(isSelected);
-  const { restarted, ms } = previewRun({
+  const { restarted, ms: trafficMs } = previewRun({
     connections: connections.filter((one) => isSelected(edgeText(one))),
-    faults,
-    writes,
+    faults: checks.faults,
+    writes: isOnCopy ? Math.min(writes, 1) : writes,
   });
+  const ms =
+    (checks.faults.length > 0 ? trafficMs : 0) + WRITE_CHECK_MS * writes * (checks.sandbox?.faults.length ?? 0);
   // Before any connection has been seen, a run can still start, and finds them.
   const isKnown = connections.length > 0;
-  const isEmpty = faults.length === 0 || (isKnown && selected.length === 0);
-  const mayRestart = faults.some((fault) => fault !== 'twice');
+  const isEmpty = faults.length === 0 || (isKnown && selected.length === 0 && checks.faults.length > 0);
+  const faultNames = faults.map((fault) => t(`resilience.fault.${fault}`)).join(', ');
   return (
     <>
       <Fields>
-        <Field name={t('resilience.plan.sends')}>
-          <Sends workload={workload} />
-        </Field>
-        <Field name={t('resilience.plan.breaks')}>
-          <p>
-            {selected.length > 0 && selected.length <= NAMED_MAX ? (
-              <span className="mono">{selected.join(', ')}</span>
-            ) : (
-              t(isKnown ? 'resilience.connection-count' : 'resilience.plan.unseen', { count: selected.length })
-            )}
-          </p>
-          <p className="dim">{faults.map((fault) => t(`resilience.fault.${fault}`)).join(', ')}</p>
-        </Field>
-        <Field name={t('resilience.plan.restarts')}>
-          {restarted.length > 0 && <p className="mono">{restarted.join(', ')}</p>}
-          {!mayRestart && t('resilience.plan.nothing')}
-          {mayRestart && nodes.some(({ node }) => !restarted.includes(serviceIn(nodes, node))) && (
-            <p className={restarted.length > 0 ? 'dim' : undefined}>
-              {t(isKnown ? 'resilience.plan.repairs' : 'resilience.plan.any', { count: restarted.length })}
-            </p>
-          )}
-        </Field>
+        {isOnCopy ? (
+          <Field name={t('resilience.faults')}>{faultNames}</Field>
+        ) : (
+          <>
+            <Field name={t('resilience.plan.sends')}>
+              <Sends workload={workload} />
+            </Field>
+            <Field name={t('resilience.plan.breaks')}>
+              <Connections selected={selected} isKnown={isKnown} />
+              <p className="dim">{faultNames}</p>
+            </Field>
+            <Field name={t('resilience.plan.restarts')}>
+              <Restarts
+                restarted={restarted}
+                mayRestart={faults.some((fault) => fault !== 'twice')}
+                isKnown={isKnown}
+              />
+            </Field>
+          </>
+        )}
         {isKnown && !isEmpty && (
           <Field name={t('resilience.plan.takes')}>
-            {t('resilience.plan.minutes', { count: Math.ceil(ms / 60_000) })}
+            {t('resilience.plan.minutes', { count: Math.max(1, Math.ceil(ms / 60_000)) })}
           </Field>
         )}
       </Fields>
@@ -80,12 +84,39 @@ export function Review({ workload, isNext, isLearning }: Props) {
       <div className="row">
         <Button
           variant={isNext ? 'filled' : 'default'}
-          disabled={isEmpty || isLearning}
+          disabled={isEmpty || !isReady}
           onClick={onSingleClick(() => startResilience(checks))}
         >
           {t('resilience.start')}
         </Button>
       </div>
+    </>
+  );
+}
+
+const Connections = ({ selected, isKnown }: { selected: readonly string[]; isKnown: boolean }) => (
+  <p>
+    {selected.length > 0 && selected.length <= NAMED_MAX ? (
+      <span className="mono">{selected.join(', ')}</span>
+    ) : (
+      t(isKnown ? 'resilience.connection-count' : 'resilience.plan.unseen', { count: selected.length })
+    )}
+  </p>
+);
+
+type RestartsProps = { restarted: readonly string[]; mayRestart: boolean; isKnown: boolean };
+
+function Restarts({ restarted, mayRestart, isKnown }: RestartsProps) {
+  const hasOthers = useCluster(({ nodes }) => nodes.some(({ node }) => !restarted.includes(serviceIn(nodes, node))));
+  return (
+    <>
+      {restarted.length > 0 && <p className="mono">{restarted.join(', ')}</p>}
+      {!mayRestart && t('resilience.plan.nothing')}
+      {mayRestart && hasOthers && (
+        <p className={restarted.length > 0 ? 'dim' : undefined}>
+          {t(isKnown ? 'resilience.plan.repairs' : 'resilience.plan.any', { count: restarted.length })}
+        </p>
+      )}
     </>
   );
 }

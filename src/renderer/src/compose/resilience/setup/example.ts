@@ -1,18 +1,40 @@
-/** The test that finds the double booking of `examples/tickets`. */
+/** The examples whose test is filled in. */
+import type { AnyFault } from '#core/compose/resilience/recording/events.ts';
 import { callPanel, openProject } from '../../../shared/actions.ts';
 import { openPage } from '../../../shared/stores/navigation-store.ts';
 import { prepareTest } from '../resilience-store.ts';
-import { chooseOnlyFault } from './Choice.tsx';
+import { chooseFaults } from './Choice.tsx';
 
-export const EXAMPLE = 'tickets';
+export type ExampleTest = {
+  name: 'orders' | 'tickets';
+  faults: AnyFault[];
+  inputs: Parameters<typeof prepareTest>[0];
+  isOnCopy: boolean;
+};
+
+export const EXAMPLE_TESTS: readonly ExampleTest[] = [
+  {
+    name: 'orders',
+    faults: ['cut', 'twice', 'pair'],
+    inputs: { requests: 'POST web:8000/order\nPOST web:8000/pay\nPOST web:8000/cancel' },
+    isOnCopy: true,
+  },
+  // It keeps its bookings in memory, which a sandbox cannot restore.
+  {
+    name: 'tickets',
+    faults: ['cut'],
+    inputs: { requests: 'POST web:8000/buy?name={value}', reads: 'GET web:8000/bookings?name={value}' },
+    isOnCopy: false,
+  },
+];
 
 /** Opens the example with its test filled in. The user starts it. */
-export async function openExampleTest(): Promise<void> {
-  const path = await callPanel('projects.example-folder', { name: EXAMPLE });
+export async function openExampleTest({ name, faults, inputs, isOnCopy }: ExampleTest): Promise<void> {
+  const path = await callPanel('projects.example-folder', { name });
   if (path === undefined || !(await openProject({ path }))) return;
   const project = (await callPanel('cluster.picture', undefined))?.project;
   if (!project) return;
-  chooseOnlyFault(project.name, 'cut');
-  prepareTest({ requests: 'POST web:8000/buy?name={value}', reads: 'GET web:8000/bookings?name={value}' });
+  chooseFaults(project.name, faults);
+  prepareTest(inputs, isOnCopy);
   openPage('resilience');
 }

@@ -1,0 +1,84 @@
+/** Testing the writes of a project on a copy, from the start page to the fix. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { expect, test } from '../fixtures.ts';
+import { docker } from '../support/docker.ts';
+import { download } from '../support/download.ts';
+import { writeOrdersExample } from '../support/orders-example.ts';
+
+test('a double payment is found on a copy, and fixed @docker @postgres @resilience', async ({ own, openWindow }) => {
+  // Compose names a project after its folder, so the folder name must be unique.
+  const name = path.basename(own.home).toLowerCase();
+  const folder = path.join(own.home, name);
+  writeOrdersExample(folder);
+  const panel = await own.serve({ args: ['--workers', '0', '--datanodes', '0'] });
+  await panel.ready;
+  const window = await openWindow(panel);
+  await window.stop(null);
+  const { page } = window;
+  const press = (button: string) => page.getByRole('button', { name: button, exact: true }).click();
+  const writes = page.getByRole('table', { name: 'Writes' });
+  const rowOf = (write: string) => writes.getByRole('row', { name: `POST web:8000/${write}` });
+
+  await test.step('each write appears with its tables', async () => {
+    await page.getByRole('link', { name: 'Resilience' }).click();
+    await page
+      .getByRole('form', { name: /project/i })
+      .getByRole('combobox')
+      .fill(folder);
+    await page.keyboard.press('Enter');
+    await expect(page.getByRole('button', { name: 'Close project' })).toBeVisible();
+    await page.getByRole('link', { name: 'Resilience' }).click();
+    await expect(page.getByText(`${name} is stopped while its copy runs`)).toBeVisible();
+    await press('Start the sandbox');
+    const site = await page.getByRole('link', { name: /^http:/ }).innerText();
+    for (const write of ['order', 'pay']) await fetch(new URL(write, site), { method: 'POST' });
+    await expect(rowOf('pay')).toContainText('db: orders, db: wallet');
+  });
+
+  await test.step('a cell shows the rows, expected beside seen', async () => {
+    await page.getByText('Options', { exact: true }).click();
+    await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
+    for (const fault of ['Cut', 'Twice']) await page.getByRole('checkbox', { name: fault }).check();
+    await press('Run the test');
+    await expect(page.getByRole('heading', { name: /^2 weak spots; 2 of 2 writes tested on a copy/ })).toBeVisible();
+    await expect(rowOf('order').getByRole('button')).toContainText(['Weak spot', 'Passed']);
+    await rowOf('pay').getByRole('button', { name: 'Weak spot' }).click();
+    const cells = page.getByRole('region', { name: 'POST web:8000/pay, Twice' }).getByRole('cell');
+    await expect(cells).toHaveText(['db: wallet.balance', '100 → 80', '100 → 60']);
+  });
+
+  await test.step('Retest applies the fix, and the other finding becomes an earlier one', async () => {
+    const source = path.join(folder, 'web.mjs');
+    writeFileSync(source, readFileSync(source, 'utf8').replace("limit 1'", "limit 1 for update'"));
+    await page.getByRole('region', { name: /^Race/ }).getByRole('button', { name: 'Retest' }).click();
+    await expect(page.getByText(/^Fixed: two at once end as two in turn do/)).toBeVisible();
+    await expect(page.getByRole('heading', { name: /1 check ran.*1 earlier weak spot is still open$/ })).toBeVisible();
+    await expect(rowOf('order')).toContainText('Weak spot in an earlier run');
+  });
+
+  await test.step('the original comes back without the writes, so a retest asks for its write', async () => {
+    await press('Delete the sandbox');
+    await expect(page.getByText('The sandbox is deleted. Your data was not changed.')).toBeVisible();
+    const original = `http://${(await docker('port', `${name}-web-1`, '8000')).trim()}`;
+    await expect(async () => expect(await (await fetch(original)).text()).toMatch(/holds 100[^]*<ul><\/ul>/)).toPass();
+    await press('Retest');
+    await expect(page.getByText('repeat these in a sandbox: POST web:8000/order')).toBeVisible();
+  });
+
+  await test.step('the two runs are compared, and one is exported', async () => {
+    await page.getByText('Runs', { exact: true }).click();
+    await page.getByRole('table', { name: 'Runs' }).getByRole('checkbox').last().check();
+    await expect(page.getByRole('table', { name: 'Differences' })).toContainText('POST web:8000/payTwiceFixed');
+    await page.getByRole('table', { name: 'Runs' }).getByRole('button').last().click();
+    await expect(page.getByRole('heading', { name: /^2 weak spots/ })).toBeVisible();
+    await press('Export');
+    const { content } = await download(page.getByRole('menuitem', { name: 'Report (HTML)' }));
+    expect(String(content)).toMatch(/<h2>1\. [^]*db: wallet\.balance[^]*<h2>Writes/);
+  });
+
+  await press('Close project');
+  await page.getByRole('dialog').getByRole('button', { name: 'Take it down' }).click();
+  await expect(page.getByRole('heading', { name: /^2 weak spots/ })).toBeVisible();
+  expect(await panel.terminate()).toBe(0);
+});

@@ -1,0 +1,138 @@
+/** Texts of a test on a copy, of its writes, and of the list of runs. */
+import type { Messages } from '../../shared/messages/i18n.ts';
+
+export const resilienceWrites = {
+  'resilience.target': ['What is tested', 'Ce qui est testé', 'Qué se prueba'],
+  'resilience.target.copy': ['A sandbox', 'Un bac à sable', 'Un entorno aislado'],
+  'resilience.target.project': ['The project itself', 'Le projet lui-même', 'El propio proyecto'],
+  'resilience.on-copy.text': [
+    'The test runs on a disposable copy of the project, so your data is not changed. Create, edit and delete something there: every write is tested.',
+    'Le test s’exécute sur une copie jetable du projet : vos données ne changent pas. Créez, modifiez et supprimez-y quelque chose : chaque écriture est testée.',
+    'La prueba se ejecuta en una copia desechable del proyecto, así que sus datos no cambian. Cree, edite y borre algo en ella: se prueba cada escritura.',
+  ],
+  'resilience.on-copy.planning': [
+    'Checking what a sandbox needs',
+    'Vérification de ce qu’exige un bac à sable',
+    'Comprobando qué necesita un entorno aislado',
+  ],
+  'resilience.on-copy.refused': [
+    'This project cannot be copied, so only the project itself can be tested.',
+    'Ce projet ne peut pas être copié : seul le projet lui-même peut être testé.',
+    'Este proyecto no se puede copiar, así que solo se puede probar el propio proyecto.',
+  ],
+  'resilience.on-copy.start': ['Start the sandbox', 'Démarrer le bac à sable', 'Iniciar el entorno aislado'],
+  'resilience.on-copy.again': ['Learn new writes', 'Apprendre de nouvelles écritures', 'Aprender nuevas escrituras'],
+  'resilience.on-copy.opening': [
+    'Preparing the sandbox of {project}',
+    'Préparation du bac à sable de {project}',
+    'Preparando el entorno aislado de {project}',
+  ],
+  'resilience.on-copy.closing': [
+    'Deleting the sandbox, and starting {project} again',
+    'Suppression du bac à sable et redémarrage de {project}',
+    'Borrando el entorno aislado e iniciando {project} de nuevo',
+  ],
+  'resilience.on-copy.safe': ['Your data is not changed.', 'Vos données ne changent pas.', 'Sus datos no cambian.'],
+  'resilience.on-copy.open': [
+    'This is a disposable copy of {project}. The original is stopped until you delete the sandbox.',
+    'Ceci est une copie jetable de {project}. L’original est arrêté jusqu’à la suppression du bac à sable.',
+    'Esto es una copia desechable de {project}. El original está detenido hasta que borre el entorno aislado.',
+  ],
+  'resilience.on-copy.delete': ['Delete the sandbox', 'Supprimer le bac à sable', 'Borrar el entorno aislado'],
+  'resilience.on-copy.delete-hint': [
+    'Starts the original again. The results stay, but a retest then needs the writes again',
+    'Redémarre l’original. Les résultats restent, mais un nouveau test exigera de refaire les écritures',
+    'Inicia de nuevo el original. Los resultados se conservan, pero otra prueba necesitará repetir las escrituras',
+  ],
+  'resilience.on-copy.deleted': [
+    'The sandbox is deleted. Your data was not changed.',
+    'Le bac à sable est supprimé. Vos données n’ont pas changé.',
+    'El entorno aislado se ha borrado. Sus datos no han cambiado.',
+  ],
+  'resilience.on-copy.lacking': [
+    'Requests are not saved. To retest, repeat these in a sandbox: {names}',
+    'Les requêtes ne sont pas enregistrées. Pour retester, refaites celles-ci dans un bac à sable : {names}',
+    'Las peticiones no se guardan. Para volver a probar, repita estas en un entorno aislado: {names}',
+  ],
+  'resilience.on-copy.no-writes': [
+    'Each write appears here, with the tables that it changed.',
+    'Chaque écriture apparaît ici, avec les tables qu’elle a modifiées.',
+    'Cada escritura aparece aquí, con las tablas que cambió.',
+  ],
+  'resilience.step.writes': ['See its writes', 'Voyez ses écritures', 'Vea sus escrituras'],
+  'resilience.writes': ['Writes', 'Écritures', 'Escrituras'],
+  'resilience.writes.one': ['Write', 'Écriture', 'Escritura'],
+  'resilience.writes.changes': ['Changes', 'Modifie', 'Cambia'],
+  'resilience.writes.place': ['Table', 'Table', 'Tabla'],
+  'resilience.writes.expected': ['Expected', 'Attendu', 'Esperado'],
+  'resilience.writes.experiment': ['Experiment', 'Expérience', 'Experimento'],
+  'resilience.writes.untested': ['Not tested: {reason}.', 'Non testée : {reason}.', 'Sin probar: {reason}.'],
+  'resilience.writes.hint.cut': [
+    'One of the write’s calls is cut before it is served, or loses its response.',
+    'Un des appels de l’écriture est coupé avant son traitement, ou perd sa réponse.',
+    'Una de las llamadas de la escritura se corta antes de atenderse o pierde su respuesta.',
+  ],
+  'resilience.writes.hint.twice': [
+    'The write is held while an equal request runs, as after a double click.',
+    'L’écriture est retenue pendant qu’une requête identique s’exécute, comme après un double clic.',
+    'La escritura se retiene mientras se ejecuta una petición igual, como tras un doble clic.',
+  ],
+  'resilience.writes.hint.kill': [
+    'The service is killed between two steps of the write, or during its job.',
+    'Le service est tué entre deux étapes de l’écriture, ou pendant sa tâche.',
+    'Se mata el servicio entre dos pasos de la escritura o durante su tarea.',
+  ],
+  'resilience.writes.hint.pair': [
+    'The write is held while another write to the same table runs.',
+    'L’écriture est retenue pendant qu’une autre écriture sur la même table s’exécute.',
+    'La escritura se retiene mientras se ejecuta otra escritura en la misma tabla.',
+  ],
+  'resilience.field.rows': ['Rows', 'Lignes', 'Filas'],
+  'resilience.earlier': ['From earlier runs', 'Des essais précédents', 'De pruebas anteriores'],
+  'resilience.earlier.hint': [
+    'The code may have changed since.',
+    'Le code a pu changer depuis.',
+    'El código puede haber cambiado desde entonces.',
+  ],
+  'resilience.earlier.cell': ['in an earlier run', 'lors d’un essai précédent', 'en una prueba anterior'],
+  'resilience.earlier.checks': [
+    '{count, plural, one {# check is} other {# checks are}} from earlier runs, and not counted.',
+    '{count, plural, one {# vérification vient d’un essai précédent et n’est pas comptée} other {# vérifications viennent d’essais précédents et ne sont pas comptées}}.',
+    '{count, plural, one {# comprobación es de una prueba anterior y no se cuenta} other {# comprobaciones son de pruebas anteriores y no se cuentan}}.',
+  ],
+  'resilience.earlier.open': [
+    '{text}; {count, plural, one {# earlier weak spot is} other {# earlier weak spots are}} still open',
+    '{text} ; {count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}',
+    '{text}; {count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}',
+  ],
+  'resilience.export': ['Export', 'Exporter', 'Exportar'],
+  'resilience.runs.text': [
+    'Select a second run to compare the two.',
+    'Cochez un second essai pour comparer les deux.',
+    'Marque una segunda prueba para comparar las dos.',
+  ],
+  'resilience.runs.none': ['No runs yet', 'Aucun essai pour l’instant', 'Aún no hay pruebas'],
+  'resilience.runs.none-text': [
+    'Each test is listed here, where you can compare and export it.',
+    'Chaque test est listé ici, où vous pouvez le comparer et l’exporter.',
+    'Cada prueba aparece aquí, donde puede compararla y exportarla.',
+  ],
+  'resilience.runs.name': ['the run of {time}', 'l’essai du {time}', 'la prueba del {time}'],
+  'resilience.runs.headline': [
+    '{end, select, stopped {Stopped early. } aborted {Aborted. } other {}}{text}',
+    '{end, select, stopped {Arrêté avant la fin. } aborted {Interrompu. } other {}}{text}',
+    '{end, select, stopped {Detenida antes del final. } aborted {Abortada. } other {}}{text}',
+  ],
+  'resilience.runs.started': ['Started', 'Début', 'Inicio'],
+  'resilience.runs.project': ['Project', 'Projet', 'Proyecto'],
+  'resilience.runs.took': ['Duration', 'Durée', 'Duración'],
+  'resilience.runs.check': ['Check', 'Vérification', 'Comprobación'],
+  'resilience.runs.fault': ['Fault', 'Panne', 'Fallo'],
+  'resilience.runs.differences': ['Differences', 'Différences', 'Diferencias'],
+  'resilience.no-project': ['Test a Compose project', 'Tester un projet Compose', 'Probar un proyecto de Compose'],
+  'resilience.no-project-text': [
+    'Find lost and duplicated writes, races and missing timeouts in your own application. Opening a project stops Orrery’s cluster.',
+    'Trouvez les écritures perdues ou en double, les accès concurrents et les délais manquants de votre application. Ouvrir un projet arrête le cluster d’Orrery.',
+    'Encuentre escrituras perdidas o duplicadas, carreras y tiempos de espera ausentes en su aplicación. Abrir un proyecto detiene el clúster de Orrery.',
+  ],
+} satisfies Messages;

@@ -1,0 +1,25 @@
+/** States on every page that a copy runs in the project's place, and offers to delete it. */
+import { Button } from '@mantine/core';
+import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { useRunningTest } from '../../../shared/parts/RunningTest.tsx';
+import { useCluster } from '../../../shared/stores/cluster-store.ts';
+import { t } from '../../messages/i18n.ts';
+import { deleteCopy, isSwitching, useCopy, useHasCopy } from './copy-store.ts';
+
+export function CopyBanner() {
+  const project = useCluster((snapshot) => snapshot.project?.name ?? '');
+  const [isOpen, isBusy, test] = [useHasCopy(), useCopy(isSwitching), useRunningTest()];
+  if (!isOpen || isBusy) return null;
+  return (
+    <div className="banner between" data-tone="asked">
+      <span>{t('resilience.on-copy.open', { project })}</span>
+      <Button
+        disabled={test !== undefined}
+        title={t('resilience.on-copy.delete-hint')}
+        onClick={onSingleClick(deleteCopy)}
+      >
+        {t('resilience.on-copy.delete')}
+      </Button>
+    </div>
+  );
+}

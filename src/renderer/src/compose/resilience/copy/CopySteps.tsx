@@ -1,0 +1,73 @@
+/** The parts of the steps that belong to a test on a copy. */
+import { Button, Loader } from '@mantine/core';
+import type { LearningState } from '#contract/learning-schema.ts';
+import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { onSingleClick } from '../../../shared/event-handlers.ts';
+import { Table } from '../../../shared/ui/Table.tsx';
+import { t } from '../../messages/i18n.ts';
+import { startLearning } from '../learning-store.ts';
+import { useResilience } from '../resilience-store.ts';
+import { Capturing } from '../setup/LearnedRequests.tsx';
+import { prepareCopy, useHasCopy } from './copy-store.ts';
+import type { PlanSentences } from './use-copy-plan.ts';
+
+async function learnOnCopy(): Promise<void> {
+  if (await prepareCopy()) startLearning();
+}
+
+type Props = { plan: PlanSentences | null; learning: LearningState; isNext: boolean };
+
+export function CopyControls({ plan, learning, isNext }: Props) {
+  const [isOpen, lacking] = [useHasCopy(), useResilience((resilience) => resilience.lacking)];
+  if (plan === null)
+    return (
+      <span className="row dim" role="status">
+        <Loader size="xs" /> {t('resilience.on-copy.planning')}
+      </span>
+    );
+  if (plan.refusals.length > 0)
+    return (
+      <p className="alert" data-tone="retry" role="alert">
+        <strong>{t('resilience.on-copy.refused')}</strong> {plan.refusals.join(' ')}
+      </p>
+    );
+  return (
+    <>
+      {plan.notes.length > 0 && <p>{plan.notes.join(' ')}</p>}
+      {lacking.length > 0 && (
+        <p className="dotted" data-tone="retry" role="status">
+          {t('resilience.on-copy.lacking', { names: lacking.join(', ') })}
+        </p>
+      )}
+      {learning.phase === 'idle' ? (
+        <div className="row">
+          <Button variant={isNext ? 'filled' : 'default'} onClick={onSingleClick(learnOnCopy)}>
+            {t(isOpen ? 'resilience.on-copy.again' : 'resilience.on-copy.start')}
+          </Button>
+        </div>
+      ) : (
+        <Capturing state={learning} />
+      )}
+    </>
+  );
+}
+
+export function SeenWrites({ seen, pasted }: { seen: readonly SeenWrite[]; pasted: readonly string[] }) {
+  const rows = [
+    ...seen.map(({ label, changed }) => ({ label, text: changed.join(', ') || '–' })),
+    ...pasted.map((label) => ({ label, text: t('resilience.pasted') })),
+  ];
+  if (rows.length === 0) return <p className="dim">{t('resilience.on-copy.no-writes')}</p>;
+  return (
+    <Table
+      label={t('resilience.writes')}
+      isPlain
+      rows={rows}
+      keyOf={({ label, text }) => label + text}
+      columns={[
+        { title: t('resilience.writes.one'), mono: true, cell: ({ label }) => label },
+        { title: t('resilience.writes.changes'), wide: true, cell: ({ text }) => text },
+      ]}
+    />
+  );
+}

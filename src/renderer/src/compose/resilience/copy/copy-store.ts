@@ -1,0 +1,68 @@
+/** The disposable copy of the open project, and the writes that were seen on it. */
+import { useStore } from 'zustand';
+import { createStore } from 'zustand/vanilla';
+import { toOrreryError } from '#protocol/errors.ts';
+import type { CopyRequest } from '#contract/copy-schema.ts';
+import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { getClient } from '../../../shared/bridge.ts';
+import { describeFailure } from '../../../shared/messages/describe-error.ts';
+import { clusterStore, useCluster } from '../../../shared/stores/cluster-store.ts';
+import { addFeed, keepReading } from '../../../shared/stores/feeds.ts';
+
+type Copy = {
+  /** During `opening` and `closing`, no project is open for a moment. */
+  step: 'opening' | 'closing' | 'deleted' | null;
+  project: string;
+  /** Shown on the page, because the change of the open project clears all notifications. */
+  failure: ReturnType<typeof describeFailure> | null;
+  seen: SeenWrite[];
+};
+
+const store = createStore<Copy>(() => ({ step: null, project: '', failure: null, seen: [] }));
+
+export const useCopy = <T>(select: (state: Copy) => T): T => useStore(store, select);
+export const seenWrites = (): SeenWrite[] => store.getState().seen;
+
+export const isSwitching = ({ step }: Copy = store.getState()): boolean => step === 'opening' || step === 'closing';
+export const hasCopy = ({ project } = clusterStore.getState().snapshot): boolean => project?.copy !== undefined;
+export const useHasCopy = (): boolean => useCluster(hasCopy);
+
+let following = false;
+
+export function followWrites(): void {
+  if (following) return;
+  following = true;
+  const onWrites = (seen: SeenWrite[]): void => store.setState({ seen });
+  addFeed((client, signal) => keepReading(client, 'sandbox.follow', () => undefined, onWrites, signal));
+}
+
+/** The copy runs the current files, so that the update before a run finds nothing to restart. */
+export const copyRequest = (name: string): CopyRequest => ({ project: { name }, update: true });
+
+/** Resolves with whether `work` succeeded. */
+async function during(step: Copy['step'], after: Copy['step'], work: (name: string) => Promise<unknown>) {
+  const project = clusterStore.getState().snapshot.project?.name ?? store.getState().project;
+  store.setState({ step, project, failure: null });
+  // A cancelled opening fails after the closing has begun.
+  const end = (state: Partial<Copy>): void => store.setState((now) => (now.step === step ? state : {}));
+  try {
+    await work(project);
+    const isCurrent = store.getState().step === step;
+    end({ step: after });
+    return isCurrent;
+  } catch (error) {
+    end({ step: null, failure: describeFailure(toOrreryError(error, 'Orrery')) });
+    return false;
+  }
+}
+
+/** Opens a copy unless one is open, and forgets its earlier writes. Resolves with whether it is ready. */
+export const prepareCopy = (): Promise<boolean> =>
+  during('opening', null, async (name) => {
+    if (!hasCopy()) await getClient().call('copy.open', copyRequest(name));
+    await getClient().call('sandbox.prepare', {});
+  });
+
+/** Also cancels an opening. */
+export const deleteCopy = (): Promise<boolean> =>
+  during('closing', 'deleted', () => getClient().call('copy.close', undefined));

@@ -1,0 +1,35 @@
+import { useEffect, useState } from 'react';
+import { toOrreryError } from '#protocol/errors.ts';
+import type { ResilienceMessage } from '#core/compose/resilience/message.ts';
+import { getClient } from '../../../shared/bridge.ts';
+import { describeFailure } from '../../../shared/messages/describe-error.ts';
+import { useCluster, useProgress } from '../../../shared/stores/cluster-store.ts';
+import { translate } from '../resilience-view.ts';
+import { copyRequest, useHasCopy } from './copy-store.ts';
+
+/** Whole sentences: what a copy would stop and lose, and why there can be none. */
+export type PlanSentences = { notes: string[]; refusals: string[] };
+
+const sentences = (messages: readonly ResilienceMessage[]): string[] => [
+  ...new Set(messages.map((one) => `${translate(one)}.`)),
+];
+
+/** Null until it is known. No copy may be opened before then, because stopping the original can lose data. */
+export function useCopyPlan(isWanted: boolean): PlanSentences | null {
+  const name = useCluster(({ phase, project }) => (phase === 'running' ? project?.name : undefined));
+  const [isOpen, isOpening] = [useHasCopy(), useProgress()?.step === 'opening'];
+  const [plan, setPlan] = useState<PlanSentences | null>(null);
+  useEffect(() => {
+    if (!isWanted || isOpen || isOpening || name === undefined) return undefined;
+    const leaving = new AbortController();
+    getClient()
+      .call('copy.plan', copyRequest(name), { signal: leaving.signal })
+      .then(({ notes, refusals }) => setPlan({ notes: sentences(notes), refusals: sentences(refusals) }))
+      .catch((error: unknown) => {
+        if (!leaving.signal.aborted)
+          setPlan({ notes: [], refusals: [describeFailure(toOrreryError(error, 'Orrery')).what] });
+      });
+    return () => leaving.abort();
+  }, [isWanted, isOpen, isOpening, name]);
+  return isOpen ? { notes: [], refusals: [] } : plan;
+}

@@ -1,0 +1,38 @@
+/** Saves one run as a page or as a baseline. */
+import { Button, Menu } from '@mantine/core';
+import { IconChevronDown } from 'virtual:icons';
+import { baselineText } from '#core/compose/resilience/baseline/baseline.ts';
+import { outcomeOf } from '#core/compose/resilience/baseline/outcome.ts';
+import { reportHtml } from '#core/compose/resilience/formats/report-html.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { saveFile } from '../../../shared/save-file.ts';
+import { t } from '../../messages/i18n.ts';
+
+function savePage(report: ResilienceReport): void {
+  // A report keeps no bodies or cookies, so the command learns the requests again.
+  const command = `orrery resilience . --learn${report.writes ? ' --sandbox' : ''} --update`;
+  saveFile(`${report.project}-resilience.html`, new Blob([reportHtml(report, command)], { type: 'text/html' }));
+}
+
+export function ExportMenu({ report }: { report: ResilienceReport }) {
+  // Checks that are missing from a baseline could later get worse unnoticed.
+  const isComplete = outcomeOf(report, null) === 'done';
+  const save = () => saveFile('resilience.json', new Blob([baselineText(report)], { type: 'application/json' }));
+  return (
+    <Menu position="bottom-end">
+      <Menu.Target>
+        <Button rightSection={<IconChevronDown size={14} />}>{t('resilience.export')}</Button>
+      </Menu.Target>
+      <Menu.Dropdown>
+        <Menu.Item onClick={() => savePage(report)}>{t('load.export.html')}</Menu.Item>
+        <Menu.Item
+          title={t(isComplete ? 'resilience.baseline-hint' : 'resilience.baseline-incomplete')}
+          disabled={!isComplete}
+          onClick={save}
+        >
+          {t('resilience.save-baseline')}
+        </Menu.Item>
+      </Menu.Dropdown>
+    </Menu>
+  );
+}
