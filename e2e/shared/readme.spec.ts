@@ -1,4 +1,4 @@
-/** The README's example and its "things to try". The commands are read from the README and run as written. */
+/** The README's "things to try", and the example of a guide. The commands are read from there and run as written. */
 import { exec, type ChildProcess } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -93,10 +93,12 @@ async function buyTicket({ stderr, stdin }: ChildProcess): Promise<void> {
   }
 }
 
-test("the README's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
+test("the guide's weak spot is found, fixed and retested as printed @docker @resilience @slow", async ({ own }) => {
   test.setTimeout(STAGE_TIMEOUT_MS);
-  const sessions = [...README.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
-  const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(README) ?? [];
+  const guide = readFileSync(path.join(ROOT, 'docs/resilience-direct.md'), 'utf8');
+  const example = /^## Try it\r?\n([^]*?)^## /m.exec(guide)?.[1] ?? '';
+  const sessions = [...example.matchAll(/^```console\r?\n\$ (.+)([^]*?)^```/gm)];
+  const [, before = '', after = ''] = /^```diff\r?\n-(.+)\r?\n\+(.+)/m.exec(example) ?? [];
   expect(sessions).toHaveLength(2);
   // The fix is made in a copy. Compose names the project after its folder.
   const project = path.basename(own.home).toLowerCase();
@@ -110,7 +112,7 @@ test("the README's weak spot is found, fixed and retested as printed @docker @re
       options,
     );
     const [{ stdout }] = await Promise.all([running, buyTicket(running.child)]);
-    // How many writes are sent varies. The README writes … for lines that it leaves out.
+    // How many writes are sent varies. The guide writes … for lines that it leaves out.
     const comparable = (text: string): string =>
       text
         .replaceAll(/\b[1-9]\d* of \d+/g, 'N')

@@ -13,20 +13,27 @@ import { scriptEnvironment } from '../sandbox/copy/script-environment.ts';
 import { announceProject, hasOpen } from './choose-project.ts';
 import { learns, withLearned, type LearnOptions } from './resilience-learn.ts';
 
-export type SandboxOptions = LearnOptions & { sandbox?: true; faults?: AnyFault[]; request: string[] };
+export type SandboxOptions = LearnOptions & { sandbox?: true; faults?: AnyFault[]; request: string[]; only: string[] };
 
 /** Throws `bad-usage`. */
 export function checkSandboxOptions(options: SandboxOptions): void {
   if (!options.sandbox && options.faults?.includes('pair')) throwUsageError('the fault pair needs --sandbox');
+  if (options.only.length > 0 && options.faults?.includes('pair'))
+    throwUsageError('the fault pair belongs to writes, so narrow it with --write, not with --only');
   if (options.sandbox && options.allowOutside)
     throwUsageError('a sandbox blocks the outside, so --allow-outside cannot be used with --sandbox');
   if (options.sandbox && !learns(options) && options.request.length === 0)
     throwUsageError('--sandbox needs writes to test: add --learn-from with a smoke test, --learn, or --request');
 }
 
-export function faultsOf({ sandbox, faults, write }: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
+export function faultsOf({
+  sandbox,
+  faults,
+  write,
+  only,
+}: SandboxOptions): Pick<ResilienceStart, 'faults' | 'sandbox'> {
   if (!sandbox) return { faults: faults?.filter((fault) => fault !== 'pair') ?? [...FAULT_NAMES] };
-  const { ofWrites, underTraffic } = sandboxFaults(faults);
+  const { ofWrites, underTraffic } = sandboxFaults(faults, only);
   return { faults: underTraffic, sandbox: { faults: ofWrites, writes: write } };
 }
 

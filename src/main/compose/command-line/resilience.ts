@@ -34,7 +34,6 @@ import { checkOutput, readAtMost, withFile } from '../../shared/command-line/use
 type ResilienceArguments = OutputOptions &
   OutsideOptions &
   SandboxOptions & {
-    only: string[];
     header: string[];
     read: string[];
     ignoreDestination: string[];

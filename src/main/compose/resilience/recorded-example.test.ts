@@ -1,4 +1,4 @@
-/** The missing timeout that the README promises. Recorded with `orrery resilience examples/tickets --faults hung --save`. */
+/** The example's missing timeout. Recorded with `orrery resilience examples/tickets --faults hung --save`. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { adviceFor } from '#core/compose/resilience/advice/settings.ts';

@@ -61,7 +61,7 @@ export async function runExperiments(
       run.trialCount ||= 1;
       progress.begin(writes[write]?.label ?? '', fault);
     };
-    if (experiments && faults.length > 0) await new Procedure({ bench, experiments, arrivalMs, record }, onCheck).run();
+    if (experiments) await new Procedure({ bench, experiments, arrivalMs, record }, onCheck).run();
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {

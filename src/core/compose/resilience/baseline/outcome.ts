@@ -1,6 +1,7 @@
 /** The overall result of a run, from which its exit code follows. Pure. */
 import { isAuditBlocked } from '../audit/summary.ts';
 import type { BaselineComparison } from './baseline.ts';
+import { isExcluded } from '../experiments/write-row.ts';
 import { coverageOf } from '../result/coverage.ts';
 import { invalidatesRun } from '../facts/preflight.ts';
 import type { ResilienceReport } from '../result/report.ts';
@@ -21,6 +22,10 @@ export function outcomeOf(
   if (report.requests?.some(invalidatesRun)) return 'inconclusive';
   // The run is inconclusive if a container was not observed, because its connections may be missing from the report.
   if ((report.unobserved ?? []).length > 0) return 'inconclusive';
+  // Whoever names a write relies on its verdict.
+  if (report.writes?.some(isExcluded) && report.writes.some((row) => row.reason && !isExcluded(row)))
+    return 'inconclusive';
+  if (report.writes?.some(({ reason }) => reason?.text === 'resilience.write.untested.error')) return 'inconclusive';
   // Whoever marks a write relies on its audit.
   if (report.audit !== undefined && isAuditBlocked(report.audit)) return 'inconclusive';
   return comparison !== null && (comparison.notCompared.length > 0 || comparison.compared === 0)

@@ -17,11 +17,18 @@ import { reportJunit } from './report-junit.ts';
 import { reportMarkdown } from './report-markdown.ts';
 import { reportText, retestLines } from './report-text.ts';
 
-type Defects = { losesFeed?: boolean; hasFeed?: boolean; keepsName?: boolean; isFlaky?: boolean; only?: number };
+type Defects = {
+  losesFeed?: boolean;
+  hasFeed?: boolean;
+  keepsName?: boolean;
+  isFlaky?: boolean;
+  only?: number;
+  namesLast?: boolean;
+};
 const REQUESTS = ['POST web:80/issues', 'POST web:80/comments', 'PATCH web:80/user', 'POST web:80/repos'];
 
 /** Three writes add a row to `feed`, and the fourth cannot be repeated. */
-function notesOf({ losesFeed, hasFeed = true, keepsName, isFlaky, only }: Defects = {}): Notes {
+function notesOf({ losesFeed, hasFeed = true, keepsName, isFlaky, only, namesLast }: Defects = {}): Notes {
   const notes = new Notes(
     REQUESTS.map((request) => ({ request, appended: ['db: feed'] })),
     { faults: ['cut'] },
@@ -44,7 +51,8 @@ function notesOf({ losesFeed, hasFeed = true, keepsName, isFlaky, only }: Defect
     notes.run({ write, sent: [write] }, { rows: [row, ...feed] });
     notes.record({ type: 'write-tested', atMs: 0, write, fault: 'cut' });
   }
-  const reason = message('resilience.write.untested.rejected', { status: 409 });
+  const isChosen = only === undefined || namesLast;
+  const reason = message(`resilience.write.untested.${isChosen ? 'rejected' : 'excluded'}`, { status: 409 });
   notes.record({ type: 'write-untested', atMs: 0, write: 3, reason });
   notes.record({ type: 'ended', atMs: 60_000, end: 'complete', leftWorking: null });
   return notes;
@@ -66,6 +74,14 @@ test('every write has a row, with its states or its reason', () => {
     { request: REQUESTS[1], states: { cut: 'weak' } },
     { request: REQUESTS[2], states: { cut: 'fine' } },
     { request: REQUESTS[3], states: {}, reason: expect.stringContaining('status 409') },
+  ]);
+});
+
+test('a write that cannot be tested makes the run inconclusive only if the user has named it', () => {
+  expect([{}, { only: 0 }, { only: 0, namesLast: true }].map((run) => outcomeOf(reportOf(run), null))).toEqual([
+    'done',
+    'done',
+    'inconclusive',
   ]);
 });
 
