@@ -104,6 +104,11 @@ const routes = {
       await run('delete from entries where list_id = $1', list);
       return [rowCount > 0 ? 204 : 404];
     }),
+  async 'POST /settings'({ name, text: value }) {
+    const old = isFixed ? {} : (await first(sql('select pairs from settings'))).pairs;
+    await sql(`update settings set pairs = ${isFixed ? 'pairs ||' : ''} $1::jsonb`, { ...old, [name]: value });
+    return [200];
+  },
   'POST /purses/up': move(1, 2),
   'POST /purses/down': move(2, 1),
   // Correct in both: the last writer wins.

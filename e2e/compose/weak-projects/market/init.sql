@@ -1,6 +1,7 @@
 create table members (id serial primary key, name text, joined timestamptz default now());
 create table wallets (id int primary key, balance int); insert into wallets values (1, 100), (2, 100);
 create table purses (id int primary key, coins int); insert into purses values (1, 500), (2, 500);
+create table settings (id int primary key, pairs jsonb); insert into settings values (1, '{}');
 create table transfers (key uuid primary key, amount int);
 create table products (id int primary key, title text, price int, stock int, version int); insert into products values (1, 'Lamp', 20, 3, 1);
 create table carts (id uuid primary key default gen_random_uuid(), is_open boolean default true);

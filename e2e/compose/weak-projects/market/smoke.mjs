@@ -22,6 +22,7 @@ await send('POST', '/uploads', { name: 'photo' });
 const list = await send('POST', '/lists', { name: 'Wishes' });
 await send('POST', `/lists/${list.id}/entries`, { text: 'A shelf' });
 await send('DELETE', `/lists/${list.id}`);
+await send('POST', '/settings', { name: 'colour', text: 'dark blue' });
 await send('POST', '/purses/up');
 await send('POST', '/purses/down');
 await send('PUT', '/note', { text: 'Closed on Sunday' });

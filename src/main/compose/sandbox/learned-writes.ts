@@ -17,7 +17,7 @@ const WRITES_MAX = 500;
 /** How many earlier writes are searched for the source of an id. */
 const SUPPLIERS_MAX = 30;
 
-export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'changed'> & {
+export type LearnedWrite = Pick<Step, 'state' | 'appended'> & {
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
@@ -43,7 +43,13 @@ export function requestOf({ node, port, method, target, headers, body }: Capture
 
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
 
-/** `shown` is null for a step that an earlier one stands for, because it has the same label and changes the same tables. */
+/** One form may create a page and edit it. The two differ in whether they add a row to its table. */
+const standsFor = (first: Step, other: Step): boolean =>
+  other.changed.every(
+    (place) => first.changed.includes(place) && first.appended.includes(place) === other.appended.includes(place),
+  );
+
+/** `shown` is null for a step that an earlier one with the same label stands for. */
 function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
   const labels = labelWrites(
     steps.map(({ name, captured }) => ({
@@ -55,8 +61,7 @@ function labelled(steps: readonly Step[]): { step: Step; label: string; shown: s
   return steps.map((step, index) => {
     const label = labels[index] ?? '';
     const earlier = kept.get(label) ?? [];
-    if (earlier.some(({ changed }) => step.changed.every((place) => changed.includes(place))))
-      return { step, label, shown: null };
+    if (earlier.some((first) => standsFor(first, step))) return { step, label, shown: null };
     kept.set(label, [...earlier, step]);
     return { step, label, shown: earlier.length === 0 ? label : `${label} (${earlier.length + 1})` };
   });
@@ -70,7 +75,7 @@ export const seenIn = ({ steps }: Journey): SeenWrite[] =>
 
 /** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
 export function writesOf(
-  { steps, reads }: Journey,
+  { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
   patterns: readonly string[],
   storingReads: readonly string[],
 ): LearnedWrite[] {
@@ -89,7 +94,7 @@ export function writesOf(
   };
   return all
     .filter(({ shown }) => shown !== null)
-    .map(({ step: { captured, state, appended, changed }, shown }, index): LearnedWrite => {
+    .map(({ step: { captured, state, appended }, shown }, index): LearnedWrite => {
       const position = history.findIndex((one) => one.captured === captured);
       const noted = addressIn(captured) === null ? undefined : history[position];
       const reason = noted ? reasonOf(noted, index) : 'unread';
@@ -97,7 +102,6 @@ export function writesOf(
         label: shown ?? '',
         state,
         appended,
-        changed,
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
         template: noted ? templateOf(noted, history.slice(0, position).slice(-SUPPLIERS_MAX), () => true) : null,
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),

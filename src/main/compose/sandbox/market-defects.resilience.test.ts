@@ -29,6 +29,7 @@ test(
       'POST /uploads kill',
       'POST /lists/*/entries pair',
       'DELETE /lists/* pair',
+      'POST /settings pair',
       'POST /invoices cut',
       'POST /invoices twice',
       'POST /invoices kill',

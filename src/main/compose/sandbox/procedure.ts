@@ -5,7 +5,7 @@ import { cutsOf, delaysOf, holdsOf, killsOf } from '#core/compose/resilience/exp
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { Tester, type Context } from './tester.ts';
-import { atLastItem, onSameRecord, supplierOf } from './variants.ts';
+import { atLastItem, onSameRecord, supplierOf, withOtherTexts } from './variants.ts';
 
 export class Procedure {
   readonly #context: Context;
@@ -75,6 +75,8 @@ export class Procedure {
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
       if (supplierOf(this.#context, write)) await this.#raceForLastItem(write);
+      const reworded = withOtherTexts(this.#context, write);
+      if (reworded !== null) await this.#race(write, reworded);
       for (const [, other] of chosen.filter(([first]) => first === write)) {
         const variant = onSameRecord(this.#context, write, other);
         if (variant !== null) await this.#race(write, variant);

@@ -1,14 +1,17 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, and the last item. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, other texts, and the last item. */
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
-import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { fieldsIn, specOf, type Noted } from '#core/compose/workload/learned-requests.ts';
+import { markableOf } from '#core/compose/workload/body-fields.ts';
+import { withMark } from '#core/compose/workload/marked-request.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
-import type { ProjectRequest } from '../resilience/project-request.ts';
+import { ProjectRequest } from '../resilience/project-request.ts';
 import { untilQuiet } from './lab.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 
 /** A larger stock is not used up. */
 const ITEMS_MAX = 100;
+const OTHER_TEXT = 'zqother';
 
 function derive({ bench, record }: Context, parent: number, request: ProjectRequest, state: number): number {
   const write = bench.writes.derive(parent, request, state);
@@ -28,6 +31,29 @@ export function onSameRecord(context: Context, write: number, other: number): nu
   if (!template?.carried.some(({ source }) => counterpartOf(source) !== source)) return null;
   const captured = fillTemplate(template, (source) => counterpartOf(source).captured.response);
   return captured && derive(context, other, requestOf(captured), writes.stateOf(write));
+}
+
+/**
+ * Equal requests cannot overwrite each other's text, as two keys of one JSON column do. Returns the write with other texts;
+ * null unless it changes a text of an existing row.
+ */
+export function withOtherTexts(context: Context, write: number): number | null {
+  const { experiments, bench } = context;
+  const { template, original } = bench.writes.learned[write] ?? {};
+  const updates = experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
+  const rewritesText = updates.some(({ cells }) =>
+    Object.values(cells).some(({ by, isLabel }) => by === undefined && !isLabel),
+  );
+  const captured = template && rewritesText && fillTemplate(template, (source) => source.captured.response);
+  if (!captured || !original) return null;
+  // The template has placeholders in place of the ids that name the record.
+  const own = new Set(fieldsIn(template.captured).map(({ name, value }) => `${name} ${value}`));
+  const fields = markableOf(fieldsIn(captured)).filter(
+    ({ name, value }) => value !== '' && own.has(`${name} ${value}`),
+  );
+  if (fields.length === 0) return null;
+  const spec = withMark(specOf({ kind: 'write', captured }, fields), OTHER_TEXT);
+  return derive(context, write, new ProjectRequest(spec, original.request.target, []), bench.writes.stateOf(write));
 }
 
 /** How many more times the write can lower a number before that is negative; null if it lowers none. */

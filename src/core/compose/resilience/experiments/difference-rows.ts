@@ -24,10 +24,17 @@ export function differenceRows(
   runMs: number,
   texts: LogTexts = {},
 ): DifferenceRow[] {
-  const describe = (cell: ChangedCell | null, fallback: 'value' | 'other'): ResilienceMessage => {
+  const describe = (
+    cell: ChangedCell | null,
+    other: ChangedCell | null,
+    fallback: 'value' | 'other',
+  ): ResilienceMessage => {
     if (cell === null) return message('resilience.write.rows.unchanged');
-    const [from, to] = [cell.from, cell.to].map((id) => (id === undefined ? undefined : texts[valueKey(runMs, id)]));
-    if (to !== undefined) return quote(from === undefined ? to : `${from} → ${to}`);
+    const [from, to, otherTo] = [cell.from, cell.to, other?.to].map((id) =>
+      id === undefined ? undefined : texts[valueKey(runMs, id)],
+    );
+    // Long values may differ only in the part that is not shown.
+    if (to !== undefined && to !== otherTo) return quote(from === undefined ? to : `${from} → ${to}`);
     return cell.by ? quote(cell.by > 0 ? `+${cell.by}` : `−${-cell.by}`) : message(`resilience.write.rows.${fallback}`);
   };
   return differences.map((one) =>
@@ -39,8 +46,8 @@ export function differenceRows(
         }
       : {
           subject: columnOf(one, one.column),
-          expected: describe(one.expected, 'value'),
-          seen: describe(one.seen, one.expected ? 'other' : 'value'),
+          expected: describe(one.expected, one.seen, 'value'),
+          seen: describe(one.seen, one.expected, one.expected ? 'other' : 'value'),
         },
   );
 }

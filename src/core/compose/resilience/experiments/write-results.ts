@@ -127,7 +127,10 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
   const all = experiments.judge(experiment).differences;
-  const differences = cause.isShared ? all.filter((one) => cause.places.includes(placeOf(one))) : all;
+  const { own = [], other = [] } = Object.groupBy(all, (one) =>
+    cause.places.includes(placeOf(one)) ? 'own' : 'other',
+  );
+  const differences = cause.isShared ? own : [...own, ...other];
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
   const race = wrong.length === 0 ? 'both' : requests.length === 1 ? 'twice' : 'pair';

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import { englishText } from '#core/compose/resilience/texts/texts.ts';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import type { Step } from './journey.ts';
+import { writesOf } from './learned-writes.ts';
+
+function step(line: string, changed: string[] = [], appended: string[] = [], body = '{"text":"a"}'): Step {
+  const [method = '', target = ''] = line.split(' ');
+  const response = { status: 200, headers: {}, body: '{}' };
+  const exchange = { method, target, body, headers: [['content-type', 'application/json']], response, status: 200 };
+  const captured = { ...exchange, node: 'web', port: 80, contentType: '', location: '', startUs: 0, endUs: 0 };
+  return { name: `${method} web:80${target}`, state: 1, captured: captured as Captured, changed, appended };
+}
+
+const rowsOf = (steps: Step[], patterns: string[] = [], read?: Step) =>
+  writesOf({ steps, reads: new Map(read && [['', read]]) }, patterns, ['GET web:80/unsubscribe']).map(
+    ({ label, reason }) => [label, ...(reason ? [englishText(reason)] : [])].join(': '),
+  );
+
+test('equal writes have one row, unless one creates what the other edits', () => {
+  const create = () => step('POST /save', ['pages', 'revisions'], ['pages', 'revisions']);
+  expect(rowsOf([create(), create(), step('POST /save', ['pages', 'revisions'], ['revisions'])])).toEqual([
+    'POST web:80/save',
+    'POST web:80/save (2)',
+  ]);
+});
+
+test('a login has no row, and a write that was not captured says so', () => {
+  const steps = [step('POST /login', [], [], '{"password":"x"}'), { ...step('POST /upload'), captured: null }];
+  expect(rowsOf(steps)).toEqual([expect.stringMatching(/^POST web:80\/upload: it could not be captured/)]);
+});
+
+test('a GET that stores is tested only if it is named, and naming leaves the others out', () => {
+  const [steps, read] = [[step('POST /save')], step('GET /unsubscribe', [], [], '')];
+  expect(rowsOf(steps, [], read)).toEqual(['POST web:80/save', expect.stringContaining('name it with --write')]);
+  expect(rowsOf(steps, ['GET /unsubscribe'], read)).toEqual(['POST web:80/save: not chosen', 'GET web:80/unsubscribe']);
+});
+
+test('the 501st write is listed, and not tested', () => {
+  const steps = Array.from({ length: 501 }, (_, index) => step('POST /save', [`table_${index}`]));
+  expect(rowsOf(steps).slice(-2)).toEqual([
+    'POST web:80/save (500)',
+    'POST web:80/save (501): a run tests at most 500 writes',
+  ]);
+});
