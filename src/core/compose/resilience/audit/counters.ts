@@ -6,7 +6,7 @@ import { countsStates } from './job-tables.ts';
 import type { Gauge, Ledger, Period, Write } from './ledger.ts';
 import { MIN_WRITES } from './places.ts';
 
-/** `amount` is 0 for a balance. `isContended`: simultaneous writes moved it otherwise than single ones. */
+/** `amount` is 0 for a balance. `isContended`: simultaneous writes moved it differently than single ones. */
 export type Counter = {
   key: string;
   place: Place;

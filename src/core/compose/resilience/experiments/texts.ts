@@ -37,7 +37,7 @@ const findings: Texts = {
     '{request} cambia {places} más de una vez',
   ],
   'resilience.write.seen.twice': [
-    'Two {request} at once get {status}, and leave {places} otherwise than in turn',
+    'Two {request} at once get {status}, and leave {places} differently than when sent in turn',
     'Deux {request} simultanées reçoivent {status} et laissent {places} autrement que l’une après l’autre',
     'Dos {request} a la vez reciben {status} y dejan {places} de otro modo que una tras otra',
   ],
