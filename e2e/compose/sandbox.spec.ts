@@ -27,8 +27,6 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
       .getByRole('combobox')
       .fill(folder);
     await page.keyboard.press('Enter');
-    await expect(page.getByRole('button', { name: 'Close project' })).toBeVisible();
-    await page.getByRole('link', { name: 'Resilience' }).click();
     await expect(page.getByText(`${name} is stopped while its copy runs`)).toBeVisible();
     await press('Start the sandbox');
     const site = await page.getByRole('link', { name: /^http:/ }).innerText();
@@ -53,7 +51,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     writeFileSync(source, readFileSync(source, 'utf8').replace("limit 1'", "limit 1 for update'"));
     await page.getByRole('region', { name: /^Race/ }).getByRole('button', { name: 'Retest' }).click();
     await expect(page.getByText(/^Fixed: two at once end as two in turn do/)).toBeVisible();
-    await expect(page.getByRole('heading', { name: /1 check ran.*1 earlier weak spot is still open$/ })).toBeVisible();
+    await expect(page.getByRole('heading', { name: /^1 earlier weak spot is still open.*1 check ran$/ })).toBeVisible();
     await expect(rowOf('order')).toContainText('Weak spot in an earlier run');
   });
 

@@ -47,6 +47,7 @@ test('run the tour, inject a delay from the menu, then heal and verify all fault
     await expect(tour).toHaveAttribute('data-step', 'over');
     await expect(page.getByRole('main', { name: 'Topology' })).toBeVisible();
     await expect(tour.getByRole('button', { name: /^What happened to datanode-\d/ })).toBeVisible();
+    await expect(tour.getByRole('button', { name: 'Next: test an application' })).toBeVisible();
     await expect.poll(async () => (await api.records()).records, { message: 'sample records' }).toEqual([]);
     // Only one worker and one datanode are down, so the second click of each double-click did nothing.
     await expect(page.getByTestId('nodes-down')).toHaveText('2 down');

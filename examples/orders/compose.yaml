@@ -1,4 +1,4 @@
-# A shop on PostgreSQL with three weak spots, each fixed in one line of web.mjs. This finds them:
+# A shop on PostgreSQL with three defects, each fixed in one line of web.mjs. This finds them:
 #   orrery resilience examples/orders --sandbox --learn --faults cut,twice,pair
 # Place an order, pay for it and cancel it. Then press Enter.
 services:

@@ -9,6 +9,7 @@ import { coverageOf } from '#core/compose/resilience/result/coverage.ts';
 import { withoutEarlier } from '#core/compose/resilience/result/earlier-results.ts';
 import { REPORT_VERSION, upgradeReport, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import type { ProjectInfo } from '#core/shared/services/project.ts';
+import { onCopy } from '#core/compose/resilience/result/sandbox-report.ts';
 import { Latest } from '../../shared/latest.ts';
 import { OutsideDeclined } from '../outside/visit.ts';
 import { logTextsOf } from '#core/compose/resilience/result/log-texts.ts';
@@ -149,8 +150,7 @@ export class ResilienceService {
           this.#update({ progress, run: { ...run, report: null } });
         },
       });
-      // A run under traffic alone tests the copy too, and leaves the weak spots of its writes open.
-      run.report = withFixes(previous, { ...(copy && { sandbox: { faults: [], experiments: 0 } }), ...result });
+      run.report = withFixes(previous, copy === undefined ? result : onCopy(result));
       // A run that was stopped before its first verdict does not change the last report.
       if (result.end !== 'stopped' || result.leftWorking === false || coverageOf(result).judged > 0) {
         const report = mergeReports(previous, run.report);

@@ -164,6 +164,10 @@ function describeRequest({
   return [message(`resilience.audit.${cause}`, { request, mark: '{value}' }), ...left];
 }
 
+/** Whether a note counts the writes that a run left in the project's data. */
+export const isAboutLeftWrites = ({ text }: ResilienceMessage): boolean =>
+  text === 'resilience.audit.marks' || text === 'resilience.audit.writes';
+
 /** Whether a note only says what the audit covers, and so is no warning. */
 export const isAuditScope = ({ text }: ResilienceMessage): boolean =>
   /^resilience\.audit\.(?:destinations|ignored|temporary|coalesced|bookkeeping)$/.test(text);

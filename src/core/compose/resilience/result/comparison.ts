@@ -1,6 +1,7 @@
 /** Compares a run with the one before it: what was fixed, and which results still stand. Pure. */
 import { OUTSIDE } from '../../../shared/services/traffic.ts';
 import { changedDestinations } from '../audit/pinned.ts';
+import { isAboutLeftWrites } from '../audit/summary.ts';
 import { placeKey } from '../recording/reading.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { connectionKey, isOnEdge, serviceSubject, type ServiceEdge } from '../edge.ts';
@@ -208,7 +209,7 @@ const mergeCells = (old: readonly Cell[], fresh: readonly Cell[], oldMs: number)
 const keptWarnings = (previous: ResilienceReport, next: ResilienceReport): ResilienceMessage[] =>
   previous.notes.filter(({ text, values = {} }) => {
     // The writes of an earlier run are still in the user's data.
-    if (text === 'resilience.audit.marks' || text === 'resilience.audit.writes') return previous.sandbox === undefined;
+    if (isAboutLeftWrites({ text })) return true;
     if (!text.startsWith('resilience.preflight.') && text !== 'resilience.note.unreached') return false;
     return values['request'] === undefined
       ? !next.notes.some((note) => note.text === text)

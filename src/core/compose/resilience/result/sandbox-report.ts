@@ -1,9 +1,17 @@
 /** Adds the results of a sandbox's experiments to a report. Pure. */
+import { isAboutLeftWrites } from '../audit/summary.ts';
 import { Experiments } from '../experiments/experiments.ts';
 import { writeRowsOf } from '../experiments/write-results.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import { REPORT_VERSION, type ResilienceReport } from './report.ts';
+
+/** Marks a run under traffic as one that tested a copy, whose data is deleted with it. */
+export const onCopy = (report: ResilienceReport): ResilienceReport => ({
+  sandbox: { faults: [], experiments: 0 },
+  ...report,
+  notes: report.notes.filter((note) => !isAboutLeftWrites(note)),
+});
 
 /** The part of a run in which a sandbox tries one write at a time. */
 export class SandboxAssessment {
@@ -36,7 +44,7 @@ export class SandboxAssessment {
       tookMs: nowMs - startedAtMs,
       writes: experiments === null ? [] : writeRowsOf(experiments, startedAtMs),
       sandbox: { faults: experiments?.setting.faults ?? [], experiments: experiments?.all.length ?? 0 },
-      notes: [...this.#notes, ...(traffic?.notes ?? [])],
+      notes: [...this.#notes, ...(traffic ? onCopy(traffic).notes : [])],
     };
   }
 }

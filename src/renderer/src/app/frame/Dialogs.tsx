@@ -6,7 +6,7 @@ import type { ProjectInfo } from '#core/shared/services/project.ts';
 import { closeProject, stopCluster } from '../../shared/actions.ts';
 import { t, type MessageKey } from '../../shared/messages/i18n.ts';
 import { isDialogOver } from '../../shared/parts/dialog-keys.ts';
-import { OpenProject } from '../../compose/project/OpenProject.tsx';
+import { ClusterStopWarning, OpenProject } from '../../compose/project/OpenProject.tsx';
 import { useKeepName } from '../../shared/parts/use-keep-name.ts';
 import { fireAndForget } from '../../shared/event-handlers.ts';
 import { closeDialog, openKeysDialog, useNavigation, type ProjectOffer } from '../../shared/stores/navigation-store.ts';
@@ -111,7 +111,7 @@ export function OpenProjectDialog() {
         {openedProject === null && <p className="dim">{t('projects.path-hint')}</p>}
         <Offer offer={offer} />
         {openedProject !== null && <p>{t('projects.close-first', { name: openedProject.name })}</p>}
-        {openedProject === null && hasCluster && <ClusterStopWarning />}
+        {openedProject === null && <ClusterStopWarning />}
         {openedProject === null && <OpenProject key={offer.path} path={offer.path} onOpen={closeDialog} />}
       </div>
     </Dialog>
@@ -130,12 +130,6 @@ function Offer({ offer }: { offer: ProjectOffer }) {
       {t('projects.by-link', { folder: offer.path })}
     </div>
   );
-}
-
-/** Warns that opening a project stops the running cluster. */
-function ClusterStopWarning() {
-  const name = useCluster((snapshot) => snapshot.name);
-  return <p>{t('projects.ends-cluster', { name: name ?? '', kept: name === null ? 'no' : 'yes' })}</p>;
 }
 
 const KEYS: readonly [keys: string, does: MessageKey][] = [

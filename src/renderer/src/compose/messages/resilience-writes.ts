@@ -101,9 +101,9 @@ export const resilienceWrites = {
     '{count, plural, one {# comprobación es de una prueba anterior y no se cuenta} other {# comprobaciones son de pruebas anteriores y no se cuentan}}.',
   ],
   'resilience.earlier.open': [
-    '{text}; {count, plural, one {# earlier weak spot is} other {# earlier weak spots are}} still open',
-    '{text} ; {count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}',
-    '{text}; {count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}',
+    '{count, plural, one {# earlier weak spot is} other {# earlier weak spots are}} still open. Last run: {text}',
+    '{count, plural, one {# point faible antérieur reste ouvert} other {# points faibles antérieurs restent ouverts}}. Dernier essai : {text}',
+    '{count, plural, one {# punto débil anterior sigue abierto} other {# puntos débiles anteriores siguen abiertos}}. Última prueba: {text}',
   ],
   'resilience.export': ['Export', 'Exporter', 'Exportar'],
   'resilience.runs.text': [
@@ -131,8 +131,8 @@ export const resilienceWrites = {
   'resilience.runs.differences': ['Differences', 'Différences', 'Diferencias'],
   'resilience.no-project': ['Test a Compose project', 'Tester un projet Compose', 'Probar un proyecto de Compose'],
   'resilience.no-project-text': [
-    'Find lost and duplicated writes, races and missing timeouts in your own application. Opening a project stops Orrery’s cluster.',
-    'Trouvez les écritures perdues ou en double, les accès concurrents et les délais manquants de votre application. Ouvrir un projet arrête le cluster d’Orrery.',
-    'Encuentre escrituras perdidas o duplicadas, carreras y tiempos de espera ausentes en su aplicación. Abrir un proyecto detiene el clúster de Orrery.',
+    'Find lost and duplicated writes, races and missing timeouts in your own application.',
+    'Trouvez les écritures perdues ou en double, les accès concurrents et les délais manquants de votre application.',
+    'Encuentre escrituras perdidas o duplicadas, carreras y tiempos de espera ausentes en su aplicación.',
   ],
 } satisfies Messages;

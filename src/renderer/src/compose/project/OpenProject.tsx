@@ -6,7 +6,7 @@ import { t } from '../messages/i18n.ts';
 import { fireAndForget, onFormSubmit } from '../../shared/event-handlers.ts';
 import { getClient, hasDesktop } from '../../shared/bridge.ts';
 import { callPanel, openProject } from '../../shared/actions.ts';
-import { useCluster } from '../../shared/stores/cluster-store.ts';
+import { useCluster, useHasCluster } from '../../shared/stores/cluster-store.ts';
 import { TextBox } from '../../shared/ui/fields.tsx';
 import { EXAMPLE_TESTS, openExampleTest, type ExampleTest } from '../resilience/setup/example.ts';
 
@@ -14,6 +14,8 @@ type OpenProjectProps = {
   /** Initial value of the path input. */
   path?: string;
   onOpen?: () => void;
+  /** Called once the project runs. Until then, Topology shows its start. */
+  onOpened?: () => void;
 };
 
 /** Props of a button that looks like a link. */
@@ -49,7 +51,7 @@ function Examples({ isDisabled, onChoose, onTest }: ExamplesProps) {
   );
 }
 
-export function OpenProject({ path: initialPath = '', onOpen = () => undefined }: OpenProjectProps) {
+export function OpenProject({ path: initialPath = '', onOpen = () => undefined, onOpened }: OpenProjectProps) {
   const phase = useCluster((snapshot) => snapshot.phase);
   const [path, setPath] = useState(initialPath);
   const [projects, setProjects] = useState<DiscoveredProject[]>([]);
@@ -65,7 +67,8 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined }
     onOpen();
     fireAndForget(opening().finally(() => setBusy(false)));
   };
-  const open = (request: Parameters<typeof openProject>[0]): void => begin(() => openProject(request));
+  const open = (request: Parameters<typeof openProject>[0]): void =>
+    begin(async () => (await openProject(request)) && onOpened?.());
   const folders = [...new Set(projects.map(({ folder }) => folder).filter((folder) => folder !== null))];
   return (
     <>
@@ -107,6 +110,13 @@ export function OpenProject({ path: initialPath = '', onOpen = () => undefined }
       <RunningProjects projects={projects} isDisabled={busy} onChoose={(name) => open({ name })} />
     </>
   );
+}
+
+/** Warns that opening a project stops the running cluster, if there is one. */
+export function ClusterStopWarning() {
+  const name = useCluster((snapshot) => snapshot.name);
+  if (!useHasCluster()) return null;
+  return <p>{t('projects.ends-cluster', { name: name ?? '', kept: name === null ? 'no' : 'yes' })}</p>;
 }
 
 type RunningProps = { projects: readonly DiscoveredProject[]; isDisabled: boolean; onChoose(name: string): void };

@@ -10,9 +10,10 @@ import { connectionKey, edgeText } from '#core/compose/resilience/edge.ts';
 import { unreachedIn } from '#core/compose/resilience/result/discovery-notes.ts';
 import { t } from '../messages/i18n.ts';
 import { useCluster, useLoaded } from '../../shared/stores/cluster-store.ts';
+import { openPage } from '../../shared/stores/navigation-store.ts';
 import { EmptyState, Page } from '../../shared/ui/layout.tsx';
 import { FailoverTab, useHasFailover } from '../failover/FailoverTab.tsx';
-import { OpenProject } from '../project/OpenProject.tsx';
+import { ClusterStopWarning, OpenProject } from '../project/OpenProject.tsx';
 import { followWrites, isSwitching, useCopy } from './copy/copy-store.ts';
 import { CopyOutcome, CopyProgress } from './copy/CopyStatus.tsx';
 import { followLearning } from './learning-store.ts';
@@ -66,7 +67,8 @@ function TestTab() {
       {project === undefined && isLoaded && (
         <EmptyState title={t('resilience.no-project')} text={t('resilience.no-project-text')}>
           <div className={`stack ${styles['open']}`}>
-            <OpenProject />
+            <ClusterStopWarning />
+            <OpenProject onOpened={() => openPage('resilience')} />
           </div>
         </EmptyState>
       )}

@@ -15,10 +15,10 @@ export function Results({ state, isLive = false }: { state: ResilienceState; isL
   const writes = <WriteTable report={known} texts={run?.outputs ?? {}} {...{ progress, isOutdated }} />;
   return (
     <>
-      {/* While the table fills in, new findings must not push it down. */}
-      {progress !== null && writes}
-      <Findings state={state} isLive={isLive} />
-      {progress === null && writes}
+      {isOutdated && writes}
+      <Findings state={state} isLive={isLive}>
+        {!isOutdated && writes}
+      </Findings>
       <Matrix
         report={progress?.report ? mergeReports(report, progress.report) : known}
         progress={progress}

@@ -11,6 +11,7 @@ import { joinMessages } from '#core/compose/resilience/texts/texts.ts';
 import { cutSequence } from '#core/compose/diagrams/weakness-sequence.ts';
 import { onSingleClick } from '../../../shared/event-handlers.ts';
 import { SequenceDiagram } from '../../../shared/features/sequence/SequenceDiagram.tsx';
+import { useCluster } from '../../../shared/stores/cluster-store.ts';
 import { t } from '../../messages/i18n.ts';
 import { Age } from '../Age.tsx';
 import { Field, Fields } from '../Field.tsx';
@@ -150,13 +151,20 @@ function Facts({ finding, texts, cut, onCut }: FactsProps) {
 const sentences = (messages: readonly ResilienceMessage[]) =>
   [...new Set(messages.map(translate))].map((sentence) => <p key={sentence}>{sentence}.</p>);
 
-const Logged = ({ line: { service, source, code }, text }: { line: LogLine; text: string | undefined }) => (
-  <p className={styles['setting']}>
-    <span className="mono dim">{service}</span>
-    {source !== undefined && <code>{source}</code>}
-    <bdi className="mono">{text ?? code}</bdi>
-  </p>
-);
+function Logged({ line: { service, source, code }, text }: { line: LogLine; text: string | undefined }) {
+  const folder = useCluster((snapshot) => snapshot.project?.folder);
+  return (
+    <p className={styles['setting']}>
+      <span className="mono dim">{service}</span>
+      {source !== undefined && (
+        <code title={source}>
+          {folder && source.startsWith(`${folder}/`) ? source.slice(folder.length + 1) : source}
+        </code>
+      )}
+      <bdi className="mono">{text ?? code}</bdi>
+    </p>
+  );
+}
 
 const Settings = ({ settings }: { settings: readonly ServiceSetting[] }) =>
   settings.map(({ services, program, evidence, setting, note, docs }) => (

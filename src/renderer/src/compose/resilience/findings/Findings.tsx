@@ -1,4 +1,5 @@
 /** The findings of the last run: what was fixed, the weak spots, and what may be intended. Then those of earlier runs. */
+import type { ReactNode } from 'react';
 import { IconCircleCheck } from 'virtual:icons';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { isAuditScope } from '#core/compose/resilience/audit/summary.ts';
@@ -17,8 +18,11 @@ import { describeChanges, fixedIn, type FixedSpot } from '../retest.ts';
 import { ExportMenu } from '../runs/ExportMenu.tsx';
 import styles from './findings.module.css';
 
+/** `children` come between the fixes and the weak spots. */
+type Props = { state: ResilienceState; isLive: boolean; children: ReactNode };
+
 /** Nothing is shown as fixed during a run, because a pass can still be withdrawn until the run ends. */
-export function Findings({ state, isLive }: { state: ResilienceState; isLive: boolean }) {
+export function Findings({ state, isLive, children }: Props) {
   const retested = useResilience((resilience) => resilience.retested);
   const report = state.report ?? state.progress?.report;
   if (report === undefined) return null;
@@ -42,6 +46,7 @@ export function Findings({ state, isLive }: { state: ResilienceState; isLive: bo
               />
             ))}
           </div>
+          {children}
           {weak.map((finding, index) => (
             <FindingView
               key={finding.key}

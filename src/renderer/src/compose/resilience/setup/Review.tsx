@@ -12,6 +12,7 @@ import { connectionsOf, serviceIn, thirdPartiesOf } from '../resilience-view.ts'
 import { ChoiceOfChecks, useChoice } from './Choice.tsx';
 import { RequestOptions } from './RequestOptions.tsx';
 import type { Workload } from './workload.ts';
+import styles from './setup.module.css';
 
 /** More connections are counted, not named. */
 const NAMED_MAX = 4;
@@ -81,7 +82,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
           </div>
         )}
       </details>
-      <div className="row">
+      <div className={isOnCopy ? `row ${styles['run']}` : 'row'}>
         <Button
           variant={isNext ? 'filled' : 'default'}
           disabled={isEmpty || !isReady}
