@@ -9,6 +9,7 @@ import { t } from '../../messages/i18n.ts';
 import { Field, Fields } from '../Field.tsx';
 import { setOptionsOpen, startResilience, useProjectState, useResilience } from '../resilience-store.ts';
 import { connectionsOf, serviceIn, thirdPartiesOf } from '../resilience-view.ts';
+import type { Checks } from '../retest.ts';
 import { ChoiceOfChecks, useChoice } from './Choice.tsx';
 import { RequestOptions } from './RequestOptions.tsx';
 import type { Workload } from './workload.ts';
@@ -19,6 +20,9 @@ const NAMED_MAX = 4;
 
 /** A typical check of one write under one fault, on a copy. */
 const WRITE_CHECK_MS = 4_000;
+
+const experimentsMs = ({ sandbox }: Checks, writes: number): number =>
+  WRITE_CHECK_MS * writes * (sandbox?.faults.length ?? 0);
 
 type Props = { workload: Workload; isOnCopy: boolean; isNext: boolean; isReady: boolean };
 
@@ -38,8 +42,7 @@ export function Review({ workload, isOnCopy, isNext, isReady }: Props) {
     faults: checks.faults,
     writes: isOnCopy ? Math.min(writes, 1) : writes,
   });
-  const ms =
-    (checks.faults.length > 0 ? trafficMs : 0) + WRITE_CHECK_MS * writes * (checks.sandbox?.faults.length ?? 0);
+  const ms = (checks.faults.length > 0 ? trafficMs : 0) + experimentsMs(checks, writes);
   // Before any connection has been seen, a run can still start, and finds them.
   const isKnown = connections.length > 0;
   const isEmpty = faults.length === 0 || (isKnown && selected.length === 0 && checks.faults.length > 0);
