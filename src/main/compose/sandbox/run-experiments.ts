@@ -1,5 +1,6 @@
 /** The shell of a sandbox's experiments: sets the bench up, records what happens, and reports progress. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueIdsIn } from '#core/compose/resilience/experiments/difference-rows.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
@@ -61,7 +62,8 @@ export async function runExperiments(
       run.trialCount ||= 1;
       progress.begin(writes[write]?.label ?? '', fault);
     };
-    if (experiments) await new Procedure({ bench, experiments, arrivalMs, record }, onCheck).run();
+    const onFault = (point: ServiceEdge): void => progress.inject(point);
+    if (experiments) await new Procedure({ bench, experiments, arrivalMs, record, onFault }, onCheck).run();
   } catch (error) {
     if (!signal.aborted) throw error;
   } finally {
@@ -114,7 +116,7 @@ class Progress {
   readonly #startMs = Date.now();
   #total: number;
   #done = 0;
-  #trial: { fault: WriteFault; edge: string } | null = null;
+  #trial: { fault: WriteFault; edge: string; point?: ServiceEdge } | null = null;
 
   constructor(options: ResilienceOptions, assessment: SandboxAssessment, total: number) {
     [this.#options, this.#assessment, this.#total] = [options, assessment, total];
@@ -122,6 +124,11 @@ class Progress {
 
   begin(edge: string, fault: WriteFault): void {
     this.#trial = { fault, edge };
+    this.#publish();
+  }
+
+  inject(point: ServiceEdge): void {
+    this.#trial &&= { ...this.#trial, point: edgeOf(point) };
     this.#publish();
   }
 

@@ -1,5 +1,6 @@
 /** Runs experiments with the right patience, records them, and confirms what is wrong. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
@@ -30,6 +31,8 @@ export type Context = {
   experiments: Experiments;
   arrivalMs: number | undefined;
   record(event: RecordedEvent): void;
+  /** Called before each experiment with a fault. */
+  onFault?(point: ServiceEdge): void;
 };
 
 export class Tester {
@@ -106,6 +109,7 @@ export class Tester {
     const { experiments, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
     const check = `${experiments.writesIn(plan)} ${experiments.faultOf(plan)}`;
+    if (plan.action) this.#context.onFault?.(plan.action.point);
     let suspect = await this.#run(plan, false);
     if (!suspect.isInForce && (await this.#recover(write))) suspect = await this.#run(plan, false);
     const isListed = (cause: Cause): boolean =>
