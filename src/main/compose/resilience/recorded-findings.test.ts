@@ -25,7 +25,7 @@ test('Gitea’s lost work and partial write are one missing transaction, and eac
   const key = findingsOf(gitea)[0]?.log[0]?.key ?? '';
   const text = reportText(gitea, { width: 110, outputs: { [key]: 'insert failed' } });
   expect(text).toMatch(/^2 weak spots; 2 checks ran;[^]*Log: {3}services\/feed\/notifier.go:61 {2}insert failed\n/);
-  expect(reportHtml(gitea, '')).toContain('Log: services/feed/notifier.go:61<');
+  expect(reportHtml(gitea, '')).toContain('<dt>Log</dt><dd><p>services/feed/notifier.go:61<');
 });
 
 test('the strip shows the unsafe stretch between the two commits', () => {

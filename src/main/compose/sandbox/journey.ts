@@ -5,6 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -19,6 +20,8 @@ export type Step = {
   appended: string[];
   changed: string[];
 };
+
+type NamedStep = Step & { response: HttpResponse | null };
 
 const POLL_MS = 15;
 /** A write has ended when no call has followed for this long. */
@@ -37,6 +40,7 @@ export class Journey {
   readonly #onChange: () => void;
   /** By connection, the steps whose capture is still to come. */
   readonly #awaited = new Map<string, Step[]>();
+  readonly #named = new Map<string, NamedStep>();
   #turn: Promise<unknown> = Promise.resolve();
   #failure: unknown = null;
   /** The state after the last write. */
@@ -59,13 +63,15 @@ export class Journey {
     }
   }
 
-  /** Sends a request that the user has named, after all others. */
-  async run<Response>(send: () => Promise<Response>): Promise<Step & { response: Response }> {
+  /** Sends a request that the user has named, after all others. A retest gets the same step, and sends nothing. */
+  async run(name: string, send: () => Promise<HttpResponse | null>): Promise<NamedStep> {
+    const known = this.#named.get(name);
+    if (known !== undefined) return known;
     await this.end();
-    const step = await this.#stateNow('');
-    const response = await send();
+    const step = { ...(await this.#stateNow(name)), response: await send() };
     await this.#finish(step, Promise.resolve());
-    return { ...step, response };
+    if (step.response !== null && step.response.status < 400) this.#named.set(name, step);
+    return step;
   }
 
   /** Resolves with the state after the last write. Rejects if a state could not be saved. */

@@ -25,7 +25,9 @@ export async function namedWrites(
   for (const { spec, target, label } of readRequestsOf(requests, nodes).filter((one) => isWrite(one.spec))) {
     const number = writes.length + 1;
     const request = new ProjectRequest(withMark(spec, markOf('zqsand', number)), target, nodes);
-    const { response, ...step } = await journey.run(() => request.fetch(request.spec, nodes, { signal }));
+    const { response, ...step } = await journey.run(JSON.stringify(request.spec), () =>
+      request.fetch(request.spec, nodes, { signal }),
+    );
     const patterns = allPatterns.filter((pattern) => isNamed(pattern, label));
     const isServed = response !== null && response.status < 400;
     const reason = allPatterns.length > 0 && patterns.length === 0 ? 'excluded' : !isServed && 'failed';

@@ -60,7 +60,8 @@ export const isExcluded = ({ reason }: WriteRow): boolean => reason?.text === 'r
 export const valueKey = (runMs: number, id: number): string => `${runMs}.v${id}`;
 
 /** A failed request's half and an acknowledged request's loss are two sides of one missing transaction. */
-export const familyOf = ({ kind }: Cause): string => (kind === 'repeated-write' || kind === 'race' ? kind : 'loss');
+export const familyOf = ({ kind }: Pick<Cause, 'kind'>): string =>
+  kind === 'false-success' || kind === 'lost-work' || kind === 'partial-write' ? 'loss' : kind;
 
 /** Within one write, a later cut leaves out fewer tables than an earlier one. */
 export function isSameCause(a: Cause, b: Cause, isSameWrite: boolean): boolean {

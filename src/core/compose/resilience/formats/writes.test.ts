@@ -8,6 +8,9 @@ import { valueKey } from '../experiments/write-row.ts';
 import { message } from '../message.ts';
 import { eventLine, HEADER_LINE, parseRecording, trailerLine } from '../recording/recording-text.ts';
 import { replay } from '../result/build-report.ts';
+import type { Proof } from '../audit/proof.ts';
+import type { Cell } from '../claims/cell.ts';
+import { causesOf } from '../result/causes.ts';
 import { withFixes } from '../result/comparison.ts';
 import { findingsOf } from '../result/findings.ts';
 import type { ResilienceReport } from '../result/report.ts';
@@ -94,6 +97,24 @@ test('one cause is one finding, and a shared log comes last', () => {
   expect(reportText(reportOf({ losesFeed: true }), { width: 200, command: 'orrery' })).toContain(
     `--ignore-destination feed\n   Check: orrery --write "${REQUESTS[0]}" --write "${REQUESTS[1]}" --faults cut`,
   );
+});
+
+test('the counts under traffic add no finding for a loss that the experiments show', () => {
+  const lostUnderStop = (request: string): ResilienceReport => {
+    const proof = { request, destinations: [], totals: [] } as unknown as Proof;
+    const weaknesses = [{ kind: 'partial-write' as const, said: message('resilience.kind.partial-write'), proof }];
+    const cell = {
+      fault: 'stop',
+      state: 'weak',
+      said: [],
+      weaknesses,
+      operations: [],
+      patience: null,
+      recoveredMs: null,
+    };
+    return { ...reportOf({ losesFeed: true }), services: [{ service: 'web', cells: [cell as Cell] }] };
+  };
+  expect(['POST /issues', 'POST /teams'].map((request) => causesOf(lostUnderStop(request)).length)).toEqual([0, 1]);
 });
 
 test('a wrong outcome that does not come again is neither a finding nor a pass', () => {

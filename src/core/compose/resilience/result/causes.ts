@@ -1,5 +1,6 @@
 /** Groups the weak spots of a report by their cause. Pure. */
 import { WEAKNESS_KINDS } from '../claims/claims.ts';
+import { familyOf } from '../experiments/write-row.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { sightingsOf, weakSpotKey, type ReportedWeakness, type ResilienceReport } from './report.ts';
 
@@ -49,11 +50,12 @@ function causeOf(weakness: ReportedWeakness): string {
 
 /** A sandbox's experiments show the same defect of a write more precisely than the counts under traffic. */
 function isShownByExperiments({ writes = [] }: ResilienceReport, { kind, proof }: ReportedWeakness): boolean {
-  const addressOf = (request: string): string => request.replace(/ [#(].*/, '');
+  // The audit names a request by its method and path alone.
+  const addressOf = (request: string): string => request.replace(/ [^/]*/, ' ').replace(/(?:\?| [#(]).*/, '');
   return writes.some(
     ({ request, cells }) =>
       addressOf(request) === addressOf(proof?.request ?? '') &&
-      cells.some(({ weaknesses }) => weaknesses.some((one) => one.kind === kind)),
+      cells.some(({ weaknesses }) => weaknesses.some((one) => familyOf(one) === familyOf({ kind }))),
   );
 }
 

@@ -48,10 +48,12 @@ export function coverageOf(report: ResilienceReport): Coverage {
   const whole = rows.filter((row) => !gaps.some((gap) => isOnEdge(gap, row)));
   const excluded = gaps.flatMap(({ from, reason }) => (reason === 'excluded' && from !== HOST ? from : []));
   const callers = services === undefined ? [] : [...services.map(({ service }) => service), ...excluded];
-  const checks =
-    whole.flatMap((row) => row.faults ?? perConnection).length +
-    gaps.length * perConnection.length +
-    [...new Set(callers)].flatMap((name) => faultsOf(services?.find(({ service }) => service === name) ?? {})).length;
+  // What a sandbox has tried on each write is not missing from the connections.
+  const checks = [
+    ...whole.flatMap((row) => row.faults ?? perConnection),
+    ...gaps.flatMap(() => perConnection),
+    ...[...new Set(callers)].flatMap((name) => faultsOf(services?.find(({ service }) => service === name) ?? {})),
+  ].filter((fault) => faults.includes(fault) || !report.sandbox?.faults.some((tried) => tried === fault)).length;
   // Planned checks that never ran count as inconclusive. Merged runs did not plan every combination of their choices.
   const combinations = [
     ...rows.flatMap((row) => row.faults ?? perConnection),

@@ -32,7 +32,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
     const also = message('resilience.write.seen.also', { names: listOf(others, REQUESTS_NAMED_MAX) });
     return {
-      key: [familyOf({ kind, places }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared])].join(' '),
+      key: [familyOf({ kind }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared])].join(' '),
       kind,
       title: message(`resilience.title.${kind}`),
       isToReview: false,
