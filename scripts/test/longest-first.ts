@@ -10,7 +10,18 @@ const LONGEST: Record<string, string[]> = {
   unit: ['properties', 'conditions', 'runner', 'recovery', 'audit', 'recordings'],
   process: ['fresh-clone', 'install', 'deb', 'run-scenario', 'elastic', 'mid-scale'],
   docker: ['sentinel', 'etcd', 'stores', 'projects', 'docker-engine', 'faults', 'tap'],
-  resilience: ['mill', 'real-apps-wordpress', 'library', 'harbour', 'real-apps-celery', 'tower', 'ferry', 'club'],
+  resilience: [
+    'market-defects',
+    'market-fixed',
+    'mill',
+    'real-apps-wordpress',
+    'library',
+    'harbour',
+    'real-apps-celery',
+    'tower',
+    'ferry',
+    'club',
+  ],
 };
 
 function rankOf({ moduleId, project }: TestSpecification): number {

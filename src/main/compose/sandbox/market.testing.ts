@@ -1,5 +1,5 @@
 /** Runs `orrery resilience --sandbox` on e2e/compose/weak-projects/market. */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
@@ -23,7 +23,10 @@ export function openMarket() {
     vi.unstubAllEnvs();
     rmSync(home, { recursive: true, force: true });
   });
-  const openPanel = (own = home) => (shareCache(own), createPanel({ home: own, host: 'web' }));
+  const openPanel = (own = home) => {
+    if (!existsSync(path.join(own, 'cache'))) shareCache(own);
+    return createPanel({ home: own, host: 'web' });
+  };
   async function run(...args: string[]): Promise<Report> {
     const ports = { ...fakePorts(path.join(home, 'panel')), openPanel };
     const { code, out, err } = await new RunningCommand(['resilience', ...args, '--json'], ports).ended;
