@@ -8,6 +8,7 @@ import { createPanel } from '../../app/panel/panel.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
 import { POSTGRES_WITH_STANDBY, StoreProject } from '../failover/store-project.testing.ts';
 import { ProjectSession } from '../project/project-session.ts';
+import { awaitReady } from '../resilience/await-ready.ts';
 import { summaryOf } from '../store-client/tracker.testing.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { trackStores } from './tracked-stores.ts';
@@ -33,12 +34,14 @@ test('the stores of a project are restored with their replicas, also after a res
   const client = localClient(panel.handlers);
   onTestFinished(() => client.close());
   await client.call('projects.open', { name: project.name });
+  await awaitReady(client, new AbortController().signal);
   const session = opening.mock.contexts[0] as ProjectSession;
   await expect(trackStores(session, {})).rejects.toThrow('is not a disposable copy');
 
   Object.assign(session.project, { copy: project.name });
   const tracked = await trackStores(session, {});
   onTestFinished(() => tracked.close());
+  expect(tracked.untracked).toEqual([{ service: 'locked', cause: expect.stringContaining('ORRERY_STORE_PASSWORD') }]);
   expect(tracked.stores.toSorted((a, b) => a.name.localeCompare(b.name))).toEqual([
     { name: 'cache', system: 'redis', nodes: [expect.stringContaining('cache')] },
     {
@@ -47,7 +50,6 @@ test('the stores of a project are restored with their replicas, also after a res
       nodes: [expect.stringContaining('primary'), expect.stringContaining('standby')],
     },
   ]);
-  expect(tracked.untracked).toEqual([{ service: 'locked', cause: expect.stringContaining('ORRERY_STORE_PASSWORD') }]);
 
   const state = await tracked.save();
   await sql('primary', 'INSERT INTO orders DEFAULT VALUES');

@@ -1,4 +1,5 @@
 /** Saves, restores and compares the state of a project's stores. This writes to them, so it is only for a disposable copy. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { OrreryError } from '#protocol/errors.ts';
 import type { RowChange, TrackingAction, TrackingResult } from '#protocol/store-changes.ts';
 import type { Login } from '#protocol/store-client.ts';
@@ -28,6 +29,18 @@ function send(directory: StoreDirectory, store: Store, action: TrackingAction): 
   );
 }
 
+/** A container that cannot be tapped never reports its ports. */
+const FIRST_REPORT_TIMEOUT_MS = 10_000;
+const POLL_MS = 100;
+
+/** Only its tap knows the port of a store that does not use the default one, and stores are searched for only once. */
+async function awaitListeningPorts(project: ReadableProject): Promise<void> {
+  const deadlineMs = Date.now() + FIRST_REPORT_TIMEOUT_MS;
+  const isKnown = ({ node, container }: ReadableProject['containers'][number]): boolean =>
+    container.state !== 'running' || project.taps.listeningPorts(project.stores.networkOwner(node)) !== null;
+  while (!project.containers.every(isKnown) && Date.now() < deadlineMs) await delay(POLL_MS);
+}
+
 async function startAll(directory: StoreDirectory): Promise<{ tracked: Store[] } & Pick<TrackedStores, 'untracked'>> {
   await directory.search();
   const untracked = [...directory.problems].map(([service, cause]) => ({ service, cause }));
@@ -44,6 +57,7 @@ async function startAll(directory: StoreDirectory): Promise<{ tracked: Store[] }
 export async function trackStores(project: ReadableProject, login: Login): Promise<TrackedStores> {
   if (project.project.copy === undefined)
     throw new OrreryError('store-call-failed', { reason: `${project.project.name} is not a disposable copy` });
+  await awaitListeningPorts(project);
   const directory = new StoreDirectory(project, login);
   const { tracked, untracked } = await startAll(directory).catch(async (error: unknown) => {
     await directory.close();
