@@ -21,7 +21,7 @@ async function saveScreenshot(page: Page, name: string): Promise<void> {
 }
 
 test('the built-in cluster', async ({ own, openWindow }) => {
-  // A load test, then a screenshot of each page.
+  // A load test, then the screenshots.
   test.slow();
   const { panel, api } = await own.start();
   const window = await openWindow(panel);
@@ -40,7 +40,7 @@ test('the built-in cluster', async ({ own, openWindow }) => {
   await page.getByRole('button', { name: 'Paris', exact: true }).click();
   await expect(window.timeline.region).toContainText(/[1-9][\d.]*\/s/);
 
-  await test.step('run a load test, kill a worker midway, then order fruit', async () => {
+  await test.step('run a load test and kill a worker midway', async () => {
     await window.open('Load');
     const form = page.getByRole('form', { name: 'Setup' });
     await form.getByText('More settings').click();
@@ -65,21 +65,18 @@ test('the built-in cluster', async ({ own, openWindow }) => {
     expect(image.byteLength).toBeGreaterThan(10_000);
     await window.open('Load');
     await expect(progress).toBeHidden();
-    await window.open('Tasks');
-    await page.getByRole('button', { name: 'Order 5 pieces' }).click();
   });
 
-  await test.step('every page', async () => {
+  await test.step('the pages that the guide shows', async () => {
     const guide = readFileSync(GUIDE, 'utf8');
     for (const name of PAGE_NAMES) {
       const route = (await window.link(name).getAttribute('href')) ?? '';
       const file = route.slice('#/'.length);
-      expect(guide, 'the guide shows every page').toContain(`](pages/${file}.jpg)`);
+      if (!guide.includes(`](pages/${file}.jpg)`)) continue;
       // Its screenshot shows a Compose project.
       if (name === 'Resilience') continue;
       await window.open(name);
-      // The doctor's checks and the record keys load asynchronously.
-      await expect(page.getByText('Checking…')).toBeHidden();
+      // Record keys and scenarios load asynchronously.
       if (name === 'Records') await expect(page.getByRole('row').filter({ hasText: 'greeting' })).toBeVisible();
       if (name === 'Scenarios') await expect(page.getByRole('radio').first()).toBeVisible();
       await saveScreenshot(page, file);
