@@ -37,7 +37,7 @@ export type Context = {
 
 export class Tester {
   readonly #context: Context;
-  /** The wrong outcomes that are confirmed, and the checks whose unfinished jobs were waited for in vain. */
+  /** The wrong outcomes that are confirmed, and the checks that timed out waiting for unfinished jobs. */
   readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
   readonly #waitedFor = new Set<string>();
   #slowestRecoveryMs = 0;

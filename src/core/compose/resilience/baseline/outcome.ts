@@ -22,7 +22,7 @@ export function outcomeOf(
   if (report.requests?.some(invalidatesRun)) return 'inconclusive';
   // The run is inconclusive if a container was not observed, because its connections may be missing from the report.
   if ((report.unobserved ?? []).length > 0) return 'inconclusive';
-  // Whoever names a write relies on its verdict.
+  // A user who names a write relies on its verdict.
   if (report.writes?.some(isExcluded) && report.writes.some((row) => row.reason && !isExcluded(row)))
     return 'inconclusive';
   if (report.writes?.some(({ reason }) => reason?.text === 'resilience.write.untested.error')) return 'inconclusive';

@@ -17,7 +17,7 @@ const ARRIVAL_MS = 60_000;
 export type Circumstances = {
   /** The user's choice of how long work may be late. */
   arrivalMs: number | undefined;
-  /** Whether an earlier experiment has already waited in vain for the same thing. */
+  /** Whether an earlier experiment has already timed out waiting for the same thing. */
   hasWaited: boolean;
   /** The latest that any experiment's outcome has turned right. */
   slowestRecoveryMs: number;

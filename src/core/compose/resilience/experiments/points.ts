@@ -7,7 +7,7 @@ type Action = NonNullable<ExperimentPlan['action']>;
 type Unit = { calls: UsualCall[]; last: UsualCall };
 
 const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit)/;
-/** Of a call that is made in a loop, the first ones stand for the rest. */
+/** A call in a loop is sampled: only its first occurrences are tested. */
 const LOOP_ITEMS_MAX = 2;
 
 const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
