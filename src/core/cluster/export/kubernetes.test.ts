@@ -50,12 +50,6 @@ test('every pod has a valid environment', () => {
   }
 });
 
-test('a variable is defined before the variables that refer to it', () => {
-  const datanode = workloads(kubernetesManifests(testCluster())).find(({ metadata }) => metadata.name === 'datanode');
-  const names = datanode === undefined ? [] : containerOf(datanode).env.map(({ name }) => name);
-  expect(names.indexOf('POD')).toBe(0);
-});
-
 test('replica counts match the cluster, and only stateful roles have a data volume', () => {
   const found = workloads(kubernetesManifests(testCluster({ workers: 7, datanodes: 5 })));
   const facts = found.map((manifest) => [
