@@ -201,6 +201,11 @@ export const PANEL_ERRORS = {
     what: 'The image could not be built: {reason}.',
     todo: 'Run orrery doctor; the window shows the build log.',
   },
+  'image-not-delivered': {
+    status: 502,
+    what: 'The image did not reach the Kubernetes cluster {context}: {reason}.',
+    todo: 'Fix that, or name a registry that you can push to and the cluster can pull from.',
+  },
   'port-taken': {
     status: 409,
     what: 'Port {port} is in use by another program.',

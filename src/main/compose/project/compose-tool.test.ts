@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { isWindows } from '#containers/shared/platform.ts';
 import { findComposeTool, locationFromLabels, locateProject, serviceArguments } from './compose-tool.ts';
-import { toolFolders } from './tool-folders.ts';
+import { toolFolders } from '../../shared/tool-folders.ts';
 
 /** These tests fake `docker` with a shell script, which Windows cannot execute. */
 const posixTest = test.skipIf(isWindows());

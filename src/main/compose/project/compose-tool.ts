@@ -1,20 +1,13 @@
 /** Finds and runs the installed Compose (`docker compose` or legacy `docker-compose`), and locates project files. */
 import { existsSync, readdirSync, readFileSync, statSync, type Dirent } from 'node:fs';
 import path from 'node:path';
-import { createInterface } from 'node:readline';
 import { OrreryError } from '#protocol/errors.ts';
 import type { DiscoveredProject } from '#contract/contract.ts';
 import { readConfig, type ComposeConfig } from '#core/compose/project/images.ts';
-import {
-  errorLine,
-  isRejectedFile,
-  plainLines,
-  unsetVariables,
-  yamlSyntaxError,
-} from '#core/shared/services/tool-output.ts';
+import { errorLine, isRejectedFile, unsetVariables, yamlSyntaxError } from '#core/shared/services/tool-output.ts';
 import { takenPort } from '../../shared/engine/docker/docker-errors.ts';
-import { interruptTree, spawnTree } from '../../shared/platform.ts';
-import { toolFolders, withFolders } from './tool-folders.ts';
+import { runProgram } from '../../shared/run-program.ts';
+import { toolFolders, withFolders } from '../../shared/tool-folders.ts';
 
 /** The default file names, in Compose's order of preference. */
 export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml', 'docker-compose.yaml'];
@@ -22,7 +15,6 @@ export const COMPOSE_FILES = ['compose.yaml', 'compose.yml', 'docker-compose.yml
 const COMPOSE_FILE = /^(?!.*override).*compose.*\.ya?ml$/i;
 /** Maximum number of candidate files and folders that a `project-unclear` error lists. */
 const LISTED_CANDIDATES_MAX = 12;
-const OUTPUT_KEPT = 200;
 /** Number of Compose's last output lines that are included in an error. */
 const SHOWN_LINES = 40;
 /** Timeout for the version check; Compose starts slowly on a busy machine. */
@@ -180,7 +172,7 @@ export async function findComposeTool(
 async function installedTool(env: NodeJS.ProcessEnv, limitMs: number): Promise<[string[], string] | null> {
   const versionOf = async (program: string, ...first: string[]): Promise<string | null> => {
     const signal = AbortSignal.timeout(limitMs);
-    const pending = execute(program, [...first, 'version', '--short'], { env, signal });
+    const pending = runProgram(program, [...first, 'version', '--short'], { env, signal });
     const version = await pending.catch(() => null);
     if (version?.code === 0) return version.lines.at(-1) ?? '';
     if (!signal.aborted) return null;
@@ -214,7 +206,7 @@ function createTool(command: readonly string[], version: string, env: NodeJS.Pro
       ...profiles.flatMap((profile) => ['--profile', profile]),
       ...(project === undefined ? [] : ['-p', project]),
     ];
-    const { code, lines } = await execute(program, [...first, ...projectArgs, ...args], {
+    const { code, lines } = await runProgram(program, [...first, ...projectArgs, ...args], {
       env: { ...env, ...options.env },
       folder,
       onLine,
@@ -273,33 +265,4 @@ const WITHHELD_VARIABLES = /^(ORRERY_|ELECTRON_|npm_|INIT_CWD$|COMPOSE_INTERACTI
 /** Returns the user's environment variables, except `WITHHELD_VARIABLES`. Compose files may refer to them. */
 function usersEnvironment(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(env).filter(([name]) => !WITHHELD_VARIABLES.test(name)));
-}
-
-/** Runs a program without a shell. Resolves with its exit code and last output lines; rejects if it cannot start. */
-function execute(
-  program: string,
-  args: readonly string[],
-  options: Pick<ComposeRunOptions, 'onLine' | 'signal'> & { env: NodeJS.ProcessEnv; folder?: string },
-): Promise<{ code: number; lines: string[] }> {
-  const { promise, resolve, reject } = Promise.withResolvers<{ code: number; lines: string[] }>();
-  const { signal } = options;
-  const child = spawnTree(program, args, { cwd: options.folder, env: options.env });
-  // Interrupt the whole process tree, because `docker` before version 25 does not forward signals to its plugins.
-  const interrupt = () => interruptTree(child);
-  signal?.addEventListener('abort', interrupt);
-  const lines: string[] = [];
-  const onOutput = (text: string) => {
-    for (const line of plainLines(text)) {
-      lines.push(line);
-      if (lines.length > OUTPUT_KEPT) lines.shift();
-      options.onLine?.(line);
-    }
-  };
-  for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', onOutput);
-  child.on('error', reject);
-  child.on('close', (code) => {
-    signal?.removeEventListener('abort', interrupt);
-    resolve({ code: code ?? -1, lines });
-  });
-  return promise;
 }
