@@ -88,6 +88,8 @@ const service = z.object({
   /** All of its IP addresses as one string, for comparison; empty while it is down. */
   addresses: text,
   isUp: z.boolean(),
+  /** How many of its containers run, if several do. */
+  replicas: z.number().exactOptional(),
 });
 export type Service = z.infer<typeof service>;
 
@@ -151,6 +153,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('started', { service: text }),
   /** `exitCode` is null if the container was running again before it could be read. */
   event('exited', { service: text, exitCode: z.number().nullable(), isRequested: z.boolean() }),
+  /** The service has forked workers, and `ended` of them have gone since they were listed at `sinceMs`. */
+  event('workers', { service: text, sinceMs: ms, ended: z.number() }),
   /** The service's traffic was not captured completely. `failure` is set if its tap is down. */
   event('gap', { service: text, failure: text.exactOptional() }),
   /** The machine was so busy that programs had to wait for the CPU. */
@@ -178,8 +182,11 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('read', readFields),
   event('paced', pacedFields),
   event('counted', count),
-  /** The writes since the last such event have had their time to arrive. They belong to this trial, or else to learning. */
-  event('settled', { trial: trial.nullable() }),
+  /**
+   * The writes since the last such event have had their time to arrive. They belong to this trial, or else to learning.
+   * `alone` is set if replicas were stopped for them, and names the services that had only one throughout.
+   */
+  event('settled', { trial: trial.nullable(), alone: z.array(text).exactOptional() }),
   event('learned', {}),
   /** A trial injects one fault, and has a check for each subject. `isFollowUp`: it only adds to another trial. */
   event('trial', { trial, fault: z.enum(FAULT_NAMES), subjects: z.array(z.object(edge)), isFollowUp: flag }),
@@ -202,6 +209,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('experiment', experimentFields),
   /** A further write, or a further state, made of a learned write with the ids of other records. */
   event('write-derived', { write: z.number(), of: z.number() }),
+  /** The write's experiments without a fault are void: they ran with replicas that may each have run its job. */
+  event('write-relearned', { write: z.number() }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
   event('write-untested', { write: z.number(), reason: note }),
   event('callers', {

@@ -41,6 +41,8 @@ const call = z.object({
   role: z.custom<GatedCall['role']>((value) => typeof value === 'string'),
   /** Equal for the calls on one connection. */
   connection: number,
+  /** Which replica made it, if its service has several. */
+  replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
   hash: text.exactOptional(),
   /** No response is expected, so none can be cut. */
@@ -62,17 +64,20 @@ const plan = z.object({
   sent: z.array(number),
   /**
    * `hold` keeps the first write's call waiting while the second write runs, and `delay` while the workers run. `kill`
-   * kills the caller while its call waits.
+   * kills the caller while its call waits. `replicas` keeps a job's call waiting while the other replicas run. Under
+   * `lag` replication is delayed, and the call is a read from a replica.
    */
-  action: z.object({ type: z.enum(['cut-before', 'cut-after', 'kill', 'hold', 'delay']), point }).exactOptional(),
+  action: z
+    .object({ type: z.enum(['cut-before', 'cut-after', 'kill', 'hold', 'delay', 'replicas', 'lag']), point })
+    .exactOptional(),
 });
 export type ExperimentPlan = z.infer<typeof plan>;
 
 const experiment = plan.extend({
   startMs: number,
   endMs: number,
-  /** For each sent write. It `isAcknowledged` if it looks like the normal response. */
-  responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean() })),
+  /** For each sent write. It `isAcknowledged` if it looks like the normal response, and `isUnusual` if only roughly. */
+  responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean(), isUnusual: flag })),
   /** Whether the action took place. For `hold`, the second write must have made a call meanwhile. */
   isInForce: z.boolean(),
   calls: z.array(call),

@@ -11,6 +11,7 @@ import { legacyTexts } from './legacy-texts.ts';
 import { preflightTexts } from '../facts/preflight-texts.ts';
 import { outsideTexts } from './outside-texts.ts';
 import { repairTexts } from './repair-texts.ts';
+import { replicaTexts } from './replica-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
 export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
@@ -23,6 +24,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...learningTexts,
   ...legacyTexts,
   ...repairTexts,
+  ...replicaTexts,
   ...findingTexts,
   ...outsideTexts,
   /** Shows an error message as it is, without translation. */

@@ -1,0 +1,85 @@
+/** The experiments on replicas: a database replica that lags, and a job that every replica of a service runs. Pure. */
+import type { Experiment, ExperimentCall, ExperimentPlan } from '../recording/experiment-events.ts';
+import { judgeSingle, type Judgement } from './judge.ts';
+import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { POLL_PERIOD_MS } from './patience.ts';
+import { hasJobs, holdsOf } from './points.ts';
+
+type Action = NonNullable<ExperimentPlan['action']>;
+/** The services of a replicated store. They are the same if its members are replicas of one service. */
+export type ReplicaSet = { primary: string; followers: string[] };
+
+/** Common under load, and below the timeouts of an application that waits for its replica. */
+const LAG_MS = 1_000;
+const LAG_MS_MAX = 10_000;
+const JOB_HOLDS_MAX = 2;
+
+const tableOf = ({ command }: ExperimentCall): string | undefined => command?.split(' ')[1];
+
+function at(type: Action['type'], { from, to, port, name, nth, command }: UsualCall, previous?: UsualCall): Action {
+  return { type, point: { from, to, port, name, nth, command, previous: previous?.command ?? null } };
+}
+
+/** One for each store from whose replica the write or its job reads after writing. `background` has call keys. */
+export function lagsOf(
+  { calls }: NormalOutcome,
+  sets: readonly ReplicaSet[],
+  background: ReadonlySet<string>,
+): Action[] {
+  return sets.flatMap(({ primary, followers }) => {
+    const writes = calls.filter((call) => isWrite(call) && call.to === primary);
+    const before = (read: UsualCall): UsualCall[] => writes.filter((one) => calls.indexOf(one) < calls.indexOf(read));
+    const sourceOf = (read: UsualCall) => before(read).findLast((one) => tableOf(one) === tableOf(read));
+    const reads = calls.filter(
+      (call) =>
+        call.role === 'read' &&
+        followers.includes(call.to) &&
+        !background.has(callKey(call)) &&
+        before(call).length > 0,
+    );
+    const read = reads.find(sourceOf) ?? reads[0];
+    return read === undefined ? [] : at('lag', read, sourceOf(read) ?? before(read).at(-1));
+  });
+}
+
+/** The replica must still be behind when the write's last job reads it. */
+export function lagMsOf(normal: NormalOutcome): number {
+  const jobMs = hasJobs(normal) ? Math.max(POLL_PERIOD_MS, normal.lateMs) : 0;
+  return Math.min(LAG_MS_MAX, LAG_MS + jobMs);
+}
+
+/** No call fails while a replica lags, so the request has no reason to fail, or to respond with something else. */
+export function judgeLag(normal: NormalOutcome, experiment: Experiment): Judgement {
+  const judgement = judgeSingle(normal, experiment);
+  // The first repeat is compared with a single response, which cannot show what varies.
+  const varies = normal.repeats.slice(1).some(({ responses }) => responses.some(({ isUnusual }) => isUnusual));
+  const isNormal = experiment.responses.every(
+    ({ isAcknowledged, isUnusual }) => isAcknowledged && (varies || !isUnusual),
+  );
+  return judgement.kind !== null || isNormal ? judgement : { ...judgement, kind: 'race' };
+}
+
+/** The write calls of its jobs that several replicas of a service have made within one of these experiments. */
+export function sharedCalls({ calls: usual }: NormalOutcome, experiments: readonly Experiment[]): UsualCall[] {
+  const isShared = (key: string): boolean =>
+    experiments.some(
+      ({ calls }) => new Set(calls.flatMap((call) => (callKey(call) === key ? (call.replica ?? []) : []))).size > 1,
+    );
+  return usual.filter((call) => call.isJob && isWrite(call) && call.nth === 0 && isShared(callKey(call)));
+}
+
+/** One replica waits before its job's first write, so that the others meet the same work. */
+export function jobHoldsOf(normal: NormalOutcome): Action[] {
+  const held = new Set(holdsOf(normal).map(({ point }) => callKey(point)));
+  const firsts = normal.calls.filter(
+    (call) => call.isJob && call.replica !== undefined && call.nth === 0 && held.has(callKey(call)),
+  );
+  const calls = firsts.length > 0 ? firsts : sharedCalls(normal, normal.repeats);
+  return calls.slice(0, JOB_HOLDS_MAX).map((call) => at('replicas', call));
+}
+
+/** Only a surplus counts. What a job leaves undone after its hold says nothing about the other replicas. */
+export function judgeReplicas(normal: NormalOutcome, experiment: Experiment): Judgement {
+  const judgement = judgeSingle(normal, experiment);
+  return judgement.kind === 'repeated-write' ? judgement : { ...judgement, kind: null, differences: [] };
+}
