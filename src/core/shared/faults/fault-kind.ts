@@ -80,7 +80,13 @@ export type FaultSite = {
   end(
     nodes: readonly string[],
     how: 'kill' | 'stop' | 'restart',
-    options?: { newAddress?: boolean; without?: readonly string[]; kills?: boolean; probesHealth?: boolean },
+    options?: {
+      newAddress?: boolean;
+      without?: readonly string[];
+      downForMs?: number;
+      kills?: boolean;
+      probesHealth?: boolean;
+    },
   ): FaultInjector;
   freeze(nodes: readonly string[], forMs: number): FaultInjector;
   injectNetworkFault(spec: MessageFault): FaultInjector;

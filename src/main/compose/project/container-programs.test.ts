@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describePrograms, programNames } from './container-programs.ts';
+import { describePrograms, programNames, workersAmong } from './container-programs.ts';
 
 test.each([
   ['nginx: master process nginx -g daemon off;', ['nginx']],
@@ -23,4 +23,17 @@ test('lists the processes of a container without a shell', async () => {
     readOutput: async () => 'OCI runtime exec failed: exec: "/bin/sh": no such file or directory\r\n',
   };
   expect(await describePrograms(reader, 'proxy', '1')).toEqual({ processes: ['traefik'], libraries: [] });
+});
+
+test('workers are the forks of a server, and not its helpers or a health check', () => {
+  const processes = [
+    [1, 0, '/sbin/docker-init -- sh -c serve'],
+    [7, 1, 'sh -c serve'],
+    [8, 7, 'gunicorn: master [shop]'],
+    [9, 8, 'gunicorn: worker [shop]'],
+    [10, 9, 'convert a.png b.jpg'],
+    [11, 7, 'sh -c serve'],
+    [12, 0, 'curl localhost'],
+  ] as const;
+  expect(workersAmong(processes.map(([pid, parent, commandLine]) => ({ pid, parent, commandLine })))).toEqual([9]);
 });

@@ -62,6 +62,15 @@ export async function describePrograms(reader: ContainerReader, node: string, id
   };
 }
 
+/** The ids of the processes that run the program of their parent, as the workers of a pre-forking server do. */
+export function workersAmong(processes: readonly { pid: number; parent: number; commandLine: string }[]): number[] {
+  const programs = new Map(processes.map(({ pid, commandLine }) => [pid, programNames(commandLine)[0]]));
+  return processes.flatMap(({ pid, parent }) =>
+    // A shell forks itself for every pipeline.
+    programs.get(pid) === programs.get(parent) && !/^(?:ba|da|a)?sh$/.test(programs.get(pid) ?? '') ? pid : [],
+  );
+}
+
 /**
  * Returns the executable's name and, for Python, the script or module name and the job worker that it wraps. Strips the
  * punctuation from process titles such as `nginx: worker process`.

@@ -21,7 +21,7 @@ import type { LeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { measurePauseState } from '../../shared/faults/verify-cleanup.ts';
 import type { Journal } from '../../shared/store/journal.ts';
 import type { ProjectSession } from './project-session.ts';
-import { hasHooks, restartNode, restartWithNewAddress, restartWithout } from './staged-restart.ts';
+import { hasHooks, restartAfter, restartNode, restartWithNewAddress, restartWithout } from './staged-restart.ts';
 
 export type ProjectFaultContext = {
   project: ProjectSession;
@@ -50,7 +50,7 @@ const START_LEASE_MS = 600_000;
 export function projectFaultSite(fault: string, context: ProjectFaultContext): FaultSite {
   const { project, actor } = context;
   return {
-    end(nodes, how, { newAddress, without, kills = false, probesHealth } = {}) {
+    end(nodes, how, { newAddress, without, downForMs, kills = false, probesHealth } = {}) {
       async function end(): Promise<NodeOutcome[]> {
         if (how !== 'restart') return project.act(nodes, how, actor);
         // The runtime completes a plain restart by itself, but not the hooks around it.
@@ -59,6 +59,8 @@ export function projectFaultSite(fault: string, context: ProjectFaultContext): F
           return withStartLease(fault, [...without, ...hooked], context, () =>
             restartWithout(project, nodes, without, actor, { kills }),
           );
+        if (downForMs !== undefined)
+          return withStartLease(fault, nodes, context, () => restartAfter(project, nodes, downForMs, actor, { kills }));
         if (!newAddress && hooked.length === 0) return project.act(nodes, how, actor, { kills });
         const restart = newAddress ? restartWithNewAddress : restartNode;
         return withStartLease(fault, nodes, context, () =>

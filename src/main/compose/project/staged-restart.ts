@@ -52,6 +52,21 @@ export async function restartWithNewAddress(
     throw new OrreryError('engine-failed', { reason: `${node} was restarted, but kept its address ${reused.address}` });
 }
 
+/** Keeps the containers stopped for `downMs`, counted from the last one's exit. */
+export async function restartAfter(
+  project: ProjectSession,
+  nodes: readonly string[],
+  downMs: number,
+  by: Actor,
+  options: HookOptions,
+): Promise<NodeOutcome[]> {
+  const stops = await project.each(nodes, (node) => stopForRestart(project, node, by, options));
+  const failures = stops.filter((outcome) => !outcome.ok);
+  if (failures.length === 0) await delay(downMs);
+  const stopped = nodes.filter((node) => !failures.some((failure) => failure.node === node));
+  return [...failures, ...(await project.act(stopped, 'start', by))];
+}
+
 /** Restarts the containers while the `absent` ones are stopped, so that their names do not resolve. */
 export async function restartWithout(
   project: ProjectSession,

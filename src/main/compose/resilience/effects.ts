@@ -5,7 +5,7 @@ import type { FaultSpec } from '#core/shared/faults/fault.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Action } from '#core/compose/resilience/runner/run.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import type { Recorder } from '#core/compose/resilience/recording/recorder.ts';
+import { serviceOf, type Recorder } from '#core/compose/resilience/recording/recorder.ts';
 import { isDown, type ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { AuditCounter } from './audit-counter.ts';
 import { awaitReady } from './await-ready.ts';
@@ -85,6 +85,8 @@ export class Effects {
           ...(action.kills && { kills: true }),
           ...(action.without && { without: nodesOf(action.without) }),
         });
+      case 'keep-one-replica':
+        return this.#keepOneReplica(action);
       case 'identify':
         return record({
           type: 'callers',
@@ -125,6 +127,18 @@ export class Effects {
       case 'describe-workload':
         return record(describeWorkload(traffic, action.sinceMs));
     }
+  }
+
+  /** The replica that receives the user's requests keeps running. */
+  async #keepOneReplica({ services, forMs }: Extract<Action, { type: 'keep-one-replica' }>): Promise<void> {
+    const { client, traffic } = this.#context;
+    const running = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
+    const nodes = services.flatMap((service) => {
+      const replicas = running.flatMap((node) => (serviceOf(node) === service ? node.node : []));
+      const kept = replicas.find((node) => traffic.requests.some(({ target }) => target.service === node));
+      return replicas.filter((node) => node !== (kept ?? replicas[0]));
+    });
+    await this.#restart({ kind: 'restart', nodes, downForMs: forMs, probesHealth: true });
   }
 
   async #checkHealth(trial: number): Promise<void> {

@@ -35,7 +35,7 @@ export function gapsBetween(writes: readonly Write[]): number[] {
 }
 
 const burstsOf = ({ periods }: Ledger, own: number): Period[] =>
-  periods.slice(1).filter((period) => period.writes[0]?.own === own);
+  periods.slice(1).filter(({ writes, alone }) => writes[0]?.own === own && alone === undefined);
 
 const hasMoved = (ledger: Ledger, key: string, burst: Period): boolean =>
   Math.abs(ledger.movement(key, burst) ?? 0) >= EPSILON;

@@ -8,6 +8,7 @@ import { countersOf, disturbedNumbers } from './counters.ts';
 import { FinalStates } from './final-states.ts';
 import type { Holdings } from './holdings.ts';
 import type { Ledger, Write } from './ledger.ts';
+import { withOneReplica } from './one-replica.ts';
 import { awaitsNext, groupsAmong, isQueue, isTransient } from './places.ts';
 
 export type Destination = {
@@ -32,6 +33,8 @@ export type Destination = {
   isContended?: boolean;
   /** For a counter: how close together the simultaneous writes ended. A busy machine spreads them out. */
   testedGapMs?: number;
+  /** The services whose replicas each store the write here. `amount` is then that of one replica. */
+  multipliedBy?: string[];
 };
 
 export type AuditedRequest = {
@@ -116,7 +119,9 @@ export function learnDestinations(ledger: Ledger, brokers: ReadonlySet<string>):
       else destinations.push({ ...counter, counter: { field }, isQueue: false });
     }
     // A balance cannot show that a write is stored.
-    const counted = destinations.every(isBalance) ? [] : destinations;
+    const counted = destinations.every(isBalance)
+      ? []
+      : destinations.map((one) => ({ ...one, ...withOneReplica(ledger, one, acknowledged) }));
     return { own, isMarked, isAcknowledged, destinations: counted, unmarked, rejected };
   });
 }
@@ -131,7 +136,10 @@ function markedDestination(
   const isIgnored = destinationFilter(ledger.setup?.ignored ?? []);
   const { place, counts, peaks, states } = holdings;
   // Only the latest writes were watched as they arrived. The first reading that could hold one shows no delay.
-  const last = writes.filter(({ serial }) => counts.has(serial)).reduce((a, b) => (b.atMs > a.atMs ? b : a));
+  const unwatched = new Set(ledger.periods.flatMap((period) => (period.alone ? period.writes : [])));
+  const held = writes.filter(({ serial }) => counts.has(serial));
+  const watched = held.filter((write) => !unwatched.has(write));
+  const last = (watched.length > 0 ? watched : held).reduce((a, b) => (b.atMs > a.atMs ? b : a));
   const settledMs = Math.max(peaks.get(last.serial)?.atMs ?? 0, states.get(last.serial)?.atMs ?? 0);
   return {
     key,

@@ -27,6 +27,8 @@ export type Period = {
   endMs: number;
   writes: Write[];
   gauges: Map<string, Gauge>;
+  /** Set if replicas were stopped for it: the services that had only one throughout. */
+  alone?: string[];
   /** Each change of a number that a reading in the period saw. */
   samples: { key: string; offset: number; atMs: number }[];
 };
@@ -62,7 +64,7 @@ export class Ledger {
       this.writes.set(event.serial, event);
       this.#pending.push(event);
     } else if (event.type === 'settled') {
-      this.periods.push(this.openPeriod(event.trial, event.atMs));
+      this.periods.push({ ...this.openPeriod(event.trial, event.atMs), ...(event.alone && { alone: event.alone }) });
       [this.#pending, this.#samples] = [[], []];
     }
   }

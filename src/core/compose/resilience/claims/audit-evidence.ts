@@ -143,7 +143,10 @@ const placesOf = ({ discrepancy: { lacking, wrong } }: Finding) => [...lacking, 
 
 /** Within a kind, a finding that needs no fault ranks above the same finding under a fault. */
 function findingsIn(tallies: readonly Tally[], check: AuditedCheck, audit: Audit): Finding[] {
-  const unfaulted = tallies.length === 0 ? [] : referenceTallies(audit).flatMap(unfaultedFindings);
+  const unfaulted =
+    tallies.length === 0
+      ? []
+      : [...referenceTallies(audit).flatMap(unfaultedFindings), ...tallies.flatMap(multipliedNumbers)];
   const faulted = CLAIMS.flatMap((claim) =>
     tallies
       .flatMap((tally): Finding[] => {
@@ -165,21 +168,39 @@ const unfaultedFindings = (tally: Tally): Finding[] =>
       request: tally.name,
       places: keysOf(places),
     };
-    const rule = how === 'missing' && hasFewerCopies(writes) ? 'fewer' : how;
+    const names = how === 'repeated' ? places.find((one) => one.multipliedBy)?.multipliedBy?.join(', ') : undefined;
+    const rule = names ? 'replicas' : how === 'missing' && hasFewerCopies(writes) ? 'fewer' : how;
     const description = message(`resilience.weak.unfaulted.${rule}`, {
       ...values,
       ...(how === 'stuck' && { states: statesOf(writes) }),
+      ...(names && { names }),
     });
     const [lacking, wrong] = how === 'repeated' ? [[], places] : [places, []];
     const discrepancy = {
       description,
-      remedy: message(`resilience.remedy.${rule === 'fewer' ? rule : 'unfaulted'}`),
+      remedy: message(
+        names ? 'resilience.write.fix.replicas' : `resilience.remedy.${rule === 'fewer' ? rule : 'unfaulted'}`,
+      ),
       writes,
       lacking,
       wrong,
     };
     return { kind: how === 'repeated' ? 'repeated-write' : 'lost-work', tally, discrepancy };
   });
+
+/** A number holds no marks, so no single write shows that each replica has moved it. */
+function multipliedNumbers(tally: Tally): Finding[] {
+  const wrong = tally.request.destinations.filter(({ counter, multipliedBy }) => counter && multipliedBy);
+  const names = wrong[0]?.multipliedBy?.join(', ');
+  if (names === undefined) return [];
+  const description = message('resilience.weak.unfaulted.replicas.total', {
+    request: tally.name,
+    places: keysOf(wrong),
+    names,
+  });
+  const remedy = message('resilience.write.fix.replicas');
+  return [{ kind: 'repeated-write', tally, discrepancy: { description, remedy, writes: [], lacking: [], wrong } }];
+}
 
 /** What a retest must count again: the request's destinations, and above all those that showed the weak spot. */
 function pinnedBy(finding: Finding, summary: AuditSummary | null, jobStates: readonly PinnedDestination[]) {

@@ -40,6 +40,9 @@ const left = (atMs: number, clientMs: number, timeoutMs: number) => [
   query(atMs, timeoutMs, GAVE_UP),
 ];
 const killed = (afterMs: number) => [request(0, afterMs, RESET), query(5, afterMs, GAVE_UP)];
+/** The listing at `atMs` lacks one of the workers of a second before. */
+const workerGone = (atMs: number, fields = {}) =>
+  ({ type: 'workers', service: 'api', sinceMs: atMs - 1_000, atMs, ended: 1, ...fields }) as const;
 const WITH_JOB = { normal: [VISITS, POLLS] };
 const WORKER = { normal: POLLS };
 const PING = { command: 'PING' };
@@ -169,6 +172,21 @@ test.each<Row>([
     'violated: weak.no-timeout(SELECT items, 26 s); connection at [5]; said.waits(26 s); topic timeout',
   ],
   ['resets its request sooner', hung(killed(25_999)), 'holds: 1 witnesses; said.gives-up(26 s)'],
+  [
+    'is the kill of a worker that still sends an error page',
+    hung([timedOut(0, 10_000), workerGone(10_500)]),
+    'violated: weak.no-timeout.worker(SELECT items, 10 s); connection at [5]; said.waits(10 s); topic timeout',
+  ],
+  [
+    'expires while workers end at other times, or in other services',
+    hung([timedOut(0, 10_000), workerGone(9_000), workerGone(10_500, { service: 'db' }), workerGone(14_000)]),
+    'holds: 1 witnesses; said.gives-up(10 s)',
+  ],
+  [
+    'ends most calls, and one with its worker by chance',
+    hung([timedOut(0, 10_000), timedOut(5_000, 10_000), workerGone(10_500)]),
+    'holds: 1 witnesses; said.gives-up(10 s)',
+  ],
   ['is 30 s, and ends in a response', hung(timedOut(0, 30_000)), 'holds: 1 witnesses; said.gives-up(30 s)'],
 ])('a timeout that %s', (_, check, summary) => {
   expect(summaryOf(noTimeout, check)).toBe(summary);

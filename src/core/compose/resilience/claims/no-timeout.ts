@@ -22,7 +22,15 @@ import {
 import type { CheckFacts } from '../facts/check-facts.ts';
 import { lateAfterMs } from '../facts/operations.ts';
 import { keyOfCall } from '../facts/usage.ts';
-import { callsToEnd, closedCalls, lostCalls, lostRequests, openCalls, OUTLAST_MS } from '../facts/waiting-calls.ts';
+import {
+  callsToEnd,
+  closedCalls,
+  endedWithWorker,
+  lostCalls,
+  lostRequests,
+  openCalls,
+  OUTLAST_MS,
+} from '../facts/waiting-calls.ts';
 import { formatRoundedMs, message, timed } from '../message.ts';
 import type { Call } from '../recording/events.ts';
 import {
@@ -65,7 +73,8 @@ function everyCallEnds(facts: CheckFacts): Result {
   const timeoutMs = median(timely.map((call) => elapsedMs(call)));
   // If other calls show the same timeout in time for their clients, only this call's client was impatient.
   const tooLate = [...killed, ...outlasting].find((call) => elapsedMs(call) >= (timeoutMs ?? -Infinity) + OUTLAST_MS);
-  if (tooLate) return killed.includes(tooLate) ? stillWaits(facts, '', tooLate) : waitsTooLong(facts, tooLate);
+  if (tooLate && !killed.includes(tooLate)) return waitsTooLong(facts, tooLate);
+  if (tooLate) return stillWaits(facts, endedWithWorker(facts, tooLate) ? '.worker' : '', tooLate);
 
   const open = openCalls(facts, calls);
   const pending = open.filter(({ state }) => state !== 'abandoned');
@@ -222,7 +231,11 @@ const areOnlyPoolChecks = ({ usage }: CheckFacts, calls: readonly Call[]): boole
 const lostTrack = ([lost]: readonly Call[]): Result =>
   lost ? inconclusive(message('resilience.said.lost', { name: nameOf(lost) })) : notApplicable('nothing was lost');
 
-function stillWaits(facts: CheckFacts, kind: '' | '.job' | '.body' | '.login' | '.request', call: Call): Result {
+function stillWaits(
+  facts: CheckFacts,
+  kind: '' | '.job' | '.body' | '.login' | '.request' | '.worker',
+  call: Call,
+): Result {
   const { requests, during, edge } = facts;
   const waitMs = elapsedMs(call, during.endMs);
   const description = timed(`resilience.weak.no-timeout${kind}`, waitMs, { ...edgeOf(edge), name: nameOf(call) });
@@ -255,6 +268,11 @@ export const noTimeout: Claim = {
       '{from} still waits for {to} after {time}',
       '{from} attend encore {to} après {time}',
       '{from} sigue esperando a {to} tras {time}',
+    ],
+    'resilience.weak.no-timeout.worker': [
+      '{from} waits for {to} until its worker is killed after {time}',
+      '{from} attend {to} jusqu’à ce que son worker soit tué, après {time}',
+      '{from} espera a {to} hasta que su worker se termina a la fuerza, tras {time}',
     ],
     'resilience.weak.no-timeout.in-vain': [
       '{from} waits {time} for {to}, but its own callers time out after {left}',

@@ -31,6 +31,10 @@ export type OpenCall = { call: Call; state: 'blocking' | 'stuck' | 'abandoned' |
 export const OUTLAST_MS = 5_000;
 /** Servers such as gunicorn kill a worker after 30 s. Their timer can start a few seconds before the call. */
 const WORKER_KILL_MS = 26_000;
+/** No server's limit is shorter. A worker that ends sooner has merely served its last request. */
+const WORKER_LIMIT_MIN_MS = 4_000;
+/** A worker closes its calls up to this long before its process has ended. */
+const WORKER_EXIT_MS = 2_000;
 
 /** Whether something of the caller's may wait for the call. */
 function matters({ usage }: CheckFacts, call: Call): boolean {
@@ -75,6 +79,14 @@ const latestEndBy = ({ requests, during }: CheckFacts, outcome: Call['outcome'])
     during.endMs,
   );
 
+/** Whether one of the caller's forked workers ended with the call. */
+export const endedWithWorker = ({ timeline, edge }: CheckFacts, call: Call): boolean =>
+  elapsedMs(call) >= WORKER_LIMIT_MIN_MS &&
+  timeline.workerLists.some(
+    ({ service, ended, sinceMs, atMs }) =>
+      service === edge.from && ended > 0 && (call.endMs ?? 0) >= sinceMs - WORKER_EXIT_MS && (call.endMs ?? 0) <= atMs,
+  );
+
 /**
  * The calls that the caller closed. `killed`: only the end of its worker did that. `outlasting`: its clients had left
  * long before. `timely`: all others.
@@ -91,6 +103,7 @@ export function closedCalls(facts: CheckFacts): Record<'timely' | 'killed' | 'ou
   const groups = Object.groupBy(closed, (call) => {
     const { startMs, endMs } = call;
     if (facts.roleOf(call) === 'background') return 'timely';
+    if (endedWithWorker(facts, call)) return 'killed';
     if (elapsedMs(call) >= WORKER_KILL_MS && resetMs(startMs) > startMs && !resetsAtTimeout) return 'killed';
     return gaveUpMs(startMs) > startMs && (endMs ?? 0) - clientsEndMs(startMs) >= OUTLAST_MS ? 'outlasting' : 'timely';
   });

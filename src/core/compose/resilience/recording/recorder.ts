@@ -250,6 +250,7 @@ export class Recorder {
 
 function describeService(service: string, replicas: readonly NodeSnapshot[]): Service {
   const { lifecycle, dependsOn = [] } = replicas[0]?.service ?? {};
+  const running = replicas.filter((node) => !isDown(node));
   return {
     service,
     restart: lifecycle?.restart ?? 'no',
@@ -260,10 +261,11 @@ function describeService(service: string, replicas: readonly NodeSnapshot[]): Se
     isThrottled: (lifecycle?.cpuLimit ?? Infinity) < MIN_CORES,
     awaited: dependsOn.flatMap((dependency) => (dependency.until === 'healthy' ? dependency.service : [])),
     dependsOn: dependsOn.map((dependency) => dependency.service),
-    addresses: replicas
-      .flatMap((node) => (isDown(node) ? [] : (node.service?.addresses ?? [])))
+    addresses: running
+      .flatMap((node) => node.service?.addresses ?? [])
       .toSorted()
       .join(),
-    isUp: replicas.some((node) => !isDown(node)),
+    isUp: running.length > 0,
+    ...(running.length > 1 && { replicas: running.length }),
   };
 }

@@ -48,6 +48,7 @@ export class Timeline {
   readonly gaps: EventOf<'gap'>[] = [];
   readonly pressure: EventOf<'pressure'>[] = [];
   readonly repairs: EventOf<'repair'>[] = [];
+  readonly workerLists: EventOf<'workers'>[] = [];
   /** The requests whose end a tap has missed, each with the time until which it was in flight. They are in no other list. */
   readonly lost: { call: Call; lastSeenMs: number }[] = [];
   readonly #addressedMs = new Map<string, number>();
@@ -70,6 +71,7 @@ export class Timeline {
     else if (event.type === 'gap') this.gaps.push(event);
     else if (event.type === 'pressure') this.pressure.push(event);
     else if (event.type === 'repair') this.repairs.push(event);
+    else if (event.type === 'workers') this.workerLists.push(event);
   }
 
   /** The connections that have had traffic, except those within a replicated store. */

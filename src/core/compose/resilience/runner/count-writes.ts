@@ -13,6 +13,7 @@ import { recoveredMs, type Gauge } from '../audit/ledger.ts';
 import { placeKey, type ReadingScope } from '../recording/reading.ts';
 import { BACKLOG_MS, talliesOf, type Tally } from '../audit/tally.ts';
 import { maxOf } from '../facts/calls.ts';
+import { sendToOneReplica, suspectsFor } from './one-replica.ts';
 import type { Procedure, Run } from './run.ts';
 
 /** Two bursts of coprime sizes tell a number that follows the writes from one that follows the clock. */
@@ -81,7 +82,7 @@ export function* learn(run: Run): Procedure {
     counterCandidates(ledger).filter(
       (gauge) => run.nowMs - gauge.changedMs < QUIET_MS && gauges.some((one) => isSame(one, gauge)),
     );
-  function* settle(): Procedure {
+  function* settle(alone?: string[]): Procedure {
     const isSettled = (waitedMs: number): boolean =>
       placesBehind(run).every((one) => uneven.includes(one) || run.nowMs - one.changedMs >= STALLED_MS) &&
       (gauges.length === 0 || (waitedMs >= QUIET_MS && restless().length === 0) || waitedMs >= RESTLESS_MS);
@@ -89,7 +90,7 @@ export function* learn(run: Run): Procedure {
     uneven = placesBehind(run);
     const moving = restless();
     gauges = gauges.filter((gauge) => !moving.some((one) => isSame(one, gauge)));
-    run.record({ type: 'settled', trial: null });
+    run.record({ type: 'settled', trial: null, ...(alone && { alone }) });
   }
   yield* settle();
   const hasCounters = (own: number): boolean =>
@@ -109,6 +110,12 @@ export function* learn(run: Run): Procedure {
     }
   }
   yield* drainJobs(run);
+  for (const own of writers) {
+    const suspects = run.isInterrupted ? null : suspectsFor(run, own);
+    if (suspects === null) continue;
+    if (hasSteps(run)) yield* prepareBurst(run, own, scope());
+    yield* settle(yield* sendToOneReplica(run, own, suspects));
+  }
   run.record({ type: 'learned' });
 }
 

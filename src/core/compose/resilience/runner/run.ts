@@ -21,6 +21,10 @@ export type Action =
    * services in `without` are stopped meanwhile.
    */
   | { type: 'restart'; service: string; newAddress?: true; without?: string[]; kills?: true }
+  /** Stops all but one replica of each service, and starts them after `forMs`. Ends when they are ready. */
+  | { type: 'keep-one-replica'; services: string[]; forMs: number }
+  /** Records how many of the service's forked workers have ended since the last listing, if it has any. */
+  | { type: 'list-workers'; service: string }
   /** Records which programs make the calls. */
   | { type: 'identify'; connections: readonly Usage[] }
   | { type: 'check-health'; trial: number }

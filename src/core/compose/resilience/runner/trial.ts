@@ -17,6 +17,7 @@ import { exclusively } from './repair.ts';
 import type { Action, Procedure, Run } from './run.ts';
 import { stopWrites, watchViews, withWarmCaches } from './stale-reads.ts';
 import { awaitMessages, consumersOf } from './waiting-messages.ts';
+import { watchWorkers } from './worker-exits.ts';
 import type { View } from '../facts/normal-reads.ts';
 import type { Job } from '../planning/schedule.ts';
 
@@ -56,7 +57,9 @@ export class TrialRun {
   *applyFault(newAddress = true): Procedure {
     const { restarts: names } = this.#job;
     const wait = names === null ? message('resilience.wait.fault') : message('resilience.wait.restart', { names });
-    yield* this.#run.waitingFor(wait, this.#apply(newAddress));
+    const [applying, [{ from = '' } = {}]] = [this.#run.waitingFor(wait, this.#apply(newAddress)), this.#subjects];
+    if (this.#job.fault !== 'hung') return yield* applying;
+    yield* this.#run.beside(applying, (isOver) => watchWorkers(this.#run, from, isOver));
   }
 
   *#apply(newAddress: boolean): Procedure {

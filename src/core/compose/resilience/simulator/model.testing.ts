@@ -60,6 +60,8 @@ export type Step = {
   updates?: { table: string; state: string | null };
   /** Changes one value of a numeric column. */
   adds?: Addition;
+  /** Every replica of this service makes the call, except that one in `but` of them is made only once. */
+  onEachReplica?: { of: string; but?: number };
   /** Further steps whose changes it makes too, in one transaction. */
   includes?: Step[];
   /** The callee passes it on to its subscribers. Only a `confirmed` message gets a response. */
@@ -109,6 +111,8 @@ export type ServiceModel = {
   jobs?: { everyMs: number; steps: Step[] }[];
   subscription?: Subscription;
   consumer?: QueueConsumer;
+  /** The further ones are not simulated. They show only in the steps that each of them makes. */
+  replicas?: number;
   /** It keeps its rows only in memory. */
   forgets?: boolean;
   /** Its calls carry the id of the request that caused them. */

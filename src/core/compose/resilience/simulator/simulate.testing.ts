@@ -38,6 +38,10 @@ function* execute(world: World, action: Action): Task {
     world.start(action.service, action.newAddress);
     world.responder.restarted(action.service);
     yield* clock.sleep(world.machine.overload?.addressLagMs ?? 0);
+  } else if (action.type === 'keep-one-replica') {
+    world.keepOneReplica(action.services);
+    yield* clock.sleep(action.forMs);
+    world.keepOneReplica([]);
   } else if (action.type === 'check-health') {
     const results = Object.fromEntries(
       [...world.processes.keys()].map((service) => [service, world.isHealthy(service)]),

@@ -74,7 +74,10 @@ export class Stores {
   apply(message: Message): void {
     const { step, socket, cause } = message;
     if (step.transaction) return void this.#uncommitted.set(socket.port, message);
-    this.#change(step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step, cause);
+    const served = step.command === 'COMMIT' ? (this.#uncommitted.get(socket.port)?.step ?? step) : step;
+    const { of: service = '', but = Infinity } = served.onEachReplica ?? {};
+    const copies = cause && cause.id % but === 0 ? 1 : this.#world.replicasOf(service);
+    for (let copy = 0; copy < copies; copy += 1) this.#change(served, cause);
     this.#uncommitted.delete(socket.port);
   }
 

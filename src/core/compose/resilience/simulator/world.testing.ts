@@ -33,6 +33,7 @@ export class World {
   readonly writers: number[];
   readonly #model: ProjectModel;
   readonly #counts = new Map<unknown, number>();
+  #alone: readonly string[] = [];
 
   constructor(model: ProjectModel, seed: number) {
     const { clock, inbox } = this;
@@ -59,6 +60,16 @@ export class World {
 
   modelOf(service: string): ServiceModel {
     return this.#model.services[service] ?? {};
+  }
+
+  replicasOf(service: string): number {
+    return this.#alone.includes(service) ? 1 : (this.modelOf(service).replicas ?? 1);
+  }
+
+  /** Leaves these services one replica each, and the others all of theirs. */
+  keepOneReplica(services: readonly string[]): void {
+    this.#alone = services;
+    for (const process of this.processes.values()) this.#describe(process);
   }
 
   /** How often this key has been counted, including now. Counts outlast restarts. */
@@ -127,10 +138,17 @@ export class World {
     const { restart = 'no', healthCheck, awaited = [] } = model;
     const settings = { restart, stopSignal: 'SIGTERM', graceMs: GRACE_MS, awaited, isThrottled: false };
     const state = { addresses: isAlive && isAddressKnown ? `${service}@${address}` : '', isUp: isAlive };
+    const replicas = this.replicasOf(service);
     this.inbox.push({
       type: 'service',
       atMs: this.clock.nowMs,
-      service: { service, ...settings, hasHealthCheck: healthCheck !== undefined, ...state },
+      service: {
+        service,
+        ...settings,
+        hasHealthCheck: healthCheck !== undefined,
+        ...state,
+        ...(replicas > 1 && { replicas }),
+      },
     });
   }
 

@@ -11,6 +11,8 @@ const schema = z.strictObject({
   newAddress: z.boolean().exactOptional(),
   /** Containers of a Compose project that are stopped meanwhile, so that their names do not resolve. */
   without: nodes.exactOptional(),
+  /** How long containers of a Compose project stay stopped. */
+  downForMs: z.int().min(1).max(300_000).exactOptional(),
   /** Ends containers of a Compose project with SIGKILL, as a crash does: no stop signal and no `pre_stop` hook. */
   kills: z.boolean().exactOptional(),
   /** Runs a container's health check until it passes. Docker runs it only once per interval, by default 30 s. */
@@ -43,7 +45,10 @@ export const restart: FaultKind<RestartSpec> = {
   validate(spec, targets) {
     const builtInNode = targets.find(({ node, role }) => spec.nodes.includes(node) && role !== 'service');
     if (spec.newAddress !== undefined && builtInNode !== undefined) return `${builtInNode.node} keeps its address`;
-    if ((spec.without !== undefined || spec.kills === true) && builtInNode !== undefined)
+    if (
+      (spec.without !== undefined || spec.downForMs !== undefined || spec.kills === true) &&
+      builtInNode !== undefined
+    )
       return `${builtInNode.node} is not in a Compose project`;
     return common.validate(spec);
   },

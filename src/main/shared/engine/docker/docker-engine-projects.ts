@@ -24,7 +24,7 @@ const HEALTH_LIMIT_MS = 10_000;
 /** Timeout for stopping or restarting a container. Allows for a `stop_grace_period` far above the default of 10 s. */
 const STOP_LIMIT_MS = 600_000;
 
-const processList = z.object({ Processes: z.array(z.array(z.string())) });
+const processList = z.object({ Titles: z.array(z.string()).optional(), Processes: z.array(z.array(z.string())) });
 const origins = z.array(z.unknown()).nullish();
 const imageOrigin = z.object({ Identity: z.object({ Pull: origins, Build: origins }) });
 
@@ -277,9 +277,17 @@ export class DockerProjects {
 
   /** The command lines of a container's processes. They can hold secrets. */
   async commandLines(node: string, id: string): Promise<string[]> {
+    return (await this.processes(node, id)).map(({ commandLine }) => commandLine);
+  }
+
+  async processes(node: string, id: string): Promise<{ pid: number; parent: number; commandLine: string }[]> {
     const { docker, call } = this.#client;
-    const { Processes: rows } = processList.parse(await call(docker.getContainer(id).top(), { node }));
-    return rows.map((columns) => columns.at(-1) ?? '');
+    const { Titles = [], Processes } = processList.parse(await call(docker.getContainer(id).top(), { node }));
+    return Processes.map((columns) => ({
+      pid: Number(columns[Titles.indexOf('PID')]),
+      parent: Number(columns[Titles.indexOf('PPID')]),
+      commandLine: columns.at(-1) ?? '',
+    }));
   }
 
   /** Runs a short command in a container and returns its output. */
