@@ -21,6 +21,10 @@ export const cookiesOf = ({ headers }: HttpResponse): [name: string, value: stri
     return [name, /;\s*(?:max-age=(?:0|-)|expires=[^;]*1970)/i.test(line) ? '' : value];
   });
 
+/** The cookies and tokens with which a response begins a session. */
+export const credentialsIn = (headers: HttpResponse['headers']): string[] =>
+  Object.entries(headers).flatMap(([name, value]) => (/^set-cookie$|token|session/.test(name) ? String(value) : []));
+
 /** A list with several entries is left out: in another response, the same position may hold one of the user's records. */
 function jsonValues(value: unknown, path: string[]): ResponseValue[] {
   if (typeof value === 'number') return [{ path, value: String(value) }];

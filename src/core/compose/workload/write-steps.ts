@@ -6,7 +6,7 @@ import { templateOf, type Template } from './carried-values.ts';
 import { fieldsIn, headerOf, specOf, type Noted } from './learned-requests.ts';
 import { withMark } from './marked-request.ts';
 import { parseCookies, withCookies } from './redirect-page.ts';
-import { cookiesOf, valuesIn } from './response-values.ts';
+import { cookiesOf, valuesIn, type ResponseValue } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
 
 const STEPS_MAX = 12;
@@ -107,7 +107,8 @@ export class ChainCopy {
   readonly #steps: readonly MarkedStep[];
   readonly #mark: string;
   readonly #cookies = new Map<string, string>();
-  readonly #values = new Map<object, string>();
+  readonly #responses = new Map<Noted, HttpResponse>();
+  readonly #values = new Map<Noted, ResponseValue[]>();
 
   constructor(steps: readonly MarkedStep[], mark: string) {
     [this.#steps, this.#mark] = [steps, mark];
@@ -117,19 +118,23 @@ export class ChainCopy {
   receive({ noted }: Step, response: HttpResponse): boolean {
     for (const [name, value] of cookiesOf(response)) this.#cookies.set(name, value);
     const needed = this.#steps.flatMap(({ carried }) => carried).filter(({ source }) => source === noted);
-    const values = needed.length === 0 ? [] : valuesIn(response);
-    for (const one of needed) {
-      const found = values.find(({ path }) => path.join() === one.path.join());
-      if (found === undefined) return false;
-      this.#values.set(one, one.encode(found.value));
-    }
-    return true;
+    this.#responses.set(noted, response);
+    this.#values.delete(noted);
+    return needed.every((one) => this.#valueOf(one) !== undefined);
+  }
+
+  /** A source that this copy has not repeated keeps its original value. */
+  #valueOf({ source, path, encode }: Step['carried'][number]): string | undefined {
+    const values = this.#values.get(source) ?? valuesIn(this.#responses.get(source) ?? source.captured.response);
+    this.#values.set(source, values);
+    const found = values.find((one) => one.path.join() === path.join());
+    return found && encode(found.value);
   }
 
   request({ spec, carried, noted }: MarkedStep): RequestSpec {
     const marked = noted.kind === 'write' ? withMark(spec, this.#mark) : spec;
     const fill = (text: string, convert = fromByteString): string =>
-      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#values.get(one) ?? '')), text);
+      carried.reduce((all, one) => all.replaceAll(one.placeholder, () => convert(this.#valueOf(one) ?? '')), text);
     const headers = Object.entries(marked.headers).map(
       ([name, lines]) => [name, [lines].flat().map((line) => fill(line))] as const,
     );

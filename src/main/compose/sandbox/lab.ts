@@ -1,6 +1,7 @@
 /** Carries out one experiment: restores a state, sends writes, applies the fault, and reads what has changed. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
+import type { RowChange } from '#protocol/store-changes.ts';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type {
@@ -8,6 +9,7 @@ import type {
   ExperimentCall,
   ExperimentPlan,
 } from '#core/compose/resilience/recording/experiment-events.ts';
+import { credentialsIn } from '#core/compose/workload/response-values.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -45,7 +47,7 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   await bench.services.awaitRunning();
   await untilQuiet(bench, 0);
   await bench.stores.restore(bench.writes.stateOf(plan.write));
-  const trial = new Trial(bench, plan, timing);
+  const trial = new Trial(bench, plan, timing, await prepare(bench, plan));
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
     return await trial.run();
@@ -53,6 +55,16 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
     bench.gates.decide = () => 'pass';
     trial.release();
   }
+}
+
+/** Sends the steps of the plan's fresh copies, and returns what they have changed. */
+async function prepare(bench: Bench, plan: ExperimentPlan): Promise<RowChange[]> {
+  const settleMs = await bench.writes.begin(plan);
+  if (settleMs === null) return [];
+  await untilQuiet(bench, 2 * settleMs);
+  const changes = await bench.stores.changes();
+  await bench.stores.save();
+  return changes;
 }
 
 export async function untilQuiet({ gates, signal }: Bench, minMs: number): Promise<void> {
@@ -65,6 +77,9 @@ class Trial {
   readonly #bench: Bench;
   readonly #plan: ExperimentPlan;
   readonly #timing: Timing;
+  readonly #prepared: readonly RowChange[];
+  /** The cookies and tokens in the responses' headers. */
+  readonly #issued: string[] = [];
   readonly #startMs = Date.now();
   readonly #calls: ExperimentCall[] = [];
   readonly #reached = Promise.withResolvers<SeenCall>();
@@ -74,8 +89,8 @@ class Trial {
   #isInForce: boolean;
   #writtenMs = 0;
 
-  constructor(bench: Bench, plan: ExperimentPlan, timing: Timing) {
-    [this.#bench, this.#plan, this.#timing] = [bench, plan, timing];
+  constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, prepared: readonly RowChange[]) {
+    [this.#bench, this.#plan, this.#timing, this.#prepared] = [bench, plan, timing, prepared];
     this.#isInForce = plan.action === undefined;
   }
 
@@ -118,7 +133,9 @@ class Trial {
 
   async #send(write: number): Promise<Response> {
     this.#inFlight += 1;
-    return this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
+    const { response, headers } = await this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
+    this.#issued.push(...credentialsIn(headers));
+    return response;
   }
 
   /** Null if the write and its jobs end without that call. */
@@ -180,7 +197,7 @@ class Trial {
     for (;;) {
       await untilQuiet(this.#bench, 0);
       const count = this.#calls.length;
-      const changes = values.encode(await stores.changes());
+      const changes = values.encode(await stores.changes(), { prepared: this.#prepared, issued: this.#issued });
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
         ...this.#plan,

@@ -2,14 +2,16 @@
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import { templateOf, type Template } from '#core/compose/workload/carried-values.ts';
+import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
+import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
 import { bodyOf, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
 import { addressOf, isNamed } from '../resilience/learning-notebook.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
+import { freshCopiesOf, type FreshCopy, type History } from './fresh-copies.ts';
 import type { Journey, Step } from './journey.ts';
 
 /** The time of a run grows with each write, and their bodies stay in memory. */
@@ -22,7 +24,9 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended'> & {
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
   /** Null unless it was learned. It has placeholders for the ids that earlier writes supplied. */
-  template: Template | null;
+  template: (ChainStep & { history: History }) | null;
+  /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
+  freshCopies(): Iterator<FreshCopy, void>;
   hasIdentity: boolean;
   /** The patterns of `--write` that name it. */
   patterns: string[];
@@ -73,6 +77,15 @@ export const seenIn = ({ steps }: Journey): SeenWrite[] =>
     shown === null ? [] : { label: shown, changed: step.changed },
   );
 
+/** Adds the reads and logins to `writes`, since they begin sessions and supply tokens. */
+function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
+  const known = new Map(writes.map((noted) => [noted.captured, noted]));
+  const entries = steps.flatMap(({ captured, ...step }): [Noted, typeof step][] =>
+    captured ? [[known.get(captured) ?? { label: captured.target, kind: kindOf(captured), captured }, step]] : [],
+  );
+  return new Map(entries.toSorted(([a], [b]) => a.captured.startUs - b.captured.startUs));
+}
+
 /** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
 export function writesOf(
   { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
@@ -86,6 +99,7 @@ export function writesOf(
   const history = all.flatMap(({ step: { captured }, label }): Noted | [] =>
     captured ? { label, kind: 'write', captured } : [],
   );
+  const whole = historyOf([...steps, ...reads.values()], history);
   const responses = [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
   const reasonOf = (noted: Noted, index: number): string | false => {
     if (patterns.some((pattern) => isNamed(pattern, noted))) return false;
@@ -98,12 +112,15 @@ export function writesOf(
       const position = history.findIndex((one) => one.captured === captured);
       const noted = addressIn(captured) === null ? undefined : history[position];
       const reason = noted ? reasonOf(noted, index) : 'unread';
+      const suppliers = history.slice(0, position).slice(-SUPPLIERS_MAX);
+      const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
       return {
         label: shown ?? '',
         state,
         appended,
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
-        template: noted ? templateOf(noted, history.slice(0, position).slice(-SUPPLIERS_MAX), () => true) : null,
+        template,
+        freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
         hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
         reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,

@@ -1,7 +1,7 @@
 /** The writes that the user names with `--request`, which a sandbox tests beside the learned ones. */
 import { message } from '#core/compose/resilience/message.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
-import { isWrite, withMark } from '#core/compose/workload/marked-request.ts';
+import { isMarked, isWrite, withMark } from '#core/compose/workload/marked-request.ts';
 import { matchesWrite } from '#core/compose/workload/write-pattern.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
@@ -36,6 +36,10 @@ export async function namedWrites(
       label: writes.some((one) => one.label === label) ? `${label} (${number})` : label,
       original: isServed ? { request, response } : null,
       template: null,
+      *freshCopies() {
+        const prepare = async (mark: string) => ({ request: new ProjectRequest(withMark(spec, mark), target, nodes) });
+        if (isMarked(spec)) yield { state: step.state, steps: [], prepare };
+      },
       patterns,
       hasIdentity: Object.keys(spec.headers).some((name) => /idempotency/i.test(name)),
       reason: reason ? message(`resilience.write.untested.${reason}`, { status: response?.status ?? 'none' }) : null,

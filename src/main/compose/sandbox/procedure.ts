@@ -5,7 +5,7 @@ import { cutsOf, delaysOf, holdsOf, killsOf } from '#core/compose/resilience/exp
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { Tester, type Context } from './tester.ts';
-import { atLastItem, onSameRecord, supplierOf, withOtherTexts } from './variants.ts';
+import { atLastItem, onSameRecord, withOtherTexts } from './variants.ts';
 
 export class Procedure {
   readonly #context: Context;
@@ -66,7 +66,6 @@ export class Procedure {
     await this.#race(write, write);
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
-    if (!supplierOf(this.#context, write)) await this.#raceForLastItem(write);
   }
 
   async #checkPairs(): Promise<void> {
@@ -74,8 +73,9 @@ export class Procedure {
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
-      if (supplierOf(this.#context, write)) await this.#raceForLastItem(write);
-      const reworded = withOtherTexts(this.#context, write);
+      const lastTwo = await atLastItem(this.#context, write);
+      if (lastTwo !== null) await this.#race(...lastTwo);
+      const reworded = await withOtherTexts(this.#context, write);
       if (reworded !== null) await this.#race(write, reworded);
       for (const [, other] of chosen.filter(([first]) => first === write)) {
         const variant = onSameRecord(this.#context, write, other);
@@ -86,11 +86,6 @@ export class Procedure {
     for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
     const note = message('resilience.write.pairs-left-out', { count: leftOut });
     if (leftOut > 0) record({ type: 'note', atMs: Date.now(), note });
-  }
-
-  async #raceForLastItem(write: number): Promise<void> {
-    const copies = await atLastItem(this.#context, write);
-    if (copies !== null) await this.#race(...copies);
   }
 
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */

@@ -12,6 +12,7 @@ import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilienc
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { FreshCopy } from './fresh-copies.ts';
 import { runExperiment, type Bench } from './lab.ts';
 
 /** The recording keeps every changed row of every experiment. */
@@ -35,19 +36,39 @@ export type Context = {
   onFault?(point: ServiceEdge): void;
 };
 
+const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
+  response?.isAcknowledged
+    ? null
+    : message('resilience.write.untested.rejected', { status: response?.status ?? 'none' });
+
 export class Tester {
   readonly #context: Context;
   /** The wrong outcomes that are confirmed, and the checks that timed out waiting for unfinished jobs. */
   readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
   readonly #waitedFor = new Set<string>();
+  /** By write, the fresh copies that have not been tried. */
+  readonly #untried = new Map<number, Iterator<FreshCopy, void>>();
+  /** The write whose steps may have left something in memory, because it failed after them. */
+  #unfinished: number | null = null;
   #slowestRecoveryMs = 0;
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  #try(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs = 0): Promise<Experiment> {
-    return runExperiment(this.#context.bench, plan, { patienceMs: patience, jobsMs: waitsMs });
+  async #try(plan: ExperimentPlan, patience: (draft: Experiment) => number, waitsMs = 0): Promise<Experiment> {
+    const { bench, experiments } = this.#context;
+    // A plain run uses up what is left, such as a cart, which would otherwise be filled a second time.
+    const unfinished = this.#unfinished;
+    if (unfinished !== null)
+      await runExperiment(bench, { write: unfinished, sent: [unfinished] }, { patienceMs: () => 0, jobsMs: 0 });
+    const experiment = await runExperiment(bench, plan, { patienceMs: patience, jobsMs: waitsMs });
+    const write = experiments.parentOf(plan.write);
+    const isUsedUp = experiment.responses.some(
+      ({ isAcknowledged }, index) => isAcknowledged && plan.sent[index] === plan.write,
+    );
+    this.#unfinished = !isUsedUp && bench.writes.freshCopyOf(write)?.sharesSession ? write : null;
+    return experiment;
   }
 
   #keep(experiment: Experiment): Recorded {
@@ -60,13 +81,10 @@ export class Tester {
   async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const plain = { write, sent: [write] };
-    const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
-      response?.isAcknowledged
-        ? null
-        : message('resilience.write.untested.rejected', { status: response?.status ?? 'none' });
     const first = await this.#try(plain, (draft) =>
       rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS),
     );
+    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
     if (rejection(first)) return rejection(first);
     const { service } =
       bench.stores.untracked.find((one) => first.calls.some((call) => call.write && call.to === one.service)) ?? {};
@@ -77,7 +95,7 @@ export class Tester {
     const idle = await this.#try({ write, sent: [] }, () => idleMs);
     // An earlier write's job was still pending when the state was saved.
     if (!isDrained && idle.lateMs > 0) {
-      bench.writes.moveTo(write, await bench.stores.save());
+      bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
       return this.learn(write, true);
     }
     const second = await this.#try(plain, (draft) =>
@@ -85,6 +103,7 @@ export class Tester {
         ? first.lateMs + POLL_PERIOD_MS
         : 0,
     );
+    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
     for (const experiment of [first, idle, second]) this.#keep(experiment);
     const normal = experiments.normalOf(write);
     const names = listOf(second.changes.map(placeOf)) || 'none';
@@ -92,6 +111,24 @@ export class Tester {
       rejection(second) ??
       (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
     );
+  }
+
+  /** An application may also ignore a request that it remembers. */
+  #isRepeated(plain: Experiment): boolean {
+    const appended = this.#context.experiments.setting.writes[plain.write]?.appended ?? [];
+    return rejection(plain) === null && (plain.changes.length > 0 || appended.length === 0);
+  }
+
+  /** Returns whether a kind of fresh copy works where the write itself cannot be repeated. */
+  async #findFreshCopy(write: number): Promise<boolean> {
+    const { writes } = this.#context.bench;
+    const untried = this.#untried.get(write) ?? writes.learned[write]?.freshCopies() ?? [].values();
+    this.#untried.set(write, untried);
+    for (let next = untried.next(); !next.done; next = untried.next()) {
+      writes.useFreshCopy(write, next.value);
+      if (this.#isRepeated(await this.#try({ write, sent: [write] }, () => 0))) return true;
+    }
+    return false;
   }
 
   #jobsMs({ sent }: ExperimentPlan): number {

@@ -1,20 +1,21 @@
 /** Derives the cases that a smoke test does not contain: two writes on one record, other texts, and the last item. */
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
-import { fieldsIn, specOf, type Noted } from '#core/compose/workload/learned-requests.ts';
-import { markableOf } from '#core/compose/workload/body-fields.ts';
-import { withMark } from '#core/compose/workload/marked-request.ts';
+import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
-import { ProjectRequest } from '../resilience/project-request.ts';
+import type { ProjectRequest } from '../resilience/project-request.ts';
+import { freshCopyOf, ownCartOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { untilQuiet } from './lab.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
 
 /** A larger stock is not used up. */
 const ITEMS_MAX = 100;
-const OTHER_TEXT = 'zqother';
+/** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
+const LIMIT_MAX = 10;
 
-function derive({ bench, record }: Context, parent: number, request: ProjectRequest, state: number): number {
-  const write = bench.writes.derive(parent, request, state);
+function derive({ bench, record }: Context, parent: number, sent: ProjectRequest | FreshCopy, state: number): number {
+  const write = bench.writes.derive(parent, sent, state);
   record({ type: 'write-derived', atMs: Date.now(), write, of: parent });
   return write;
 }
@@ -28,7 +29,8 @@ export function onSameRecord(context: Context, write: number, other: number): nu
   const [own, template] = [write, other].map((one) => writes.learned[one]?.template);
   const counterpartOf = (source: Noted): Noted =>
     own?.carried.find((one) => one.source.label === source.label)?.source ?? source;
-  if (!template?.carried.some(({ source }) => counterpartOf(source) !== source)) return null;
+  if (writes.freshCopyOf(write) || !template?.carried.some(({ source }) => counterpartOf(source) !== source))
+    return null;
   const captured = fillTemplate(template, (source) => counterpartOf(source).captured.response);
   return captured && derive(context, other, requestOf(captured), writes.stateOf(write));
 }
@@ -37,74 +39,64 @@ export function onSameRecord(context: Context, write: number, other: number): nu
  * Equal requests cannot overwrite each other's text, as two keys of one JSON column do. Returns the write with other texts;
  * null unless it changes a text of an existing row.
  */
-export function withOtherTexts(context: Context, write: number): number | null {
-  const { experiments, bench } = context;
-  const { template, original } = bench.writes.learned[write] ?? {};
-  const updates = experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
+export async function withOtherTexts(context: Context, write: number): Promise<number | null> {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const updates = context.experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
   const rewritesText = updates.some(({ cells }) =>
     Object.values(cells).some(({ by, isLabel }) => by === undefined && !isLabel),
   );
-  const captured = template && rewritesText && fillTemplate(template, (source) => source.captured.response);
-  if (!captured || !original) return null;
-  // The template has placeholders in place of the ids that name the record.
-  const own = new Set(fieldsIn(template.captured).map(({ name, value }) => `${name} ${value}`));
-  const fields = markableOf(fieldsIn(captured)).filter(
-    ({ name, value }) => value !== '' && own.has(`${name} ${value}`),
-  );
-  if (fields.length === 0) return null;
-  const spec = withMark(specOf({ kind: 'write', captured }, fields), OTHER_TEXT);
-  return derive(context, write, new ProjectRequest(spec, original.request.target, []), bench.writes.stateOf(write));
+  if (!template || !rewritesText || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
+  const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
+  return prepared && derive(context, write, prepared.request, writes.stateOf(write));
 }
 
-/** How many more times the write can lower a number before that is negative; null if it lowers none. */
-function itemsLeft({ experiments, bench }: Context, write: number): number | null {
-  const counts = experiments
+/** The numbers that the write lowers, each with how many more times it can do so before the number is negative. */
+function stocksOf({ experiments, bench }: Context, write: number): { place: string; count: number }[] {
+  return experiments
     .normalOf(write)
-    .effect.flatMap(({ cells }) => Object.values(cells))
-    .flatMap(({ from, by = 0 }) => (from !== undefined && by < 0 ? Number(bench.values.textOf(from)) / -by : []))
-    .filter((count) => count >= 1 && count <= ITEMS_MAX);
-  return counts.length === 0 ? null : Math.floor(Math.min(...counts));
+    .effect.flatMap((change) => Object.values(change.cells).map((cell) => ({ ...cell, place: placeOf(change) })))
+    .flatMap(({ from, by = 0, place }) =>
+      from !== undefined && by < 0 ? { place, count: Math.floor(Number(bench.values.textOf(from)) / -by) } : [],
+    )
+    .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
 }
-
-/** The latest earlier write that supplied an id to this one, as a cart does to its checkout. */
-export const supplierOf = ({ bench }: Context, write: number): Noted | undefined =>
-  bench.writes.learned[write]?.template?.carried
-    .map(({ source }) => source)
-    .toSorted((a, b) => b.captured.startUs - a.captured.startUs)[0];
 
 /**
- * Repeats a write that lowers a number until it is refused. Returns two copies that start where exactly one more fits,
- * each with a cart of its own if it needs one. Null if that adds nothing to the plain `twice`.
+ * Repeats a write until it is refused, or has used up a number that it lowers. Returns two copies that start where exactly
+ * one more fits, each with a cart of its own if it needs one. Null if that adds nothing to the plain `twice`.
  */
 export async function atLastItem(context: Context, write: number): Promise<[number, number] | null> {
   const { bench, experiments } = context;
   const { stores, writes } = bench;
   const { template, original } = writes.learned[write] ?? {};
-  const [left, supplier] = [itemsLeft(context, write), supplierOf(context, write)];
-  if (left === null || !original || (left === 1 && !supplier)) return null;
-  const prepare = async (): Promise<ProjectRequest | null> => {
-    if (!supplier || !template) return original.request;
-    const response = await writes.fetch(requestOf(supplier.captured));
-    if (response === null || response.status >= 400) return null;
-    const captured = fillTemplate(template, (source) => (source === supplier ? response : source.captured.response));
-    return captured && requestOf(captured);
-  };
+  const stocks = stocksOf(context, write);
+  const createsStock = (step: Noted): boolean =>
+    stocks.some(({ place }) => template?.history.get(step)?.appended.includes(place));
+  const cart = template && ownCartOf(template.history, template, createsStock);
+  const copy = cart?.steps.length ? cart : writes.freshCopyOf(write);
+  const prepare = async (): Promise<ProjectRequest | undefined> =>
+    (copy ? await writes.prepare(copy) : original)?.request;
+  const left = stocks.length > 0 ? Math.min(...stocks.map(({ count }) => count)) : Infinity;
   await untilQuiet(bench, 0);
   await stores.restore(writes.stateOf(write));
-  let lastFitting: number | null = null;
-  for (let sent = 0; sent < left; sent += 1) {
+  const states: number[] = [];
+  while (states.length < left) {
+    if (left === Infinity && states.length > LIMIT_MAX) return null;
     const [state, request] = [await stores.save(), await prepare()];
-    if (request === null || !(await writes.send(write, request)).isAcknowledged) break;
-    lastFitting = state;
+    if (!request || !(await writes.send(write, request)).response.isAcknowledged) break;
+    states.push(state);
     await untilQuiet(bench, 0);
   }
-  if (lastFitting === null) return null;
+  const lastFitting = states.at(-1);
+  if (lastFitting === undefined || (states.length === 1 && !copy)) return null;
+  if (copy && writes.freshCopyOf(write))
+    return [derive(context, write, copy, lastFitting), derive(context, write, copy, lastFitting)];
   await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
   await stores.restore(lastFitting);
   const [first, second] = [await prepare(), await prepare()];
-  if (first === null || second === null) return null;
+  if (!first || !second) return null;
   await untilQuiet(bench, 0);
   const state = await stores.save();
-  const one = derive(context, write, first, state);
-  return [one, supplier ? derive(context, write, second, state) : one];
+  return [derive(context, write, first, state), derive(context, write, second, state)];
 }

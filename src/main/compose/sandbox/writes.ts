@@ -1,9 +1,11 @@
 /** The writes that experiments send, each with the state from which it starts. */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import type { ProjectRequest } from '../resilience/project-request.ts';
+import { ProjectRequest } from '../resilience/project-request.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import type { FreshCopy, Prepared } from './fresh-copies.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -12,7 +14,15 @@ const [THROTTLED_ATTEMPTS, THROTTLED_MS] = [30, 3_000];
 /** The original's response, and those of the first two repeats, which have no fault. */
 const SUCCESSES_MAX = 3;
 
-type Entry = { state: number; request: ProjectRequest | undefined; successes: HttpResponse[] };
+type Entry = {
+  state: number;
+  request: ProjectRequest | undefined;
+  /** Each experiment prepares one of these, and sends it in place of `request`. */
+  copy?: FreshCopy;
+  successes: HttpResponse[];
+  /** How long the jobs of the copy's steps take. */
+  settleMs?: number;
+};
 
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
   `${body} ${headers['location']}`.includes(text);
@@ -21,6 +31,11 @@ export class Writes {
   readonly learned: readonly LearnedWrite[];
   readonly #options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>;
   readonly #entries: Entry[];
+  /** Files and memory outlast a run, so a retest must not use the same marks. */
+  readonly #prefix = `zq${Date.now().toString(36).slice(-4)}`;
+  #serial = 0;
+  /** The requests of the present experiment, where they differ from the original ones. */
+  #prepared = new Map<number, ProjectRequest | undefined>();
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
@@ -35,29 +50,71 @@ export class Writes {
     return this.#entries[write]?.state ?? 0;
   }
 
-  moveTo(write: number, state: number): void {
-    Object.assign(this.#entries[write] ?? {}, { state });
+  /** Jobs of earlier writes ran for `lateMs` after the write's state was restored, and have led to `state`. */
+  drain(write: number, state: number, lateMs: number): void {
+    Object.assign(this.#entries[write] ?? {}, this.freshCopyOf(write)?.steps.length ? { settleMs: lateMs } : { state });
+  }
+
+  freshCopyOf(write: number): FreshCopy | undefined {
+    return this.#entries[write]?.copy;
+  }
+
+  /** From now on, each experiment sends such a copy in the write's place. */
+  useFreshCopy(write: number, copy: FreshCopy): void {
+    const successes = this.#entries[write]?.successes.slice(0, 1);
+    Object.assign(this.#entries[write] ?? {}, { copy, state: copy.state, successes });
   }
 
   /** Adds a write that succeeds as `parent` does. Returns its number. */
-  derive(parent: number, request: ProjectRequest, state: number): number {
-    return this.#entries.push({ state, request, successes: this.#entries[parent]?.successes ?? [] }) - 1;
+  derive(parent: number, sent: ProjectRequest | FreshCopy, state: number): number {
+    const how = sent instanceof ProjectRequest ? { request: sent } : { request: undefined, copy: sent };
+    return this.#entries.push({ ...how, state, successes: this.#entries[parent]?.successes ?? [] }) - 1;
+  }
+
+  prepare(copy: FreshCopy): Promise<Prepared | null> {
+    return copy.prepare(markOf(this.#prefix, (this.#serial += 1)), async (request, original) => {
+      const response = await this.#fetch(request);
+      return response && compareResponse(response, [original]) !== 'failed' ? response : null;
+    });
+  }
+
+  /** Prepares the fresh copies of an experiment. Returns how long their steps need to settle, or null if there are none. */
+  async begin({ write, sent }: ExperimentPlan): Promise<number | null> {
+    this.#prepared = new Map();
+    let [first, settleMs]: [Prepared | null, number | null] = [null, null];
+    for (const one of new Set([write, ...sent])) {
+      const { copy, settleMs: ownMs = 0 } = this.#entries[one] ?? {};
+      const { template } = this.learned[one] ?? {};
+      // The second write of a pair acts on the records of the first.
+      if (one !== write && template && (settleMs !== null || copy?.steps.length)) {
+        if (settleMs !== null) this.#prepared.set(one, first?.adapt?.(template));
+      } else if (copy !== undefined) {
+        const prepared = await this.prepare(copy);
+        this.#prepared.set(one, prepared?.request);
+        first ??= prepared;
+        if (copy.steps.length > 0) settleMs = Math.max(settleMs ?? 0, ownMs);
+      }
+    }
+    return settleMs;
   }
 
   /** `request` is sent in place of the write's own. */
-  async send(write: number, request = this.#entries[write]?.request): Promise<Experiment['responses'][number]> {
-    const response = request && (await this.fetch(request));
-    if (!response) return { status: null, isAcknowledged: false };
+  async send(
+    write: number,
+    request = this.#prepared.has(write) ? this.#prepared.get(write) : this.#entries[write]?.request,
+  ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
+    const response = request && (await this.#fetch(request));
+    if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
     const { successes = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
     const isAcknowledged = hasText && compareResponse(response, successes) !== 'failed';
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
-    return { status: response.status, isAcknowledged };
+    return { response: { status: response.status, isAcknowledged }, headers: response.headers };
   }
 
   /** Null if no response arrives. */
-  async fetch(request: ProjectRequest): Promise<HttpResponse | null> {
+  async #fetch(request: ProjectRequest): Promise<HttpResponse | null> {
     const { client, signal } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
       const { nodes } = await client.call('cluster.picture', undefined);

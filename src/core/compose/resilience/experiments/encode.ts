@@ -8,6 +8,20 @@ const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
 const NEW_ID = '\0';
 const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
 const SHOWN_MAX = 40;
+const SECRET_LENGTH_MIN = 20;
+
+export type Circumstances = {
+  /** What the steps before a fresh copy have changed. Their rows get new ids each time, and are named by their position. */
+  prepared?: readonly RowChange[];
+  /** The cookies and tokens that the responses have issued. */
+  issued?: readonly string[];
+};
+
+function identityOf({ key, before, after }: RowChange): Cell {
+  const whole = after ?? before ?? {};
+  const identity = key.length === 0 ? Object.values(whole) : key.map((name) => whole[name] ?? null);
+  return identity.length === 1 ? (identity[0] ?? null) : identity.join(', ');
+}
 
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 
@@ -23,7 +37,19 @@ export class Values {
   }
 
   /** Leaves out entries that expire: they are caches, sessions and locks. */
-  encode(rows: readonly RowChange[]): Change[] {
+  encode(rows: readonly RowChange[], { prepared = [], issued = [] }: Circumstances = {}): Change[] {
+    const positions = new Map(
+      [
+        ...Map.groupBy(
+          prepared.filter(({ before }) => before === null),
+          placeOf,
+        ),
+      ].flatMap(([place, same]) =>
+        same.map((row, index) => [`${place} ${identityOf(row)}`, `new row ${index + 1}`] as const),
+      ),
+    );
+    const isIssued = (value: Cell): boolean =>
+      typeof value === 'string' && value.length >= SECRET_LENGTH_MIN && issued.some((text) => text.includes(value));
     const newIds = new Set(
       rows.flatMap(({ key: [name = '', ...more], before, after }) =>
         before === null && after !== null && name in after && more.length === 0 ? String(after[name]) : [],
@@ -34,9 +60,10 @@ export class Values {
       const whole = after ?? before ?? {};
       if (key[0] === 'key' && whole['expires'] === true) return [];
       const op = before === null ? 'insert' : after === null ? 'delete' : 'update';
-      const identity = key.length === 0 ? Object.values(whole) : key.map((name) => whole[name] ?? null);
-      const id = this.#idOf(identity.length === 1 ? (identity[0] ?? null) : identity.join(', '));
-      return { store, table, op, key: id, cells: after === null ? {} : this.#cellsOf(before, after, newIds) };
+      const id = this.#idOf(positions.get(`${placeOf(row)} ${identityOf(row)}`) ?? identityOf(row));
+      const cells = after === null ? {} : this.#cellsOf(before, after, newIds);
+      const isSession = op === 'insert' && Object.values(whole).some(isIssued);
+      return { store, table, op, key: id, cells, ...(isSession && { isSession }) };
     });
   }
 

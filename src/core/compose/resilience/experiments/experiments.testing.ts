@@ -2,7 +2,7 @@
 import type { Row, RowChange } from '#protocol/store-changes.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import type { ExperimentCall, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
-import { Values } from './encode.ts';
+import { Values, type Circumstances } from './encode.ts';
 import { Experiments, type Recorded } from './experiments.ts';
 
 const tableOf = (name: string) => ({
@@ -42,7 +42,12 @@ export const call = (command: string, more: Partial<ExperimentCall> = {}): Exper
   ...more,
 });
 
-export type Seen = { rows: RowChange[]; statuses?: number[]; calls?: ExperimentCall[]; isInForce?: boolean };
+export type Seen = {
+  rows: RowChange[];
+  statuses?: number[];
+  calls?: ExperimentCall[];
+  isInForce?: boolean;
+} & Circumstances;
 
 export class Notes {
   readonly events: RecordedEvent[];
@@ -64,7 +69,7 @@ export class Notes {
 
   run(
     plan: ExperimentPlan,
-    { rows, statuses = plan.sent.map(() => 200), calls = [], isInForce = true }: Seen,
+    { rows, statuses = plan.sent.map(() => 200), calls = [], isInForce = true, ...circumstances }: Seen,
   ): Recorded {
     const atMs = this.events.length * 1_000;
     const event: Recorded = {
@@ -76,7 +81,7 @@ export class Notes {
       responses: statuses.map((status) => ({ status, isAcknowledged: status < 400 })),
       isInForce,
       calls,
-      changes: this.values.encode(rows),
+      changes: this.values.encode(rows, circumstances),
       lateMs: 0,
       waitedMs: 100,
     };

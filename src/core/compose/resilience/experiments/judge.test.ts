@@ -52,6 +52,29 @@ describe('an order with an item and a stock', () => {
   });
 });
 
+test.each([
+  ['is no half of a write if its token is handed out', true, null],
+  ['is one otherwise', false, 'partial-write'],
+])('a first row that stays after a failure %s', (_, isIssued, kind) => {
+  const secret = () => `a-secret-of-some-length-${(ticks += 1)}`;
+  const normal = (token = secret()): Seen => ({
+    rows: [inserted('visitors', { id: 1, token }), order(7)],
+    issued: isIssued ? [`visitor=${token}; Path=/`] : [],
+  });
+  expect(kindUnderCut(normal, { rows: [inserted('visitors', { id: 1, token: secret() })], statuses: [503] })).toBe(
+    kind,
+  );
+  expect(kindUnderCut(normal, { rows: [inserted('visitors', { id: 1, token: secret() })] })).not.toBe(null);
+});
+
+test('the rows that a fresh copy has prepared are compared, although their ids differ each time', () => {
+  const paid = (cents: number, id = `cart-${(ticks += 1)}`): Seen => ({
+    prepared: [inserted('carts', { id, cents: 0 })],
+    rows: [updated('carts', { id, cents: 0 }, { cents })],
+  });
+  expect([5, 10].map((cents) => kindUnderCut(() => paid(5), paid(cents)))).toEqual([null, 'repeated-write']);
+});
+
 test('a transfer whose sum stays equal is compared row by row', () => {
   const move = (by: number) =>
     [1, 2].map((id) => updated('accounts', { id, balance: 50 }, { balance: 50 + (id === 1 ? -by : by) }));

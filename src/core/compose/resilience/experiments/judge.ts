@@ -98,8 +98,13 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const surplus = differences.filter(isSurplus);
   if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
+  // A session that begins with the request is no part of what the request was sent for.
+  const sessions = new Set(expected.changes.filter(({ isSession }) => isSession).map(placeOf));
   const kept = seen.changes.filter(
-    (change) => !normal.isQueue(change.store) && [...scopeOf([change])].some((name) => scope.has(name)),
+    (change) =>
+      !normal.isQueue(change.store) &&
+      !sessions.has(placeOf(change)) &&
+      [...scopeOf([change])].some((name) => scope.has(name)),
   );
   if (experiment.responses.some(({ isAcknowledged }) => isAcknowledged))
     return { kind: kept.length === 0 ? 'false-success' : 'lost-work', differences, remarks };

@@ -31,6 +31,8 @@ const change = z.object({
   key: number,
   /** All columns of a new row, and the changed ones of an updated row. */
   cells: z.record(text, cell),
+  /** A new row with a secret that the response hands out as a cookie or token. */
+  isSession: flag,
 });
 export type Change = z.infer<typeof change>;
 

@@ -1,0 +1,80 @@
+/**
+ * Fresh copies of a write, for state that no restore puts back: a name that is also a folder, or a cart in a session that
+ * lives in memory. Such a copy has other texts, or repeats the steps that led up to the write.
+ */
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
+import { fieldsIn, isAuthenticated, type Noted } from '#core/compose/workload/learned-requests.ts';
+import { ChainCopy, chainOf, chainsOf, markStep, type Step } from '#core/compose/workload/write-steps.ts';
+import { ProjectRequest } from '../resilience/project-request.ts';
+
+/** Null unless the response is a success like `original`. */
+export type Fetch = (request: ProjectRequest, original: HttpResponse) => Promise<HttpResponse | null>;
+export type Prepared = {
+  request: ProjectRequest;
+  /** Another write, with the ids and cookies that this copy's steps have received. */
+  adapt?(other: Step): ProjectRequest;
+};
+export type FreshCopy = {
+  /** The state before its first step. */
+  state: number;
+  /** Empty if only its texts are fresh. */
+  steps: Noted[];
+  /** Whether its steps write in the session of the smoke test, instead of beginning one of their own. */
+  sharesSession?: boolean;
+  /** Sends the steps. Null if one of them fails. */
+  prepare(mark: string, fetch: Fetch): Promise<Prepared | null>;
+};
+/** All requests of the smoke test, oldest first, each with the state before it and the tables that it appended to. */
+export type History = ReadonlyMap<Noted, { state: number; appended: string[] }>;
+
+/** Placeholders stand for the ids that name a record, so those stay. */
+export const textsOf = ({ noted, captured }: Step): BodyField[] =>
+  noted.kind === 'write' ? markableOf(fieldsIn(captured)).filter(({ value }) => value !== '') : [];
+
+/** `steps` ends with the write. */
+export function freshCopyOf(history: History, steps: readonly Step[], fieldsOf: typeof textsOf = () => []): FreshCopy {
+  const marked = steps.map((step, index) => markStep(step, fieldsOf(step), steps.length - 1 - index));
+  const [earlier, write] = [marked.slice(0, -1), marked.at(-1)];
+  return {
+    state: history.get(steps[0]?.noted as Noted)?.state ?? 0,
+    steps: earlier.map(({ noted }) => noted),
+    sharesSession:
+      earlier.some(({ noted }) => noted.kind === 'write') &&
+      steps.every(({ noted }) => isAuthenticated(noted.captured)),
+    async prepare(mark, fetch) {
+      const copy = new ChainCopy(marked, mark);
+      const requestOf = (step: (typeof marked)[number]): ProjectRequest =>
+        new ProjectRequest(copy.request(step), { service: step.captured.node, port: step.captured.port }, []);
+      for (const step of earlier) {
+        const response = await fetch(requestOf(step), step.noted.captured.response);
+        if (response === null || !copy.receive(step, response)) return null;
+      }
+      return write ? { request: requestOf(write), adapt: (other) => requestOf(markStep(other, [])) } : null;
+    },
+  };
+}
+
+/** The cheapest first. A text may also be a state or the name of a thing, so fewer texts are tried after all. */
+export function* freshCopiesOf(history: History, write: Step): Generator<FreshCopy> {
+  const all = textsOf(write);
+  const choices = new Map([all, all.filter(isFreeText), all.slice(0, 1)].map((fields) => [fields.length, fields]));
+  choices.delete(0);
+  for (const fields of choices.values()) yield freshCopyOf(history, [write], () => fields);
+  const labels = [...history.keys()].map(({ label }) => label);
+  for (const { steps } of chainsOf([...history.keys()], write.noted, labels)) {
+    yield freshCopyOf(history, steps);
+    yield freshCopyOf(history, steps, (step) => textsOf(step).filter(isFreeText));
+  }
+}
+
+/**
+ * The steps that give another client a cart of its own: those from the latest write that supplied an id. `isShared` names
+ * the steps whose result both clients must use, such as the one that creates the product.
+ */
+export function ownCartOf(history: History, write: Step, isShared: (step: Noted) => boolean): FreshCopy {
+  const steps = chainOf([...history.keys()], write.noted, 'values', () => true);
+  const start = steps.findLastIndex(({ noted }) => write.carried.some(({ source }) => source === noted));
+  const own = steps.slice(Math.max(0, start)).filter(({ noted }) => noted === write.noted || !isShared(noted));
+  return freshCopyOf(history, own.some(({ noted }) => noted !== write.noted && noted.kind === 'write') ? own : [write]);
+}
