@@ -5,6 +5,8 @@ import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts'
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
+import { OpenTransactions } from './open-transactions.ts';
+import type { Replication } from './replication.ts';
 
 export type SeenCall = {
   call: ExperimentCall;
@@ -29,14 +31,16 @@ export class Gates {
   decide: Decide = () => 'pass';
   /** The calls that are made without any request, by `callKey`. They do not count as activity. */
   readonly background = new Set<string>();
+  readonly replication: Replication;
   readonly #session: ProjectSession;
   readonly #gated = new Map<string, Tap>();
   readonly #open = new Map<string, Open>();
   readonly #connections = new Map<string, number>();
+  readonly #transactions = new OpenTransactions();
   #activeMs = 0;
 
-  constructor(session: ProjectSession) {
-    this.#session = session;
+  constructor(session: ProjectSession, replication: Replication) {
+    [this.#session, this.replication] = [session, replication];
   }
 
   /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
@@ -66,7 +70,7 @@ export class Gates {
   get quietMs(): number {
     const nowMs = Date.now();
     const isBusy = this.#awaited.some(({ sinceMs }) => nowMs - sinceMs < STREAM_MS);
-    return isBusy ? 0 : nowMs - this.#activeMs;
+    return isBusy || this.#transactions.isBusy(nowMs) ? 0 : nowMs - this.#activeMs;
   }
 
   /** For how long nothing has happened, and whether a call to one of `stores` has been waiting meanwhile. */
@@ -88,7 +92,9 @@ export class Gates {
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const seen = { ...this.#describe(callee, event.call), ended };
-    const isActivity = !this.background.has(callKey(seen.call));
+    if (this.replication.connects(seen.caller, callee)) return send('pass');
+    const isBackground = this.background.has(callKey(seen.call));
+    const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
     const open = {
       seen,
       sinceMs: Date.now(),
@@ -100,6 +106,7 @@ export class Gates {
     else this.#open.set(`${callee} ${id}`, open);
     const release = (verdict: GateVerdict): void => {
       Object.assign(open, { isHeld: false, sinceMs: Date.now() });
+      this.#transactions.release(seen.call, verdict !== 'pass', Date.now());
       if (isActivity) this.#activeMs = Date.now();
       send(verdict);
     };
@@ -124,6 +131,7 @@ export class Gates {
     this.#connections.set(key, connection);
     const caller = source?.node ?? null;
     const isServing = [...this.#open.values()].some(({ seen }) => seen.callee === caller);
+    const replicas = containers.filter(({ container }) => container.service === source?.container.service);
     const call = {
       from: caller === null ? HOST : serviceOf(caller),
       to: serviceOf(callee),
@@ -132,6 +140,7 @@ export class Gates {
       command,
       role,
       connection,
+      ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
       ...(hash && { hash }),
       ...(response === 'none' && { isOneWay: true as const }),

@@ -30,6 +30,8 @@ export type Timing = {
   patienceMs(draft: Experiment): number;
   /** How long the jobs of one write take. */
   jobsMs: number;
+  /** How far the replicas are behind under `lag`. */
+  lagMs: number;
 };
 
 /** An outcome is read when no call has followed for this long. */
@@ -106,6 +108,7 @@ class Trial {
     if (action === undefined || callKey(call) !== callKey(action.point)) return 'pass';
     if ((this.#occurrences += 1) !== action.point.nth + 1) return 'pass';
     this.#reached.resolve(seen);
+    if (action.type === 'lag') return ((this.#isInForce = true), 'pass');
     if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
     if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
     this.#isInForce = true;
@@ -120,12 +123,13 @@ class Trial {
     const { sent, action } = this.#plan;
     const responses: Response[] = [];
     if (action?.type === 'hold') responses.push(...(await this.#sendAtOnce()));
+    else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
       for (const [index, write] of sent.entries()) {
         if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs);
         const response = this.#send(write);
         if (index === 0 && action?.type === 'kill') await this.#kill(response);
-        if (action?.type === 'delay') await this.#delay(response);
+        if (action?.type === 'delay' || action?.type === 'replicas') await this.#delay(response);
         responses.push(await response);
       }
     return this.#observe(responses);
@@ -158,6 +162,14 @@ class Trial {
     this.#isInForce = (await this.#untilReached(response)) !== null;
     if (this.#isInForce) await untilQuiet(this.#bench, this.#timing.jobsMs);
     this.release();
+  }
+
+  #sendUnderLag(replica: string): Promise<Response> {
+    return this.#bench.gates.replication.delay(replica, this.#timing.lagMs, async () => {
+      const response = await this.#send(this.#plan.write);
+      await untilQuiet(this.#bench, this.#timing.jobsMs);
+      return response;
+    });
   }
 
   async #sendAtOnce(): Promise<Response[]> {

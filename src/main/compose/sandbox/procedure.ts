@@ -2,8 +2,10 @@
 import { messageOf } from '#protocol/errors.ts';
 import { pairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import { cutsOf, delaysOf, holdsOf, killsOf } from '#core/compose/resilience/experiments/points.ts';
+import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import { atLastItem, onSameRecord, withOtherTexts } from './variants.ts';
 
@@ -18,17 +20,20 @@ export class Procedure {
 
   async run(): Promise<void> {
     const { experiments, record, bench } = this.#context;
+    const replicas = new ReplicaCheck(this.#context, this.#tester);
     await this.#forEach(async (write) => {
-      const reason = await this.#tester.learn(write);
+      const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
     });
+    await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
     await this.#forEach((write) =>
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
     );
+    await replicas.startAll();
   }
 
   get #testable(): number[] {
@@ -61,7 +66,9 @@ export class Procedure {
   }
 
   async #sendTwice(write: number): Promise<void> {
-    const { experiments } = this.#context;
+    const { experiments, bench } = this.#context;
+    for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
+      await this.#tester.test({ write, sent: [write], action });
     if (experiments.hasIdentity(write)) await this.#tester.test({ write, sent: [write, write] });
     await this.#race(write, write);
     for (const action of delaysOf(experiments.normalOf(write)))

@@ -20,6 +20,7 @@ import { Journey } from './journey.ts';
 import { seenIn, writesOf } from './learned-writes.ts';
 import { namedWrites } from './named-writes.ts';
 import { chooseTraffic } from './outage-traffic.ts';
+import { Replication } from './replication.ts';
 import { runExperiments } from './run-experiments.ts';
 import { Services } from './services.ts';
 import { trackStores, type TrackedStores } from './tracked-stores.ts';
@@ -68,10 +69,8 @@ export class SandboxService {
     await awaitReady(client, signal).finally(() => client.close());
     const { user = process.env['ORRERY_STORE_USER'], password = process.env['ORRERY_STORE_PASSWORD'] } =
       storeLogin ?? {};
-    const [stores, gates] = [
-      await trackStores(session, { ...(user && { user }), ...(password && { password }) }),
-      new Gates(session),
-    ];
+    const stores = await trackStores(session, { ...(user && { user }), ...(password && { password }) });
+    const gates = new Gates(session, new Replication(session, stores));
     const publish = (): void => this.#seen.set(seenIn(journey));
     const journey = new Journey(stores, gates, await stores.save(), publish);
     this.#tracked = { stores, gates, journey };

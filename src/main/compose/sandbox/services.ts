@@ -19,6 +19,7 @@ export class Services {
   /** The containers that ran at first, each with its start time and whether it listened. */
   readonly #known = new Map<string, { startedAtMs: number; listens: boolean }>();
   readonly #killed = new Set<string>();
+  #stopped: readonly string[] = [];
 
   constructor(context: { session: ProjectSession; gates: Gates; client: Client; signal: AbortSignal }) {
     this.#context = context;
@@ -32,7 +33,16 @@ export class Services {
   }
 
   nodesOf(service: string): string[] {
-    return [...this.#known.keys()].filter((node) => (this.#context.session.find(node)?.service || node) === service);
+    const running = [...this.#known.keys()].filter((node) => !this.#stopped.includes(node));
+    return running.filter((node) => (this.#context.session.find(node)?.service || node) === service);
+  }
+
+  /** Stops these containers gracefully. `awaitRunning` starts those that are no longer among them. */
+  async keepStopped(nodes: readonly string[]): Promise<void> {
+    const running = nodes.filter((node) => !this.#stopped.includes(node));
+    this.#stopped = nodes;
+    for (const node of running) this.#killed.add(node);
+    if (running.length > 0) await this.#context.session.act(running, 'stop', 'command-line');
   }
 
   async kill(node: string): Promise<void> {
@@ -65,6 +75,7 @@ export class Services {
 
   #isReady(node: string, listens: boolean): boolean {
     const { session } = this.#context;
+    if (this.#stopped.includes(node)) return true;
     if (session.find(node)?.state !== 'running') return false;
     return !listens || Boolean(session.taps.listeningPorts(node)?.length);
   }

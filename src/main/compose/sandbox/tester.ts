@@ -7,6 +7,7 @@ import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { jobsMs, patienceMs, POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { changesOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
@@ -61,8 +62,9 @@ export class Tester {
     // A plain run uses up what is left, such as a cart, which would otherwise be filled a second time.
     const unfinished = this.#unfinished;
     if (unfinished !== null)
-      await runExperiment(bench, { write: unfinished, sent: [unfinished] }, { patienceMs: () => 0, jobsMs: 0 });
-    const experiment = await runExperiment(bench, plan, { patienceMs: patience, jobsMs: waitsMs });
+      await runExperiment(bench, { write: unfinished, sent: [unfinished] }, { patienceMs: () => 0, jobsMs: 0, lagMs: 0 });
+    const lagMs = plan.action?.type === 'lag' ? lagMsOf(experiments.normalOf(plan.write)) : 0;
+    const experiment = await runExperiment(bench, plan, { patienceMs: patience, jobsMs: waitsMs, lagMs });
     const write = experiments.parentOf(plan.write);
     const isUsedUp = experiment.responses.some(
       ({ isAcknowledged }, index) => isAcknowledged && plan.sent[index] === plan.write,
@@ -136,8 +138,8 @@ export class Tester {
   }
 
   /** Sends writes in turn, to learn an outcome that is right. */
-  async refer(plan: ExperimentPlan): Promise<Recorded> {
-    const waitMs = this.#jobsMs(plan);
+  async refer(plan: ExperimentPlan, minWaitMs = 0): Promise<Recorded> {
+    const waitMs = Math.max(minWaitMs, this.#jobsMs(plan));
     return this.#keep(await this.#try(plan, () => waitMs, waitMs));
   }
 

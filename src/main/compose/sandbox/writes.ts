@@ -108,9 +108,11 @@ export class Writes {
     const { successes = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
-    const isAcknowledged = hasText && compareResponse(response, successes) !== 'failed';
+    const result = compareResponse(response, successes);
+    const isAcknowledged = hasText && result !== 'failed';
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
-    return { response: { status: response.status, isAcknowledged }, headers: response.headers };
+    const { status, headers } = response;
+    return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
   }
 
   /** Null if no response arrives. */

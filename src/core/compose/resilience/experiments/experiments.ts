@@ -7,6 +7,7 @@ import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
+import { judgeLag, judgeReplicas } from './replicas.ts';
 import type { Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
@@ -39,6 +40,11 @@ export class Experiments {
     else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
     else if (event.type === 'write-derived') this.#parents.set(event.write, event.of);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
+    else if (event.type === 'write-relearned')
+      this.#all.set(
+        event.write,
+        this.from(event.write).filter(({ action }) => action !== undefined),
+      );
     else if (event.type === 'experiment') {
       this.#all.set(event.write, [...this.from(event.write), event]);
       if (event.action === undefined)
@@ -86,7 +92,7 @@ export class Experiments {
   faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (action.type === 'hold') return first === second ? 'twice' : 'pair';
-    return action.type === 'kill' ? 'kill' : action.type === 'delay' ? 'twice' : 'cut';
+    return action.type === 'kill' ? 'kill' : action.type.startsWith('cut') ? 'cut' : 'twice';
   }
 
   hasIdentity(write: number): boolean {
@@ -102,6 +108,7 @@ export class Experiments {
   judge(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
     const known = this.#judgements.get(this.parentOf(write)) ?? new WeakMap<Experiment, Judgement>();
+    const judgeOne = action?.type === 'lag' ? judgeLag : action?.type === 'replicas' ? judgeReplicas : judgeSingle;
     const judgement =
       known.get(experiment) ??
       (action?.type === 'hold'
@@ -110,7 +117,7 @@ export class Experiments {
             this.referencesOf(experiment),
             experiment,
           )
-        : judgeSingle(this.normalOf(write), experiment));
+        : judgeOne(this.normalOf(write), experiment));
     this.#judgements.set(this.parentOf(write), known.set(experiment, judgement));
     return judgement;
   }
@@ -119,7 +126,7 @@ export class Experiments {
   causesOf(experiment: Experiment): Cause[] {
     const { kind: wrong, differences } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
-    const kind = experiment.action?.type === 'delay' ? 'race' : wrong;
+    const kind = experiment.action?.type === 'delay' || experiment.action?.type === 'lag' ? 'race' : wrong;
     const appenders = (place: string): number =>
       this.setting.writes.filter(({ appended }) => appended.includes(place)).length;
     const normal = this.normalOf(experiment.write);

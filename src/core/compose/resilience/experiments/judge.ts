@@ -93,7 +93,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
     if (difference.type !== 'value' || difference.op !== 'insert') return true;
-    return isShort || isOtherState(difference) || experiment.action?.type === 'delay';
+    return isShort || isOtherState(difference) || ['delay', 'lag'].includes(experiment.action?.type ?? '');
   });
   const surplus = differences.filter(isSurplus);
   if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };

@@ -10,6 +10,8 @@ const ENDS_TRANSACTION = /^(?:COMMIT|END|EXEC|ROLLBACK|DISCARD|commit)/;
 /** A call in a loop is sampled: only its first occurrences are tested. */
 const LOOP_ITEMS_MAX = 2;
 
+export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
+  ENDS_TRANSACTION.test(command ?? '');
 const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
@@ -30,7 +32,7 @@ function unitsOf({ calls }: NormalOutcome): Unit[] {
   const [units, open] = [[] as Unit[], new Map<number, UsualCall[]>()];
   for (const call of calls) {
     if (call.role === 'begin') open.set(call.connection, open.get(call.connection) ?? []);
-    const ends = ENDS_TRANSACTION.test(call.command ?? '');
+    const ends = endsTransaction(call);
     const transaction = open.get(call.connection);
     const written = [...(transaction ?? []), ...(isWrite(call) ? [call] : [])];
     if (transaction !== undefined && !ends) open.set(call.connection, written);
@@ -56,7 +58,7 @@ function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   const { effect, touched, setting } = normal;
   if (!setting.stores.includes(last.to)) return normal.isUnreadable(last.to);
   if (normal.isQueue(last.to)) return hasJobs(normal);
-  const isTouch = (call: UsualCall): boolean => ENDS_TRANSACTION.test(call.command ?? '') || touched.has(tableOf(call));
+  const isTouch = (call: UsualCall): boolean => endsTransaction(call) || touched.has(tableOf(call));
   return effect.some(({ store }) => store === last.to) && !calls.every(isTouch);
 }
 

@@ -134,12 +134,13 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
   const race = wrong.length === 0 ? 'both' : requests.length === 1 ? 'twice' : 'pair';
-  const variant = action?.type === 'delay' ? 'lost-work' : cause.kind === 'race' ? race : cause.kind;
+  const byAction = action?.type === 'lag' || action?.type === 'replicas' ? action.type : null;
+  const variant = byAction ?? (action?.type === 'delay' ? 'lost-work' : cause.kind === 'race' ? race : cause.kind);
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
-    places: listOf(wrong),
+    places: listOf(wrong) || 'none',
     kept: listOf(changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
     time: formatRoundedMs(waitedMs),
   });
@@ -168,6 +169,7 @@ function remedyOf(
   { kind, requests, differences }: Pick<WriteWeakness, 'kind' | 'requests' | 'differences'>,
 ): string {
   if (action?.type === 'delay') return 'commit';
+  if (action?.type === 'lag' || action?.type === 'replicas') return action.type;
   if (kind === 'race') {
     if (requests.length > 1) return 'pair';
     return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';
