@@ -15,8 +15,13 @@ export default defineConfig({
     plugins: [httpAlone, recordPackages('main')],
     resolve: {
       ...links,
-      // dockerode only needs these for BuildKit sessions, which Orrery never opens; they would double its load time.
-      alias: { '@grpc/grpc-js': NOTHING, '@grpc/proto-loader': NOTHING },
+      alias: {
+        // dockerode only needs these for BuildKit sessions, which Orrery never opens; they would double its load time.
+        '@grpc/grpc-js': NOTHING,
+        '@grpc/proto-loader': NOTHING,
+        // Only the generated clients of @kubernetes/client-node need it, which Orrery does not use. It has 0.5 MB.
+        undici: `${NOTHING}export const Agent = null, ProxyAgent = null, fetch = null;`,
+      },
     },
     build: {
       externalizeDeps: false,

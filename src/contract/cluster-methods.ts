@@ -21,8 +21,10 @@ import {
   redriveBody,
   type TaskView,
 } from '#protocol/tasks.ts';
+import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import type { UserRequest } from '#core/shared/state/journal.ts';
 import * as inputs from './inputs.ts';
+import { kubernetesChoice, type KubernetesState } from './kubernetes-schema.ts';
 import { call, nothing } from './methods.ts';
 import * as weather from './weather-schema.ts';
 
@@ -86,4 +88,10 @@ export const clusterMethods = {
   /** The cities that have been looked up, the most recent first. */
   'weather.seen': call<weather.WeatherSeen[]>()(nothing),
   'weather.state': call<weather.WeatherOverview>()(nothing),
+
+  /** Reads the kubeconfig and the saved choice. Sends no request to any cluster. */
+  'kubernetes.read': call<KubernetesState>()(nothing),
+  'kubernetes.choose': call<KubernetesState>()(kubernetesChoice),
+  /** Runs the checks of `orrery doctor --engine kubernetes`. */
+  'kubernetes.examine': call<MachineCheck[]>()(nothing),
 } as const;

@@ -6,7 +6,8 @@ import { orderSettingsBody } from '#protocol/external.ts';
 import { STORE_MODES } from '#protocol/stream.ts';
 import { COURSE_PORTS } from '#core/cluster/course/course-ports.ts';
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
-import { CLUSTER_NAME, DATANODES_MAX, WORKERS_MAX } from './names.ts';
+import { kubernetesChoice } from './kubernetes-schema.ts';
+import { CLUSTER_NAME, DATANODES_MAX, ENGINES, WORKERS_MAX } from './names.ts';
 
 export const coursePorts = z.array(z.enum(COURSE_PORTS)).max(COURSE_PORTS.length).default([]);
 
@@ -14,7 +15,9 @@ export type ClusterOptions = z.infer<typeof clusterOptions>;
 /** Cluster options as a caller passes them; omitted options take their defaults. */
 export type ClusterRequest = z.input<typeof clusterOptions>;
 export const clusterOptions = z.strictObject({
-  engine: z.enum(['auto', 'docker', 'process']).default('auto'),
+  engine: z.enum(ENGINES).default('auto'),
+  /** For the engine `kubernetes`. What is omitted comes from a kept cluster, the environment or Settings. */
+  kubernetes: kubernetesChoice.optional(),
   workers: z.number().int().min(0).max(WORKERS_MAX).default(DEFAULT_NODES.workers),
   datanodes: z.number().int().min(0).max(DATANODES_MAX).default(DEFAULT_NODES.datanodes),
   /** A named cluster keeps its volumes when it stops. */

@@ -215,6 +215,8 @@ export const contract = {
   'projects.check-health': call<{ node: string; isHealthy: boolean }[]>()(nothing),
   /** The names of the programs and libraries that run in one container of the open project. Throws `unknown-node`. */
   'projects.programs': call<ContainerPrograms>()(z.strictObject({ node: z.string().min(1).max(200) })),
+  /** The process ids of the workers that a server in the container has forked. Throws `unknown-node`. */
+  'projects.workers': call<number[]>()(z.strictObject({ node: z.string().min(1).max(200) })),
   'projects.sources': call<SourceRoots>()(z.strictObject({ node: z.string().min(1).max(200) })),
   /** Streams each tap's reports of individual requests, as captured at the caller and the callee. */
   'projects.captures': stream<RequestReport>()(nothing),

@@ -30,3 +30,6 @@ export function generateName(nowMs: number, taken: readonly string[]): string {
     if (!taken.includes(name)) return name;
   }
 }
+
+/** The runtimes that a user can choose. `auto` is Docker if it responds and processes otherwise, never Kubernetes. */
+export const ENGINES = ['auto', 'docker', 'kubernetes', 'process'] as const;

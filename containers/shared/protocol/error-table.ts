@@ -3,6 +3,7 @@
  * `definite: false` the outcome is unknown, and only idempotent operations may be retried. `what` is the message and
  * `todo` the suggested next step. Placeholders in braces are filled from the error's details.
  */
+import { KUBERNETES_ERRORS } from './kubernetes-errors.ts';
 import { PANEL_ERRORS } from './panel-errors.ts';
 
 /** Definition of an error code. `former` is the code that earlier releases used; responses include both. */
@@ -144,6 +145,7 @@ const TABLE = {
     todo: 'Open it with the release that wrote it, or a later one. Nothing was changed.',
   },
   ...PANEL_ERRORS,
+  ...KUBERNETES_ERRORS,
 } satisfies Record<string, ErrorEntry>;
 
 export type ErrorCode = keyof typeof TABLE;

@@ -4,6 +4,8 @@ import os from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ownAddresses } from '#protocol/own-addresses.ts';
 import { OrreryError, toOrreryError } from '#protocol/errors.ts';
+import type { KubernetesChoice } from '#contract/kubernetes-schema.ts';
+import { completeChoice } from '../cluster/kubernetes/saved-choice.ts';
 import { discoverDocker, REMOTE_ENGINE_REASON, machineContext } from '../shared/engine/docker/docker-discovery.ts';
 import type { DiscoveryContext, DockerDiscovery, DockerTarget } from '../shared/engine/docker/docker-discovery.ts';
 import type { DockerEngineOptions } from '../shared/engine/docker/docker-engine.ts';
@@ -15,6 +17,8 @@ export type FindEngineOptions = Omit<DockerEngineOptions, 'candidate'> &
   Pick<ProcessEngineOptions, 'launcher'> & {
     /** The environment and files in which to look for Docker; tests pass a fake. */
     discoveryContext?: DiscoveryContext;
+    /** The environment in which to look for the kubeconfig; tests pass their own. */
+    env?: NodeJS.ProcessEnv;
     /** Timeout of each ping. */
     pingTimeoutMs?: number;
     /**
@@ -36,15 +40,20 @@ const ENGINE_WAKE_TIMEOUT_MS = 60_000;
 const RETRY_MS = 200;
 
 /**
- * Returns an engine of the requested kind.
+ * Returns an engine of the requested kind, or for a place on Kubernetes.
  * @param kind with `auto`, uses Docker if it responds in time, and child processes otherwise
  * @throws engine-unavailable if `kind` is `docker` and no engine responds
  */
 export async function findEngine(
-  kind: 'auto' | 'docker' | 'process',
+  kind: 'auto' | 'docker' | 'kubernetes' | 'process' | KubernetesChoice,
   options: FindEngineOptions,
 ): Promise<ContainerEngine> {
   if (kind === 'process') return new ProcessEngine(options);
+  if (kind === 'kubernetes' || typeof kind === 'object') {
+    const { KubernetesEngine } = await import('../cluster/kubernetes/kubernetes-engine.ts');
+    const choice = completeChoice(kind === 'kubernetes' ? {} : kind, options.home, options.env);
+    return new KubernetesEngine({ choice, env: options.env, docker: () => findEngine('docker', options) });
+  }
   const { engine, attempts } = await searchDocker(options);
   if (engine) return engine;
   if (kind === 'auto') {

@@ -3,8 +3,10 @@
  * Spanish), suggested fixes and overall verdict.
  */
 import { translator, type Message, type Text } from '../texts.ts';
+import { kubernetesFindings } from './kubernetes-findings.ts';
 
 export const findingTexts = {
+  ...kubernetesFindings,
   /** Verbatim text from the runtime or the operating system. */
   'finding.said': ['{text}', '{text}', '{text}'],
   'finding.no-engine': ['no runtime is available', 'aucun runtime disponible', 'no hay ningún runtime disponible'],
@@ -302,7 +304,7 @@ export type Finding = Message<keyof typeof findingTexts>;
 
 /**
  * Identifies a check. `orrery doctor` runs the checks from the top of this list down to `trial`, which starts a test
- * node. The remaining checks run only on additional hosts.
+ * node. The remaining checks run only on Kubernetes or on additional hosts.
  */
 export type CheckId =
   | 'node'
@@ -318,6 +320,9 @@ export type CheckId =
   | 'leftovers'
   | 'network-faults'
   | 'trial'
+  | 'context'
+  | 'permissions'
+  | 'storage'
   | 'system'
   | 'processor'
   | 'clock'
@@ -343,6 +348,12 @@ export function summariseChecks(checks: readonly MachineCheck[]): {
 }
 
 export const findingMessage = (text: Finding['text'], values: Finding['values'] = {}): Finding => ({ text, values });
+
+/** The translated remedy for an error code; null if there is none. */
+export function fixOfError(code: string): Finding['text'] | null {
+  const key = `finding.fix.${code}`;
+  return Object.hasOwn(findingTexts, key) ? (key as Finding['text']) : null;
+}
 
 /** Wraps untranslated text from the runtime or the operating system. */
 export const verbatim = (text: string): Finding => findingMessage('finding.said', { text });

@@ -31,6 +31,8 @@ export type LoadRunHead = {
   failure: string | null;
   /** True if the run was stopped because the system under test was shut down. */
   endedWithSystem?: boolean;
+  /** Set if the requests went through a Kubernetes port forward, which the measurements include. */
+  isTunnelled?: true;
   /**
    * How many of the records that the run wrote were deleted afterwards, and how many remain. Absent if it wrote none.
    */

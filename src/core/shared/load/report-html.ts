@@ -45,7 +45,7 @@ export function reportHtml(
   return htmlPage(`${t('title')}: ${run.name}`, body);
 }
 
-function verdictHtml({ summary, failure }: LoadRun, t: ReportTranslate): string {
+function verdictHtml({ summary, failure, isTunnelled }: LoadRun, t: ReportTranslate): string {
   if (summary === null) return `<p class="verdict fail">${escapeText(failure ?? '')}</p>`;
   const { verdict, invalid } = summary;
   const reasons = invalid.map((entry) => `<li>${escapeText(invalidText(entry, t))}</li>`).join('');
@@ -53,7 +53,7 @@ function verdictHtml({ summary, failure }: LoadRun, t: ReportTranslate): string 
     invalid.length === 0
       ? ''
       : `<p>${escapeText(t(verdict === 'invalid' ? 'why-invalid' : 'why-latency-invalid'))}</p><ul>${reasons}</ul>`;
-  const notes = [...inconclusiveTexts(summary, t), coverageText(summary, t)]
+  const notes = [...inconclusiveTexts(summary, t), coverageText(summary, t), isTunnelled ? t('tunnel') : null]
     .map((text) => (text === null ? '' : `<p>${escapeText(text)}</p>`))
     .join('');
   return `<p class="verdict ${verdict}">${escapeText(t(`verdict-${verdict}`))}</p>${why}${notes}`;

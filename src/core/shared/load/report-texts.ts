@@ -215,6 +215,11 @@ export const REPORT_TEXTS = {
     'Latence des requêtes réussies, ms (log)',
     'Latencia de las peticiones correctas, ms (log)',
   ],
+  tunnel: [
+    'Requests go through a tunnel (a Kubernetes port forward). Latency and throughput include it.',
+    'Les requêtes passent par un tunnel (un port forward de Kubernetes). La latence et le débit l’incluent.',
+    'Las peticiones pasan por un túnel (un port forward de Kubernetes). La latencia y el rendimiento lo incluyen.',
+  ],
   note: ['Note', 'Note', 'Nota'],
   max: ['max', 'max', 'máx'],
 } satisfies Record<string, Text>;

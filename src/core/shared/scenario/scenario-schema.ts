@@ -23,7 +23,7 @@ import {
 } from '../input/value-schemas.ts';
 
 const cluster = clusterSettings.extend({
-  engine: z.enum(['auto', 'docker', 'process']).default('auto').describe('The runtime for the nodes.'),
+  engine: z.enum(['auto', 'docker', 'kubernetes', 'process']).default('auto').describe('The runtime for the nodes.'),
   workers: numberOrText(z.int().min(0).max(NODES_MAX.worker)).default(DEFAULT_NODES.workers),
   datanodes: numberOrText(z.int().min(0).max(NODES_MAX.datanode)).default(DEFAULT_NODES.datanodes),
   store: z.enum(STORE_MODES).default('linearizable').describe('The consistency mode of the record store.'),

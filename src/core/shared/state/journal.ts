@@ -12,7 +12,7 @@ import type { LoadVerdict } from '../load/load-summary.ts';
 import type { ReplicationEvent } from './replicated-store.ts';
 import type { NodeRole } from './node-role.ts';
 
-export type EngineName = 'docker' | 'process' | 'fake';
+export type EngineName = 'docker' | 'kubernetes' | 'process' | 'fake';
 
 export type Actor = 'user' | 'supervisor' | 'autoscaler' | 'command-line' | 'scenario';
 
@@ -77,7 +77,8 @@ export type JournalBody =
   | { type: 'service-lookups'; node: string; failed: string[] }
   | { type: 'service-measuring'; node: string; measuring: Measuring }
   | ReplicationEvent
-  | { type: 'node-started'; node: string; atMs: number; found?: true }
+  /** `host`: the machine that Kubernetes chose. */
+  | { type: 'node-started'; node: string; atMs: number; host?: string; found?: true }
   | { type: 'node-ready'; node: string; tookMs: number; found?: true }
   | { type: 'node-not-ready'; node: string; awaited: string; waitedMs: number }
   | { type: 'node-failed'; node: string; code: string; reason: string; details?: ErrorDetails }

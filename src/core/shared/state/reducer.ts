@@ -169,7 +169,7 @@ function nodeAfter(
     case 'node-launched':
       return { ...relaunched(node, atMs), ...(body.host !== undefined && { host: body.host }) };
     case 'node-started':
-      return updateNode(node, { engineState: 'running' }, atMs);
+      return updateNode(node, { engineState: 'running', ...(body.host !== undefined && { host: body.host }) }, atMs);
     case 'node-ready':
       return updateNode(node, { readyTookMs: body.tookMs, trouble: null, ...(isService(node) && HEALTHY) }, atMs);
     case 'service-described':

@@ -26,14 +26,16 @@ export function runCommands(rendererFolder: string, program?: Program): Promise<
     // Loaded lazily: `--help` and `ps` need neither an engine nor the database.
     openPanel: async (folder = home) =>
       (await import('../panel/panel.ts')).createPanel({ home: folder, host: 'web', ...program }),
-    doctor: async function* () {
+    doctor: async function* (kubernetes) {
+      if (kubernetes !== undefined)
+        return yield* (await import('../panel/panel.ts')).runKubernetesDoctor(home, kubernetes);
       yield* program === undefined ? (await import('../panel/panel.ts')).runDoctor(home) : runDoctorWith(program, home);
     },
     exportCluster: async (request) => (await import('../panel/panel.ts')).exportNewCluster(home, request),
     courseLog: async function* () {
       yield* (await import('../panel/panel.ts')).readOldCourseLog(home);
     },
-    clean: async (options) => (await import('../panel/panel.ts')).cleanEverything(home, options),
+    clean: async (options) => (await import('../panel/clean-everything.ts')).cleanEverything(home, options),
   });
 }
 

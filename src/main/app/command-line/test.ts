@@ -17,6 +17,7 @@ import { isProject, onEngine } from '#core/shared/scenario/scenario-schema.ts';
 import { toOpenProjectInput } from '../../shared/scenario/open-system.ts';
 import { runScenario, unfinishedResult } from '../../shared/scenario/run-scenario.ts';
 import { readScenarios, type ScenarioFile } from '../../shared/scenario/scenario-files.ts';
+import { ENGINES } from '#contract/names.ts';
 import { chooseProject, describeChoice } from '../../compose/command-line/choose-project.ts';
 import { EXIT, EXIT_OF_VERDICT, type ExitCode } from '../../shared/command-line/exit.ts';
 import { hostPanel, printProgress, withSeparateHome } from '../../shared/command-line/hosted-panel.ts';
@@ -24,7 +25,7 @@ import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts
 import { checkOutput } from '../../shared/command-line/user-files.ts';
 
 type TestOptions = {
-  engine?: 'auto' | 'docker' | 'process';
+  engine?: (typeof ENGINES)[number];
   json?: true;
   junit?: string;
   report?: string;
@@ -46,11 +47,7 @@ export function addTestCommand(program: Command, act: RunAction): void {
     .description('run scenarios and check their expectations')
     .argument('<path...>', 'scenario files, or folders of them')
     .addOption(
-      new Option('--engine <name>', 'runtime for the nodes, unless the scenario specifies one').choices([
-        'auto',
-        'docker',
-        'process',
-      ]),
+      new Option('--engine <name>', 'runtime for the nodes, unless the scenario specifies one').choices(ENGINES),
     )
     .option('--json', 'print the results as JSON')
     .option('--junit <file>', 'write the results as JUnit XML, for CI')

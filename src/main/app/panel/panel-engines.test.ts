@@ -12,6 +12,14 @@ beforeEach(async () => {
 });
 afterEach(() => bench.close());
 
+test('`auto` does not choose Kubernetes, even after a cluster has run there', async () => {
+  const panel = await bench.open();
+  await start(panel, { engine: 'kubernetes', kubernetes: { context: 'course' } });
+  await panel.handlers['cluster.stop']({ keepAs: null });
+  await start(panel);
+  expect([...bench.choices]).toEqual([{ context: 'course' }, 'auto']);
+});
+
 test('a kept cluster starts on the engine that has its data, and on no other', async () => {
   const panel = await bench.open();
   await start(panel, { name: 'lab' });

@@ -17,7 +17,7 @@ import type { Clusters } from '../../cluster/supervisor/clusters.ts';
 import type { DemoTraffic } from '../../cluster/supervisor/demo-traffic.ts';
 import { holdDown, spawnNodes, type NodeRequestContext } from '../../cluster/supervisor/node-requests.ts';
 import type { TourRecords } from '../../cluster/supervisor/tour-records.ts';
-import { describePrograms } from '../../compose/project/container-programs.ts';
+import { describePrograms, workersAmong } from '../../compose/project/container-programs.ts';
 import { exampleFolder, exampleNames } from '../../compose/project/examples.ts';
 import type { Projects } from '../../compose/project/projects.ts';
 import type { RequestReport } from '#core/compose/requests/request-buffer.ts';
@@ -83,6 +83,7 @@ export type PanelServices = {
     updates?: { check(): Promise<UpdateState>; install(): Promise<null> };
   };
   doctor(): AsyncIterable<MachineCheck>;
+  kubernetes: HandlersOf<'kubernetes'>;
   preflight(): Promise<Preflight>;
   exportFiles(request: ExportRequest): Promise<ExportedFile[]>;
   weather: PanelWeather;
@@ -126,6 +127,7 @@ export function panelHandlers(services: PanelServices): Handlers {
     'cluster.delete-kept': ({ name }) => clusters.kept.delete(name),
     'cluster.picture': () => Promise.resolve(journal.snapshot()),
     'cluster.progress': (_, signal) => clusters.progress.follow(signal),
+    ...services.kubernetes,
     ...projectHandlers(services),
     ...requestHandlers(services),
     ...nodeHandlers(services),
@@ -233,6 +235,10 @@ function projectHandlers({ projects, host }: PanelServices): HandlersOf<'project
     'projects.programs': ({ node }) => {
       const { session } = projects.required();
       return describePrograms(session.docker, node, session.container(node).id);
+    },
+    async 'projects.workers'({ node }) {
+      const { session } = projects.required();
+      return workersAmong(await session.docker.processes(node, session.container(node).id));
     },
     async *'projects.requests'(_, signal) {
       for await (const { requests } of captures(signal)) yield requests;

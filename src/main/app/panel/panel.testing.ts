@@ -34,7 +34,7 @@ export class PanelBench {
   readonly home: string;
   readonly fake: FakeCluster;
   /** Every engine choice that the panels have requested. */
-  readonly choices = new Set<string>();
+  readonly choices = new Set<unknown>();
   readonly #timings: PlanTimings;
   readonly #isPortFree: BenchOptions['isPortFree'];
   readonly #panels: Panel[] = [];
@@ -53,7 +53,7 @@ export class PanelBench {
   }
 
   async open(ports = `${firstPort}-${firstPort + 39}`): Promise<Panel> {
-    const findEngine = (choice: string) => {
+    const findEngine = (choice: unknown) => {
       this.choices.add(choice);
       return Promise.resolve(this.fake.engine);
     };

@@ -2,34 +2,36 @@
  * Assembles the panel (store, journal, engines, clusters) and its RPC handlers. Used by both the desktop app and
  * headless mode.
  */
-import { existsSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import manifest from '../../../../package.json' with { type: 'json' };
 import { OrreryError } from '#protocol/errors.ts';
 import type { Handlers, HostInfo, InputOf } from '#contract/contract.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
+import type { KubernetesChoice } from '#contract/kubernetes-schema.ts';
 import type { ExportRequest } from '#contract/inputs.ts';
 import type { ExportedFile } from '#core/cluster/export/exported-cluster.ts';
 import { PLAN_TIMINGS, type PlanTimings } from '#core/cluster/reconcile/plan.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
-import { createClusterFiles } from '../../cluster/supervisor/cluster-files.ts';
+import { createClusterFiles, engineOf } from '../../cluster/supervisor/cluster-files.ts';
 import { clusterSystem } from '../../cluster/supervisor/cluster-system.ts';
-import { Clusters, type EngineChoice } from '../../cluster/supervisor/clusters.ts';
+import { Clusters } from '../../cluster/supervisor/clusters.ts';
 import { readCourseLog } from '../../cluster/supervisor/course-log.ts';
 import { openDemoTraffic } from '../../cluster/supervisor/demo-traffic.ts';
 import { startChecks, runPreflight } from '../doctor.ts';
 import { createEngineWait } from '../../cluster/supervisor/engine-wait.ts';
-import { homeIn, openHome, testHomesIn, type Home } from '../../shared/home.ts';
+import { homeIn, openHome, type Home } from '../../shared/home.ts';
 import { nodeSettings } from '../../cluster/supervisor/node-settings.ts';
 import { systemClock } from '../../shared/panel-clock.ts';
 import { createPortPool, portRange } from '../../cluster/supervisor/port-pool.ts';
 import { SampleHub } from '../../shared/system/samples.ts';
 import { TourRecords } from '../../cluster/supervisor/tour-records.ts';
 import type { ContainerEngine, Leftovers } from '../../shared/engine/engine.ts';
-import { findEngine, searchDocker, type FindEngineOptions } from '../find-engine.ts';
+import { searchDocker, type FindEngineOptions } from '../find-engine.ts';
+import { engineCache, engineFinder, findOptions, withEngines, type EngineFinder } from './panel-engines.ts';
+import { kubernetesHandlers } from '../../cluster/kubernetes/kubernetes-handlers.ts';
+import { completeChoice } from '../../cluster/kubernetes/saved-choice.ts';
 import { projectSystem } from '../../compose/project/project-system.ts';
 import { Projects } from '../../compose/project/projects.ts';
-import { removeAbandonedCopies } from '../../compose/sandbox/copy/restore.ts';
 import { scenarioProjects } from '../../compose/project/scenario-projects.ts';
 import { createLatencyService } from '../../shared/system/latency-service.ts';
 import { FaultService } from '../../shared/faults/fault-service.ts';
@@ -37,7 +39,6 @@ import { createLeaseHolder } from '../../shared/faults/pause-lease.ts';
 import { exportCluster } from '../../cluster/export/export-cluster.ts';
 import { panelLoadRunner } from '../../shared/load/load-handlers.ts';
 import type { OpenSystem } from '../../shared/system/open-system.ts';
-import { findBundlesFolder } from '../../shared/own-files.ts';
 import { panelHandlers, type PanelServices } from './panel-handlers.ts';
 import { ScenarioService } from '../../shared/scenario/scenario-service.ts';
 import { Journal } from '../../shared/store/journal.ts';
@@ -47,9 +48,6 @@ import { openPanelWeather } from '../../cluster/weather/panel-weather.ts';
 
 /** How long shutdown waits for faults to heal. */
 const HEAL_WAIT_MS = 5_000;
-
-/** Finds the engine for `choice`. Calls `onWaiting` if it has to wait for an engine that is not responding yet. */
-export type EngineFinder = (choice: EngineChoice, onWaiting?: () => void) => Promise<ContainerEngine>;
 
 export type PanelOptions = PanelServices['desktop'] & {
   /** The data folder (homeFolder()). */
@@ -132,8 +130,7 @@ export async function createPanel(options: PanelOptions): Promise<Panel> {
 
 /** Creates the panel's services. Each registers its cleanup with `onEnd`; the cleanups run in reverse order. */
 async function openServices(options: PanelOptions, home: Home, onEnd: (close: () => unknown) => void) {
-  const { timings = PLAN_TIMINGS } = options;
-  const clock = systemClock;
+  const [timings, clock] = [options.timings ?? PLAN_TIMINGS, systemClock];
   const ports = createPortPool(portRange(options.ports ?? process.env['ORRERY_PORTS']), options.isPortFree);
   onEnd(() => ports.close());
   const engines = engineCache(options.findEngine ?? engineFinder(options));
@@ -203,6 +200,7 @@ async function openServices(options: PanelOptions, home: Home, onEnd: (close: ()
     demo,
     tourRecords,
     doctor: doctor.examine,
+    kubernetes: kubernetesHandlers(home.folder, () => Array.fromAsync(runKubernetesDoctor(home.folder, {}))),
     preflight: () => runPreflight(() => engineFor('auto')),
   });
   return { clusters, projects, quiesce, handlers };
@@ -215,7 +213,10 @@ function openSystems(
   engineFor: EngineFinder,
   { projects, ...shared }: Pick<PanelServices, 'clusters' | 'journal' | 'samples' | 'clock' | 'projects'>,
 ) {
-  const environmentOf = async (kind: EngineChoice) => (await engineFor(kind)).environment ?? {};
+  const environmentOf = async (kind: ContainerEngine['kind']) => {
+    const { file } = shared.clusters;
+    return (await engineFor(file?.engine === kind ? engineOf(file) : kind)).environment ?? {};
+  };
   const leases = createLeaseHolder(home.folder, options.watchdog, environmentOf);
   const services = { ...shared, home: home.folder, leases };
   const system = (): OpenSystem =>
@@ -247,13 +248,25 @@ function createDoctor(run: (cancellation: AbortSignal) => Promise<MachineCheck>[
 
 /** Runs the checks of `orrery doctor` without a running panel. */
 export async function* runDoctor(home: string): AsyncGenerator<MachineCheck> {
-  const engines = engineCache(engineFinder({ home, host: 'web' }));
+  const engines = engineCache(engineFinder({ home }));
   try {
     // Create the data folder, as a normal start would. Ignore a failure, because the `home` check reports it.
     openHome(home);
   } catch {}
   try {
     yield* examineWith({ home, host: 'web' }, homeIn(home), engines.get, null);
+  } finally {
+    await engines.close();
+  }
+}
+
+/** Runs the checks of `orrery doctor --engine kubernetes`. Needs no running panel. */
+export async function* runKubernetesDoctor(home: string, choice: KubernetesChoice): AsyncGenerator<MachineCheck> {
+  const { checkKubernetes } = await import('../../cluster/kubernetes/kubernetes-checks.ts');
+  const engines = engineCache(engineFinder({ home }));
+  const files = createClusterFiles(openHome(home).clusters);
+  try {
+    yield* checkKubernetes({ choice: completeChoice(choice, home), engineFor: engines.get, files });
   } finally {
     await engines.close();
   }
@@ -269,16 +282,6 @@ export const exportNewCluster = (home: string, request: ExportRequest): Promise<
     }),
   );
 
-/** Calls `use` with access to this machine's engines and closes them afterwards. Needs no running panel. */
-async function withEngines<Result>(home: string, use: (engineFor: EngineFinder) => Promise<Result>): Promise<Result> {
-  const engines = engineCache(engineFinder({ home, host: 'web' }));
-  try {
-    return await use(engines.get);
-  } finally {
-    await engines.close();
-  }
-}
-
 /**
  * Reads the log of what students' programs sent to the most recent cluster in this data folder. Needs no running panel.
  * Rejects with `journal-failed`.
@@ -292,28 +295,6 @@ export async function* readOldCourseLog(folder: string): AsyncGenerator<string> 
   }
 }
 
-/**
- * Removes this data folder's clusters from every available engine, and deletes their files. Does the same for the data
- * folders of `orrery test`. `all` also removes other panels' clusters and orphaned resources.
- */
-export async function cleanEverything(folder: string, { all = false } = {}): Promise<Leftovers> {
-  const total: Leftovers = { nodes: 0, networks: 0, volumes: 0 };
-  for (const home of [folder, ...testHomesIn(folder).filter((tests) => existsSync(tests))])
-    await withEngines(home, async (engineFor) => {
-      const files = createClusterFiles(openHome(home).clusters);
-      for (const choice of ['docker', 'process'] as const) {
-        const engine = await engineFor(choice).catch(unlessUnavailable);
-        if (engine === null) continue;
-        await removeAbandonedCopies(engine);
-        const own = files.all().map(({ cluster }) => cluster);
-        const removed = await engine.clean(all ? undefined : own);
-        for (const kind of ['nodes', 'networks', 'volumes'] as const) total[kind] += removed[kind];
-        for (const file of files.all()) if (file.engine === choice) files.drop(file.cluster);
-      }
-    });
-  return total;
-}
-
 function notRemoved({ nodes, networks, volumes }: Leftovers, silentHosts: readonly string[]): OrreryError {
   if (silentHosts.length > 0) {
     const reason = 'what the cluster has there is removed by the first start after it is back';
@@ -321,11 +302,6 @@ function notRemoved({ nodes, networks, volumes }: Leftovers, silentHosts: readon
   }
   const reason = `${nodes} nodes, ${networks} networks and ${volumes} volumes could not be removed; the next start tries again`;
   return new OrreryError('engine-failed', { reason });
-}
-
-function unlessUnavailable(error: unknown): null {
-  if (error instanceof OrreryError && error.code === 'engine-unavailable') return null;
-  throw error;
 }
 
 /** Starts the checks of `orrery doctor`. `clusters` is null if no panel is running. */
@@ -351,46 +327,4 @@ function examineWith(
       return attempts;
     },
   });
-}
-
-const findOptions = ({ home, launcher }: PanelOptions): FindEngineOptions => ({
-  home,
-  bundlesFolder: findBundlesFolder(),
-  ...(launcher === undefined ? {} : { launcher }),
-});
-
-function engineFinder(options: PanelOptions): EngineFinder {
-  return (choice, onWaiting) => {
-    if (choice === 'fake') throw new OrreryError('engine-unavailable', { reason: 'the fake engine is for tests' });
-    return findEngine(choice, { ...findOptions(options), onWaiting });
-  };
-}
-
-/**
- * Caches one engine of each kind for the panel's lifetime. `auto` reuses the cached Docker engine if it still responds.
- * Otherwise it repeats discovery, because Docker may have stopped or another engine may have started.
- */
-function engineCache(find: EngineFinder) {
-  const engines = new Map<ContainerEngine['kind'], ContainerEngine>();
-  return {
-    async get(choice: EngineChoice, onWaiting?: () => void): Promise<ContainerEngine> {
-      const cached = choice === 'auto' ? await ifResponsive(engines.get('docker')) : engines.get(choice);
-      if (cached !== undefined) return cached;
-      const discovered = await find(choice, onWaiting);
-      // Discovery may find a kind of engine that is cached already. Keep the cached one and close the duplicate.
-      const cachedOfKind = engines.get(discovered.kind);
-      if (cachedOfKind !== undefined && cachedOfKind !== discovered) await discovered.close();
-      else engines.set(discovered.kind, discovered);
-      return cachedOfKind ?? discovered;
-    },
-    async close() {
-      for (const engine of engines.values()) await engine.close();
-      engines.clear();
-    },
-  };
-}
-
-async function ifResponsive(engine: ContainerEngine | undefined): Promise<ContainerEngine | undefined> {
-  const info = await engine?.info().catch(() => undefined);
-  return info === undefined ? undefined : engine;
 }

@@ -6,21 +6,29 @@ import { readPanelFile } from '../../shared/bridge/panel-file.ts';
 import { createClusterFiles } from '../supervisor/cluster-files.ts';
 import { homeIn } from '../../shared/home.ts';
 import { EXIT, type ExitCode } from '../../shared/command-line/exit.ts';
+import {
+  kubernetesFlags,
+  withKubernetesTarget,
+  type KubernetesFlags,
+} from '../../shared/command-line/kubernetes-flags.ts';
 import { withPanel } from '../../shared/command-line/panel-client.ts';
 import type { RunAction, CommandPorts } from '../../shared/command-line/ports.ts';
 
+type Options = KubernetesFlags & { yes?: true; all?: true };
+
 export function addCleanCommand(program: Command, act: RunAction): void {
-  program
-    .command('clean')
+  withKubernetesTarget(program.command('clean'), "with --all, include everyone's Orrery clusters in the namespace")
     .description('remove the containers, networks, volumes and processes that Orrery created, including kept data')
     .option('--all', 'include resources of other Orrery instances, even running ones, and of old data folders')
     .option('--yes', 'do not prompt for confirmation')
-    .action((options: { yes?: true; all?: true }) => act((ports) => clean(ports, options)));
+    .action((options: Options) => act((ports) => clean(ports, options)));
 }
 
 /** `clean`: removes all resources created from this data folder, including kept data. Stops a running cluster first. */
-async function clean(ports: CommandPorts, options: { yes?: true; all?: true }): Promise<ExitCode> {
-  if (options.yes !== true && !(await confirmClean(ports, options.all === true))) {
+async function clean(ports: CommandPorts, options: Options): Promise<ExitCode> {
+  const { kubernetes = {} } = kubernetesFlags(options);
+  const namespace = options.engine === 'kubernetes' && { kubernetes };
+  if (options.yes !== true && !(await confirmClean(ports, options))) {
     ports.stderr('nothing was removed\n');
     return EXIT.failed;
   }
@@ -30,14 +38,15 @@ async function clean(ports: CommandPorts, options: { yes?: true; all?: true }): 
       if (!(error instanceof OrreryError && NOTHING_TO_STOP.has(error.code))) throw error;
     });
   }
-  const { nodes, networks, volumes } = await ports.clean({ all: options.all === true });
+  const { nodes, networks, volumes } = await ports.clean({ all: options.all === true, ...namespace });
   ports.stdout(`removed ${count(nodes, 'node')}, ${count(networks, 'network')}, ${count(volumes, 'volume')}\n`);
   return EXIT.done;
 }
 
 /** Asks the user to confirm if cleaning would delete data. Resolves to whether to go ahead. */
-async function confirmClean(ports: CommandPorts, isAll: boolean): Promise<boolean> {
-  if (isAll) return confirmDeletion(ports, 'Remove all Orrery clusters on this machine, with their data?');
+async function confirmClean(ports: CommandPorts, { all, engine }: Options): Promise<boolean> {
+  const where = engine === 'kubernetes' ? 'on this machine and in the Kubernetes namespace' : 'on this machine';
+  if (all) return confirmDeletion(ports, `Remove all Orrery clusters ${where}, with their data?`);
   const folder = homeIn(ports.home).clusters;
   const files = existsSync(folder) ? createClusterFiles(folder).all() : [];
   if (files.length === 0) return true;

@@ -2,12 +2,13 @@
 import { existsSync } from 'node:fs';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import type { Client, ClusterOptions } from '#contract/contract.ts';
-import { CLUSTER_NAME, DATANODES_MAX, WORKERS_MAX } from '#contract/names.ts';
+import { CLUSTER_NAME, DATANODES_MAX, ENGINES, WORKERS_MAX } from '#contract/names.ts';
 import { COURSE_PORTS, courseConflict, type CoursePort } from '#core/cluster/course/course-ports.ts';
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
 import { createClusterFiles } from '../supervisor/cluster-files.ts';
 import { homeIn } from '../../shared/home.ts';
 import { usageError } from '../../shared/command-line/exit.ts';
+import { kubernetesFlags, withKubernetesFlags } from '../../shared/command-line/kubernetes-flags.ts';
 import { wholeNumber } from '../../shared/command-line/whole-number.ts';
 
 /**
@@ -61,12 +62,12 @@ export function readClusterOptions(args: readonly string[]): ClusterOptions {
 }
 
 export function withClusterOptions(command: Command): Command {
-  return command
-    .addOption(
-      new Option('--engine <name>', 'runtime for the nodes (auto: docker if available, otherwise process)')
-        .choices(['auto', 'docker', 'process'])
-        .default('auto'),
-    )
+  command.addOption(
+    new Option('--engine <name>', 'runtime for the nodes (auto: docker if available, otherwise process)')
+      .choices(ENGINES)
+      .default('auto'),
+  );
+  return withKubernetesFlags(command)
     .option('--workers <n>', 'number of workers', wholeNumber(0, WORKERS_MAX), DEFAULT_NODES.workers)
     .option('--datanodes <n>', 'number of datanodes', wholeNumber(0, DATANODES_MAX), DEFAULT_NODES.datanodes)
     .option(
@@ -82,7 +83,7 @@ export function withClusterOptions(command: Command): Command {
 export function clusterOptionsOf(options: ClusterOptions & { quitStops?: true }): ClusterOptions {
   const { engine, workers, datanodes, name, coursePorts, quitStops } = options;
   const master = quitStops === true ? { master: { lines: { quitStops } } } : {};
-  return { engine, workers, datanodes, name, coursePorts, ...master };
+  return { engine, workers, datanodes, name, coursePorts, ...master, ...kubernetesFlags(options) };
 }
 
 /** Parses a list of course port names. No two of them may use the same port. */

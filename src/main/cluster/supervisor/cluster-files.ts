@@ -7,6 +7,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import { ROLES } from '#protocol/roles.ts';
 import { STORE_MODES } from '#protocol/stream.ts';
+import { kubernetesChoice, type KubernetesChoice } from '#contract/kubernetes-schema.ts';
 import { COURSE_PORTS } from '#core/cluster/course/course-ports.ts';
 import { DATA_VERSION, rejectNewerFormat } from '../../shared/store/private-file.ts';
 import { writeAtomically } from '../../shared/store/private-file.ts';
@@ -37,8 +38,9 @@ const clusterFile = z.object({
   /** A named cluster keeps its volumes when it stops; it is then called a kept cluster. */
   name: z.string().nullable(),
   secret: z.string().min(16),
-  engine: z.enum(['docker', 'process', 'fake']),
-  /** Id of the Docker daemon that stores the cluster's volumes. */
+  engine: z.enum(['docker', 'kubernetes', 'process', 'fake']),
+  kubernetes: kubernetesChoice.optional(),
+  /** Id of the Docker daemon or the Kubernetes namespace that stores the cluster's volumes. */
   engineId: z.string().optional(),
   /** True from the beginning of a start until the stop completes. A stopped cluster keeps its file if it is named. */
   running: z.boolean(),
@@ -71,6 +73,12 @@ const clusterFile = z.object({
 });
 
 export type ClusterFile = z.infer<typeof clusterFile>;
+
+/** A kind of engine, or a place on Kubernetes. */
+export type EngineChoice = ClusterFile['engine'] | 'auto' | KubernetesChoice;
+
+/** The engine on which a cluster is stored. */
+export const engineOf = (file: ClusterFile): EngineChoice => file.kubernetes ?? file.engine;
 
 export type KeptFile = ClusterFile & { name: string };
 

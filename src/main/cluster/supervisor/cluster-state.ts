@@ -4,7 +4,7 @@
  */
 import { toOrreryError } from '#protocol/errors.ts';
 import type { Role } from '#protocol/roles.ts';
-import type { ClusterSnapshot } from '#core/shared/state/cluster-snapshot.ts';
+import type { ClusterSnapshot, NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import { desiredNode, type DesiredCluster } from '#core/cluster/reconcile/desired.ts';
 import { NO_NOTES, updateNotes, type SupervisorEvent, type NodeNotes } from '#core/cluster/reconcile/node-notes.ts';
 import type { Observed, ObservedNode } from '#core/cluster/reconcile/plan.ts';
@@ -79,6 +79,12 @@ export class ClusterState {
     );
   }
 
+  /** Whether a node is on one of `hosts`. A machine that the engine chose counts only until the node exits. */
+  isOnHostOf(hosts: ReadonlySet<string>, { node, host, engineState }: NodeSnapshot): boolean {
+    const scheduledHost = engineState === 'running' || engineState === 'paused' ? host : undefined;
+    return hosts.has(desiredNode(this.desired, node)?.host ?? scheduledHost ?? '');
+  }
+
   notes(node: string): Readonly<NodeNotes> {
     return this.#notes.get(node) ?? NO_NOTES;
   }
@@ -91,9 +97,10 @@ export class ClusterState {
   /** Builds the observed state for the planner from the journal's snapshot and the per-node notes. */
   observed(snapshot: ClusterSnapshot): Observed {
     const nodes = new Map<string, ObservedNode>();
-    for (const { node, engineState, monitorState, readyTookMs, launchedAtMs } of snapshot.nodes) {
+    for (const entry of snapshot.nodes) {
+      const { node, engineState, monitorState, readyTookMs, launchedAtMs } = entry;
       const wasReady = readyTookMs !== null;
-      const isHostSilent = this.silentHosts.has(desiredNode(this.desired, node)?.host ?? '');
+      const isHostSilent = this.isOnHostOf(this.silentHosts, entry);
       nodes.set(node, { ...this.notes(node), node, engineState, monitorState, wasReady, launchedAtMs, isHostSilent });
     }
     const { engineLost, stopping } = this;

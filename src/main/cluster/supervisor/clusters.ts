@@ -16,13 +16,14 @@ import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import { settleAll } from '../../shared/engine/concurrency.ts';
 import { postJson } from '../../shared/system/node-http.ts';
 import type { Journal } from '../../shared/store/journal.ts';
-import { storeSetting, type ClusterFile, type ClusterFiles } from './cluster-files.ts';
+import { engineOf, storeSetting, type ClusterFile, type ClusterFiles, type EngineChoice } from './cluster-files.ts';
 import { ClusterState } from './cluster-state.ts';
 import { Latest } from '../../shared/latest.ts';
 import type { DetachedCluster } from '../../shared/system/open-system.ts';
 import { probeForData, retain, withdrawConsent, type StopReason } from './data-retention.ts';
 import { KeptClusters } from './kept-clusters.ts';
 import {
+  chooseEngine,
   isOnOtherEngine,
   matchesOptions,
   createNetwork,
@@ -39,7 +40,6 @@ import { ClusterSession } from './session.ts';
 
 /** Counts of the nodes, networks and volumes that remain after a removal. */
 type Left = NonNullable<ClusterSnapshot['left']>;
-export type EngineChoice = ClusterOptions['engine'] | 'fake';
 
 export type ClustersOptions = {
   /** Returns the chosen engine. Rejects with `engine-unavailable` if it is not available. */
@@ -76,7 +76,7 @@ export class Clusters {
   #hadMaster = false;
   /** Settings not yet applied to the master. */
   #pendingPreset: MasterPreset = {};
-  /** The engine requested for this panel's first cluster. Later starts that request `auto` reuse this choice. */
+  /** The engine requested for this panel's first cluster. Later starts that request `auto` reuse it, unless it is Kubernetes. */
   #firstChoice: EngineChoice | null = null;
 
   constructor(options: ClustersOptions) {
@@ -150,7 +150,7 @@ export class Clusters {
    */
   async adopt(): Promise<void> {
     for (const file of this.#options.files.all().filter(({ running }) => running)) {
-      const engine = await this.#options.engineFor(file.engine).catch(() => null);
+      const engine = await this.#options.engineFor(engineOf(file)).catch(() => null);
       const info = (await engine?.info().catch(() => null)) ?? null;
       // Skip the cluster if its engine is unavailable, or if it is stored on a different engine. The next panel start
       // tries again.
@@ -199,9 +199,11 @@ export class Clusters {
     const { journal, files, ports } = this.#options;
     this.progress.set({ step: 'engine', done: 0, total: null });
     const keptFile = options.name === null ? undefined : files.all().find((file) => file.name === options.name);
-    this.#firstChoice ??= options.engine;
-    const choice = options.engine === 'auto' ? (keptFile?.engine ?? this.#firstChoice) : options.engine;
-    const engine = await this.#options.engineFor(choice);
+    this.#firstChoice ??= options.engine === 'kubernetes' ? 'auto' : options.engine;
+    const engine = await this.#options.engineFor(chooseEngine(options, keptFile, this.#firstChoice));
+    const { target } = engine;
+    const text = target && `using context ${target.context}, namespace ${target.namespace}`;
+    if (text !== undefined) this.progress.set({ step: 'engine', done: 0, total: null, text });
     const { title, file, volumes } = await newFile(options, engine, keptFile, ports);
     const { cluster } = file;
     this.#pendingPreset = options.master ?? {};
@@ -342,6 +344,7 @@ export class Clusters {
     journal.record(startingEvent(file, title, true));
     for (const body of missingEvents(file.desired, journal.snapshot().nodes)) journal.record(body);
     await this.#open(file, engine);
+    await this.#session?.republish();
   }
 
   /**

@@ -29,8 +29,8 @@ export function watchEngine(engine: ContainerEngine, listener: EngineWatchListen
 
   function reportLost(error: unknown): void {
     if (signal.aborted) return;
-    const coded = toOrreryError(error);
-    listener.onLost(String(coded.details['reason'] ?? coded.message));
+    const { details, error: message, todo } = toOrreryError(error).toBody();
+    listener.onLost(String(details?.['reason'] ?? `${message} ${todo}`));
   }
 
   /** Follows the engine's events, reconnecting with backoff. Lists the nodes each time the stream opens. */

@@ -2,12 +2,12 @@
 import { OrreryError } from '#protocol/errors.ts';
 import type { KeptCluster } from '#contract/contract.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
-import { isKept, type ClusterFile, type ClusterFiles, type KeptFile } from './cluster-files.ts';
+import { engineOf, isKept, type ClusterFiles, type EngineChoice, type KeptFile } from './cluster-files.ts';
 import { isOnOtherEngine } from './new-cluster.ts';
 
 type KeptOptions = {
   files: ClusterFiles;
-  engineFor(kind: ClusterFile['engine']): Promise<ContainerEngine>;
+  engineFor(choice: EngineChoice): Promise<ContainerEngine>;
 };
 
 export class KeptClusters {
@@ -56,7 +56,7 @@ export class KeptClusters {
       const file = files.all().find((known) => known.name === name);
       if (file === undefined) throw new OrreryError('not-found', { what: `The kept cluster ${name}` });
       if (file.running) throw new OrreryError('conflict', { reason: `Cluster ${name} is running` });
-      const engine = await engineFor(file.engine);
+      const engine = await engineFor(engineOf(file));
       const { id, title } = await engine.info();
       if (isOnOtherEngine(file, id))
         throw new OrreryError('conflict', { reason: `Cluster ${name} is not stored on ${title}` });

@@ -8,8 +8,20 @@ import { initialDesired, resumed } from '#core/cluster/reconcile/desired.ts';
 import type { JournalBody } from '#core/shared/state/journal.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import type { Journal } from '../../shared/store/journal.ts';
-import type { ClusterFile } from './cluster-files.ts';
+import { withDefaults } from '../kubernetes/saved-choice.ts';
+import { engineOf, type ClusterFile, type EngineChoice } from './cluster-files.ts';
 import { checkCoursePorts, type PortPool } from './port-pool.ts';
+
+/** The engine for a start. `auto` means that of the kept cluster, or else `fallback`. */
+export function chooseEngine(
+  { engine, kubernetes = {} }: ClusterOptions,
+  keptFile: ClusterFile | undefined,
+  fallback: EngineChoice,
+): EngineChoice {
+  if (engine === 'kubernetes') return withDefaults(kubernetes, keptFile?.kubernetes);
+  if (engine !== 'auto') return engine;
+  return keptFile === undefined ? fallback : engineOf(keptFile);
+}
 
 /**
  * Builds the cluster file for a requested cluster. Also returns the engine's title, and the number of volumes that the
@@ -46,6 +58,7 @@ export async function newFile(
     name: options.name,
     secret: keptFile?.secret ?? randomBytes(32).toString('base64url'),
     engine: engine.kind,
+    ...(engine.target !== undefined && { kubernetes: engine.target }),
     ...(engineId !== undefined && { engineId }),
     running: true,
     spansHosts: (engine.hosts?.all.length ?? 0) > 0,
@@ -96,6 +109,7 @@ export function matchesOptions(file: ClusterFile, requested: ClusterOptions): bo
   const count = (role: string) => file.desired.nodes.filter((node) => node.role === role).length;
   return (
     (requested.engine === 'auto' || requested.engine === file.engine) &&
+    isDeepStrictEqual({ ...file.kubernetes, ...requested.kubernetes }, { ...file.kubernetes }) &&
     requested.name === file.name &&
     // A request for a disposable cluster matches only a cluster that was started with the same `disposable` value.
     // Otherwise data could be deleted without consent.

@@ -138,6 +138,8 @@ function requireEngine(session: ClusterSession): void {
 }
 
 function requireHost({ state, engine }: ClusterSession, host: string): void {
+  if (engine.kind === 'kubernetes')
+    throw new OrreryError('bad-request', { reason: 'Kubernetes chooses the machine of each node' });
   if (state.file.spansHosts !== true)
     throw new OrreryError('host-unavailable', {
       host,

@@ -3,7 +3,7 @@ import type { VariableName } from '#containers/cluster/protocol/config.ts';
 import { coursePublished } from '#core/cluster/course/course-ports.ts';
 import { minInSyncOf } from '#core/shared/state/node-limits.ts';
 import { NODE_LIMITS } from '#core/shared/state/node-limits.ts';
-import { HOME_HOST } from '#core/shared/state/node-names.ts';
+import { HOME_HOST, type Monitor } from '#core/shared/state/node-names.ts';
 import type { ContainerEngine, NodeRef, NodeSpec, PublishedNode } from '../../shared/engine/engine.ts';
 import type { ClusterFile } from './cluster-files.ts';
 
@@ -47,8 +47,13 @@ export async function nodeSpec(
     env['ORRERY_HEADNODE'] = await engine.address(headnode, 'frames');
   const spec: NodeSpec = { ...ref, env, limits: NODE_LIMITS[ref.role] };
   if (ref.role !== 'master' && ref.role !== 'headnode') return spec;
-  return { ...spec, publish: { http: ports[ref.role], ...coursePublished(file.coursePorts, ref.node) } };
+  return { ...spec, publish: publishedPorts(file, ref.role) };
 }
+
+export const publishedPorts = (file: ClusterFile, monitor: Monitor): NonNullable<NodeSpec['publish']> => ({
+  http: file.ports[monitor],
+  ...coursePublished(file.coursePorts, monitor),
+});
 
 const PROXY_VARIABLES = ['http_proxy', 'https_proxy', 'no_proxy', 'HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'];
 

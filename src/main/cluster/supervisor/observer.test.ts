@@ -39,7 +39,7 @@ function relaunched(nowMs = () => 1) {
   const word = () => snapshot.nodes[0]?.engineState;
   const intent = () => desiredNode(state.desired, 'worker-1')?.intent;
   const cause = () => snapshot.nodes[0]?.tombstone?.cause;
-  return { state, observer, word, intent, cause, launch };
+  return { state, observer, word, intent, cause, launch, snapshot: journal.snapshot };
 }
 
 test('a node list requested before a launch finished is ignored for that node', () => {
@@ -103,6 +103,17 @@ test('a node that was killed with its host is marked for restart', () => {
   observer.hostsSilent(new Set(), observer.listMark(), () => '');
   observer.engineList([{ ...worker, host: 'lab2' }], observer.listMark(), false);
   expect([word(), intent()]).toEqual(['exited', 'running']);
+});
+
+test.each(['exited', 'removed'] as const)('a pod that is %s with its lost machine is relaunched anywhere', (type) => {
+  const { state, observer, word, intent, snapshot } = relaunched();
+  const isHostSilent = () => state.observed(snapshot()).nodes.get('worker-1')?.isHostSilent;
+  observer.engineEvent({ ...worker, type: 'started', atMs: 1, machine: 'machine-2' });
+  observer.hostsSilent(new Set(['machine-2']), observer.listMark(), () => '');
+  observer.engineList([], observer.listMark(), false);
+  expect([snapshot().nodes[0]?.host, word(), isHostSilent()]).toEqual(['machine-2', 'running', true]);
+  observer.engineEvent({ ...worker, type, atMs: 2, exitCode: -1, outOfMemory: false });
+  expect([word(), intent(), isHostSilent()]).toEqual(['exited', 'running', false]);
 });
 
 test('a container of the same node on another host is a stray', () => {

@@ -73,11 +73,11 @@ export class Observer {
     if (node === undefined) return;
     switch (event.type) {
       case 'started':
-        return this.#started(node, event.atMs);
+        return this.#started(node, event.atMs, event.machine);
       case 'exited': {
         // Stale event from the previous incarnation.
         if (event.atMs <= (this.#lastExitMs.get(event.node) ?? -Infinity)) return;
-        const isDuringOutage = this.#state.engineLost || this.#state.silentHosts.has(event.host ?? '');
+        const isDuringOutage = this.#state.engineLost || this.#isOnSilentHost(node);
         return this.#exited(node, event, isDuringOutage);
       }
       case 'paused':
@@ -114,12 +114,11 @@ export class Observer {
     const clusterNodes = list.filter((node) => node.cluster === this.#state.file.cluster);
     const listed = new Map(clusterNodes.filter((node) => !this.#state.isStray(node)).map((node) => [node.node, node]));
     for (const node of this.#journal.snapshot().nodes) {
-      const host = desiredNode(this.#state.desired, node.node)?.host ?? '';
       // Skip nodes on an unreachable host, because their state is unknown.
-      if (this.#state.silentHosts.has(host)) continue;
+      if (this.#isOnSilentHost(node)) continue;
       const isUnchanged = this.#versions.get(node.node) === mark.get(node.node);
       if (!isUnchanged || this.#state.notes(node.node).busy) continue;
-      const isAfterOutage = afterLoss || this.#recoveredHosts.has(host);
+      const isAfterOutage = afterLoss || this.#state.isOnHostOf(this.#recoveredHosts, node);
       this.#reconcileNode(node, listed.get(node.node), isAfterOutage);
     }
     this.#state.strays = new Set(clusterNodes.filter((node) => this.#state.isStray(node)).map((node) => node.node));
@@ -224,9 +223,13 @@ export class Observer {
     return this.#journal.snapshot().nodes.find((candidate) => candidate.node === node);
   }
 
-  #started(node: NodeSnapshot, atMs: number): void {
+  #isOnSilentHost(node: NodeSnapshot): boolean {
+    return this.#state.isOnHostOf(this.#state.silentHosts, node);
+  }
+
+  #started(node: NodeSnapshot, atMs: number, host: string | undefined): void {
     if (node.engineState === 'running' || node.engineState === 'paused') return;
-    this.#journal.record({ type: 'node-started', node: node.node, atMs });
+    this.#journal.record({ type: 'node-started', node: node.node, atMs, ...(host !== undefined && { host }) });
     this.note(node.node, 'started');
     this.#noteReady();
   }
@@ -270,7 +273,8 @@ export class Observer {
 
   #containerRemoved(node: NodeSnapshot): void {
     if (this.#state.notes(node.node).busy) return;
-    this.#exited(node, { exitCode: UNKNOWN_EXIT_CODE, outOfMemory: false, atMs: this.#clock.nowMs() }, false);
+    const exit = { exitCode: UNKNOWN_EXIT_CODE, outOfMemory: false, atMs: this.#clock.nowMs() };
+    this.#exited(node, exit, this.#isOnSilentHost(node));
   }
 
   /** Records the events that were missed for a node. `listed` is undefined if the engine has no container for it. */
@@ -284,7 +288,7 @@ export class Observer {
         if (node.engineState === 'exited' || node.engineState === 'none')
           this.#journal.record({ type: 'node-launched', node: node.node, role: node.role });
         // Look the node up again before each step, because every recorded event changes the snapshot.
-        this.#started(this.#node(node.node) ?? node, listed.startedAtMs ?? nowMs);
+        this.#started(this.#node(node.node) ?? node, listed.startedAtMs ?? nowMs, listed.machine);
         return this.#paused(this.#node(node.node) ?? node, listed.state === 'paused', nowMs);
       case 'exited':
       case undefined:

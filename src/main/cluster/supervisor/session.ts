@@ -32,7 +32,7 @@ import { createControlLoop } from './control-loop.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { watchEngine } from './engine-watch.ts';
 import { inPanelTime } from './monitor-times.ts';
-import type { NodeSettings } from './node-spec.ts';
+import { publishedPorts, type NodeSettings } from './node-spec.ts';
 import { Observer } from './observer.ts';
 import type { PanelClock } from '../../shared/panel-clock.ts';
 import { ActionExecutor } from './action-executor.ts';
@@ -76,7 +76,9 @@ export class ClusterSession {
   #monitors: Record<Monitor, MonitorClient>;
 
   constructor(options: SessionOptions) {
-    const { state, engine, journal, clock, timings } = options;
+    const { state, engine, journal, clock } = options;
+    const readyTimeoutMs = options.timings.readyTimeoutMs + (engine.launchLimitMs ?? 0);
+    const timings = { ...options.timings, readyTimeoutMs };
     this.#options = options;
     this.state = state;
     this.engine = engine;
@@ -179,6 +181,23 @@ export class ClusterSession {
     return origins;
   }
 
+  /**
+   * Restores the published ports after a takeover, if they ended with the previous panel. A node whose port has been
+   * taken meanwhile is stopped, because its relaunch finds another one.
+   */
+  async republish(): Promise<void> {
+    const { state, engine } = this;
+    const { nodes } = this.#options.journal.snapshot();
+    const monitors = MONITORS.filter((monitor) => !nodes.some((entry) => entry.node === monitor && isDown(entry)));
+    await Promise.allSettled(
+      monitors.map(async (monitor) => {
+        const ref = state.ref(monitor, monitor);
+        const published = engine.publish?.({ ...ref, publish: publishedPorts(state.file, monitor) });
+        await published?.catch(() => engine.stop(ref, STOP_GRACE_MS));
+      }),
+    );
+  }
+
   /** Schedules a reconciliation. */
   wake(): void {
     this.#loop.wake();
@@ -262,7 +281,7 @@ export class ClusterSession {
         if (signal.aborted) return;
         const afterLoss = state.engineLost;
         observer.engineBack();
-        observer.hostsSilent(silentHosts, mark, (host) => this.engine.hosts?.get(host).trouble ?? '');
+        observer.hostsSilent(silentHosts, mark, (host) => this.engine.hosts?.get(host).trouble ?? 'it is not ready');
         observer.engineList(nodes, mark, afterLoss);
         this.#followMonitors();
         if (!isDeepStrictEqual(ownAddresses(networkInterfaces()), this.#sentAddresses)) this.#sendAddresses();

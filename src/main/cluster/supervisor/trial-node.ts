@@ -6,7 +6,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { toOrreryError, messageOf } from '#protocol/errors.ts';
 import { initialDesired } from '#core/cluster/reconcile/desired.ts';
-import { verbatim, findingMessage, type Finding } from '#core/shared/doctor/findings.ts';
+import { fixOfError, verbatim, findingMessage, type Finding } from '#core/shared/doctor/findings.ts';
 import type { ContainerEngine } from '../../shared/engine/engine.ts';
 import type { ClusterFiles } from './cluster-files.ts';
 import { passed, finding, unknown, type CheckOutcome } from '../../shared/finding.ts';
@@ -49,6 +49,7 @@ export async function tryNode(
     name: null,
     secret: randomBytes(32).toString('base64url'),
     engine: engine.kind,
+    ...(engine.target !== undefined && { kubernetes: engine.target }),
     running: true,
     ports: { master: port, headnode: port },
     coursePorts: [],
@@ -77,8 +78,8 @@ export async function tryNode(
       findingMessage(/refused|timeout|unreachable/i.test(failure) ? 'finding.trial.elsewhere' : 'finding.trial.busy'),
     );
   } catch (error) {
-    const message = toOrreryError(error).message;
-    const fix = REMEDIES.find(([pattern]) => pattern.test(message))?.[1] ?? 'finding.trial.fix';
+    const { code, message } = toOrreryError(error);
+    const fix = fixOfError(code) ?? REMEDIES.find(([pattern]) => pattern.test(message))?.[1] ?? 'finding.trial.fix';
     return finding(false, verbatim(message), findingMessage(fix));
   } finally {
     await engine.removeCluster(cluster, { keepVolumes: false }).then(

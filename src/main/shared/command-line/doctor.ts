@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import { findingInEnglish, findingMessage, summariseChecks, type MachineCheck } from '#core/shared/doctor/findings.ts';
 import { EXIT, EXIT_OF_VERDICT, type ExitCode } from './exit.ts';
 import { withPanelOr } from './panel-client.ts';
+import { kubernetesFlags, withKubernetesTarget, type KubernetesFlags } from './kubernetes-flags.ts';
 import type { RunAction, CommandPorts } from './ports.ts';
 
-type Options = { json?: true; strict?: true };
+type Options = KubernetesFlags & { json?: true; strict?: true };
 
 export function addDoctorCommand(program: Command, act: RunAction): void {
-  program
-    .command('doctor')
+  withKubernetesTarget(program.command('doctor'), 'check Kubernetes instead of this machine')
     .description('check this machine for problems and suggest fixes')
     .option('--json', 'print the findings as JSON')
     .option('--strict', 'exit with 1 if a check fails, and with 3 if one is inconclusive')
@@ -20,7 +20,8 @@ export function addDoctorCommand(program: Command, act: RunAction): void {
  * Runs and prints the machine checks. Without `strict`, exits with 0 even if checks fail, because scripts call the
  * command to collect diagnostics.
  */
-async function doctor(ports: CommandPorts, { json, strict }: Options): Promise<ExitCode> {
+async function doctor(ports: CommandPorts, options: Options): Promise<ExitCode> {
+  const { json, strict } = options;
   const print = async (checks: AsyncIterable<MachineCheck>): Promise<ExitCode> => {
     const all: MachineCheck[] = [];
     for await (const check of checks) {
@@ -30,6 +31,8 @@ async function doctor(ports: CommandPorts, { json, strict }: Options): Promise<E
     printSummary(ports, all, json);
     return strict ? EXIT_OF_VERDICT[summariseChecks(all).verdict] : EXIT.done;
   };
+  const { kubernetes } = kubernetesFlags(options);
+  if (options.engine === 'kubernetes') return print(ports.doctor(kubernetes ?? {}));
   // Prefer the running panel, because it knows which ports and folders are its own and does not mistake them for
   // another program's.
   return withPanelOr(

@@ -20,7 +20,7 @@ const STEPS: Readonly<Record<ProgressStep, string>> = {
   base: 'building the base image',
   pull: 'pulling the base image',
   image: 'building the image',
-  copy: 'copying the image to the other hosts',
+  copy: 'copying the image to the other machines',
   ready: 'the image is ready',
   nodes: 'starting the nodes',
   opening: 'opening the project',

@@ -69,6 +69,7 @@ export function describeRun(run: LoadRun, summary: LoadSummary): string {
       const { value, interval, verdict } = thresholdTexts(result, summary, t);
       return `  ${verdict.padEnd(13)} ${formatThreshold(result.threshold)}: ${value} (${interval})`;
     }),
+    ...(run.isTunnelled ? [`note       ${t('tunnel')}`] : []),
     ...(coverage === null ? [] : [`coverage   ${coverage}`]),
     `requests   ${summary.offered} due, ${summary.sent} sent, ${summary.ok} succeeded (${digits(summary.okPerSecond)}/s), ${summary.failed} failed`,
     ...Object.entries(summary.errors).map(([kind, times]) => `           ${times} × ${kind}`),

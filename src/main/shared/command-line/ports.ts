@@ -1,6 +1,7 @@
 /** The I/O that commands depend on. headless.ts provides the real implementations; tests provide fakes. */
 import type { Handlers, OutputOf } from '#contract/contract.ts';
 import type { ExportRequest } from '#contract/inputs.ts';
+import type { KubernetesChoice } from '#contract/kubernetes-schema.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import type { Leftovers } from '../engine/engine.ts';
 import type { ExitCode } from './exit.ts';
@@ -21,16 +22,17 @@ export type CommandPorts = {
   rendererFolder: string;
   /** Opens a panel on `folder` (default: `home`). Throws panel-running if another panel has locked the folder. */
   openPanel(folder?: string): Promise<Panel>;
-  doctor(): AsyncIterable<MachineCheck>;
+  /** Checks this machine, or else a place on Kubernetes. */
+  doctor(kubernetes?: KubernetesChoice): AsyncIterable<MachineCheck>;
   /** Generates the export files for a new cluster, without a running panel. */
   exportCluster(request: ExportRequest): Promise<OutputOf<'cluster.export'>>;
   /** Reads the last run's log in the format of the students' course, without a running panel. */
   courseLog(): AsyncIterable<string>;
   /**
    * Removes the containers, networks and volumes created from this data folder, on every reachable engine. With `all`,
-   * also removes those of other data folders.
+   * also removes those of other data folders, on Kubernetes only in the given place.
    */
-  clean(options: { all: boolean }): Promise<Leftovers>;
+  clean(options: { all: boolean; kubernetes?: KubernetesChoice }): Promise<Leftovers>;
   /** Opens a file in the browser. Fails silently if no browser is available. */
   openBrowser(file: string): void;
   /** Yes/no prompt at the terminal; null in a non-interactive session, such as CI. */

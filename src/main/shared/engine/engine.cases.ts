@@ -1,4 +1,4 @@
-/** Test cases that every engine must pass: the fake, the process and the Docker engine. */
+/** Test cases that every engine must pass: the fake, the process, the Docker and the Kubernetes engine. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { PortName, Role } from '#protocol/roles.ts';
@@ -15,6 +15,8 @@ export type EngineUnderTest = {
   real: boolean;
   /** Set if the engine cannot pause nodes: the reason in its error. */
   cannotPause?: string | undefined;
+  /** Set if the engine's logs do not tell stderr from stdout. */
+  mergesStreams?: boolean;
   /** Returns a free port on this machine. */
   freePort(): Promise<number>;
   /** The host on which a node should run; absent for a single host. */
@@ -22,7 +24,7 @@ export type EngineUnderTest = {
 };
 
 export function engineCases(underTest: EngineUnderTest): void {
-  const { name, title = /./, engine, real, cannotPause, freePort, hostOf } = underTest;
+  const { name, title = /./, engine, real, cannotPause, mergesStreams, freePort, hostOf } = underTest;
   let cluster = '';
   let events: Recorder;
 
@@ -175,7 +177,7 @@ export function engineCases(underTest: EngineUnderTest): void {
       await engine().kill(node);
       await launch(spec('datanode-1', 'datanode', { env: { ORRERY_TEST_PEER: 'localhost:1' } }), 3);
       await engine().stop(node, 10_000);
-      await expectLogKept(engine(), node, 'start 3');
+      await expectLogKept(engine(), node, 'start 3', mergesStreams ? 'stdout' : 'stderr');
 
       await engine().remove(node, { keepVolume: true });
       expect(await engine().leftovers(cluster)).toMatchObject({ nodes: 0, volumes: 1 });
@@ -260,13 +262,21 @@ async function expectFollowedUntilAborted(engine: ContainerEngine, node: NodeRef
 }
 
 /** Checks a stopped node's log: both streams, timestamps, and the line limit. */
-async function expectLogKept(engine: ContainerEngine, node: NodeRef, start: string): Promise<void> {
+async function expectLogKept(
+  engine: ContainerEngine,
+  node: NodeRef,
+  start: string,
+  errors: LogLine['stream'],
+): Promise<void> {
   const all = await readLines(engine, node, 100);
   const out = all.filter((line) => line.stream === 'stdout').map((line) => line.text);
   expect(out).toEqual(
     expect.arrayContaining([expect.stringContaining(start), expect.stringContaining('asked to stop')]),
   );
-  expect(all.findLast((line) => line.stream === 'stderr')?.text).toBe('a word on stderr');
+  expect(all.findLast((line) => line.text.includes('stderr'))).toMatchObject({
+    stream: errors,
+    text: 'a word on stderr',
+  });
   expect(all.some((line) => line.atMs !== null && Math.abs(line.atMs - Date.now()) < 60_000)).toBe(true);
   expect(await readLines(engine, node, 1)).toHaveLength(1);
   expect(await readLines(engine, node, 0)).toHaveLength(0);

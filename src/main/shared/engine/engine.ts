@@ -1,11 +1,11 @@
 /**
- * The interface of a container engine. It has four implementations: docker-engine (dockerode), fleet-engine (Docker on
- * several hosts), process-engine (child processes on loopback) and fake-engine (tests). All pass the tests in
- * engine.cases.ts.
+ * The interface of a container engine. It has five implementations: docker-engine (dockerode), fleet-engine (Docker on
+ * several hosts), kubernetes-engine (pods), process-engine (child processes on loopback) and fake-engine (tests). All
+ * pass the tests in engine.cases.ts.
  *
  * An engine executes calls and reports state; it makes no decisions. Every object that it creates carries our labels
  * (engine-names.ts), and it never touches one that does not. All methods are idempotent. Failures are OrreryError:
- * engine-unavailable, engine-failed, image-build-failed, port-taken, unknown-node.
+ * engine-unavailable, engine-failed, image-build-failed, port-taken, unknown-node, and those of kubernetes-errors.ts.
  */
 import type { EngineTime } from './engine-time.ts';
 import type { DockerProjects } from './docker/docker-engine-projects.ts';
@@ -15,10 +15,11 @@ import type { DockerTerminals } from './docker/docker-engine-terminals.ts';
 import type { PortName, Role } from '#protocol/roles.ts';
 import type { NodeLimits } from '#core/shared/state/node-limits.ts';
 import type { HostRequest, HostState, RemainingSwarmHost } from '#contract/inputs.ts';
+import type { KubernetesTarget } from '#contract/kubernetes-schema.ts';
 import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import type { TapHost } from './tap-host.ts';
 
-export type EngineKind = 'docker' | 'process' | 'fake';
+export type EngineKind = 'docker' | 'kubernetes' | 'process' | 'fake';
 
 /**
  * Identifies a cluster. `run` is a new id at every start, so that current nodes can be told from leftovers of earlier
@@ -50,10 +51,12 @@ export type EngineNode = NodeRef & {
   outOfMemory?: boolean;
   /** When the node last started, in ms since the epoch; null if the engine does not know. */
   startedAtMs: number | null;
+  /** The machine that the engine chose for the node, if it schedules nodes itself. */
+  machine?: string;
 };
 
 export type EngineEvent =
-  | (NodeRef & { type: 'started'; atMs: number })
+  | (NodeRef & { type: 'started'; atMs: number; machine?: string })
   /** `exitCode` is -1 if it is unknown, as for a process that this panel did not start. */
   | (NodeRef & { type: 'exited'; atMs: number; exitCode: number; outOfMemory: boolean })
   | (NodeRef & { type: 'paused' | 'unpaused' | 'removed'; atMs: number });
@@ -83,6 +86,8 @@ export type EngineInfo = {
   title: string;
   /** Stable identity of this engine across panel restarts. */
   id?: string | undefined;
+  /** The architecture of the images that the engine builds, such as `arm64`. */
+  architecture?: string;
   cpus: number;
   /** Whether the kernel supports CPU quotas. */
   cpuQuota: boolean;
@@ -134,6 +139,10 @@ export interface ContainerEngine {
   readonly time?: EngineTime;
   /** Remote hosts for nodes, if the engine supports them. */
   readonly hosts?: RemoteHosts;
+  /** Where on Kubernetes the nodes run. Their published ports are then tunnels through this process. */
+  readonly target?: KubernetesTarget;
+  /** How long a launch may take, if it waits for a scheduler. */
+  readonly launchLimitMs?: number;
   info(): Promise<EngineInfo>;
   /**
    * Builds the node image unless it exists, and resolves to its name. An engine without images only checks the bundled
@@ -151,6 +160,8 @@ export interface ContainerEngine {
   address(node: PublishedNode, port: PortName): Promise<string>;
   /** Creates and starts a node, or restarts an exited one on its volume. Does not wait for readiness. */
   launch(spec: NodeSpec): Promise<void>;
+  /** Publishes the ports of a running node again, if they end with the panel that launched it. Throws port-taken. */
+  publish?(node: PublishedNode): Promise<void>;
   /** Sends SIGKILL immediately. */
   kill(node: NodeRef): Promise<void>;
   /** Sends SIGTERM, then SIGKILL if the node is still running after `graceMs`. */

@@ -24,7 +24,7 @@ const PORTS_EACH = 8;
 /** Timeout for the cluster to become ready. Long, because the node image may have to be built first. */
 const READY_LIMIT_MS = 300_000;
 
-type Options = { engine: 'docker' | 'process'; workers: number; datanodes: number };
+type Options = { engine: 'docker' | 'kubernetes' | 'process'; workers: number; datanodes: number };
 
 export class TestPanel {
   readonly home = mkdtempSync(path.join(os.tmpdir(), 'orrery-faults-'));
@@ -36,7 +36,7 @@ export class TestPanel {
 
   constructor(options: Options) {
     this.#options = options;
-    if (options.engine === 'docker') shareCache(this.home);
+    if (options.engine !== 'process') shareCache(this.home);
     const from = FIRST_PORT + (process.pid % 250) * PORTS_EACH;
     this.#ports = `${from}-${from + PORTS_EACH - 1}`;
   }

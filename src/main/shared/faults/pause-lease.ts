@@ -12,7 +12,7 @@ import { ROLES } from '#protocol/roles.ts';
 import { entryFile } from '../own-files.ts';
 
 const pauseLease = z.strictObject({
-  engine: z.enum(['docker', 'process']),
+  engine: z.enum(['docker', 'kubernetes', 'process']),
   home: z.string(),
   nodes: z.array(
     z.strictObject({

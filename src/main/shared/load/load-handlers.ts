@@ -20,7 +20,7 @@ export function panelLoadRunner(services: {
     nowMs: () => clock.nowMs(),
     journal,
     system() {
-      const { cluster, endpoints: clusterEndpoints, project, phase } = journal.snapshot();
+      const { cluster, endpoints: clusterEndpoints, project, phase, engine } = journal.snapshot();
       if (cluster === null || phase === 'stopped') return null;
       const isBuiltInCluster = project === null;
       if (isBuiltInCluster && clusters.file === null) return null;
@@ -29,6 +29,7 @@ export function panelLoadRunner(services: {
       return {
         id: cluster,
         endpoints,
+        isTunnelled: engine?.name === 'kubernetes',
         readyWorkers: () =>
           isBuiltInCluster
             ? journal.snapshot().nodes.filter((node) => node.role === 'worker' && node.state === 'ready').length

@@ -54,6 +54,8 @@ export type RunningSystem = {
   readyWorkers(): number | null;
   /** Whether a local port belongs to this system. */
   hasPort(port: number): boolean;
+  /** Whether its ports are port forwards. */
+  isTunnelled?: boolean;
 };
 
 export type LoadStart = { plan: LoadPlan; name: string | null; allowRemote: string | null; by: Actor };
@@ -127,6 +129,7 @@ export class LoadRunner {
       summary: null,
       cpuS: null,
       failure: null,
+      ...(targetsSystem && system.isTunnelled === true && { isTunnelled: true }),
     };
     // A read test needs records to read, so the generator writes them before it starts.
     const readsRecords = target.kind === 'record' && target.action === 'get' && endpoints !== null;

@@ -3,7 +3,7 @@ import { Button, NumberInput, Progress, Select } from '@mantine/core';
 import { IconMovie, IconTerminal2, IconTopologyStar3 } from 'virtual:icons';
 import { useEffect, useState, type ReactNode } from 'react';
 import type { Preflight } from '#contract/contract.ts';
-import { CLUSTER_NAME, DATANODES_MAX, WORKERS_MAX } from '#contract/names.ts';
+import { CLUSTER_NAME, DATANODES_MAX, ENGINES, WORKERS_MAX } from '#contract/names.ts';
 import { DEFAULT_NODES } from '#core/shared/doctor/preflight.ts';
 import { formatBytes } from '#core/shared/format.ts';
 import { COURSES, PRESETS, type Course } from '#core/cluster/course/courses.ts';
@@ -15,6 +15,7 @@ import { useCluster, useProgress } from '../shared/stores/cluster-store.ts';
 import type { Icon } from '../shared/ui/drawn-icon.tsx';
 import { TextBox } from '../shared/ui/fields.tsx';
 import { EmptyState } from '../shared/ui/layout.tsx';
+import { KubernetesTarget } from '../shared/features/settings/KubernetesSection.tsx';
 import { KeptClusters } from '../cluster/parts/KeptClusters.tsx';
 import { OpenProject } from '../compose/project/OpenProject.tsx';
 import { OpenFile } from '../shared/parts/buttons.tsx';
@@ -23,7 +24,6 @@ import { startCourse } from '../cluster/courses/start-course.ts';
 import { LastFailure } from '../cluster/parts/LastFailure.tsx';
 import styles from './StartPanel.module.css';
 
-const ENGINES = ['auto', 'docker', 'process'] as const;
 type Engine = (typeof ENGINES)[number];
 
 type Counts = { workers: number; datanodes: number };
@@ -125,6 +125,7 @@ function NewCluster() {
         value={engine}
         onChange={(value) => setEngine(value ?? 'auto')}
       />
+      {engine === 'kubernetes' && <KubernetesTarget />}
       <div className={styles['size']}>
         {(['worker', 'datanode'] as const).map((role) => (
           <NumberInput

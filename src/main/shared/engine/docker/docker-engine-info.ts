@@ -36,17 +36,19 @@ export async function dockerInfo(client: DockerClient, { url }: DockerCandidate)
   const info = infoSchema.parse(await client.info());
   const { ServerVersion: version, NCPU: cpus, CpuCfsQuota: cpuQuota, MemTotal: memoryBytes } = info;
   const product = info.BuildahVersion === undefined ? 'Docker' : 'Podman';
+  const processor = PROCESSORS[info.Architecture] ?? info.Architecture;
   return {
     engine: {
       kind: 'docker',
       title: `${product} ${version} (${url})`,
       id: product === 'Docker' ? info.ID : product,
+      architecture: processor,
       cpus,
       cpuQuota,
       memoryBytes,
       lacksControlGroups: info.CgroupDriver === 'none',
     },
     os: info.OSType,
-    processor: PROCESSORS[info.Architecture] ?? info.Architecture,
+    processor,
   };
 }

@@ -87,4 +87,4 @@ function defaultShard(
  * nodes run as plain processes, the name is "Orrery".
  */
 const runtimeName = (engine: ClusterSnapshot['engine']): string =>
-  /^(?:Docker|Podman)/.exec(engine?.title ?? '')?.[0] ?? (engine?.name === 'process' ? 'Orrery' : 'Runtime');
+  /^(?:Docker|Podman|Kubernetes)/.exec(engine?.title ?? '')?.[0] ?? (engine?.name === 'process' ? 'Orrery' : 'Runtime');

@@ -9,6 +9,7 @@ import { faults } from './faults.ts';
 import { fields } from './fields.ts';
 import { frame } from './frame.ts';
 import { heartbeats } from './heartbeats.ts';
+import { kubernetes } from './kubernetes.ts';
 import { latency } from './latency.ts';
 import { loadOutcome } from './load-outcome.ts';
 import { load } from './load.ts';
@@ -36,6 +37,7 @@ export const messages = {
   ...findingTexts,
   ...frame,
   ...heartbeats,
+  ...kubernetes,
   ...latency,
   ...load,
   ...loadOutcome,

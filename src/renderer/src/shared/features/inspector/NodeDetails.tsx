@@ -6,6 +6,7 @@ import type { NodeSnapshot } from '#core/shared/state/cluster-snapshot.ts';
 import type { Measuring, ServiceInfo } from '#core/shared/services/project.ts';
 import { formatElapsed, formatBytes, formatMs, formatPercent } from '#core/shared/format.ts';
 import { callPanel } from '../../actions.ts';
+import { fixOfError } from '#core/shared/doctor/findings.ts';
 import { t } from '../../messages/i18n.ts';
 import { ActiveFaults } from '../../parts/ActiveFaults.tsx';
 import { LogLines, useLogs } from '../../parts/LogLines.tsx';
@@ -34,7 +35,7 @@ import styles from './inspector.module.css';
 
 export function NodeDetails({ nodes }: { nodes: readonly NodeSnapshot[] }) {
   const desired = useNavigation(({ inspectorTab }) => inspectorTab);
-  const hasShells = useCluster((snapshot) => snapshot.engine?.name === 'docker');
+  const engine = useCluster((snapshot) => snapshot.engine?.name);
   const [first] = nodes;
   if (first === undefined) return null;
   const single = nodes.length === 1;
@@ -45,7 +46,7 @@ export function NodeDetails({ nodes }: { nodes: readonly NodeSnapshot[] }) {
   const tabs = INSPECTOR_TABS.filter((name) => {
     if (name === 'overview') return true;
     if (name === 'break') return isManaged;
-    if (name === 'terminal') return isManaged && single && hasShells;
+    if (name === 'terminal') return isManaged && single && (engine === 'docker' || engine === 'kubernetes');
     return isManaged && single;
   });
   const tab = tabs.find((name) => name === desired) ?? 'overview';
@@ -73,7 +74,11 @@ export function NodeDetails({ nodes }: { nodes: readonly NodeSnapshot[] }) {
       )}
       {single && (
         <Tabs.Panel value="terminal" className="stack pad scroll">
-          <TerminalTab key={`${first.node}:${first.incarnation ?? 0}`} node={first} />
+          {engine === 'kubernetes' ? (
+            <p className="dim">{t('kubernetes.no-terminal')}</p>
+          ) : (
+            <TerminalTab key={`${first.node}:${first.incarnation ?? 0}`} node={first} />
+          )}
         </Tabs.Panel>
       )}
       <Tabs.Panel value="break" className="stack pad scroll" tabIndex={0}>
@@ -123,6 +128,16 @@ function Logs({ node }: { node: string }) {
 }
 
 /** Overview tab of one node: its state, the Kill and Respawn buttons, resource usage and counters. */
+function Problem({ trouble: { code, text } }: { trouble: NonNullable<NodeSnapshot['trouble']> }) {
+  const fix = fixOfError(code);
+  return (
+    <div className="alert" role="alert">
+      {t('node.problem', { text })}
+      {fix !== null && <p>{t(fix)}</p>}
+    </div>
+  );
+}
+
 function Overview({ node }: { node: NodeSnapshot }) {
   const { Health } = use(Slots);
   const nowMs = useNowMs();
@@ -156,11 +171,7 @@ function Overview({ node }: { node: NodeSnapshot }) {
         </Button>
       )}
       {node.external !== undefined && <p className="dim">{t('external.note')}</p>}
-      {node.trouble && (
-        <div className="alert" role="alert">
-          {t('node.problem', { text: node.trouble.text })}
-        </div>
-      )}
+      {node.trouble && <Problem trouble={node.trouble} />}
       {node.service && <ServiceDetails service={node.service} measuring={node.measuring} />}
       <Health node={node} />
       <Usage node={node} />

@@ -242,6 +242,7 @@ function RunResult({ run, summary, rerun }: ResultProps) {
           <p key={reason}>{reason}</p>
         ))}
         {showsNextStep && <p>{nextStep(summary)}</p>}
+        {run.isTunnelled && <p>{translateReport('tunnel')}</p>}
         <p className="row small">
           {summary.judgements.map((result) => (
             <Outcome key={formatThreshold(result.threshold)} status={verdict === 'invalid' ? 'none' : result.verdict}>

@@ -1,14 +1,13 @@
-/** Settings page: preferences, version, updates, Docker hosts and the environment checks ("doctor"). */
-import { Button, Group, Loader, SegmentedControl, Select, Switch } from '@mantine/core';
+/** Settings page: preferences, version, updates, Docker hosts, Kubernetes and the environment checks ("doctor"). */
+import { Button, Group, SegmentedControl, Select, Switch } from '@mantine/core';
 import { useEffect, useState } from 'react';
-import { IconAlertTriangle, IconCircleCheck, IconHelpCircle } from 'virtual:icons';
 import { flushSync } from 'react-dom';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import type { HostInfo, UpdateState } from '#contract/contract.ts';
 import type { HostState, RemainingSwarmHost } from '#contract/inputs.ts';
 import { CLUSTER_NAME } from '#contract/names.ts';
-import { summariseChecks, type MachineCheck } from '#core/shared/doctor/findings.ts';
+import type { MachineCheck } from '#core/shared/doctor/findings.ts';
 import { LANGUAGES, type Language } from '#core/shared/texts.ts';
 import { formatElapsed } from '#core/shared/format.ts';
 import { callPanel, withErrorNotice } from '../../actions.ts';
@@ -22,6 +21,8 @@ import { MOTIONS, settingsStore, THEMES, useSettings } from '../../stores/settin
 import { PropertyList } from '../../ui/PropertyList.tsx';
 import { TextBox } from '../../ui/fields.tsx';
 import { Page, Section } from '../../ui/layout.tsx';
+import { CheckList } from './CheckList.tsx';
+import { KubernetesSection } from './KubernetesSection.tsx';
 
 export function SettingsPage() {
   const playback = usePlayback();
@@ -33,6 +34,7 @@ export function SettingsPage() {
           <About />
           <Updates />
           <Hosts />
+          {playback === null && <KubernetesSection />}
         </div>
         {playback === null && <DoctorSection />}
       </div>
@@ -309,50 +311,6 @@ function AddHost({ isBusy, onAdd }: { isBusy: boolean; onAdd(request: { name: st
       </Button>
       {isBadName && <p className="hint">{t('stop.name-rule')}</p>}
     </form>
-  );
-}
-
-const VERDICT_ICONS = {
-  yes: { icon: IconCircleCheck, tone: 'ok' },
-  no: { icon: IconAlertTriangle, tone: 'error' },
-  unknown: { icon: IconHelpCircle, tone: 'dim' },
-};
-
-function verdictOf({ ok }: MachineCheck): keyof typeof VERDICT_ICONS {
-  if (ok === 'unknown') return 'unknown';
-  return ok ? 'yes' : 'no';
-}
-
-/** Lists the results of the environment checks, with a suggested fix for each problem. */
-function CheckList({ checks, isRunning = false }: { checks: readonly MachineCheck[]; isRunning?: boolean }) {
-  // The runtime is listed only if it is not the Docker of the line above it.
-  const docker = JSON.stringify(checks.find(({ id }) => id === 'docker')?.found);
-  const listed = checks.filter(({ id, found }) => id !== 'engine' || JSON.stringify(found) !== docker);
-  return (
-    <ul className="stack pad checks">
-      {listed.map((check) => {
-        const verdict = verdictOf(check);
-        const { icon: Icon, tone } = VERDICT_ICONS[verdict];
-        return (
-          <li key={check.id} data-tone={tone}>
-            <Icon size={18} aria-label={t(`doctor.${verdict}`)} />
-            <div>
-              <strong>{t(`check.${check.id}`)}</strong> <span>{t(check.found.text, check.found.values)}</span>
-              {check.fix && <div className="dim">{t(check.fix.text, check.fix.values)}</div>}
-            </div>
-          </li>
-        );
-      })}
-      {isRunning && (
-        <li className="dim">
-          <Loader size={18} />
-          {t('doctor.running')}
-        </li>
-      )}
-      {!isRunning && checks.length > 0 && (
-        <li className="dim">{t('finding.summary', summariseChecks(checks).coverage)}</li>
-      )}
-    </ul>
   );
 }
 

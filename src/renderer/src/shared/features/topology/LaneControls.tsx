@@ -34,9 +34,11 @@ export const LaneControls = memo(function LaneControls({ hasControls, disabled }
   );
 });
 
-/** Hosts on which nodes can be spawned; empty for a single-host cluster. */
+/** Hosts on which nodes can be spawned; empty for a single-host cluster, and where Kubernetes chooses. */
 function useHosts(): string[] {
-  const spansHosts = useCluster((snapshot) => snapshot.nodes.some(({ host }) => host !== undefined));
+  const spansHosts = useCluster(
+    ({ engine, nodes }) => engine?.name !== 'kubernetes' && nodes.some(({ host }) => host !== undefined),
+  );
   const read = useCallback(async () => (spansHosts ? getClient().call('hosts.list', undefined) : []), [spansHosts]);
   const others = usePolled(read, () => false);
   return spansHosts && others ? [HOME_HOST, ...others.map(({ name }) => name)] : [];
