@@ -14,6 +14,8 @@ const timeouts = {
 /** Sharing modules between files halves the run time; a larger young generation saves another tenth. */
 const sharedModules = { isolate: false, execArgv: ['--max-semi-space-size=64'] };
 
+const GLOBAL_SETUP = ['scripts/test/test-setup.ts', 'containers/programs.testing.ts'];
+
 /** The tests in files named `*.<name>.test.ts`. */
 function integration(name: string, options: ProjectOptions = {}): TestProjectInlineConfiguration {
   return {
@@ -22,7 +24,7 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
       ...timeouts,
       include: [`**/*.${name}.test.ts`],
       exclude: ['node_modules/**'],
-      globalSetup: ['scripts/test/test-setup.ts', 'containers/programs.testing.ts'],
+      globalSetup: GLOBAL_SETUP,
       ...options,
     },
   };
@@ -45,7 +47,7 @@ export default defineConfig({
           ...timeouts,
           ...sharedModules,
           include: ['containers/**/*.test.ts', 'src/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts', 'bench/**/*.test.ts'],
-          exclude: ['**/*.{docker,hosts,podman,process,resilience}.test.ts', 'node_modules/**'],
+          exclude: ['**/*.{docker,hosts,kubernetes,podman,process,resilience}.test.ts', 'node_modules/**'],
           globalSetup: ['scripts/test/test-setup.ts'],
           setupFiles: ['scripts/test/seed-properties.ts'],
         },
@@ -55,6 +57,9 @@ export default defineConfig({
       integration('podman', { globalSetup: ['scripts/test/test-setup.ts'] }),
       integration('resilience'),
       integration('hosts'),
+      integration('kubernetes', {
+        globalSetup: [...GLOBAL_SETUP, 'src/main/cluster/kubernetes/test-cluster.testing.ts'],
+      }),
     ],
   },
 });

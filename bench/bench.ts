@@ -12,6 +12,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   spawn: () => import('./spawn.ts'),
   failover: () => import('./failover.ts'),
   kill: () => import('./kill.ts'),
+  kubernetes: () => import('./kubernetes.ts'),
   load: () => import('./load.ts'),
   panel: () => import('./panel.ts'),
   tap: () => import('./tap.ts'),

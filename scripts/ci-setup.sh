@@ -93,10 +93,16 @@ command -v lintian >/dev/null || need+=(lintian)
 command -v makensis >/dev/null || need+=(nsis)
 command -v fakeroot >/dev/null || need+=(fakeroot)
 command -v dpkg-deb >/dev/null || need+=(dpkg-dev)
+command -v openssl >/dev/null || need+=(openssl)
+[ -x /usr/lib/cni/bridge ] || need+=(containernetworking-plugins)
+command -v docker-registry >/dev/null || { need+=(docker-registry); is_registry_new=1; }
 get_needed
+# The package's own server would take port 5000, which the course tests need.
+[ -z "${is_registry_new:-}" ] || systemctl disable --now docker-registry 2>/dev/null || true
 for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
 from_conda_forge mysql mysql-server
 from_conda_forge mongodb mongodb
+from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
 wait "$image_build"
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.

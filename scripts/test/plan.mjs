@@ -6,6 +6,7 @@ const processes = { name: 'process', vitest: 'process', workers: 3 };
 const docker = { name: 'docker', vitest: 'docker', workers: 3, needs: ['docker'] };
 const resilience = { name: 'resilience', vitest: 'resilience', workers: 4, needs: ['docker'] };
 const podman = { name: 'podman', vitest: 'podman', needs: ['podman'], env: { ORRERY_TEST_PODMAN: PODMAN_SOCKET } };
+const kubernetes = { name: 'kubernetes', vitest: 'kubernetes', workers: 3, needs: ['docker', 'kubernetes'] };
 
 /** End-to-end tests without the tag `@docker` run their nodes as processes, which start much faster. */
 const onProcesses = { needs: ['chromium'], env: { ORRERY_JOURNEY_ENGINE: 'process' } };
@@ -35,7 +36,7 @@ const ALL = [
   [[resilience], [resilienceEndToEnd, podman, desktop], [...staticStages, unitStage].map(inBackground)],
   [
     [processes, docker],
-    [browser, browserOnDocker],
+    [browser, browserOnDocker, kubernetes],
   ],
 ];
 

@@ -71,6 +71,11 @@ export const REQUIREMENTS = {
     present: () => existsSync('/opt/orrery-tests/mongodb/bin/mongod'),
     remedy: 'install micromamba or conda, and run scripts/ci-setup.sh',
   },
+  kubernetes: {
+    present: () =>
+      ['/opt/orrery-tests/kubernetes/bin/kubelet', '/usr/lib/cni/bridge', '/usr/bin/docker-registry'].every(existsSync),
+    remedy: 'install micromamba or conda, and run scripts/ci-setup.sh',
+  },
   registry: {
     present: () => answers('npm', 'ping', '--fetch-retries=0', '--fetch-timeout=5000') && answers('git', '--version'),
     remedy: 'let npm reach its registry, and install git',
