@@ -108,9 +108,13 @@ export class Procedure {
     await known(write, other);
     await known(other, write);
     const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
-    for (const sent of [[write, other], ...(isSymmetric ? [] : [[other, write]])])
-      for (const action of holdsOf(experiments.normalOf(sent[0] ?? write)))
-        if ((await this.#tester.test({ write, sent, action })) && write !== other) return true;
+    const orders: [number, number][] = [
+      [write, other],
+      [other, write],
+    ];
+    for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2))
+      for (const action of holdsOf(experiments.normalOf(first), experiments.normalOf(second)))
+        if ((await this.#tester.test({ write, sent: [first, second], action })) && write !== other) return true;
     return true;
   }
 }

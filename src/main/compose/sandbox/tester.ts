@@ -62,7 +62,11 @@ export class Tester {
     // A plain run uses up what is left, such as a cart, which would otherwise be filled a second time.
     const unfinished = this.#unfinished;
     if (unfinished !== null)
-      await runExperiment(bench, { write: unfinished, sent: [unfinished] }, { patienceMs: () => 0, jobsMs: 0, lagMs: 0 });
+      await runExperiment(
+        bench,
+        { write: unfinished, sent: [unfinished] },
+        { patienceMs: () => 0, jobsMs: 0, lagMs: 0 },
+      );
     const lagMs = plan.action?.type === 'lag' ? lagMsOf(experiments.normalOf(plan.write)) : 0;
     const experiment = await runExperiment(bench, plan, { patienceMs: patience, jobsMs: waitsMs, lagMs });
     const write = experiments.parentOf(plan.write);

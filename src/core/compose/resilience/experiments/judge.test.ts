@@ -221,3 +221,37 @@ test('the faults are tried where they can make a difference', () => {
   expect(named(delaysOf(normal))).toEqual(['delay COMMIT']);
   expect(named(killsOf(normal, () => true))).toEqual(['kill COMMIT', 'kill INSERT receipts']);
 });
+
+describe('the holds of a write that numbers an issue, checks its milestone, and then tells a feed', () => {
+  const commands = ['BEGIN', 'UPDATE numbers', 'SELECT milestones', 'INSERT issues', 'COMMIT', 'INSERT feed'];
+  const issue = {
+    rows: [inserted('issues', { id: 1 }), inserted('feed', { id: 1 })],
+    calls: commands.map((one) => call(one)),
+  };
+  const holdsBeside = (command: string, row: RowChange) => {
+    const { experiments } = new Notes(WRITES).learn(0, issue).learn(1, { rows: [row], calls: [call(command)] });
+    return holdsOf(experiments.normalOf(0), experiments.normalOf(1)).map(({ point }) => point.command);
+  };
+
+  test('follow the read that the other write can outdate', () => {
+    expect(holdsBeside('DELETE milestones', deleted('milestones', { id: 1 }))).toEqual([
+      'UPDATE numbers',
+      'INSERT issues',
+      'INSERT feed',
+    ]);
+  });
+
+  test('leave out the feed if the other write only adds to it too', () => {
+    expect(holdsBeside('INSERT feed', inserted('feed', { id: 2 }))).toEqual(['UPDATE numbers']);
+  });
+});
+
+test('of several writes in a row to a cache, only the first is cut', () => {
+  const calls = [call('INSERT orders'), ...['DEL', 'SADD', 'EXPIRE'].map((command) => call(command, { to: 'redis' }))];
+  const normal = new Notes(WRITES).learn(0, { rows: [inserted('orders', { id: 1 })], calls }).experiments.normalOf(0);
+  expect(cutsOf(normal).map(({ type, point }) => `${type} ${point.command}`)).toEqual([
+    'cut-before INSERT orders',
+    'cut-after INSERT orders',
+    'cut-before DEL',
+  ]);
+});

@@ -3,7 +3,7 @@ import { placeOf } from './encode.ts';
 import type { Experiments } from './experiments.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
-const PAIRS_PER_WRITE = 3;
+const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];
 
 const sharedBy = (a: Set<string>, b: Set<string>): number => [...a].filter((name) => b.has(name)).length;
 
@@ -29,6 +29,6 @@ export function pairsOf(
     )
     .filter(({ tables }) => tables > 0)
     .toSorted((a, b) => b.rows - a.rows || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]));
-  const chosen = pairs.slice(0, PAIRS_PER_WRITE * writes.length).map(({ pair }) => pair);
+  const chosen = pairs.slice(0, Math.max(PAIRS_MIN, PAIRS_PER_WRITE * writes.length)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };
 }

@@ -12,6 +12,7 @@ const LOOP_ITEMS_MAX = 2;
 
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
+const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
 const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
@@ -45,12 +46,23 @@ function unitsOf({ calls }: NormalOutcome): Unit[] {
   return [...units, ...unfinished];
 }
 
-/** Inside a transaction, a lost response rolls back just as a lost request does. */
+/**
+ * Inside a transaction, a lost response rolls back just as a lost request does. Where keys are written that are not
+ * compared, only the failure counts, and that is the same for all calls in a row.
+ */
 export function cutsOf(normal: NormalOutcome): Action[] {
-  return unitsOf(normal).flatMap(({ calls, last }) => [
-    ...calls.filter(isTried).map((call) => at(normal, 'cut-before', call)),
-    ...(isTried(last) && !last.isOneWay ? [at(normal, 'cut-after', last)] : []),
-  ]);
+  const isAside = (unit: Unit): boolean =>
+    normal.setting.keyStores.includes(unit.last.to) &&
+    !matters(normal, unit) &&
+    !normal.effect.some(({ store }) => store === unit.last.to);
+  return unitsOf(normal).flatMap((unit, index, { [index - 1]: previous }) => {
+    const { calls, last } = unit;
+    if (isAside(unit)) return previous && isAside(previous) ? [] : at(normal, 'cut-before', last);
+    return [
+      ...calls.filter(isTried).map((call) => at(normal, 'cut-before', call)),
+      ...(isTried(last) && !last.isOneWay ? [at(normal, 'cut-after', last)] : []),
+    ];
+  });
 }
 
 /** Whether the unit may hold a part of the outcome. A cache does not, nor does a time of last use. */
@@ -66,12 +78,34 @@ function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
 export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
 
-/** Before each unit's first write, everything that decides it has been read. */
-export const holdsOf = (normal: NormalOutcome): Action[] =>
-  unitsOf(normal)
+/**
+ * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
+ * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
+ * takes no notice, ends the same whenever it runs.
+ */
+export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
+  const changed = new Set(other.effect.map(({ table }) => table));
+  const noticed = new Set(other.calls.filter((call) => !isInsert(call)).map(tableOf));
+  const removes = other.effect.some(({ op }) => op === 'delete');
+  const isIndependent = ({ calls }: Unit): boolean =>
+    other !== normal &&
+    !removes &&
+    calls.every((call) => endsTransaction(call) || (isInsert(call) && !noticed.has(tableOf(call))));
+  const followsRead = (call: UsualCall, earlier: UsualCall[]): boolean =>
+    normal.calls
+      .slice(normal.calls.indexOf(earlier.at(-1) ?? call), normal.calls.indexOf(call))
+      .filter(({ role, connection }) => role === 'read' && connection === call.connection)
+      .map(tableOf)
+      .some((table) => changed.has(table) && !earlier.some((one) => tableOf(one) === table));
+  return unitsOf(normal)
     .filter((unit) => matters(normal, unit) && !normal.isQueue(unit.last.to))
-    .flatMap(({ calls }) => calls.slice(0, 1).filter(isTried))
+    .filter((unit, index) => index === 0 || !isIndependent(unit))
+    .flatMap(({ calls }) => {
+      const later = calls.find((call, index) => !endsTransaction(call) && followsRead(call, calls.slice(0, index)));
+      return [...calls.slice(0, 1), ...(later ? [later] : [])].filter(isTried);
+    })
     .map((call) => at(normal, 'hold', call));
+}
 
 /** The commits that a job could overtake, because the request enqueues it elsewhere while its transaction is open. */
 export function delaysOf(normal: NormalOutcome): Action[] {

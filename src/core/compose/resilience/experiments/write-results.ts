@@ -1,6 +1,6 @@
 /** Builds a row for each write from its experiments. Pure. */
 import { edgeText, serviceSubject } from '../edge.ts';
-import { logLineOf } from '../logs/log-index.ts';
+import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
@@ -147,9 +147,12 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const first = normal.calls.find(isWrite);
   const { from, to, port } = action?.point ?? first ?? serviceSubject('');
   const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
+  const plain = [...normal.repeats, ...experiments.referencesOf(experiment)];
+  const isUsual = ({ service, pattern }: Logged): boolean =>
+    plain.some((one) => experiments.logs.during(service, one).some((line) => line.pattern.id === pattern.id));
   const logged = experiments.logs
     .select({ services, range: experiment, wrong: [experiment], right: normal.repeats, isStrict: true })
-    .filter(({ pattern }) => pattern.level !== 'info');
+    .filter((line) => line.pattern.level !== 'info' && !isUsual(line));
   return {
     ...cause,
     requests,

@@ -13,6 +13,12 @@ const REQUESTS_NAMED_MAX = 6;
 const rankOf = ({ kind, isShared }: WriteWeakness): number =>
   2 * Number(isShared === true) + Number(kind === 'partial-write');
 
+/** A write that waits at one call loses to several others, and one lock keeps them all out. */
+const isSameWindow = (a: Sighting, b: Sighting): boolean =>
+  a.kind === 'race' &&
+  a.requests[0] === b.requests[0] &&
+  JSON.stringify([a.kind, a.when, a.places]) === JSON.stringify([b.kind, b.when, b.places]);
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
@@ -20,7 +26,8 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {
     const isAlike = (other: Sighting): boolean =>
-      isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted()));
+      isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted())) ||
+      isSameWindow(sighting, other);
     const cause = causes.find((group) => group.some(isAlike));
     if (cause === undefined) causes.push([sighting]);
     else cause.push(sighting);
