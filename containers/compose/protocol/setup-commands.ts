@@ -14,6 +14,7 @@ const SETUP: Partial<Record<TapProtocol, RegExp>> = {
   amqp: /^(?!publish |get$|commit$)/,
   kafka: /^(?:ApiVersions|Metadata|Sasl\w+|FindCoordinator|InitProducerId|Heartbeat|GetTelemetrySubscriptions)$/,
   mqtt: /SUBSCRIBE$/,
+  smtp: /^(?!message$)/,
 };
 
 export const isSetupCommand = (protocol: TapProtocol, command: string | null | undefined): boolean =>

@@ -8,8 +8,13 @@ const ENDS = { peer: '10.0.0.2', peerPort: 40_000, localPort: 5432 };
 const pg = (kind: string, body: string) => `${kind}\0\0\0${String.fromCharCode(body.length + 4)}${body}`;
 const DONE = pg('C', 'OK\0') + pg('Z', 'I');
 
+const LOGIN: ['caller' | 'callee', string][] = [
+  ['caller', '\0\0\0\x12\0\x03\0\0user\0app\0\0'],
+  ['callee', pg('R', '\0\0\0\0') + pg('Z', 'I')],
+];
+
 /** A connection that has logged in. `settled` has the fate of each packet by its id. */
-function connect() {
+function connect(login = LOGIN) {
   const [events, settled] = [[] as GateEvent[], new Map<number, string>()];
   const gate = new CallGate(
     { emit: (event) => events.push(event), settle: ({ id }, action) => settled.set(id, action), nowMs: () => 0 },
@@ -26,8 +31,7 @@ function connect() {
     return lastId;
   };
   send('caller', '', { flags: SYN });
-  send('caller', '\0\0\0\x12\0\x03\0\0user\0app\0\0');
-  send('callee', pg('R', '\0\0\0\0') + pg('Z', 'I'));
+  for (const [from, text] of login) send(from, text);
   events.length = 0;
   const query = (sql: string, options = {}) => send('caller', pg('Q', `${sql}\0`), options);
   const calls = () => events.flatMap((event) => (event.type === 'call' ? event.call : []));
@@ -101,4 +105,26 @@ test('closing the gate lets a held call pass', () => {
   const id = query('DELETE FROM orders');
   gate.close();
   expect(settled.get(id)).toBe('pass');
+});
+
+test('of a mail, only the end of its text is a write, and no line of it is a name', () => {
+  const { send, calls, settled } = connect([
+    ['callee', '220 mail\r\n'],
+    ['caller', 'EHLO app\r\n'],
+    ['callee', '250-mail\r\n250 PIPELINING\r\n'],
+  ]);
+  send('caller', 'AUTH LOGIN\r\n');
+  send('callee', '334 VXNlcm5hbWU6\r\n');
+  send('caller', 'c2VjcmV0\r\n');
+  send('callee', '235 ok\r\n');
+  send('caller', 'MAIL FROM:<a@example.com>\r\nRCPT TO:<b@example.com>\r\nDATA\r\n');
+  send('callee', '250 ok\r\n250 ok\r\n354 go on\r\n');
+  const [text, end] = [send('caller', 'Subject: hello\r\n\r\nQUIT now\r\n'), send('caller', '.\r\n')];
+  expect(calls().map(({ command, role }) => `${command} ${role}`)).toEqual([
+    'AUTH setup',
+    'AUTH setup',
+    'DATA setup',
+    'message write',
+  ]);
+  expect([settled.get(text), settled.get(end)]).toEqual(['pass', undefined]);
 });

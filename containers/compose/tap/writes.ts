@@ -25,6 +25,7 @@ const WRITES: Partial<Record<TapProtocol, Commands>> = {
       /^(?:[MP]?SET(?:EX|NX|BIT|RANGE)?|GETSET|HM?SET(?:NX)?|LSET|(?:S|Z|PF|GEO)ADD|[HX]?DEL|UNLINK|[SZ]REM|S?PUBLISH|JSON\.(?:SET|DEL))$/,
   },
   memcached: { once: /^(?:incr|decr|append|prepend)$/, idempotent: /^(?:set|add|replace|cas|delete|md)$/ },
+  smtp: { once: /^message$/ },
   mongodb: { once: /^insert /, idempotent: /^(?:update|delete|findAndModify) /i },
   amqp: { idempotent: /^publish / },
   'amqp-1.0': { idempotent: /^send / },

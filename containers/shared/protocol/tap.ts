@@ -36,6 +36,7 @@ export type TapProtocol =
   | 'mongodb'
   | 'nats'
   | 'mqtt'
+  | 'smtp'
   | 'dns'
   | 'tls'
   | 'tcp'

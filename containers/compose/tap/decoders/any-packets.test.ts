@@ -33,6 +33,7 @@ const REQUESTS: Record<DecodedProtocol, (index: number) => string> = {
   },
   nats: (index) => `PUB price _INBOX.a${index} 1\r\n?\r\n`,
   memcached: (index) => `set ${`a${index}`.padEnd(9, 'x')} 0 60 3\r\nabc\r\n`,
+  smtp: (index) => `MAIL FROM:<a${index}@example.com>\r\n`,
   mqtt: (index) => `\x32\x0a\0\x05alarm${big(index).slice(2)}1`,
   amqp: (index) => `\x01${big(index % 65_536).slice(2)}${big(9)}\0\x3c\0\x14\0\0\0\0\0\xce`,
   'amqp-1.0': (index) => `${big(26)}\x02\0\0\0\0\x53\x14\xd0${big(9)}${big(2)}\x43\x70${big(index)}`.slice(0, 26),

@@ -18,6 +18,7 @@ import { mysql } from './mysql.ts';
 import { nats } from './nats.ts';
 import { postgres } from './postgres.ts';
 import { redis } from './redis.ts';
+import { smtp } from './smtp.ts';
 import { tls } from './tls.ts';
 
 export type DecodedProtocol = Exclude<TapProtocol, 'tcp' | 'udp'>;
@@ -26,6 +27,7 @@ export type DecodedProtocol = Exclude<TapProtocol, 'tcp' | 'udp'>;
 export const PROTOCOLS: Readonly<Record<DecodedProtocol, Protocol>> = {
   mongodb,
   nats,
+  smtp,
   http,
   fastcgi,
   tls,

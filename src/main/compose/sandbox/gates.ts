@@ -143,7 +143,7 @@ export class Gates {
       ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
       ...(hash && { hash }),
-      ...(response === 'none' && { isOneWay: true as const }),
+      ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };
     return { call, caller, callee, callerPort, isEntry: caller === null && protocol === 'http' };

@@ -43,6 +43,8 @@ const BUSY_MS = 2_000;
 const LOCKED_MS = 200;
 /** It is not being served if nothing happens for this long. */
 const STALLED_MS = 2_000;
+/** Some clients retry without end. */
+const CUTS_MAX = 12;
 const HOLD_MS_MAX = 6_000;
 
 export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
@@ -106,13 +108,21 @@ class Trial {
       this.#writtenMs = Date.now();
     const { action } = this.#plan;
     if (action === undefined || callKey(call) !== callKey(action.point)) return 'pass';
-    if ((this.#occurrences += 1) !== action.point.nth + 1) return 'pass';
+    this.#occurrences += 1;
+    if (action.type === 'cut-always') return this.#cutAgain(call, action.point.nth);
+    if (this.#occurrences !== action.point.nth + 1) return 'pass';
     this.#reached.resolve(seen);
     if (action.type === 'lag') return ((this.#isInForce = true), 'pass');
     if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
     if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
     this.#isInForce = true;
     return action.type;
+  }
+
+  #cutAgain(call: ExperimentCall, nth: number): GateVerdict {
+    if (this.#occurrences <= nth || this.#occurrences > nth + CUTS_MAX || this.#inFlight === 0) return 'pass';
+    [call.isUnserved, this.#isInForce] = [true, true];
+    return 'cut-before';
   }
 
   release(): void {

@@ -1,7 +1,7 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
 import { pairsOf } from '#core/compose/resilience/experiments/pairs.ts';
-import { cutsOf, delaysOf, holdsOf, killsOf } from '#core/compose/resilience/experiments/points.ts';
+import { cutsOf, delaysOf, holdsOf, killsOf, repeatedCutOf } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -62,7 +62,13 @@ export class Procedure {
   /** A sender that gives its request an identity also delivers it again after a failure. */
   async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
-    for (const action of actions) await this.#tester.test({ write, sent, action });
+    const { experiments } = this.#context;
+    for (const action of actions) {
+      if (await this.#tester.test({ write, sent, action })) continue;
+      const last = experiments.like({ write, sent, action }).at(-1);
+      const repeated = last && repeatedCutOf(experiments.normalOf(write), last);
+      if (repeated) await this.#tester.test({ write, sent, action: repeated });
+    }
   }
 
   async #sendTwice(write: number): Promise<void> {

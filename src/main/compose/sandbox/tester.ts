@@ -5,7 +5,7 @@ import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { jobsMs, patienceMs, POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { jobsMs, patienceMs, POLL_PERIOD_MS, tracesOf } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { changesOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
@@ -44,9 +44,10 @@ const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | n
 
 export class Tester {
   readonly #context: Context;
-  /** The wrong outcomes that are confirmed, and the checks that timed out waiting for unfinished jobs. */
+  /** The wrong outcomes that are confirmed. */
   readonly #confirmed: { write: number; check: string; cause: Cause }[] = [];
-  readonly #waitedFor = new Set<string>();
+  /** The traces of the experiments that timed out waiting for unfinished jobs. */
+  readonly #timedOut = new Set<string>();
   /** By write, the fresh copies that have not been tried. */
   readonly #untried = new Map<number, Iterator<FreshCopy, void>>();
   /** The write whose steps may have left something in memory, because it failed after them. */
@@ -180,22 +181,27 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
     const normal = experiments.normalOf(write);
-    const check = `${write} ${experiments.faultOf(plan)}`;
     let [wasWrong, lastMs] = [false, 0];
     const patience = (draft: Experiment): number => {
       const [judgement, causes] = [experiments.judge(draft), experiments.causesOf(draft)];
-      const isKnown = (cause: Cause): boolean =>
-        this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write));
-      const hasWaited = isRepeat || (causes.length > 0 ? causes.every(isKnown) : this.#waitedFor.has(check));
+      const isKnown = causes.every((cause) =>
+        this.#confirmed.some((one) => isSameCause(cause, one.cause, one.write === write)),
+      );
       if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
-      const slowestRecoveryMs = this.#slowestRecoveryMs;
-      lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, { arrivalMs, hasWaited, slowestRecoveryMs }) : 0;
+      const hasWaited = this.#timedOut.has(tracesOf(draft));
+      const circumstances = {
+        arrivalMs,
+        hasWaited,
+        isKnown: isKnown || isRepeat,
+        slowestRecoveryMs: this.#slowestRecoveryMs,
+      };
+      lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, circumstances) : 0;
       return Math.max(lastMs, plan.action?.type === 'hold' ? this.#jobsMs(plan) : 0);
     };
     const experiment = this.#keep(await this.#try(plan, patience, this.#jobsMs(plan)));
-    if (!wasWrong && lastMs > jobsMs(normal)) this.#waitedFor.add(check);
+    if (lastMs > jobsMs(normal)) this.#timedOut.add(tracesOf(experiment));
     return experiment;
   }
 

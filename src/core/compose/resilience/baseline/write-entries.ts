@@ -12,6 +12,7 @@ const cause = z.object({
   kind: z.custom<WeaknessKind>((kind) => typeof kind === 'string' && isWeaknessKind(kind)),
   places: z.array(z.string()),
   isShared: z.literal(true).exactOptional(),
+  isInJob: z.literal(true).exactOptional(),
 });
 /** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
 export const writeEntries = z.record(
@@ -29,10 +30,7 @@ export function writeEntriesOf(rows: readonly WriteRow[]): WriteEntries {
     faults: Object.fromEntries(
       cells
         .filter(hasVerdict)
-        .map(({ fault, weaknesses }) => [
-          fault,
-          weaknesses.map(({ kind, places, isShared }) => ({ kind, places, ...(isShared && { isShared }) })),
-        ]),
+        .map(({ fault, weaknesses }) => [fault, weaknesses.map((weakness) => cause.parse(weakness))]),
     ),
   });
   const judged = rows

@@ -136,7 +136,10 @@ export class Experiments {
       one.op === 'insert' && compared.size > 1 && appenders(nameOf(one)) >= SHARED_BY_MIN ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
-    if (own.length > 0 || shared.length === 0) return [{ kind, places: placesIn(own) }];
-    return placesIn(shared).map((place) => ({ kind, places: [place], isShared: true }));
+    const point = experiment.action && pointKey(experiment.action.point);
+    const isInJob = kind !== 'race' && normal.calls.some((call) => call.isJob && pointKey(call) === point);
+    const cause = { kind, ...(isInJob && { isInJob }) };
+    if (own.length > 0 || shared.length === 0) return [{ ...cause, places: placesIn(own) }];
+    return placesIn(shared).map((place) => ({ ...cause, places: [place], isShared: true }));
   }
 }

@@ -4,6 +4,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { messageInDoubt } from './points.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -19,7 +20,7 @@ type Outcome = { changes: Change[]; served: Map<string, { store: string; table: 
 
 function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, volatile?: Set<string>): Outcome {
   const changes = normals.reduce((left, normal) => normal.compared(left, volatile), experiment.changes);
-  const usual = normals.flatMap((normal) => normal.calls.filter((call) => call.write && normal.isUnreadable(call.to)));
+  const usual = normals.flatMap((normal) => normal.counted);
   const served: Outcome['served'] = new Map();
   for (const [key, [first, ...same]] of Map.groupBy(usual, callKey)) {
     if (first === undefined) continue;
@@ -78,6 +79,11 @@ const isOtherState = (difference: Difference): boolean =>
   difference.type === 'value' &&
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel);
 
+const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean =>
+  difference.op === 'call' &&
+  placeOf(difference) === `${call?.to}: ${call?.command}` &&
+  difference.seen === difference.expected + 1;
+
 function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -88,7 +94,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const [expected, seen] = [outcomeOf([normal], model), outcomeOf([normal], experiment)];
   const [scope, unserved] = [scopeOf(expected.changes), unservedIn(normal, experiment)];
   const { differences, remarks } = split(compare(expected, seen), (difference) => {
-    if (!isIn(scope, difference)) return false;
+    if (!isIn(scope, difference) || isOneMore(messageInDoubt(normal, experiment), difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';

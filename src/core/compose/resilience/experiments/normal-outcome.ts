@@ -81,6 +81,14 @@ export class NormalOutcome {
     return !this.setting.stores.includes(service) && !this.calls.some((call) => call.from === service && isWrite(call));
   }
 
+  /** The writes to unreadable services. They are compared by how often they are served. */
+  get counted(): UsualCall[] {
+    return this.calls.filter(({ write, to: store, command }) => {
+      const name = command ?? '';
+      return write && this.isUnreadable(store) && !this.#isIgnored(`${store}: ${name}`, { store, name, kind: 'table' });
+    });
+  }
+
   /** Leaves out the background, and what varies by itself. */
   compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
     return changes.flatMap((change) => {

@@ -17,8 +17,10 @@ const ARRIVAL_MS = 60_000;
 export type Circumstances = {
   /** The user's choice of how long work may be late. */
   arrivalMs: number | undefined;
-  /** Whether an earlier experiment has already timed out waiting for the same thing. */
+  /** Whether an earlier experiment has timed out with the same traces. */
   hasWaited: boolean;
+  /** Whether its cause has been confirmed. That says nothing about a job which is still pending. */
+  isKnown: boolean;
   /** The latest that any experiment's outcome has turned right. */
   slowestRecoveryMs: number;
 };
@@ -26,30 +28,57 @@ export type Circumstances = {
 /** The time in which a write's jobs normally end. */
 export const jobsMs = (normal: NormalOutcome): number => (hasJobs(normal) ? 2 * normal.lateMs + 2 * SETTLE_MS : 0);
 
+/** Whether a job calls a service that cannot be read, and to which something else has handed work. */
+const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
+  calls.some(
+    (job) =>
+      job.isJob &&
+      !setting.stores.includes(job.to) &&
+      calls.some(({ from, to, isJob }) => to === job.to && (from !== job.from || !isJob)),
+  );
+
+/** Calls to a store may have been rolled back, which its changes show. */
+const hasLeftAnything = ({ setting }: NormalOutcome, { changes, calls }: Experiment): boolean =>
+  changes.length > 0 || calls.some((call) => isWrite(call) && !call.isUnserved && !setting.stores.includes(call.to));
+
+/** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
+export function tracesOf({ write, responses, changes, action }: Experiment): string {
+  const places = changes.map(({ op, store, table, cells }) => [
+    [op, store, table],
+    Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
+  ]);
+  // After a kill the wait is longer. What a broker holds shows in no store, so the caller has to be the same.
+  const fault = [action?.type === 'kill', action?.point.from];
+  return [
+    write,
+    fault,
+    responses.map(({ isAcknowledged }) => isAcknowledged),
+    [...new Set(places.map(String))].toSorted(),
+  ].join(' ');
+}
+
 export function patienceMs(
   normal: NormalOutcome,
   experiment: Experiment,
   { kind, differences, remarks }: Judgement,
-  { arrivalMs, hasWaited, slowestRecoveryMs }: Circumstances,
+  { arrivalMs, hasWaited, isKnown, slowestRecoveryMs }: Circumstances,
 ): number {
   const usualMs = jobsMs(normal);
   const isKill = experiment.action?.type === 'kill';
   // A killed worker's job returns only when its lock has expired.
   const longMs = (arrivalMs ?? ARRIVAL_MS) * (isKill && arrivalMs === undefined ? 2 : 1);
-  const briefMs = Math.max(usualMs, SETTLE_MS, 1.5 * slowestRecoveryMs);
+  const briefMs = Math.max(usualMs, SETTLE_MS, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
   if (experiment.action?.type === 'hold') return kind === null ? usualMs : Math.max(usualMs, SETTLE_MS);
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
-    const usesBroker = normal.calls.some(({ to, isJob }) => isJob && !normal.setting.stores.includes(to));
     if (hasWaited) return briefMs;
-    return hasJobs(normal) && (hasTraces || usesBroker || isKill)
-      ? longMs
-      : (arrivalMs ?? Math.max(briefMs, SUSPICION_MS));
+    if (hasJobs(normal) && (hasTraces || usesBroker(normal) || isKill)) return longMs;
+    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;
   if (!experiment.responses.some(({ isAcknowledged }) => isAcknowledged))
-    return experiment.calls.some((call) => isWrite(call) && !call.isUnserved) ? usualMs : 0;
+    return hasLeftAnything(normal, experiment) ? usualMs : 0;
   // A job that has not ended will run again, and may then repeat its work.
   const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
   const isPending = unservedIn(normal, experiment).some((call) => call === last);

@@ -1,6 +1,6 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
-import type { ExperimentPlan, Point } from '../recording/experiment-events.ts';
-import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
+import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 /** The write calls that become permanent together: a transaction, or a single call. */
@@ -63,6 +63,28 @@ export function cutsOf(normal: NormalOutcome): Action[] {
       ...(isTried(last) && !last.isOneWay ? [at(normal, 'cut-after', last)] : []),
     ];
   });
+}
+
+/** A single retry hides what a request does when the call keeps failing. Null unless the experiment has made it again. */
+export function repeatedCutOf(normal: NormalOutcome, { action, responses, calls }: Experiment): Action | null {
+  if (action?.type !== 'cut-before' || !responses[0]?.isAcknowledged) return null;
+  const timesIn = (some: readonly ExperimentCall[]): number =>
+    some.filter((call) => callKey(call) === callKey(action.point)).length;
+  const unit = unitsOf(normal).find(({ last }) => pointKey(last) === pointKey(action.point));
+  const isRetried = unit && !unit.last.isJob && matters(normal, unit) && timesIn(calls) > timesIn(normal.calls);
+  return isRetried ? { ...action, type: 'cut-always' } : null;
+}
+
+/**
+ * The message that was sent just before the faulted call. Unless that call succeeds, nothing records it, so every design
+ * either sends it once more or risks never sending it.
+ */
+export function messageInDoubt(normal: NormalOutcome, { action }: Experiment): UsualCall | undefined {
+  const units = unitsOf(normal).filter(({ last }) => last.from === action?.point.from);
+  const index = units.findIndex(({ calls }) =>
+    calls.some((call) => action && pointKey(call) === pointKey(action.point)),
+  );
+  return [units[index - 1]?.last].find((call) => call?.isOneWay);
 }
 
 /** Whether the unit may hold a part of the outcome. A cache does not, nor does a time of last use. */

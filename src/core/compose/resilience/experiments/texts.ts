@@ -66,6 +66,13 @@ const findings: Texts = {
       '{edge} pierde la respuesta a {command}',
     ]),
   ),
+  'resilience.write.when.cut-always': again(
+    after([
+      '{edge} is cut before {command} and before each retry',
+      '{edge} est coupée avant {command} et avant chaque nouvel essai',
+      '{edge} se corta antes de {command} y antes de cada reintento',
+    ]),
+  ),
   'resilience.write.when.kill': again(
     after([
       '{service} is killed before {command}',
@@ -117,6 +124,11 @@ const findings: Texts = {
     'A call whose response is lost may have succeeded. Create a unique key before the first attempt, and reuse it in every retry.',
     'Un appel dont la réponse est perdue peut avoir réussi. Créez une clé unique avant la première tentative, et réutilisez-la à chaque reprise.',
     'Una llamada cuya respuesta se pierde puede haber tenido éxito. Cree una clave única antes del primer intento y reutilícela en cada reintento.',
+  ],
+  'resilience.write.fix.step': [
+    'A job or a call that is retried does its work again. Record each step under a unique key, and skip the steps that are recorded.',
+    'Une tâche ou un appel réessayé refait son travail. Enregistrez chaque étape sous une clé unique, et sautez les étapes enregistrées.',
+    'Un trabajo o una llamada que se reintenta repite su labor. Registre cada paso con una clave única y omita los pasos registrados.',
   ],
   'resilience.write.fix.delivery': [
     'Store the request’s id under a unique constraint, in the transaction of its changes, and ignore an id that is known.',

@@ -23,7 +23,7 @@ export function listOf(names: readonly string[], max = NAMES_MAX): string {
 export const changesOf = (normal: NormalOutcome): string[] =>
   distinct([
     ...normal.effect.filter(({ store }) => !normal.isQueue(store)).map(placeOf),
-    ...normal.calls.flatMap(({ to, command, write }) => (write && normal.isUnreadable(to) ? `${to}: ${command}` : [])),
+    ...normal.counted.map(({ to, command }) => `${to}: ${command}`),
     ...normal.effect.flatMap(({ store }) => (normal.isQueue(store) ? store : [])),
   ]);
 
@@ -169,7 +169,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
 function remedyOf(
   normal: NormalOutcome,
   { action, sent }: Experiment,
-  { kind, requests, differences }: Pick<WriteWeakness, 'kind' | 'requests' | 'differences'>,
+  { kind, requests, differences, isInJob }: Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>,
 ): string {
   if (action?.type === 'delay') return 'commit';
   if (action?.type === 'lag' || action?.type === 'replicas') return action.type;
@@ -177,9 +177,9 @@ function remedyOf(
     if (requests.length > 1) return 'pair';
     return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';
   }
+  if (kind === 'repeated-write' && isInJob) return 'step';
   if (kind === 'repeated-write') return sent.length > 1 && action?.type !== 'hold' ? 'delivery' : 'retry';
-  if (normal.calls.some((call) => call.isJob && call.name === action?.point.name && call.from === action.point.from))
-    return 'job';
+  if (isInJob) return 'job';
   if (kind === 'false-success') return 'error';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))

@@ -13,6 +13,8 @@ export type Cause = {
   places: string[];
   /** Set if only appended rows differ, in a table to which many kinds of write append. */
   isShared?: true;
+  /** Set if the fault met a call of a job, which other code makes than that of the request. */
+  isInJob?: true;
 };
 
 export type WriteWeakness = Cause & {
@@ -65,7 +67,7 @@ export const familyOf = ({ kind }: Pick<Cause, 'kind'>): string =>
 
 /** Within one write, a later cut leaves out fewer tables than an earlier one. */
 export function isSameCause(a: Cause, b: Cause, isSameWrite: boolean): boolean {
-  if (familyOf(a) !== familyOf(b) || a.isShared !== b.isShared) return false;
+  if (familyOf(a) !== familyOf(b) || a.isShared !== b.isShared || a.isInJob !== b.isInJob) return false;
   // Two races in one table usually need two locks.
   if (a.places.join() === b.places.join()) return isSameWrite || a.kind !== 'race' || a.isShared === true;
   return isSameWrite && a.places.some((place) => b.places.includes(place));

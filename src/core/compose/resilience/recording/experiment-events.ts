@@ -47,7 +47,7 @@ const call = z.object({
   replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
   hash: text.exactOptional(),
-  /** No response is expected, so none can be cut. */
+  /** A message or a mail. Its response, if it has one, is not cut, because the sender could only send it again. */
   isOneWay: flag,
   /** No request was waiting for its caller. */
   isJob: flag,
@@ -70,7 +70,10 @@ const plan = z.object({
    * `lag` replication is delayed, and the call is a read from a replica.
    */
   action: z
-    .object({ type: z.enum(['cut-before', 'cut-after', 'kill', 'hold', 'delay', 'replicas', 'lag']), point })
+    .object({
+      type: z.enum(['cut-before', 'cut-after', 'cut-always', 'kill', 'hold', 'delay', 'replicas', 'lag']),
+      point,
+    })
     .exactOptional(),
 });
 export type ExperimentPlan = z.infer<typeof plan>;

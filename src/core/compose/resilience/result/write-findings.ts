@@ -33,13 +33,15 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     else cause.push(sighting);
   }
   return causes.map((group) => {
-    const [{ kind, places, requests, said, when, remedy, log, differences, runMs, edge, isShared }] = group;
+    const [{ kind, places, requests, said, when, remedy, log, differences, runMs, edge, isShared, isInJob }] = group;
     const all = [...new Set(group.flatMap((one) => one.requests))];
     const others = all.filter((request) => !requests.includes(request));
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
     const also = message('resilience.write.seen.also', { names: listOf(others, REQUESTS_NAMED_MAX) });
     return {
-      key: [familyOf({ kind }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared])].join(' '),
+      key: [familyOf({ kind }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared, isInJob])].join(
+        ' ',
+      ),
       kind,
       title: message(`resilience.title.${kind}`),
       isToReview: false,

@@ -1,0 +1,79 @@
+import { describe, expect, test } from 'vitest';
+import type { ExperimentCall } from '../recording/experiment-events.ts';
+import { replay } from '../result/build-report.ts';
+import { findingsOf } from '../result/findings.ts';
+import { at, call, inserted, Notes, type Seen } from './experiments.testing.ts';
+import { patienceMs, tracesOf } from './patience.ts';
+import { cutsOf, repeatedCutOf } from './points.ts';
+
+const WRITES = [{ request: 'POST /a', appended: [] }];
+const job = (command: string, more = {}) => call(command, { from: 'worker', isJob: true, connection: 1, ...more });
+const cut = (point: ExperimentCall, nth = 0) => {
+  const action = at('cut-before', point);
+  return { write: 0, sent: [0], action: { ...action, point: { ...action.point, nth } } };
+};
+
+describe('an event whose fee a worker stores', () => {
+  const [enqueue, take] = [call('LPUSH', { to: 'redis' }), job('LMOVE', { to: 'redis' })];
+  const [event, fee] = [inserted('events', { id: 1 }), inserted('fees', { id: 1 })];
+  const normal = { rows: [event, fee], calls: [call('INSERT events'), enqueue, take, job('INSERT fees')] };
+  const neverEnqueued = { rows: [event], statuses: [500] };
+  const taken = { rows: [event, inserted('redis.active', { key: 'active' })] };
+
+  test('a job that was taken is waited for, although a job that was never enqueued lacked the same row', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const [earlier, later] = [notes.run(cut(enqueue), neverEnqueued), notes.run(cut(take), taken)];
+    expect(tracesOf(later)).not.toBe(tracesOf(earlier));
+    const { experiments } = notes;
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: true, slowestRecoveryMs: 0 };
+    expect(patienceMs(experiments.normalOf(0), later, experiments.judge(later), circumstances)).toBe(60_000);
+  });
+
+  test('a loss in the request and one in the job are two findings', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    for (const _ of [1, 2]) notes.run(cut(enqueue), neverEnqueued);
+    for (const _ of [1, 2]) notes.run(cut(take), taken);
+    notes.run({ write: 0, sent: [0] }, normal);
+    expect(findingsOf(replay(notes.events)).map(({ kind }) => kind)).toEqual(['lost-work', 'partial-write']);
+  });
+});
+
+describe('a job that mails two people, and records each mail', () => {
+  const [mail, note] = [job('message', { to: 'mail', write: 'once', isOneWay: true }), job('INSERT sent')];
+  const seen = (mails: number): Seen => ({
+    rows: [1, 2].map((id) => inserted('sent', { id })),
+    calls: [...Array.from({ length: mails }, () => mail), note, note],
+  });
+  const normal = { rows: seen(2).rows, calls: [mail, note, mail, note] };
+
+  test.each([
+    ['may repeat the mail whose record was cut', cut(note, 1), 3, null],
+    ['must not repeat the earlier one too', cut(note, 1), 4, 'repeated-write'],
+    ['must not repeat the first if the second was cut', cut(mail, 1), 3, 'repeated-write'],
+    ['must not lose one', cut(mail, 1), 1, 'lost-work'],
+  ])('%s', (_, plan, mails, kind) => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    expect(notes.experiments.judge(notes.run(plan, seen(mails))).kind).toBe(kind);
+  });
+
+  test('may lose one if mails are ignored', () => {
+    const notes = new Notes(WRITES, { ignored: ['message'] }).learn(0, normal);
+    expect(notes.experiments.judge(notes.run(cut(mail, 1), seen(1))).kind).toBe(null);
+  });
+
+  test('never loses the response to a mail', () => {
+    const cuts = cutsOf(new Notes(WRITES).learn(0, normal).experiments.normalOf(0));
+    expect(cuts.filter(({ point }) => point.to === 'mail').map(({ type }) => type)).toEqual([
+      'cut-before',
+      'cut-before',
+    ]);
+  });
+});
+
+test('a call that a request has retried is cut at each attempt', () => {
+  const [insert, rows] = [call('INSERT orders'), [inserted('orders', { id: 1 })]];
+  const notes = new Notes(WRITES).learn(0, { rows, calls: [insert] });
+  const after = (seen: Seen) => repeatedCutOf(notes.experiments.normalOf(0), notes.run(cut(insert), seen))?.type;
+  expect(after({ rows, calls: [{ ...insert, isUnserved: true }, insert] })).toBe('cut-always');
+  expect(after({ rows: [], calls: [{ ...insert, isUnserved: true }], statuses: [500] })).toBe(undefined);
+});
