@@ -1,7 +1,7 @@
 /** Weather lookups: the result, the trace through the cluster, and what is stored. */
 import { FakeOpenMeteo } from '#containers/cluster/worker/open-meteo.testing.ts';
 import { expect, test } from '../fixtures.ts';
-import { TestPostgres } from '#main/cluster/weather/postgres.testing.ts';
+import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
 import { ENGINE } from '../support/hosts.ts';
 import { WeatherPage } from '../pages/weather-page.ts';
 import { expectAccessible } from '../support/accessible.ts';

@@ -64,6 +64,20 @@ export const exportRequest = z.strictObject({
   workers: z.number().int().min(0).max(WORKERS_MAX).optional(),
   datanodes: z.number().int().min(0).max(DATANODES_MAX).optional(),
   coursePorts: z.array(z.enum(COURSE_PORTS)).max(COURSE_PORTS.length).optional(),
+  /** An image that the cluster can pull. Without it, Orrery builds its own in Docker. */
+  image: z
+    .string()
+    .regex(/^[a-z0-9][\w.:/@-]*$/i, 'use a name like registry.example.com/team/orrery:1')
+    .optional(),
+  /** Mirrors weather records to the PostgreSQL at this URL, or with `true` to one in the export. */
+  postgres: z
+    .union([
+      z.literal(true),
+      z.string().regex(/^postgres(ql)?:\/\/\S+$/, 'use a URL like postgres://user:password@host/name'),
+    ])
+    .optional(),
+  /** The secret of the export that this one replaces. */
+  secret: z.string().min(16).optional(),
 });
 export type ExportRequest = z.infer<typeof exportRequest>;
 

@@ -23,7 +23,9 @@ async function start(context: RoleContext): Promise<{ stop(): Promise<void> }> {
   const self: Self = { ...context.self };
   let isReady = false;
   let link: HeadnodeLink | null = null;
-  const probe = await serveProbe(context, self, () => isReady && link?.hasBeenOpen === true);
+  // Called only once the node is ready, so `service` exists.
+  const isReplicated = (): boolean => service.announced.isReplicated(node, config.ORRERY_REPLICAS);
+  const probe = await serveProbe(context, self, () => isReady && link?.hasBeenOpen === true, isReplicated);
   const storage = await openStorage({
     folder: config.ORRERY_DATA,
     disk,

@@ -26,6 +26,7 @@ import { encodeLogEntry } from './recovery-core.ts';
 import { serveSpan } from './request-trace.ts';
 import { inspect } from './scrub-core.ts';
 import { Compaction, damageOf, guardLog, type Storage } from './storage.ts';
+import { AnnouncedViews } from './announced-views.ts';
 import { epochSum } from './views-core.ts';
 import type { DatanodeEffect, DatanodeEvent, DatanodeState, DatanodeLogEntry } from './types.ts';
 
@@ -46,6 +47,7 @@ export type DatanodeServiceOptions = {
 };
 
 export class DatanodeService {
+  readonly announced = new AnnouncedViews();
   readonly #options: DatanodeServiceOptions;
   readonly #driver;
   readonly #links: DatanodeLinks;
@@ -128,6 +130,7 @@ export class DatanodeService {
     }
     this.#addresses = { ...this.#addresses, ...message.addresses };
     for (const node of new Set(message.views.flatMap(({ members }) => members))) this.#links.wake(node);
+    this.announced.record(message.views);
     this.#dispatch({ kind: 'views', views: message.views });
   }
 

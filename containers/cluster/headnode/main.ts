@@ -7,6 +7,7 @@ import { runRole, type RoleContext } from '../kit/role-main.ts';
 import { serveSockets } from '../courses/sockets/socket-server.ts';
 import { headnodeRoutes } from './routes.ts';
 import { HeadnodeService } from './service.ts';
+import { logStrandedShards } from './stranded-shards.ts';
 
 runRole('headnode', start);
 
@@ -27,12 +28,14 @@ async function start(context: RoleContext): Promise<{ stop(): Promise<void> }> {
   const routes = [...service.gateway.routes, ...headnodeRoutes(service, context), service.monitor.hub.route];
   const http = await serveHttp({ bind, port: config.ORRERY_PORT_HTTP, node: self.node, secret, access, routes });
   const sockets = await serveSockets(context, service);
+  const stopLogging = logStrandedShards(context, () => service.state);
   ready = true;
   const ports = { http: http.port, frames: frames.port, probe: probe.port };
   logMessage('info', 'ready', { ...ports, ...(sockets !== null && { sockets: sockets.port }) });
   return {
     async stop() {
       ready = false;
+      stopLogging();
       await sockets?.close();
       await http.close();
       await frames.close();

@@ -6,7 +6,7 @@
 import { createServer, type Socket } from 'node:net';
 import type { NodeEnvironment } from '../protocol/config.ts';
 import type { NodeFaultCommand } from '../../shared/protocol/faults.ts';
-import type { ProbeResponse } from '../../shared/protocol/roles.ts';
+import { REPLICATED_PROBE_PATH, type ProbeResponse } from '../../shared/protocol/roles.ts';
 import type { NodeFaults } from './node-faults.ts';
 import type { HttpAccess } from './http/http-access.ts';
 import type { Self } from './frames/handshake.ts';
@@ -23,15 +23,19 @@ type ProbeContext = Pick<RoleContext, 'faults' | 'access'> & {
   config: Pick<NodeEnvironment, 'ORRERY_BIND' | 'ORRERY_PORT_PROBE' | 'ORRERY_SECRET'>;
 };
 
-/** Starts listening. `GET /` responds 200 when the node is ready, otherwise 503 with the same body. */
+/**
+ * Starts listening. `GET /` responds 200 when the node is ready, otherwise 503 with the same body. At
+ * `REPLICATED_PROBE_PATH`, `isReplicated` has to hold too.
+ */
 export async function serveProbe(
   { config, faults, access }: ProbeContext,
   self: Readonly<Pick<Self, 'node' | 'role' | 'incarnation'>>,
   isReady: () => boolean,
+  isReplicated: () => boolean = () => true,
 ): Promise<{ port: number; close(): Promise<void> }> {
-  const buildResponse = (): ProbeResponse => {
+  const buildResponse = (path: string): ProbeResponse => {
     const { node, role, incarnation } = self;
-    return { node, role, incarnation, ready: isReady() };
+    return { node, role, incarnation, ready: isReady() && (path !== REPLICATED_PROBE_PATH || isReplicated()) };
   };
   const options: ProbeServerOptions = { buildResponse, secret: config.ORRERY_SECRET, faults, access };
   const sockets = new Set<Socket>();
@@ -51,7 +55,12 @@ export async function serveProbe(
   };
 }
 
-type ProbeServerOptions = { buildResponse(): ProbeResponse; secret: string; faults: NodeFaults; access: HttpAccess };
+type ProbeServerOptions = {
+  buildResponse(path: string): ProbeResponse;
+  secret: string;
+  faults: NodeFaults;
+  access: HttpAccess;
+};
 
 /** Reads one request from the socket and responds to it. Drops the connection if the headers or body are too large. */
 function serve(socket: Socket, options: ProbeServerOptions): void {
@@ -119,10 +128,10 @@ function runFaultCommand(socket: Socket, body: string, faults: NodeFaults): void
 }
 
 function livenessResponse(request: string, options: ProbeServerOptions): string {
-  const match = /^(GET|HEAD) \/(?:\?\S*)? HTTP\/1\.[01]\r\n/.exec(request);
+  const match = /^(GET|HEAD) (\/(?:\?\S*)?) HTTP\/1\.[01]\r\n/.exec(request);
   if (match === null)
     return httpText('404 Not Found', '{"error":"only GET / is answered here","code":"not-found"}', true);
-  const response = options.buildResponse();
+  const response = options.buildResponse(match[2] ?? '/');
   return httpText(response.ready ? '200 OK' : '503 Service Unavailable', JSON.stringify(response), match[1] === 'GET');
 }
 

@@ -2,14 +2,14 @@
 export const ROLES = ['master', 'worker', 'headnode', 'datanode'] as const;
 export type Role = (typeof ROLES)[number];
 /**
- * The programs in the container image: the node roles, plus the tap (packet capture), the store client (database
- * access) and the copier (a sandbox's data) for Compose projects.
+ * The programs in the container image: the node roles, the weather mirror of an exported cluster, and for Compose
+ * projects the tap (packet capture), the store client (database access) and the copier (a sandbox's data).
  */
-export const IMAGE_PROGRAMS = [...ROLES, 'tap', 'store-client', 'copier'] as const;
+export const IMAGE_PROGRAMS = [...ROLES, 'mirror', 'tap', 'store-client', 'copier'] as const;
 
 /** A program's entry file, relative to the repository. */
 export const sourceOf = (program: string): string =>
-  `containers/${ROLES.some((role) => role === program) ? 'cluster' : 'compose'}/${program}/main.ts`;
+  `containers/${[...ROLES, 'mirror'].includes(program) ? 'cluster' : 'compose'}/${program}/main.ts`;
 
 /** Roles that can be scaled to any number of nodes. */
 export const SPAWNABLE_ROLES = ['worker', 'datanode'] as const;
@@ -56,6 +56,9 @@ export const ROLES_WITH_VOLUME: readonly Role[] = ['master', 'headnode', 'datano
 
 /** Exit code with which a node requests a restart on its existing data (EX_TEMPFAIL in sysexits). */
 export const EXIT_RESTART = 75;
+
+/** The probe at which a datanode is ready only if no shard waits for a replica that it could hold. */
+export const REPLICATED_PROBE_PATH = '/?replicated';
 
 /** Response of the probe port. Identifies the exact process that is alive. */
 export type ProbeResponse = { node: string; role: Role; incarnation: number; ready: boolean };

@@ -10,5 +10,6 @@ export const testCluster = (change: Partial<ExportedCluster> = {}): ExportedClus
   coursePorts: [],
   cpuSupport: { cpus: 8, cpuQuota: true },
   settings: { ORRERY_SHARDS: '8' },
+  postgres: null,
   ...change,
 });

@@ -1,14 +1,16 @@
 /** Exports a cluster as a Compose file, with the same containers and limits as when Orrery runs it. */
-import { containerPort, ROLES_WITH_VOLUME, type PortName, type Role } from '#protocol/roles.ts';
-import { coursePublished } from '../course/course-ports.ts';
+import { ROLES_WITH_VOLUME, type Role } from '#protocol/roles.ts';
 import { initialDesired } from '../reconcile/desired.ts';
-import { cpuLimit, NODE_LIMITS } from '../../shared/state/node-limits.ts';
-import { roleVariables, type ExportedCluster } from './exported-cluster.ts';
-
-/** Default loopback ports of master and headnode; `.env` can override them. */
-const HTTP_PORTS = { master: 5000, headnode: 5100 };
-/** The master's host port when the `sockets` course is enabled, because the headnode then takes port 5000. */
-const MASTER_PORT_BESIDE_SOCKETS = 5200;
+import { cpuLimit, NODE_LIMITS, type NodeLimits } from '../../shared/state/node-limits.ts';
+import {
+  mirrorVariables,
+  POSTGRES,
+  POSTGRES_VARIABLES,
+  postgresUrl,
+  roleVariables,
+  type ExportedCluster,
+} from './exported-cluster.ts';
+import { publishedPorts, type PublishedPort } from './published-ports.ts';
 
 /** The host's name from inside a container. Nodes use it to call external programs that registered as `localhost`. */
 const HOST_GATEWAY = 'host.docker.internal';
@@ -21,10 +23,15 @@ export function composeDocument(cluster: ExportedCluster): Record<string, unknow
   const { nodes: all } = initialDesired({ worker: cluster.workers, datanode: cluster.datanodes });
   const nodes = all.toSorted((a, b) => ORDER.indexOf(a.role) - ORDER.indexOf(b.role));
   const volumes = nodes.filter(({ role }) => ROLES_WITH_VOLUME.includes(role)).map(({ node }) => [node, {}]);
+  const hasServer = cluster.postgres !== null && 'password' in cluster.postgres;
   return {
-    services: Object.fromEntries(nodes.map(({ node, role }) => [node, service(cluster, node, role)])),
+    services: {
+      ...Object.fromEntries(nodes.map(({ node, role }) => [node, service(cluster, node, role)])),
+      ...(hasServer && { postgres: POSTGRES_SERVICE }),
+      ...(cluster.postgres !== null && { mirror: mirrorService(cluster) }),
+    },
     networks: { default: { name: `orrery-${cluster.name}` } },
-    volumes: Object.fromEntries(volumes),
+    volumes: { ...Object.fromEntries(volumes), ...(hasServer && { postgres: {} }) },
   };
 }
 
@@ -34,6 +41,7 @@ export function composeEnvironment(cluster: ExportedCluster): string {
   return [
     '# The secret of the cluster: whoever has it may control the nodes.',
     `ORRERY_SECRET=${cluster.secret}`,
+    ...postgresLines(cluster),
     '',
     '# Ports on this machine. Change those that are in use, for example by a cluster that is still running in Orrery.',
     ...ports.map(({ variable, hostPort }) => `${variable}=${hostPort}`),
@@ -41,9 +49,27 @@ export function composeEnvironment(cluster: ExportedCluster): string {
   ].join('\n');
 }
 
+function postgresLines({ postgres }: ExportedCluster): string[] {
+  if (postgres === null) return [];
+  // Single quotes keep Compose from expanding a `$` in the URL.
+  const url = `ORRERY_MIRROR_URL='${postgresUrl(postgres).replaceAll("'", '%27')}'`;
+  return 'password' in postgres ? [`ORRERY_POSTGRES_PASSWORD=${postgres.password}`, url] : [url];
+}
+
+const POSTGRES_SERVICE = {
+  image: POSTGRES.image,
+  environment: { ...POSTGRES_VARIABLES, POSTGRES_PASSWORD: '${ORRERY_POSTGRES_PASSWORD:?is in .env}' },
+  volumes: [`postgres:${POSTGRES.volume}`],
+  restart: 'unless-stopped',
+};
+
+function mirrorService(cluster: ExportedCluster): Record<string, unknown> {
+  // Not named ORRERY_POSTGRES_URL in .env, because the panel's variable in the user's shell would override it.
+  const environment = { ...mirrorVariables(cluster), ORRERY_POSTGRES_URL: '${ORRERY_MIRROR_URL:?is in .env}' };
+  return { image: cluster.image, command: ['mirror'], environment, ...confinement(cluster, NODE_LIMITS.worker) };
+}
+
 function service(cluster: ExportedCluster, node: string, role: Role): Record<string, unknown> {
-  const limits = NODE_LIMITS[role];
-  const cpus = cpuLimit(limits.cpus, cluster.cpuSupport);
   return {
     image: cluster.image,
     command: [role],
@@ -58,6 +84,14 @@ function service(cluster: ExportedCluster, node: string, role: Role): Record<str
     },
     ...(role === 'master' || role === 'headnode' ? { ports: publishedPorts(cluster, role).map(portMapping) } : {}),
     ...(ROLES_WITH_VOLUME.includes(role) ? { volumes: [`${node}:/data`] } : {}),
+    ...confinement(cluster, NODE_LIMITS[role]),
+  };
+}
+
+/** What every container of Orrery's image has in common. */
+function confinement(cluster: ExportedCluster, limits: NodeLimits): Record<string, unknown> {
+  const cpus = cpuLimit(limits.cpus, cluster.cpuSupport);
+  return {
     extra_hosts: [`${HOST_GATEWAY}:host-gateway`],
     read_only: true,
     tmpfs: ['/tmp:rw,noexec,nosuid,nodev,size=16m'],
@@ -72,22 +106,5 @@ function service(cluster: ExportedCluster, node: string, role: Role): Record<str
   };
 }
 
-/**
- * A container port and the host port that publishes it. `hostPort` is the default, which `variable` in .env overrides.
- */
-type PublishedPort = { variable: string; hostPort: number; port: number };
-
 const portMapping = ({ variable, hostPort, port }: PublishedPort): string =>
   `127.0.0.1:\${${variable}:-${hostPort}}:${port}`;
-
-function publishedPorts({ coursePorts }: ExportedCluster, role: 'master' | 'headnode'): PublishedPort[] {
-  const hasPortConflict = role === 'master' && coursePorts.includes('sockets');
-  const http = hasPortConflict ? MASTER_PORT_BESIDE_SOCKETS : HTTP_PORTS[role];
-  const course = Object.entries(coursePublished(coursePorts, role)).map(([port, hostPort]) => {
-    return { variable: `ORRERY_${port.toUpperCase()}_PORT`, hostPort, port: containerPort(role, port as PortName) };
-  });
-  return [
-    { variable: `ORRERY_${role.toUpperCase()}_PORT`, hostPort: http, port: containerPort(role, 'http') },
-    ...course,
-  ];
-}

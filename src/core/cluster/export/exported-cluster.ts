@@ -14,8 +14,12 @@ export type ExportedCluster = {
   /** Which CPU limits the exporting engine can enforce. */
   cpuSupport: CpuSupport;
   settings: Readonly<Record<string, string>>;
+  /** Where weather records are mirrored: the user's server, or one in the export, which has this password. */
+  postgres: { url: string } | { password: string } | null;
 };
 
+/** A Kubernetes object. */
+export type Manifest = { apiVersion: string; kind: string; metadata: { name: string } } & Record<string, unknown>;
 export type ExportedFile = { name: string; text: string };
 export const EXPORT_FORMATS = ['compose', 'kubernetes'] as const;
 export type ExportFormat = (typeof EXPORT_FORMATS)[number];
@@ -40,6 +44,17 @@ export function roleVariables(cluster: ExportedCluster, role: Role): Record<stri
   };
 }
 
-/** The text that explains how to get the image. It is added as a comment to every exported file that uses the image. */
-export const aboutImage = (image: string): string =>
-  `Image ${image} is on the Docker host that Orrery uses. For another host: docker save ${image} | docker load there, or push it to a registry of yours.`;
+/** PostgreSQL's official image, with the ID of its user `postgres` and the folder of its volume. */
+export const POSTGRES = { image: 'postgres:17', user: 999, port: 5432, volume: '/var/lib/postgresql/data' };
+/** The server's variables, except for its password. `initdb` needs an empty folder, which a volume's root may not be. */
+export const POSTGRES_VARIABLES = { POSTGRES_USER: 'orrery', PGDATA: `${POSTGRES.volume}/pgdata` };
+
+/** The URL of the database. The export's own server has the host name `postgres`. */
+export const postgresUrl = (postgres: NonNullable<ExportedCluster['postgres']>): string =>
+  'url' in postgres ? postgres.url : `postgres://orrery:${postgres.password}@postgres:${POSTGRES.port}/orrery`;
+
+/** The mirror's variables, except for the database's URL. */
+export const mirrorVariables = (cluster: ExportedCluster): Record<string, string> => ({
+  ORRERY_CLUSTER: cluster.name,
+  ORRERY_HEADNODE_URL: `http://headnode:${containerPort('headnode', 'http')}`,
+});

@@ -3,7 +3,8 @@ import { PodDisruptionBudget } from 'kubernetes-models/policy/v1';
 import { Secret, Service } from 'kubernetes-models/v1';
 import { expect, test } from 'vitest';
 import { readEnvironment } from '#containers/cluster/protocol/config.ts';
-import { kubernetesManifests, type Manifest } from './kubernetes.ts';
+import type { Manifest } from './exported-cluster.ts';
+import { kubernetesManifests } from './kubernetes.ts';
 import { testCluster } from './cluster.testing.ts';
 
 const MODELS = { Deployment, StatefulSet, PodDisruptionBudget, Secret, Service };
@@ -30,6 +31,17 @@ test('every object matches the schema of its kind', () => {
     'Secret orrery-lab, Service headnode, StatefulSet headnode, Service datanode, StatefulSet datanode, ' +
       'Service master, StatefulSet master, Deployment worker, PodDisruptionBudget datanode',
   );
+});
+
+test('PostgreSQL and the mirror match their schemas, and only their Secret holds the password', () => {
+  const added = kubernetesManifests(testCluster({ postgres: { password: 'f00d' } })).slice(-4);
+  for (const manifest of added) expect(() => validate(manifest), manifest.kind).not.toThrow();
+  expect(added.map((one) => [one.kind, JSON.stringify(one).includes('f00d')])).toEqual([
+    ['Secret', true],
+    ['Service', false],
+    ['StatefulSet', false],
+    ['Deployment', false],
+  ]);
 });
 
 test('schema validation rejects an invalid object', () => {

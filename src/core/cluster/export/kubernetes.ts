@@ -5,9 +5,8 @@
 import type { Role } from '#protocol/roles.ts';
 import { NODE_LIMITS } from '../../shared/state/node-limits.ts';
 import { claimSpec, DATA_VOLUME, podSpec, serviceSpec } from '../kubernetes/pod.ts';
-import { roleVariables, type ExportedCluster } from './exported-cluster.ts';
-
-export type Manifest = { apiVersion: string; kind: string; metadata: { name: string } } & Record<string, unknown>;
+import { roleVariables, type ExportedCluster, type Manifest } from './exported-cluster.ts';
+import { weatherManifests } from './kubernetes-weather.ts';
 
 export function kubernetesManifests(cluster: ExportedCluster): Manifest[] {
   const manifests = [
@@ -15,6 +14,8 @@ export function kubernetesManifests(cluster: ExportedCluster): Manifest[] {
       apiVersion: 'v1',
       kind: 'Secret',
       metadata: { name: secretName(cluster) },
+      // Running pods keep the secret that they started with, and would reject every pod that started with another.
+      immutable: true,
       stringData: { secret: cluster.secret },
     },
     ...(['headnode', 'datanode', 'master'] as const).flatMap((role) => [service(role), statefulSet(cluster, role)]),
@@ -26,6 +27,7 @@ export function kubernetesManifests(cluster: ExportedCluster): Manifest[] {
       // Writes need two of three replicas, so only one datanode may be down at a time.
       spec: { maxUnavailable: 1, selector: { matchLabels: selector(cluster, 'datanode') } },
     },
+    ...weatherManifests(cluster),
   ];
   return manifests.map((manifest) => ({
     ...manifest,

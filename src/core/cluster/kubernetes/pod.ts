@@ -2,7 +2,7 @@
  * The pod, volume claim and Service of a node, for both the export and the Kubernetes engine. Every pod meets the
  * `restricted` Pod Security Standard.
  */
-import { containerPort, ROLE_PORTS, ROLES_WITH_VOLUME, type Role } from '#protocol/roles.ts';
+import { containerPort, REPLICATED_PROBE_PATH, ROLE_PORTS, ROLES_WITH_VOLUME, type Role } from '#protocol/roles.ts';
 import type { NodeLimits } from '../../shared/state/node-limits.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -33,7 +33,7 @@ type Variable = {
 type Container = {
   name: string;
   image: string;
-  args: string[];
+  args?: string[];
   env: Variable[];
   volumeMounts: { name: string; mountPath: string }[];
 };
@@ -64,7 +64,7 @@ export function podSpec(options: PodOptions): PodSpec {
     env: nodeVariables(options),
     ports: ROLE_PORTS[role].map((name) => ({ name, containerPort: containerPort(role, name) })),
     volumeMounts: hasVolume ? [{ name: DATA_VOLUME, mountPath: DATA_FOLDER }] : [],
-    ...(isProbed && PROBES),
+    ...(isProbed && probes(role)),
   };
   const volumes =
     hasVolume && claim !== undefined ? [{ name: DATA_VOLUME, persistentVolumeClaim: { claimName: claim } }] : [];
@@ -89,13 +89,23 @@ export const serviceSpec = (role: Role, selector: Labels): ServiceSpec => ({
   ports: ROLE_PORTS[role].map((name) => ({ name, port: containerPort(role, name) })),
 });
 
-const PROBES = {
-  readinessProbe: { httpGet: { path: '/', port: 'probe' }, periodSeconds: 2 },
-  // Liveness ignores readiness, because a restart would not help a node that is waiting for a dependency.
-  livenessProbe: { tcpSocket: { port: 'probe' }, periodSeconds: 10, failureThreshold: 6 },
-};
+function probes(role: Role): object {
+  // A rolling restart and an eviction wait for readiness, so they do not stop a second replica during a repair.
+  const path = role === 'datanode' ? REPLICATED_PROBE_PATH : '/';
+  return {
+    readinessProbe: { httpGet: { path, port: 'probe' }, periodSeconds: 2, timeoutSeconds: 5 },
+    // Liveness ignores readiness, because a restart would not help a node that is waiting for a dependency.
+    livenessProbe: { tcpSocket: { port: 'probe' }, periodSeconds: 10, failureThreshold: 6 },
+  };
+}
 
-function restrictedPod(container: Container, limits: PodOptions['limits'], volumes: Volume[]): PodSpec {
+/** A pod with one container, which runs as `user` without privileges and can write only to /tmp and its volumes. */
+export function restrictedPod(
+  container: Container,
+  limits: PodOptions['limits'],
+  volumes: Volume[] = [],
+  user = NODE_USER,
+): PodSpec {
   const restricted = {
     ...container,
     imagePullPolicy: 'IfNotPresent',
@@ -110,9 +120,11 @@ function restrictedPod(container: Container, limits: PodOptions['limits'], volum
     enableServiceLinks: false,
     securityContext: {
       runAsNonRoot: true,
-      runAsUser: NODE_USER,
-      runAsGroup: NODE_USER,
-      fsGroup: NODE_USER,
+      runAsUser: user,
+      runAsGroup: user,
+      fsGroup: user,
+      // By default every mount makes all files group-writable, which PostgreSQL then has to undo.
+      fsGroupChangePolicy: 'OnRootMismatch',
       seccompProfile: { type: 'RuntimeDefault' },
     },
     volumes: [{ name: 'tmp', emptyDir: { medium: 'Memory', sizeLimit: '16Mi' } }, ...volumes],
@@ -148,7 +160,7 @@ function nodeVariables({ role, env, service }: PodOptions): Variable[] {
   return [...variables({ ...given, ...own }), { name: 'ORRERY_ALLOWED_HOSTS', value: hosts.join(',') }];
 }
 
-function variables(sources: PodOptions['env']): Variable[] {
+export function variables(sources: PodOptions['env']): Variable[] {
   return Object.entries(sources).map(([name, source]) => {
     if (typeof source === 'string') return { name, value: escapeReferences(source) };
     if ('field' in source) return { name, valueFrom: { fieldRef: { fieldPath: source.field } } };

@@ -1,7 +1,4 @@
 /** Converts stored weather observations into chart points. */
-import type { WeatherSource } from '#protocol/weather-limits.ts';
-
-export type WeatherPoint = { key: string; version: number; atMs: number; temperature_c: number; source: WeatherSource };
 
 export const POINTS_MAX = 150;
 

@@ -1,10 +1,10 @@
 /** Test support: runs commands in this process, against a panel with a fake cluster. */
 import { EventEmitter, once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import { testCluster } from '#core/cluster/export/cluster.testing.ts';
 import { PLAN_TIMINGS } from '#core/cluster/reconcile/plan.ts';
-import { exportFiles } from '../../cluster/export/export-cluster.ts';
+import { exportCluster } from '../../cluster/export/export-cluster.ts';
 import { verbatim, findingMessage } from '#core/shared/doctor/findings.ts';
+import { FakeEngine } from '../../shared/engine/fake-engine.testing.ts';
 import type { CommandPorts } from '../../shared/command-line/ports.ts';
 import { runCommandLine } from './program.ts';
 
@@ -48,8 +48,8 @@ export function fakePorts(home: string, setUp: FakeClusterOptions = {}): FakePor
       };
       yield { id: 'node', ok: true, found: verbatim('Node 24'), fix: null };
     },
-    exportCluster: ({ format, workers = 3, datanodes = 3 }) =>
-      Promise.resolve(exportFiles(format, testCluster({ workers, datanodes }))),
+    exportCluster: (request) =>
+      exportCluster(request, { docker: async () => new FakeEngine(), running: null, settings: async () => ({}) }),
     async *courseLog() {
       yield '[05/03/2026, 06:08:09] Alive 40123\n';
     },

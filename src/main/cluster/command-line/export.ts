@@ -2,11 +2,11 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { Argument, type Command } from 'commander';
+import { Argument, InvalidArgumentError, type Command } from 'commander';
 import { writeAtomic } from '#containers/shared/atomic-write.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import { DATANODES_MAX, WORKERS_MAX } from '#contract/names.ts';
-import type { ExportRequest } from '#contract/inputs.ts';
+import { exportRequest, type ExportRequest } from '#contract/inputs.ts';
 import { COURSE_LOG_FILE } from '#core/cluster/course/course-log.ts';
 import { EXPORT_FORMATS, type ExportFormat } from '#core/cluster/export/exported-cluster.ts';
 import { writePrivateFile } from '../../shared/store/private-file.ts';
@@ -33,28 +33,49 @@ export function addExportCommand(program: Command, act: RunAction): void {
     .option('--datanodes <n>', 'number of datanodes (default: current number, or 3)', wholeNumber(0, DATANODES_MAX))
     .option(
       '--course-ports <names>',
-      'course ports to publish (default: current ports, or calculator,salad,lines)',
+      'course ports to publish or forward (default: current ports, or calculator,salad,lines)',
       parseCoursePorts,
     )
-    .option('--force', 'overwrite existing files')
+    .option(
+      '--image <name>',
+      "name of Orrery's image in a registry (default: the image in Docker)",
+      parseField('image'),
+    )
+    .option(
+      '--postgres [url]',
+      'also store weather records in PostgreSQL: in a server of the export, or at this URL',
+      parseField('postgres'),
+    )
+    .option('--force', 'overwrite existing files, keeping their secret')
     .action(
-      (format: ExportFormat | 'course-log', { out, force, ...counts }: ExportTarget & Omit<ExportRequest, 'format'>) =>
+      (format: ExportFormat | 'course-log', { out, force, ...options }: ExportTarget & Omit<ExportRequest, 'format'>) =>
         act(async (ports) => {
           const target = { out, ...(force && { force }) };
           return format === 'course-log'
             ? exportCourseLog(ports, target)
-            : exportTo(ports, { format, ...counts }, target);
+            : exportTo(ports, { format, ...options }, target);
         }),
     );
 }
+
+const parseField =
+  (name: 'image' | 'postgres') =>
+  (text: string): string => {
+    const { error } = exportRequest.shape[name].safeParse(text);
+    if (error !== undefined) throw new InvalidArgumentError(error.issues[0]?.message ?? error.message);
+    return text;
+  };
 
 /** The value of `--out` that means stdout. */
 const STDOUT_TARGET = '-';
 
 /** `export`: writes the running cluster, or a new one, as files into `target.out`. Overwrites only with --force. */
-async function exportTo(ports: CommandPorts, request: ExportRequest, target: ExportTarget): Promise<void> {
+async function exportTo(ports: CommandPorts, options: ExportRequest, target: ExportTarget): Promise<void> {
   if (target.out === STDOUT_TARGET)
     throw new OrreryError('bad-usage', { reason: 'only course-log can be written to stdout' });
+  const { factsOf, readEarlierExport } = await import('../export/earlier-export.ts');
+  const earlier = await readEarlierExport(options.format, target.out);
+  const request = { ...options, ...(earlier.secret !== undefined && { secret: earlier.secret }) };
   const files = await withPanelOr(
     ports.home,
     (client) => client.call('cluster.export', request),
@@ -70,7 +91,13 @@ async function exportTo(ports: CommandPorts, request: ExportRequest, target: Exp
     writePrivateFile(file, text);
     ports.stdout(`${file}\n`);
   }
+  const { datanodes } = factsOf(files);
+  if (earlier.datanodes - datanodes > 1) ports.stderr(scaleDownWarning(earlier.datanodes, datanodes));
 }
+
+const scaleDownWarning = (from: number, to: number): string =>
+  `warning: this export has ${to} datanodes, and the one that it replaces had ${from}. If that one runs, records whose ` +
+  'replicas are all on the removed datanodes become unavailable. Remove one at a time, and wait for the repairs.\n';
 
 /** `export course-log`: exports the log of the current or most recent run. */
 async function exportCourseLog(ports: CommandPorts, target: ExportTarget): Promise<void> {

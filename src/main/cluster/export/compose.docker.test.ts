@@ -1,4 +1,7 @@
-/** An exported cluster runs under Compose without a panel: startup, requests, failures and teardown. */
+/**
+ * An exported cluster runs under Compose without a panel: startup, requests, failures and teardown.
+ * @module-tag postgres
+ */
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import os from 'node:os';
@@ -8,7 +11,9 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { findComposeTool, type ComposeTool } from '../../compose/project/compose-tool.ts';
 import { dockerTestEngine, type DockerTestEngine } from '../../shared/engine/docker/docker-engine.testing.ts';
 import { freePort } from '#containers/shared/free-port.testing.ts';
+import { POSTGRES } from '#core/cluster/export/exported-cluster.ts';
 import { exportCluster } from './export-cluster.ts';
+import { buildPostgresImage, CITIES_QUERY } from './postgres-image.testing.ts';
 import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
 const run = promisify(execFile);
@@ -16,6 +21,7 @@ const AWAIT = { timeout: WAIT_TIMEOUT_MS, interval: 200 };
 let own: DockerTestEngine;
 let tool: ComposeTool;
 let folder = '';
+let postgresImage = '';
 let ports = { master: 0, headnode: 0 };
 
 beforeAll(async () => {
@@ -24,24 +30,31 @@ beforeAll(async () => {
   folder = await mkdtemp(path.join(os.tmpdir(), 'orrery-compose-'));
   ports = { master: await freePort(), headnode: await freePort() };
   const files = await exportCluster(
-    { format: 'compose', workers: 1, datanodes: 2 },
+    { format: 'compose', workers: 1, datanodes: 2, postgres: true },
     {
       docker: () => Promise.resolve(own.engine),
       running: null,
       settings: () =>
-        Promise.resolve({ ORRERY_SHARDS: '4', ORRERY_REPLICAS: '2', ORRERY_HEARTBEAT_INTERVAL_MS: '200' }),
+        Promise.resolve({
+          ORRERY_SHARDS: '4',
+          ORRERY_REPLICAS: '2',
+          ORRERY_HEARTBEAT_INTERVAL_MS: '200',
+          ORRERY_WEATHER_SOURCE: 'demo',
+        }),
     },
   );
+  postgresImage = await buildPostgresImage(`orrery-test-postgres:${own.unique}`);
   for (const { name, text } of files) {
     // The network is named after the cluster, so concurrent clusters need unique names.
     const apart = text.replace('name: orrery-lab', `name: orrery-test-${own.unique}`);
-    await writeFile(path.join(folder, name), apart);
+    await writeFile(path.join(folder, name), apart.replace(POSTGRES.image, postgresImage));
   }
   await compose('up', '-d');
 });
 
 afterAll(async () => {
   await compose('down', '-v').catch(() => undefined);
+  await run('docker', ['rmi', postgresImage]).catch(() => undefined);
   await own.end();
   await rm(folder, { recursive: true, force: true });
 });
@@ -59,7 +72,7 @@ async function calculate(payload: string): Promise<{ status: string; result: unk
   return (await response.json()) as { status: string; result: unknown };
 }
 
-test('runs a task, keeps a record across a kill, and leaves nothing behind', async () => {
+test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, and leaves nothing behind', async () => {
   await vi.waitFor(async () => {
     const health = (await (await master('/health')).json()) as { workers?: unknown };
     expect(JSON.stringify(health)).toMatch(/"ready":1/);
@@ -77,6 +90,13 @@ test('runs a task, keeps a record across a kill, and leaves nothing behind', asy
     expect([read.status, await read.text()]).toEqual([200, 'hello']);
   }, AWAIT);
   await vi.waitFor(async () => expect(await calculate('6 * 7')).toMatchObject({ result: '42' }), AWAIT);
+
+  await vi.waitFor(async () => expect((await master('/weather?city=Paris')).status).toBe(200), AWAIT);
+  const database = `orrery-test-${own.unique}-postgres-1`;
+  await vi.waitFor(
+    async () => expect((await run('docker', ['exec', database, ...CITIES_QUERY])).stdout).toBe('Paris\n'),
+    { ...AWAIT, interval: 1_000 },
+  );
 
   await compose('down', '-v');
   const label = `label=com.docker.compose.project=orrery-test-${own.unique}`;

@@ -1,4 +1,6 @@
 /** Connects the weather mirror (which copies weather records to PostgreSQL) to the panel's settings and contract. */
+import { redactedDatabase } from '#containers/cluster/mirror/mirror-plan.ts';
+import { type MirroredCluster, WeatherMirror } from '#containers/cluster/mirror/weather-mirror.ts';
 import { OrreryError } from '#protocol/errors.ts';
 import type { HandlersOf } from '#contract/contract.ts';
 import { downsample } from '#core/cluster/weather/weather-points.ts';
@@ -6,8 +8,6 @@ import type { Clusters } from '../supervisor/clusters.ts';
 import type { Endpoints } from '../../shared/system/node-http.ts';
 import type { RecordRequest } from '../nodes/user-request.ts';
 import type { Store } from '../../shared/store/store.ts';
-import { redactedDatabase } from './mirror-plan.ts';
-import { type MirroredCluster, WeatherMirror } from './weather-mirror.ts';
 import { lookUpWeather, readWeatherStatus, seenCities, storedWeather } from './weather-requests.ts';
 
 /** Setting that holds the database URL; falls back to ORRERY_POSTGRES_URL. */
@@ -66,9 +66,8 @@ export function weatherHandlers(
     },
     async 'weather.history'({ slug }) {
       const mirrored = await mirror.history(slug);
-      if (mirrored !== null) return { ...mirrored, servedFrom: 'postgres' };
-      const points = await storedWeather(endpoints(), slug, Date.now());
-      return { points: downsample(points), stored: points.length, servedFrom: 'records' };
+      const points = mirrored ?? (await storedWeather(endpoints(), slug, Date.now()));
+      return { points: downsample(points), stored: points.length, servedFrom: mirrored ? 'postgres' : 'records' };
     },
     'weather.seen': async () => seenCities(endpoints()),
     'weather.state': async () => ({ master: await readWeatherStatus(endpoints()), mirror: mirror.status }),

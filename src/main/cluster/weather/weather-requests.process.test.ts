@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { FakeRecords } from './records.testing.ts';
+import { FakeRecords } from '#containers/cluster/mirror/records.testing.ts';
 import { seenCities } from './weather-requests.ts';
 
 test('lists only the 100 most recently looked-up cities', async () => {

@@ -1,23 +1,19 @@
 /** The panel's weather requests: lookups at the master, stored values at the headnode. */
-import { OrreryError } from '#protocol/errors.ts';
+import { compareText } from '#containers/cluster/mirror/mirror-plan.ts';
+import { readValues } from '#containers/cluster/mirror/weather-records.ts';
 import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import type { WeatherResponse, WeatherErrorResponse, WeatherStatus } from '#protocol/weather.ts';
 import { WEATHER_PREFIX } from '#protocol/weather-limits.ts';
-import { readWeatherRecord } from '#contract/weather-schema.ts';
-import type { WeatherLookupResult, WeatherLookupInput, WeatherSeen } from '#contract/weather-schema.ts';
-import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
-import { Semaphore } from '../../shared/engine/concurrency.ts';
-import { callNode, jsonOf, getJson, type Endpoints } from '../../shared/system/node-http.ts';
+import { readWeatherRecord, type WeatherPoint, type WeatherSeen } from '#protocol/weather-record.ts';
+import type { WeatherLookupResult, WeatherLookupInput } from '#contract/weather-schema.ts';
+import { jsonOf, getJson, type Endpoints } from '../../shared/system/node-http.ts';
 import { sendUserRequest, type RecordRequest } from '../nodes/user-request.ts';
-import { recordMetadata, recordPath } from '../nodes/record-handlers.ts';
-import { compareText } from './mirror-plan.ts';
 
 /**
  * Timeout of a weather lookup. The master responds within 15 s even if the weather source is slow, so this must be
  * longer.
  */
 const LOOKUP_TIMEOUT_MS = 20_000;
-const READ_TIMEOUT_MS = 10_000;
 const PAGE_SIZE = 1_000;
 const SEEN_MAX = 100;
 /** Default time range of a chart. */
@@ -65,10 +61,6 @@ export function readWeatherStatus({ master }: Endpoints): Promise<WeatherStatus 
   return getJson<WeatherStatus>(master, '/weather/status').catch(() => null);
 }
 
-export type ListedWeather = { key: string; version: number; updatedAtMs: number };
-/** Maximum number of concurrent record reads. */
-const READ_CONCURRENCY = 8;
-
 /** A city's recent values, or all of its values if none is recent; oldest first. */
 export async function storedWeather(endpoints: Endpoints, slug: string, nowMs: number): Promise<WeatherPoint[]> {
   const prefix = `${WEATHER_PREFIX}${slug}/`;
@@ -86,19 +78,13 @@ async function pointsFrom(endpoints: Endpoints, prefix: string, from: string | n
   });
 }
 
-/** Lists all weather records, without their values. */
-export async function listWeather(endpoints: Endpoints): Promise<ListedWeather[]> {
-  const listed = await list(endpoints, {});
-  return listed.map(({ key, version, updatedAt }) => ({ key, version, updatedAtMs: Date.parse(updatedAt) }));
-}
-
 /** The cities that have been looked up, each with its newest value; the most recent first. */
 export async function seenCities(endpoints: Endpoints): Promise<WeatherSeen[]> {
   const newest = new Map<string, string>();
   for (const { key } of await list(endpoints, {})) newest.set(key.slice(0, key.lastIndexOf('/')), key);
   // Each key ends with its timestamp, so sort by that suffix.
   const byTime = [...newest.values()].sort((a, b) => compareText(timeIn(a), timeIn(b)));
-  const values = await readValues(endpoints, byTime.slice(-SEEN_MAX));
+  const values = await readValues(endpoints.headnode, byTime.slice(-SEEN_MAX));
   return values
     .flatMap((storedValue) => readWeatherRecord(storedValue?.value) ?? [])
     .toSorted((a, b) => b.observed_at.localeCompare(a.observed_at));
@@ -120,25 +106,5 @@ async function list(
     all.push(...records);
     if (next === null) return all;
     after = next;
-  }
-}
-
-type ReadValue = { version: number; value: unknown };
-
-/** Reads each key's value and version, in order; null for a missing record. */
-export function readValues({ headnode }: Endpoints, keys: readonly string[]): Promise<(ReadValue | null)[]> {
-  const semaphore = new Semaphore(READ_CONCURRENCY);
-  return Promise.all(keys.map((key) => semaphore.run(() => readValue(headnode, key))));
-}
-
-async function readValue(headnode: string, key: string): Promise<ReadValue | null> {
-  try {
-    const call = { method: 'GET', base: headnode, path: recordPath(key), timeoutMs: READ_TIMEOUT_MS };
-    const response = await callNode(call);
-    return { version: recordMetadata(response).version, value: jsonOf(response) };
-  } catch (error) {
-    // Skip a record that was deleted after it was listed, or whose value is not JSON.
-    if (error instanceof OrreryError && error.code !== 'not-found') throw error;
-    return null;
   }
 }

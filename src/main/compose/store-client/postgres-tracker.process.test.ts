@@ -6,7 +6,7 @@ import { statSync } from 'node:fs';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { TestPostgres } from '../../cluster/weather/postgres.testing.ts';
+import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
 import { expectExactRestores, summaryOf, track, type Draw } from './tracker.testing.ts';
 

@@ -8,7 +8,7 @@ import { Client } from 'pg';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '#containers/shared/free-port.testing.ts';
 import { SELF_SIGNED } from '../../shared/load/self-signed.testing.ts';
-import { TestPostgres } from '../../cluster/weather/postgres.testing.ts';
+import { TestPostgres } from '#containers/cluster/mirror/postgres.testing.ts';
 import { CaptureRelay } from './capture-relay.testing.ts';
 
 async function overhear(port: number): Promise<CaptureRelay> {

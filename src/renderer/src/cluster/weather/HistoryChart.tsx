@@ -2,7 +2,7 @@
 import { formatClock, formatDay } from '../../shared/ui/format-clock.ts';
 import { useElementSize } from '@mantine/hooks';
 import { CartesianGrid, Line, LineChart, Tooltip, XAxis, YAxis } from 'recharts';
-import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import type { WeatherPoint } from '#protocol/weather-record.ts';
 import { fixed } from '#core/shared/format.ts';
 import { describeFailure } from '../../shared/messages/describe-error.ts';
 import { t } from '../messages/i18n.ts';

@@ -1,6 +1,6 @@
 /** Pivots city histories into chart rows: one row per timestamp, one column per city. */
 import { POINTS_MAX, downsample } from '#core/cluster/weather/weather-points.ts';
-import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import type { WeatherPoint } from '#protocol/weather-record.ts';
 import { inUnit } from './temperature.ts';
 import type { Unit } from './weather-store.ts';
 

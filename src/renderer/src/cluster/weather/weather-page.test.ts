@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import type { WeatherPoint } from '#protocol/weather-record.ts';
 import { chartRows, columnOf } from './chart-rows.ts';
 import { skyOf } from './sky.ts';
 import { formatTemperature } from './temperature.ts';

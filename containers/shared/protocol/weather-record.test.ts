@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { readWeatherRecord } from './weather-schema.ts';
+import { readWeatherRecord } from './weather-record.ts';
 
 describe('a weather record', () => {
   const good = {

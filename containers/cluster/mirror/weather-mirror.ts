@@ -3,14 +3,12 @@
  * does not depend on the database. After a database outage, it reconnects and catches up from its watermark (the newest
  * mirrored timestamp). See `MirrorStatus` for its states.
  */
-import { messageOf } from '#protocol/errors.ts';
-import type { MirrorStatus, WeatherHistory } from '#contract/weather-schema.ts';
-import { downsample } from '#core/cluster/weather/weather-points.ts';
-import { pause } from '../../shared/engine/concurrency.ts';
-import type { Endpoints } from '../../shared/system/node-http.ts';
+import { setTimeout as pause } from 'node:timers/promises';
+import { messageOf } from '../../shared/protocol/errors.ts';
+import type { MirrorStatus, WeatherPoint } from '../../shared/protocol/weather-record.ts';
 import { mirrorRow, planMirror, redactedDatabase, versionKey, type MirrorRow } from './mirror-plan.ts';
 import { isDataError, PostgresDatabase } from './postgres-database.ts';
-import { listWeather, readValues } from './weather-requests.ts';
+import { listWeather, readValues } from './weather-records.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 /** The pause after a poll is at least the poll's duration times this factor. This bounds the load on the cluster. */
@@ -23,7 +21,7 @@ const RETRY_MS = 2_000;
  */
 const MIRRORED_CACHE_MAX = 50_000;
 
-export type MirroredCluster = { cluster: string; endpoints: Endpoints };
+export type MirroredCluster = { cluster: string; endpoints: { headnode: string } };
 
 export type WeatherMirrorOptions = {
   cluster(): MirroredCluster | null;
@@ -71,12 +69,12 @@ export class WeatherMirror {
   }
 
   /** Reads a city's history from the database. Null if the database is unavailable or has no data for the city. */
-  async history(slug: string): Promise<Pick<WeatherHistory, 'points' | 'stored'> | null> {
+  async history(slug: string): Promise<WeatherPoint[] | null> {
     const target = this.#options.cluster();
     if (this.#database === null || target === null || this.#status.state !== 'mirroring') return null;
     try {
       const points = await this.#database.history(target.cluster, slug);
-      return points.length === 0 ? null : { points: downsample(points), stored: points.length };
+      return points.length === 0 ? null : points;
     } catch {
       return null;
     }
@@ -94,7 +92,8 @@ export class WeatherMirror {
       // Create the controller before the poll, so that a wake-up during the poll is not lost.
       this.#wakeUp = new AbortController();
       await this.#poll();
-      await pause(this.#nextPauseMs(), this.#wakeUp.signal);
+      // Rejects only when it is woken.
+      await pause(this.#nextPauseMs(), undefined, { signal: this.#wakeUp.signal }).catch(() => undefined);
     }
     this.#running = null;
   }
@@ -149,11 +148,11 @@ export class WeatherMirror {
     this.#mirroredCluster = target.cluster;
     const watermark = await database.watermark(target.cluster);
     this.#status = { ...this.#status, state: 'mirroring', mirrored: watermark.mirrored, trouble: null };
-    const listed = await nullOnError(listWeather(target.endpoints));
+    const listed = await nullOnError(listWeather(target.endpoints.headnode));
     if (listed === null) return;
     for (const batch of planMirror(listed, watermark.storedAtMs, this.#mirroredVersions)) {
       const keys = batch.map(({ key }) => key);
-      const values = await nullOnError(readValues(target.endpoints, keys));
+      const values = await nullOnError(readValues(target.endpoints.headnode, keys));
       if (values === null) return;
       const rows = batch.flatMap((record, at) => {
         const storedValue = values[at];

@@ -94,7 +94,7 @@ describe('the mirror', () => {
       trouble: null,
     });
     const history = await mirror.history('oslo');
-    expect(history?.points.map(({ temperature_c, version }) => [temperature_c, version])).toEqual([
+    expect(history?.map(({ temperature_c, version }) => [temperature_c, version])).toEqual([
       [3, 1],
       [5, 1],
       [9, 1],
@@ -113,7 +113,7 @@ describe('the mirror', () => {
       [1, 10],
       [2, 11],
     ]);
-    expect((await mirror.history('rome'))?.points.map(({ temperature_c }) => temperature_c)).toEqual([11]);
+    expect((await mirror.history('rome'))?.map(({ temperature_c }) => temperature_c)).toEqual([11]);
     const before = mirror.status.mirrored;
     await mirror.close();
     const again = await mirrorOf('versions');

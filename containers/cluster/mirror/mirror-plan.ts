@@ -1,6 +1,6 @@
 /** Pure functions that decide which weather records to copy to PostgreSQL next. */
-import { readWeatherRecord, type WeatherSeen } from '#contract/weather-schema.ts';
-import type { ListedWeather } from './weather-requests.ts';
+import { readWeatherRecord, type WeatherSeen } from '../../shared/protocol/weather-record.ts';
+import type { ListedWeather } from './weather-records.ts';
 
 export type MirrorRow = WeatherSeen & { key: string; version: number; storedAtMs: number };
 

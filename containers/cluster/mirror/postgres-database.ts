@@ -1,6 +1,6 @@
 /** The mirror's PostgreSQL connection, with all of its SQL: schema, batch writes and history. */
 import type { Client, QueryResultRow } from 'pg';
-import type { WeatherPoint } from '#core/cluster/weather/weather-points.ts';
+import type { WeatherPoint } from '../../shared/protocol/weather-record.ts';
 import type { MirrorRow } from './mirror-plan.ts';
 
 const CONNECT_TIMEOUT_MS = 5_000;
