@@ -14,9 +14,15 @@ const ITEMS_MAX = 100;
 /** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
 const LIMIT_MAX = 10;
 
-function derive({ bench, record }: Context, parent: number, sent: ProjectRequest | FreshCopy, state: number): number {
+function derive(
+  { bench, record }: Context,
+  parent: number,
+  sent: ProjectRequest | FreshCopy,
+  state: number,
+  isLast = false,
+): number {
   const write = bench.writes.derive(parent, sent, state);
-  record({ type: 'write-derived', atMs: Date.now(), write, of: parent });
+  record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...(isLast && { isLast }) });
   return write;
 }
 
@@ -81,22 +87,24 @@ export async function atLastItem(context: Context, write: number): Promise<[numb
   await untilQuiet(bench, 0);
   await stores.restore(writes.stateOf(write));
   const states: number[] = [];
-  while (states.length < left) {
+  let isLast = false;
+  while (states.length <= left) {
     if (left === Infinity && states.length > LIMIT_MAX) return null;
     const [state, request] = [await stores.save(), await prepare()];
-    if (!request || !(await writes.send(write, request)).response.isAcknowledged) break;
+    isLast = !request;
+    if (!request || states.length === left || !(await writes.send(write, request)).response.isAcknowledged) break;
     states.push(state);
     await untilQuiet(bench, 0);
   }
   const lastFitting = states.at(-1);
   if (lastFitting === undefined || (states.length === 1 && !copy)) return null;
   if (copy && writes.freshCopyOf(write))
-    return [derive(context, write, copy, lastFitting), derive(context, write, copy, lastFitting)];
+    return [derive(context, write, copy, lastFitting, isLast), derive(context, write, copy, lastFitting)];
   await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
   await stores.restore(lastFitting);
   const [first, second] = [await prepare(), await prepare()];
   if (!first || !second) return null;
   await untilQuiet(bench, 0);
   const state = await stores.save();
-  return [derive(context, write, first, state), derive(context, write, second, state)];
+  return [derive(context, write, first, state, isLast), derive(context, write, second, state)];
 }

@@ -23,7 +23,7 @@ export class Experiments {
   readonly logs = new LogIndex();
   /** By write, why it is not tested. */
   readonly untested = new Map<number, ResilienceMessage>();
-  readonly #parents = new Map<number, number>();
+  readonly #derived = new Map<number, EventOf<'write-derived'>>();
   readonly #tested = new Set<string>();
   /** By the write whose state they start from. */
   readonly #all = new Map<number, Recorded[]>();
@@ -38,7 +38,7 @@ export class Experiments {
   add(event: RecordedEvent): void {
     if (event.type === 'logged') this.logs.add(event);
     else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
-    else if (event.type === 'write-derived') this.#parents.set(event.write, event.of);
+    else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
     else if (event.type === 'write-relearned')
       this.#all.set(
@@ -71,7 +71,12 @@ export class Experiments {
 
   /** The learned write from which this one was derived, or else itself. */
   parentOf(write: number): number {
-    return this.#parents.get(write) ?? write;
+    return this.#derived.get(write)?.of ?? write;
+  }
+
+  /** Whether it starts where an earlier step lets just one more client through. */
+  isLast(write: number): boolean {
+    return this.#derived.get(write)?.isLast === true;
   }
 
   /** The learned writes that an experiment sends, each once, in the order of their learning. */
@@ -116,6 +121,7 @@ export class Experiments {
             [...new Set(sent)].map((one) => this.normalOf(one)),
             this.referencesOf(experiment),
             experiment,
+            this.isLast(write),
           )
         : judgeOne(this.normalOf(write), experiment));
     this.#judgements.set(this.parentOf(write), known.set(experiment, judgement));

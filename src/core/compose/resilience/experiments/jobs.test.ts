@@ -26,7 +26,7 @@ describe('an event whose fee a worker stores', () => {
     expect(tracesOf(later)).not.toBe(tracesOf(earlier));
     const { experiments } = notes;
     const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: true, slowestRecoveryMs: 0 };
-    expect(patienceMs(experiments.normalOf(0), later, experiments.judge(later), circumstances)).toBe(60_000);
+    expect(patienceMs(experiments.normalOf(0), later, experiments.judge(later), circumstances)).toBe(100_000);
   });
 
   test('a loss in the request and one in the job are two findings', () => {

@@ -255,3 +255,23 @@ test('of several writes in a row to a cache, only the first is cut', () => {
     'cut-before DEL',
   ]);
 });
+
+describe('two carts with a coupon that an earlier step allows once', () => {
+  const paid = (cart: number, id: number, cents = 80) => [
+    updated('carts', { id: cart, state: 'open' }, { state: 'paid' }),
+    inserted('payments', { id, cart_id: cart, cents }),
+  ];
+  function kindOf(secondCents: number, isLast: boolean) {
+    const notes = new Notes(WRITES).learn(0, { rows: paid(1, 50) });
+    for (const write of [2, 3])
+      notes.record({ type: 'write-derived', atMs: 0, write, of: 0, ...(isLast && { isLast }) });
+    for (const cart of [2, 3]) notes.run({ write: 2, sent: [cart] }, { rows: paid(cart, 50) });
+    const both = { rows: [...paid(2, 50), ...paid(3, 51, secondCents)] };
+    notes.run({ write: 2, sent: [2, 3] }, both);
+    return notes.experiments.judge(notes.run({ ...HOLD, write: 2, sent: [2, 3] }, both)).kind;
+  }
+
+  test('must not both use it, even in turn', () => expect(kindOf(80, true)).toBe('race'));
+  test('may both be paid if the second loses it', () => expect(kindOf(100, true)).toBe(null));
+  test('may both use it if nothing limits it', () => expect(kindOf(80, false)).toBe(null));
+});

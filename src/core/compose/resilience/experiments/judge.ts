@@ -79,6 +79,9 @@ const isOtherState = (difference: Difference): boolean =>
   difference.type === 'value' &&
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel);
 
+/** Whether two writes have only moved the same number. */
+const isSum = (difference: Difference): boolean => difference.op === 'update' && difference.seen?.by !== undefined;
+
 const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean =>
   difference.op === 'call' &&
   placeOf(difference) === `${call?.to}: ${call?.command}` &&
@@ -122,12 +125,14 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
 
 /**
  * Judges two requests that ran at once. `references` sent one of them, or both in turn, from the same state. The outcome
- * must be that of a reference which has every acknowledged request.
+ * must be that of a reference which has every acknowledged request. `isLast`: a client that began after the first one had
+ * finished was refused in an earlier step, so the second must not simply succeed too.
  */
 export function judgeRace(
   normals: readonly NormalOutcome[],
   references: readonly Experiment[],
   experiment: Experiment,
+  isLast = false,
 ): Judgement {
   const orders = [...Map.groupBy(references, ({ sent }) => sent.join()).values()];
   const volatile = new Set(orders.flatMap((same) => volatileColumns(same.map(({ changes }) => changes))));
@@ -137,11 +142,19 @@ export function judgeRace(
     sent.filter((_, index) => responses[index]?.isAcknowledged);
   const [seen, acknowledged] = [outcomeIn(experiment), acknowledgedIn(experiment)];
   const nothing = { ...experiment, sent: [], changes: [], calls: [] };
+  const alone = experiment.sent.flatMap((write) =>
+    references
+      .filter(({ sent }) => String(sent) === String(write))
+      .slice(0, 1)
+      .flatMap((one) => outcomeIn(one).changes),
+  );
+  const exceedsLimit = (reference: Experiment): boolean =>
+    isLast && acknowledged.length > 1 && differencesOf(alone, outcomeIn(reference).changes).every(isSum);
   const results = [...references, nothing]
     .filter(({ sent }) => sent.length >= acknowledged.length && acknowledged.every((write) => sent.includes(write)))
     .map((reference) => ({
       // A request that is rejected in this order cannot be acknowledged.
-      isPossible: acknowledged.every((write) => acknowledgedIn(reference).includes(write)),
+      isPossible: acknowledged.every((write) => acknowledgedIn(reference).includes(write)) && !exceedsLimit(reference),
       ...split(
         compare(outcomeIn(reference), seen),
         (difference) => isIn(scope, difference) && !normals.some((normal) => normal.isQueue(difference.store)),

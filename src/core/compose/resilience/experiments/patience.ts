@@ -12,7 +12,8 @@ const SETTLE_MS = 300;
 const SUSPICION_MS = 3_000;
 /** For the retry of a job that has done its work, and has not been acknowledged. */
 const RETRY_MS = 10_000;
-const ARRIVAL_MS = 60_000;
+/** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
+const ARRIVAL_MS = 100_000;
 
 export type Circumstances = {
   /** The user's choice of how long work may be late. */
@@ -65,8 +66,7 @@ export function patienceMs(
 ): number {
   const usualMs = jobsMs(normal);
   const isKill = experiment.action?.type === 'kill';
-  // A killed worker's job returns only when its lock has expired.
-  const longMs = (arrivalMs ?? ARRIVAL_MS) * (isKill && arrivalMs === undefined ? 2 : 1);
+  const longMs = arrivalMs ?? ARRIVAL_MS;
   const briefMs = Math.max(usualMs, SETTLE_MS, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
   if (experiment.action?.type === 'hold') return kind === null ? usualMs : Math.max(usualMs, SETTLE_MS);
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);

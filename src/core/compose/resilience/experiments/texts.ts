@@ -51,6 +51,11 @@ const findings: Texts = {
     '{request} et {other} simultanées réussissent toutes deux, alors que chaque ordre en rejette une',
     '{request} y {other} a la vez tienen éxito, aunque cada orden rechaza una',
   ],
+  'resilience.write.seen.limit': [
+    'Two {request} both succeed where only one more fits; a client that begins later is refused',
+    'Deux {request} réussissent là où une seule a encore sa place ; un client qui commence plus tard est refusé',
+    'Dos {request} tienen éxito donde solo cabe una más; un cliente que empieza después es rechazado',
+  ],
   'resilience.write.seen.also': ['Also: {names}', 'Également : {names}', 'También: {names}'],
   'resilience.write.when.cut-before': again(
     after([
@@ -129,6 +134,16 @@ const findings: Texts = {
     'A job or a call that is retried does its work again. Record each step under a unique key, and skip the steps that are recorded.',
     'Une tâche ou un appel réessayé refait son travail. Enregistrez chaque étape sous une clé unique, et sautez les étapes enregistrées.',
     'Un trabajo o una llamada que se reintenta repite su labor. Registre cada paso con una clave única y omita los pasos registrados.',
+  ],
+  'resilience.write.fix.limit': [
+    'Only an earlier step checks the limit. Check it again in this write’s transaction, under a lock.',
+    'Seule une étape antérieure vérifie la limite. Vérifiez-la de nouveau dans la transaction de cette écriture, sous un verrou.',
+    'Solo un paso anterior comprueba el límite. Compruébelo de nuevo en la transacción de esta escritura, con un bloqueo.',
+  ],
+  'resilience.write.fix.afterwards': [
+    'The service does this after its response, and loses it on an error. Do it in the request’s transaction, or store it there as a job that is retried.',
+    'Le service fait cela après sa réponse, et le perd en cas d’erreur. Faites-le dans la transaction de la requête, ou enregistrez-le là comme une tâche qui est réessayée.',
+    'El servicio hace esto tras su respuesta, y lo pierde si hay un error. Hágalo en la transacción de la petición, o guárdelo en ella como un trabajo que se reintenta.',
   ],
   'resilience.write.fix.delivery': [
     'Store the request’s id under a unique constraint, in the transaction of its changes, and ignore an id that is known.',
@@ -235,6 +250,11 @@ const cells: Texts = {
     'differences that are not counted: {names}',
     'différences non comptées : {names}',
     'diferencias que no cuentan: {names}',
+  ],
+  'resilience.write.errors': [
+    'one of two requests at once fails with {names}',
+    'l’une de deux requêtes simultanées échoue avec {names}',
+    'una de dos peticiones a la vez falla con {names}',
   ],
   'resilience.write.unsteady': [
     'not compared, because plain repeats differ there: {names}',

@@ -63,6 +63,9 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   );
 }
 
+const serverErrorsIn = ({ responses }: Experiment): string[] =>
+  responses.flatMap(({ status }) => ((status ?? 0) >= 500 ? String(status) : []));
+
 type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
@@ -98,6 +101,7 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     unmet: String((planned ?? 0) - (met ?? 0) || ''),
     remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
     unsteady: listOf([...unsteady]),
+    errors: listOf(own.flatMap((one) => (one.action?.type === 'hold' ? serverErrorsIn(one) : []))),
   };
   return cell(
     'fine',
@@ -133,7 +137,8 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const differences = cause.isShared ? own : [...own, ...other];
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
-  const race = wrong.length === 0 ? 'both' : requests.length === 1 ? 'twice' : 'pair';
+  const race =
+    wrong.length === 0 ? (experiments.isLast(write) ? 'limit' : 'both') : requests.length === 1 ? 'twice' : 'pair';
   const byAction = action?.type === 'lag' || action?.type === 'replicas' ? action.type : null;
   const variant = byAction ?? (action?.type === 'delay' ? 'lost-work' : cause.kind === 'race' ? race : cause.kind);
   const said = message(`resilience.write.seen.${variant}`, {
@@ -158,7 +163,9 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     requests,
     said,
     when: whenOf(experiment),
-    remedy: message(`resilience.write.fix.${remedyOf(normal, experiment, { ...cause, requests, differences })}`),
+    remedy: message(
+      `resilience.write.fix.${variant === 'limit' ? variant : remedyOf(normal, experiment, { ...cause, requests, differences })}`,
+    ),
     edge: { from, to, port },
     differences: differences.slice(0, DIFFERENCES_MAX),
     runMs,
@@ -179,7 +186,8 @@ function remedyOf(
   }
   if (kind === 'repeated-write' && isInJob) return 'step';
   if (kind === 'repeated-write') return sent.length > 1 && action?.type !== 'hold' ? 'delivery' : 'retry';
-  if (isInJob) return 'job';
+  if (isInJob)
+    return normal.calls.some(({ from, isJob }) => !isJob && from === action?.point.from) ? 'afterwards' : 'job';
   if (kind === 'false-success') return 'error';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))

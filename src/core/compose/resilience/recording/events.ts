@@ -208,7 +208,7 @@ export const recordedEvent = z.discriminatedUnion('type', [
   event('sandbox', sandboxFields),
   event('experiment', experimentFields),
   /** A further write, or a further state, made of a learned write with the ids of other records. */
-  event('write-derived', { write: z.number(), of: z.number() }),
+  event('write-derived', { write: z.number(), of: z.number(), isLast: z.literal(true).exactOptional() }),
   /** The write's experiments without a fault are void: they ran with replicas that may each have run its job. */
   event('write-relearned', { write: z.number() }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
