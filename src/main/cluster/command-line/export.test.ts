@@ -35,7 +35,7 @@ describe.each([
     await run(format);
     const first = secretsNow();
     writeFileSync(path.join(folder, secretFile), 'a: [*unknown\n---\nb: *unknown');
-    expect(await run(format, '--force')).toMatchObject({ code: 0 });
+    expect(await run(format, '--force')).toMatchObject({ code: 0, err: expect.stringMatching(/^warning: no secret/) });
     expect(secretsNow()).toHaveLength(1);
     expect(secretsNow()).not.toEqual(first);
   });

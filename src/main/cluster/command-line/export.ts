@@ -91,6 +91,8 @@ async function exportTo(ports: CommandPorts, options: ExportRequest, target: Exp
     writePrivateFile(file, text);
     ports.stdout(`${file}\n`);
   }
+  if (earlier.exists && earlier.secret === undefined)
+    ports.stderr('warning: no secret could be read from the replaced files, so this export has a new one.\n');
   const { datanodes } = factsOf(files);
   if (earlier.datanodes - datanodes > 1) ports.stderr(scaleDownWarning(earlier.datanodes, datanodes));
 }

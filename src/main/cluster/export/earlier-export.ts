@@ -8,7 +8,7 @@ import { exportRequest } from '#contract/inputs.ts';
 import type { ExportedFile, ExportFormat } from '#core/cluster/export/exported-cluster.ts';
 
 /** `secret` is undefined, and `datanodes` 0, if the files do not tell. */
-export type ExportFacts = { secret: string | undefined; datanodes: number };
+export type ExportFacts = { exists: boolean; secret: string | undefined; datanodes: number };
 
 const FILES: Record<ExportFormat, string[]> = { compose: ['compose.yaml', '.env'], kubernetes: ['orrery.yaml'] };
 
@@ -36,6 +36,7 @@ export function factsOf([yaml, environment]: readonly ExportedFile[]): ExportFac
   const secret = find(secretManifest)?.stringData.secret ?? parseEnv(environment?.text ?? '')['ORRERY_SECRET'];
   const services = Object.keys(find(composeFile)?.services ?? {});
   return {
+    exists: Boolean(yaml?.text),
     secret: exportRequest.shape.secret.safeParse(secret).data,
     datanodes: find(datanodeManifest)?.spec.replicas ?? services.filter((name) => /^datanode-\d+$/.test(name)).length,
   };

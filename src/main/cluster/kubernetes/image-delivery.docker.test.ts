@@ -22,7 +22,7 @@ async function registryAndImage({ needsLogin = false } = {}): Promise<{ address:
   const auth = needsLogin ? { htpasswd: { realm: 'test', path: path.join(folder, 'users') } } : undefined;
   const config = path.join(folder, 'config.yml');
   await writeFile(config, JSON.stringify({ version: '0.1', storage, auth, http: { addr: address } }));
-  const server = spawn('docker-registry', ['serve', config], { stdio: 'ignore' });
+  const server = spawn('/usr/bin/docker-registry', ['serve', config], { stdio: 'ignore' });
   onTestFinished(() => void server.kill());
   const image = `orrery-delivery-test:${port}`;
   await run('tar', ['-cf', 'layer.tar', 'config.yml'], { cwd: folder });
