@@ -4,16 +4,22 @@
 import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { root } from '../launcher/bootstrap.mjs';
-import { isInTier, tagsFilter, titlePattern } from './tiers.mjs';
+import { isInTier, mayHaveTestsOf, tagsFilter, titlePattern } from './tiers.mjs';
 import { executeQuietly } from './tools.mjs';
 
 const reports = path.join(root, 'test-results');
 const PROGRESS_REPORTER = './scripts/test/progress-reporter.mjs';
 const MATCHES_NOTHING = '(?!)';
 
-/** Vitest learns the tags of a file only by loading it, which takes longer than the few quick integration tests do. */
-const mentionsQuick = (file) => /'quick'|@module-tag quick/.test(readFileSync(path.resolve(root, file), 'utf8'));
-const filesOf = (project) => globSync(`{bench,containers,e2e,scripts,src}/**/*.${project}.test.ts`, { cwd: root });
+const mayBeIn = (tier, project, file) => mayHaveTestsOf(tier, project, readFileSync(path.resolve(root, file), 'utf8'));
+
+/** The files that Vitest has to load for a tier; none means all. */
+function filesOf(tier, project) {
+  const pattern = project === 'unit' ? '*.test.{ts,tsx}' : `*.${project}.test.ts`;
+  const all = globSync(`{bench,containers,e2e,scripts,src}/**/${pattern}`, { cwd: root });
+  const chosen = all.filter((file) => mayBeIn(tier, project, file));
+  return chosen.length === all.length ? [] : chosen;
+}
 
 /**
  * `needs`: requirements of all tests of the stage. `missing`: requirements that this machine lacks. `changedSince`: a
@@ -22,8 +28,7 @@ const filesOf = (project) => globSync(`{bench,containers,e2e,scripts,src}/**/*.$
 export async function runVitest(stage) {
   const { name, vitest: project, tier = 'full', workers, env, needs = [], missing = [], changedSince } = stage;
   const [file, durations] = [newReport(`vitest-${name}`), newReport(`durations-${name}`)];
-  const only = tier === 'quick' && project !== 'unit' ? filesOf(project).filter(mentionsQuick) : [];
-  const args = ['run', ...only, '--project', project, `--outputFile.json=${file}`];
+  const args = ['run', ...filesOf(tier, project), '--project', project, `--outputFile.json=${file}`];
   for (const reporter of ['minimal', 'json', PROGRESS_REPORTER]) args.push(`--reporter=${reporter}`);
   if (workers) args.push('--maxWorkers', String(workers));
   if (changedSince) args.push('--changed', changedSince);
@@ -41,9 +46,14 @@ export async function runVitest(stage) {
     // Vitest reports the tests of the other tier as skipped.
     .filter(({ tags }) => isInTier(tier, project, tags));
   const brokenFiles = files.filter(({ message }) => message).map((broken) => path.relative(root, broken.name));
+  // One of the two tiers loads every file, and so finds a test that the other would overlook.
   const overlooked = files
-    .filter((one) => one.assertionResults.some(({ tags }) => tags.includes('quick')) && !mentionsQuick(one.name))
-    .map((one) => `${path.relative(root, one.name)} must spell out its tag 'quick'`);
+    .filter(({ name: testFile, assertionResults }) =>
+      assertionResults.some(
+        ({ tags }) => !mayBeIn(isInTier('quick', project, tags) ? 'quick' : 'rest', project, testFile),
+      ),
+    )
+    .map((one) => `${path.relative(root, one.name)} must spell out its tags`);
   return {
     code,
     durations: readReport(durations),

@@ -15,6 +15,16 @@ export function isInTier(tier, project, tags) {
 }
 
 /**
+ * Whether a test file's text suggests a test of the tier. Vitest learns the tags only by loading a file, which would
+ * take longer than the tests do where few files have any.
+ * @type {(tier: Tier, project: string, text: string) => boolean}
+ */
+export function mayHaveTestsOf(tier, project, text) {
+  if (project === 'unit') return tier !== 'rest' || /\btags: |@module-tag |\.cases\.ts'/.test(text);
+  return tier !== 'quick' || /'quick'|@module-tag quick/.test(text);
+}
+
+/**
  * Vitest's `--tags-filter` for the tests of a tier that have none of the `excluded` tags; empty if that is all tests.
  * @type {(tier: Tier, project: string, excluded?: string[]) => string}
  */

@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
-import { isInTier, tagsFilter, titlePattern } from './tiers.mjs';
+import { isInTier, mayHaveTestsOf, tagsFilter, titlePattern } from './tiers.mjs';
 
 const TIERS = ['quick', 'rest', 'full'] as const;
 
@@ -25,6 +25,15 @@ test.each<[string, string[], 'quick' | 'rest']>([
   if (project === 'unit') return;
   const title = ['web a.spec.ts a quick test', ...tags.map((tag) => `@${tag}`)].join(' ');
   expect(TIERS.filter((one) => new RegExp(titlePattern(one)).test(title))).toEqual(expected);
+});
+
+test('a tier loads only the files that can have its tests, and one of the two loads every file', () => {
+  const tiersOf = (project: string, text: string) => TIERS.filter((one) => mayHaveTestsOf(one, project, text));
+  expect(tiersOf('unit', "test('a', () => {})")).toEqual(['quick', 'full']);
+  expect(tiersOf('docker', "test('a', () => {})")).toEqual(['rest', 'full']);
+  for (const text of ["{ tags: ['slow'] }", '@module-tag redis', "import './scenario.cases.ts'"])
+    expect(tiersOf('unit', text)).toEqual(TIERS);
+  expect(tiersOf('docker', "{ tags: ['quick'] }")).toEqual(TIERS);
 });
 
 test('a missing requirement excludes its own tests only', () => {
