@@ -5,6 +5,11 @@
 
 /** Timeout for one awaited condition: `expect.poll`, a locator, a `waitFor`. */
 export const WAIT_TIMEOUT_MS = 120_000;
+/**
+ * Options of a poll that starts a program, such as `docker`, and waits for a state that lasts. At the default interval
+ * of 50 ms, it would keep a core busy.
+ */
+export const PROGRAM_POLL = { timeout: WAIT_TIMEOUT_MS, interval: 700 };
 /** Timeout for one test or hook. */
 export const TEST_TIMEOUT_MS = 600_000;
 /**

@@ -25,7 +25,7 @@ const PATTERNS: [RegExp, string][] = [
 export function timingComplaints({ name, text }: { name: string; text: string }): string[] {
   if (!TEST_FILE.test(name) || name === 'scripts/test/timing-rule.test.ts') return [];
   const lines = text.split('\n');
-  const hasWaitOptions = text.includes('timeout: WAIT_TIMEOUT_MS');
+  const hasWaitOptions = /timeout: WAIT_TIMEOUT_MS|PROGRAM_POLL/.test(text);
   return lines.flatMap((line, index) => {
     if (EXEMPTION.test(lines[index - 1] ?? '') || (hasWaitOptions && line.includes('vi.wait'))) return [];
     return PATTERNS.filter(([pattern]) => pattern.test(line)).map(([, message]) => `${name}:${index + 1}: ${message}`);

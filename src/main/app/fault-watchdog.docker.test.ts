@@ -1,6 +1,7 @@
 /** The watchdog of a restart that takes several calls to the engine. */
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { dockerTestEngine } from '../shared/engine/docker/docker-engine.testing.ts';
 import { docker, TappedProject } from '../compose/tap/tapped-project.testing.ts';
 import { createLeaseHolder } from '../shared/faults/pause-lease.ts';
@@ -26,5 +27,5 @@ test('a container that was stopped for a restart is started when the panel is ki
   expect(await state()).toBe('exited');
 
   panel.kill('SIGKILL');
-  await expect.poll(state).toBe('running');
+  await expect.poll(state, PROGRAM_POLL).toBe('running');
 });

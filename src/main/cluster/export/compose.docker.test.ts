@@ -14,7 +14,7 @@ import { freePort } from '#containers/shared/free-port.testing.ts';
 import { POSTGRES } from '#core/cluster/export/exported-cluster.ts';
 import { exportCluster } from './export-cluster.ts';
 import { buildPostgresImage, CITIES_QUERY } from './postgres-image.testing.ts';
-import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { PROGRAM_POLL, WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
 const run = promisify(execFile);
 const AWAIT = { timeout: WAIT_TIMEOUT_MS, interval: 200 };
@@ -95,7 +95,7 @@ test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, a
   const database = `orrery-test-${own.unique}-postgres-1`;
   await vi.waitFor(
     async () => expect((await run('docker', ['exec', database, ...CITIES_QUERY])).stdout).toBe('Paris\n'),
-    { ...AWAIT, interval: 1_000 },
+    PROGRAM_POLL,
   );
 
   await compose('down', '-v');

@@ -8,6 +8,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { RecordListResponse } from '#containers/cluster/protocol/records.ts';
 import { POSTGRES } from '#core/cluster/export/exported-cluster.ts';
 import { fakePorts, RunningCommand } from '../../app/command-line/command-line.testing.ts';
@@ -20,8 +21,6 @@ import { buildPostgresImage, CITIES_QUERY } from './postgres-image.testing.ts';
 /** With two machines, five datanodes are the fewest of which three share one. */
 const DATANODES = 5;
 const RECORDS = 200;
-/** Every poll starts kubectl. */
-const SLOWLY = { interval: 1_000 };
 let own: DockerTestEngine;
 let space: TestNamespace;
 let folder = '';
@@ -82,16 +81,16 @@ const readyCount = async (role: string): Promise<number> => (await pods(role)).f
 
 test('starts, and places no record on one machine alone', async () => {
   await space.kubectl('apply', '-f', await exportTo('first', 1));
-  await expect.poll(() => readyCount('datanode'), SLOWLY).toBe(DATANODES);
+  await expect.poll(() => readyCount('datanode'), PROGRAM_POLL).toBe(DATANODES);
   const body = path.join(folder, 'records.json');
   const records = Array.from({ length: RECORDS }, (_, at) => ({ key: `key-${at}`, value: at }));
   await writeFile(body, JSON.stringify({ records }));
   const writeAndList = () => space.kubectl('create', '--raw', viaApi('/records'), '-f', body).then(listRecords);
-  await expect.poll(writeAndList, SLOWLY).toHaveLength(RECORDS);
+  await expect.poll(writeAndList, PROGRAM_POLL).toHaveLength(RECORDS);
   const machines = new Map((await pods('datanode')).map(({ name, machine }) => [name, machine]));
   const onOneMachine = async () =>
     (await listRecords()).filter(({ replicas }) => new Set(replicas.map((node) => machines.get(node))).size < 2);
-  await expect.poll(onOneMachine, SLOWLY).toEqual([]);
+  await expect.poll(onOneMachine, PROGRAM_POLL).toEqual([]);
 });
 
 test("the master accepts its Service's name with the namespace, but not with a public suffix", async () => {
@@ -103,21 +102,23 @@ test("the master accepts its Service's name with the namespace, but not with a p
 });
 
 test('a weather lookup is stored in PostgreSQL', async () => {
-  await expect.poll(() => get('/weather?city=Paris'), SLOWLY).toContain('temperature_c');
-  await expect.poll(() => space.kubectl('exec', 'postgres-0', '--', ...CITIES_QUERY), SLOWLY).toBe('Paris');
+  await expect.poll(() => get('/weather?city=Paris'), PROGRAM_POLL).toContain('temperature_c');
+  await expect.poll(() => space.kubectl('exec', 'postgres-0', '--', ...CITIES_QUERY), PROGRAM_POLL).toBe('Paris');
 });
 
 test('a new pod joins after another export, even after one with a different secret', async () => {
   await space.kubectl('apply', '-f', await exportTo('first', 1));
   await expect(space.kubectl('apply', '-f', await exportTo('second', 2))).rejects.toThrow(/Secret.*immutable/);
-  await expect.poll(() => get('/health'), SLOWLY).toContain('"ready":2');
+  await expect.poll(() => get('/health'), PROGRAM_POLL).toContain('"ready":2');
 });
 
 test('stranded shards are reported, and return with their datanodes', async () => {
   await space.kubectl('scale', 'statefulset/datanode', '--replicas=1');
-  await expect.poll(() => space.kubectl('logs', 'headnode-0'), SLOWLY).toMatch(/shards are stranded.*datanode-[1-4]/);
-  await expect.poll(() => pods('datanode'), SLOWLY).toMatchObject([{ name: 'datanode-0', isReady: false }]);
+  await expect
+    .poll(() => space.kubectl('logs', 'headnode-0'), PROGRAM_POLL)
+    .toMatch(/shards are stranded.*datanode-[1-4]/);
+  await expect.poll(() => pods('datanode'), PROGRAM_POLL).toMatchObject([{ name: 'datanode-0', isReady: false }]);
   await space.kubectl('scale', 'statefulset/datanode', `--replicas=${DATANODES}`);
-  await expect.poll(() => readyCount('datanode'), SLOWLY).toBe(DATANODES);
-  await expect.poll(listRecords, SLOWLY).toHaveLength(RECORDS);
+  await expect.poll(() => readyCount('datanode'), PROGRAM_POLL).toBe(DATANODES);
+  await expect.poll(listRecords, PROGRAM_POLL).toHaveLength(RECORDS);
 });

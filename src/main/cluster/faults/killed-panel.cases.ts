@@ -1,5 +1,6 @@
 /** Faults after their panel was killed, on real nodes of either engine. */
 import { expect, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { FaultSpec } from '#core/shared/faults/fault.ts';
 import type { TestPanel } from '../../shared/faults/panel.testing.ts';
 
@@ -15,7 +16,7 @@ export function killedPanelCase(panel: TestPanel, faults: readonly FaultSpec[], 
     await Promise.all(faults.map((spec) => panel.use((client) => client.call('faults.inject', spec))));
     await panel.kill();
     expect((await panel.residue()).map((line) => line.split(' ')[0]).sort()).toEqual(marked);
-    await expect.poll(() => panel.residue()).toEqual([]);
+    await expect.poll(() => panel.residue(), PROGRAM_POLL).toEqual([]);
     // The next panel finds the faults expired, ends them and verifies the cleanup.
     await panel.serve();
     await expect.poll(() => panel.use((client) => client.call('faults.list', undefined))).toEqual([]);

@@ -1,5 +1,6 @@
 /** `orrery failover` on real Redis Sentinel clusters, checked with redis-cli. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { StoreProject } from './store-project.testing.ts';
 
@@ -103,8 +104,8 @@ describe('a primary with a password, the user’s data and no persistence', { ta
     const run = project.failover('--yes', '--faults', 'kill');
     await expect.poll(run.stderr).toContain('waiting for another member to replace a');
     run.child.kill('SIGKILL');
-    await expect.poll(() => redis('a', 'ROLE').catch(String)).toMatch(/^slave[^]*connected/);
+    await expect.poll(() => redis('a', 'ROLE').catch(String), PROGRAM_POLL).toMatch(/^slave[^]*connected/);
     expect([await redis('a', 'GET', 'order'), await redis('b', 'GET', 'order')]).toEqual(['42', '42']);
-    await expect.poll(() => project.leftovers()).toBe('');
+    await expect.poll(() => project.leftovers(), PROGRAM_POLL).toBe('');
   });
 });

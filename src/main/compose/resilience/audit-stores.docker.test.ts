@@ -11,7 +11,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { STATES } from '#protocol/row-state.ts';
-import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { PROGRAM_POLL, WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import { OUTSIDE } from '#core/shared/services/traffic.ts';
 import type { Place } from '#core/compose/resilience/recording/reading.ts';
@@ -73,7 +73,7 @@ beforeAll(async () => {
   panel = await createPanel({ home, host: 'web' });
   client = localClient(panel.handlers);
   await client.call('projects.open', { path: folder });
-  await vi.waitFor(() => psql('standby', 'postgres', 'SELECT 1'), { timeout: WAIT_TIMEOUT_MS });
+  await vi.waitFor(() => psql('standby', 'postgres', 'SELECT 1'), PROGRAM_POLL);
   await psql('primary', 'postgres', 'CREATE DATABASE shop', `CREATE TABLE elsewhere AS SELECT '${mark(8)}'::text`);
   await psql('primary', 'shop', SETUP);
   await exec('cache', 'redis-cli', '-a', 'hidden', 'rpush', 'jobs', mark(9));
@@ -271,6 +271,8 @@ test('a store is read at its new address, and closing removes the store clients'
   // The panel has one more client, which polls the replicas' roles.
   const running = (await storeClients()).split('\n').length;
   closed.abort();
-  await expect.poll(async () => (await storeClients()).split('\n').filter(Boolean).length).toBe(running - 3);
+  await expect
+    .poll(async () => (await storeClients()).split('\n').filter(Boolean).length, PROGRAM_POLL)
+    .toBe(running - 3);
   await expect(stores.read('all')).rejects.toThrow('aborted');
 });

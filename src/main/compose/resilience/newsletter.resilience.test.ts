@@ -1,5 +1,6 @@
 /** A write whose job calls a container outside the project. That container's log is the ground truth. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { OutsidePolicy, OutsideQuestion } from '#contract/outside-schema.ts';
 import type { ResilienceState } from '#contract/resilience-schema.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
@@ -126,7 +127,7 @@ test('the block holds through a restart, and ends with the run', SLOW, async () 
   await until(({ progress }) => progress?.step === 'watching');
   await docker('restart', worker);
   const failures = await logged('worker-1', 'failed');
-  await expect.poll(() => logged('worker-1', 'failed')).toBeGreaterThan(failures + 5);
+  await expect.poll(() => logged('worker-1', 'failed'), PROGRAM_POLL).toBeGreaterThan(failures + 5);
   expect(await logged('provider', 'mail')).toBe(mails);
   await project.client.call('resilience.stop', undefined);
   expect(await logged('provider', 'mail')).toBe(mails);

@@ -4,6 +4,7 @@
  */
 import path from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { createPanel } from '../../app/panel/panel.ts';
 import { localClient } from '../../shared/command-line/panel-client.ts';
 import { POSTGRES_WITH_STANDBY, StoreProject } from '../failover/store-project.testing.ts';
@@ -23,7 +24,7 @@ test('the stores of a project are restored with their replicas, also after a res
   await project.start({ ...POSTGRES_WITH_STANDBY, cache: redis(), locked: redis('--user', 'default', 'off') });
   const sql = (service: string, text: string) =>
     project.exec(service, 'psql', 'postgres://shop:s3cret@127.0.0.1:5544/postgres', '-Atc', text);
-  await expect.poll(() => sql('primary', 'SELECT state FROM pg_stat_replication')).toBe('streaming');
+  await expect.poll(() => sql('primary', 'SELECT state FROM pg_stat_replication'), PROGRAM_POLL).toBe('streaming');
   await sql('primary', 'CREATE TABLE orders (id serial PRIMARY KEY)');
   await project.exec('cache', 'redis-cli', 'SET', 'votes', '1');
 

@@ -3,7 +3,7 @@
  */
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { STATES } from '#protocol/row-state.ts';
-import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { mark, readOrThrow, serialsByName, tryReading, valuesByName } from './reader.testing.ts';
 
@@ -39,7 +39,7 @@ beforeAll(async () => {
   ];
   container = await docker('run', '--detach', '--publish', '127.0.0.1::3306', 'debian-real-apps:test', ...server);
   store.port = Number((await docker('port', container, '3306')).split(':').at(-1));
-  await vi.waitFor(() => sql('SELECT 1'), { timeout: WAIT_TIMEOUT_MS });
+  await vi.waitFor(() => sql('SELECT 1'), PROGRAM_POLL);
   await sql(SETUP);
 });
 afterAll(() => docker('rm', '--force', '--volumes', container));

@@ -6,7 +6,7 @@ import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { freePort } from '#containers/shared/free-port.testing.ts';
 import type { Login } from '#protocol/store-client.ts';
-import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import { docker } from '../tap/tapped-project.testing.ts';
 import { readOrThrow } from './reader.testing.ts';
 import { startServer, type TestServer } from './test-server.testing.ts';
@@ -33,9 +33,7 @@ const SERVERS: Record<string, () => Promise<TestServer>> = {
       ...server.split(' '),
     );
     const sql = (text: string) =>
-      vi.waitFor(() => docker('exec', container, 'mariadb', '-S', '/tmp/socket', '-e', text), {
-        timeout: WAIT_TIMEOUT_MS,
-      });
+      vi.waitFor(() => docker('exec', container, 'mariadb', '-S', '/tmp/socket', '-e', text), PROGRAM_POLL);
     await sql(`CREATE USER root@'%'; GRANT ALL ON *.* TO root@'%' WITH GRANT OPTION`);
     return {
       port,

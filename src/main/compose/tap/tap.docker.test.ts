@@ -9,7 +9,7 @@ import {
   type DockerTestEngine,
 } from '../../shared/engine/docker/docker-engine.testing.ts';
 import { freePort } from '#containers/shared/free-port.testing.ts';
-import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
+import { PROGRAM_POLL, WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 import type { TapHost } from '../../shared/engine/tap-host.ts';
 import type { Job } from './dying-panel.testing.ts';
 import { checkFaultSupport } from './fault-support.ts';
@@ -225,7 +225,7 @@ test('a fault ends when the tap is killed', async () => {
     if ((faults[0]?.dropped ?? 0) > 2) break;
   }
   await docker('kill', '--signal', 'KILL', await taps());
-  await vi.waitFor(async () => expect(await taps()).toBe(''), WAIT);
+  await vi.waitFor(async () => expect(await taps()).toBe(''), PROGRAM_POLL);
   expect((await carol.next(20)).flatMap(({ failure }) => failure ?? [])).toEqual([]);
   await expect(tap.apply(fault({}))).rejects.toMatchObject({ code: 'tap-refused' });
   await expect(tap.heal('f')).rejects.toMatchObject({ code: 'tap-refused' });
@@ -244,7 +244,7 @@ test('when the panel is killed, its taps end with it', async () => {
   for await (const line of createInterface({ input: panel.stdout })) if (line === 'disturbed') break;
   expect(await taps()).not.toBe('');
   panel.kill('SIGKILL');
-  await vi.waitFor(async () => expect(await taps()).toBe(''), WAIT);
+  await vi.waitFor(async () => expect(await taps()).toBe(''), PROGRAM_POLL);
   await vi.waitFor(async () => expect((await carol.next(5)).every(({ failure }) => failure === null)).toBe(true), WAIT);
 });
 

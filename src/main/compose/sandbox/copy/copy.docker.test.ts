@@ -5,6 +5,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { PROGRAM_POLL } from '#scripts/test/timeouts.ts';
 import type { Client } from '#contract/contract.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import { copyLabels, DockerCopies } from '../../../shared/engine/docker/docker-engine-copies.ts';
@@ -45,8 +46,8 @@ describe('a running project', () => {
   let before: { data: string; containers: string[] } | undefined;
   const original = async () => ({ data: await project.send('GET', '/?exact'), containers: await project.containers() });
   async function expectUntouched(): Promise<void> {
-    await expect.poll(() => project.leftovers()).toBe('');
-    await expect.poll(original).toEqual(before);
+    await expect.poll(() => project.leftovers(), PROGRAM_POLL).toBe('');
+    await expect.poll(original, PROGRAM_POLL).toEqual(before);
   }
 
   beforeEach(async () => {
@@ -181,15 +182,17 @@ describe('a running project', () => {
   test('if the watchdog is gone too, the next Orrery brings it back', async () => {
     await killAt('written', 'without-watchdog');
     await expect
-      .poll(() =>
-        docker(
-          'ps',
-          '--quiet',
-          '--filter',
-          'label=dev.orrery.copy.keeper',
-          '--filter',
-          `label=dev.orrery.copy.original=${name}`,
-        ),
+      .poll(
+        () =>
+          docker(
+            'ps',
+            '--quiet',
+            '--filter',
+            'label=dev.orrery.copy.keeper',
+            '--filter',
+            `label=dev.orrery.copy.original=${name}`,
+          ),
+        PROGRAM_POLL,
       )
       .toBe('');
     await (await openPanel()).call('projects.list', undefined);
