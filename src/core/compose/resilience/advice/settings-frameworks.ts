@@ -32,11 +32,16 @@ const POOLS: Framework[] = [
     marker: /^node_modules\/knex$/,
     replacesPool: true,
     settings: [
-      queryTimeout('mysql', 'query.timeout({5000 ms})', 'https://knexjs.org/guide/query-builder.html#timeout', [
-        'on each query; the mysql2 driver has no setting for all of them',
-        'sur chaque requête ; le pilote mysql2 n’a pas de réglage pour toutes',
-        'en cada consulta; el controlador mysql2 no tiene un ajuste para todas',
-      ]),
+      queryTimeout(
+        'mysql',
+        "afterCreate: (c, done) => { c.stream.setTimeout({5000 ms}, () => c.stream.destroy(new Error('timeout'))); done(); }",
+        'https://knexjs.org/guide/#aftercreate',
+        [
+          'in pool, for mysql2; a query’s timeout() does not cover BEGIN and COMMIT',
+          'dans pool, pour mysql2 ; le timeout() d’une requête ne couvre ni BEGIN ni COMMIT',
+          'en pool, para mysql2; el timeout() de una consulta no cubre BEGIN ni COMMIT',
+        ],
+      ),
       timeout(
         SQL,
         'acquireConnectionTimeout: {5000 ms to connect}',

@@ -258,9 +258,11 @@ test('beside RabbitMQ, Celery gets no settings of a Redis broker', () => {
   );
 });
 
-test('Knex on MySQL needs a timeout on its queries, and not only on its pool', () => {
+test('Knex on MySQL needs a timeout on its sockets, and not only on its pool', () => {
   const seen = { processes: ['node'], libraries: ['node_modules/mysql2', 'node_modules/knex'] };
-  expect(advise('mysql', seen, 'timeout')).toEqual(containing('query.timeout(5000)', 'acquireConnectionTimeout'));
+  expect(advise('mysql', seen, 'timeout')).toEqual(
+    containing('c.stream.setTimeout(5000, ', 'acquireConnectionTimeout'),
+  );
 });
 
 test('a library with its own pool gets no setting of the driver’s', () => {

@@ -174,17 +174,22 @@ test.each<Row>([
   ['resets its request sooner', hung(killed(25_999)), 'holds: 1 witnesses; said.gives-up(26 s)'],
   [
     'is the kill of a worker that still sends an error page',
-    hung([timedOut(0, 10_000), workerGone(10_500)]),
-    'violated: weak.no-timeout.worker(SELECT items, 10 s); connection at [5]; said.waits(10 s); topic timeout',
+    hung([timedOut(0, 30_000), workerGone(30_500)]),
+    'violated: weak.no-timeout.worker(SELECT items, 30 s); connection at [5]; said.waits(30 s); topic timeout',
   ],
   [
     'expires while workers end at other times, or in other services',
-    hung([timedOut(0, 10_000), workerGone(9_000), workerGone(10_500, { service: 'db' }), workerGone(14_000)]),
-    'holds: 1 witnesses; said.gives-up(10 s)',
+    hung([timedOut(0, 30_000), workerGone(29_000), workerGone(30_500, { service: 'db' }), workerGone(34_000)]),
+    'holds: 1 witnesses; said.gives-up(30 s)',
   ],
   [
     'ends most calls, and one with its worker by chance',
-    hung([timedOut(0, 10_000), timedOut(5_000, 10_000), workerGone(10_500)]),
+    hung([timedOut(0, 30_000), timedOut(3_000, 30_000), workerGone(30_500)]),
+    'holds: 1 witnesses; said.gives-up(30 s)',
+  ],
+  [
+    'is a worker limit that was lowered',
+    hung([timedOut(0, 10_000), workerGone(10_500)]),
     'holds: 1 witnesses; said.gives-up(10 s)',
   ],
   ['is 30 s, and ends in a response', hung(timedOut(0, 30_000)), 'holds: 1 witnesses; said.gives-up(30 s)'],

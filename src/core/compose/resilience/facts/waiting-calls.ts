@@ -30,9 +30,7 @@ export type OpenCall = { call: Call; state: 'blocking' | 'stuck' | 'abandoned' |
 /** A timeout is too long if the call outlasts all of the caller's own clients by this much. */
 export const OUTLAST_MS = 5_000;
 /** Servers such as gunicorn kill a worker after 30 s. Their timer can start a few seconds before the call. */
-const WORKER_KILL_MS = 26_000;
-/** No server's limit is shorter. A worker that ends sooner has merely served its last request. */
-const WORKER_LIMIT_MIN_MS = 4_000;
+export const WORKER_KILL_MS = 26_000;
 /** A worker closes its calls up to this long before its process has ended. */
 const WORKER_EXIT_MS = 2_000;
 
@@ -79,9 +77,9 @@ const latestEndBy = ({ requests, during }: CheckFacts, outcome: Call['outcome'])
     during.endMs,
   );
 
-/** Whether one of the caller's forked workers ended with the call. */
+/** Whether one of the caller's forked workers ended with the call. A limit that was set lower counts as a timeout. */
 export const endedWithWorker = ({ timeline, edge }: CheckFacts, call: Call): boolean =>
-  elapsedMs(call) >= WORKER_LIMIT_MIN_MS &&
+  elapsedMs(call) >= WORKER_KILL_MS &&
   timeline.workerLists.some(
     ({ service, ended, sinceMs, atMs }) =>
       service === edge.from && ended > 0 && (call.endMs ?? 0) >= sinceMs - WORKER_EXIT_MS && (call.endMs ?? 0) <= atMs,
