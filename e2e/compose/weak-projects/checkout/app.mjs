@@ -1,6 +1,7 @@
 // A shop with the habits of real applications. DEFECT chooses variants; see README.md.
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
+import { Redis } from 'ioredis';
 import pg from 'pg';
 
 const is = (...names) => process.env.DEFECT.split(',').some((name) => names.includes(name));
@@ -79,6 +80,15 @@ async function checkOut(id) {
   return [rowCount === 1 ? 201 : 409, {}];
 }
 
+const queue = new Redis({ host: 'queue', lazyConnect: true, enableOfflineQueue: false }).on('error', () => {});
+if (process.env.PROFILES.includes('jobs')) await queue.connect();
+
+async function ship({ note }) {
+  await queue.rpush('labels', note);
+  await insert('reminders', note);
+  return [201, {}];
+}
+
 let minute = { startedMs: 0, used: 0 };
 function secondsToWait() {
   if (Date.now() - minute.startedMs > 60_000) minute = { startedMs: Date.now(), used: 0 };
@@ -95,6 +105,7 @@ async function route(method, path, body) {
       () => [200, { data: null, errors: [{ message: 'not saved' }] }],
     );
   if (path === '/members') return join(body);
+  if (path === '/parcels') return ship(body);
   if (path === '/sales') return sell(body);
   if (path === '/carts')
     return [201, (await sql('insert into carts (note) values ($1) returning id', body.note)).rows[0]];
