@@ -45,3 +45,12 @@ services:
   reader:
     <<: *service
     command: ['reader.py']
+  loans: &loans
+    <<: *service
+    profiles: [loans]
+    command: ['-m', 'gunicorn', '--bind=:8000', '--workers=2', '--preload', 'loans:app']
+    ports: ['127.0.0.1::8000']
+  returns:
+    <<: *loans
+    command: ['-m', 'gunicorn', '--bind=:8000', '--workers=2', '--preload', '--timeout=90', 'loans:app']
+    environment: { TIMEOUT: 28 }

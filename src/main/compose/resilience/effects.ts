@@ -33,6 +33,8 @@ export class Effects {
   readonly #context: Context;
   readonly #specs = new Set<string>();
   readonly #faultsByTrial = new Map<number, string[]>();
+  /** By service, the process ids of its workers at the last listing. */
+  readonly #workers = new Map<string, { ids: string[]; atMs: number }>();
 
   constructor(context: Context) {
     this.#context = context;
@@ -87,6 +89,8 @@ export class Effects {
         });
       case 'keep-one-replica':
         return this.#keepOneReplica(action);
+      case 'list-workers':
+        return this.#listWorkers(action.service);
       case 'identify':
         return record({
           type: 'callers',
@@ -139,6 +143,20 @@ export class Effects {
       return replicas.filter((node) => node !== (kept ?? replicas[0]));
     });
     await this.#restart({ kind: 'restart', nodes, downForMs: forMs, probesHealth: true });
+  }
+
+  async #listWorkers(service: string): Promise<void> {
+    const { client, recorder, record } = this.#context;
+    const [before, startMs] = [this.#workers.get(service), Date.now()];
+    const lists = recorder.nodesOf(service).map(async (node) => {
+      const ids = await client.call('projects.workers', { node });
+      return ids.map((id) => `${node} ${id}`);
+    });
+    const ids = (await Promise.all(lists)).flat();
+    this.#workers.set(service, { ids, atMs: startMs });
+    const ended = before?.ids.filter((id) => !ids.includes(id)).length ?? 0;
+    if (ids.length + ended > 0)
+      record({ type: 'workers', atMs: Date.now(), service, sinceMs: before?.atMs ?? startMs, ended });
   }
 
   async #checkHealth(trial: number): Promise<void> {
