@@ -2,7 +2,8 @@
 import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
-import { isFixed, sql, transaction } from './database.mjs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isFixed, onReplica, sql, transaction } from './database.mjs';
 
 const retryOnce = (work) => work().catch(work);
 const atomically = (work) => (isFixed ? transaction(work) : work(sql));
@@ -113,6 +114,14 @@ const routes = {
   'POST /purses/down': move(2, 1),
   // Correct in both: the last writer wins.
   'PUT /note': async (body) => (await sql('update notes set text = $1', body.text), [200]),
+  async 'POST /comments'(body) {
+    const { id } = await first(sql('insert into comments (text) values ($1) returning id', body.text));
+    const find = (run) => first(run('select * from comments where id = $1', id));
+    // Hides the usual lag, also on a busy machine.
+    for (let tries = 0; tries < 10 && !(await find(onReplica)); tries += 1) await delay(40);
+    return [201, { text: ((await find(onReplica)) ?? (isFixed ? await find(sql) : undefined)).text }];
+  },
+  'POST /alarms': async () => created(await first(sql('insert into alarms default values returning id'))),
   'POST /invoices': () =>
     transaction(async (run) => {
       const invoice = await first(run('insert into invoices default values returning id'));

@@ -10,15 +10,20 @@ services:
     <<: *node
     entrypoint: ['/usr/local/bin/node', '/market/api.mjs']
     ports: ['127.0.0.1::8000']
-    depends_on: { db: { condition: service_healthy } }
+    depends_on: { replica: { condition: service_healthy } }
   worker:
     <<: *node
     entrypoint: ['/usr/local/bin/node', '/market/worker.mjs']
     depends_on: { db: { condition: service_healthy } }
+  alarms:
+    <<: *node
+    entrypoint: ['/usr/local/bin/node', '/market/alarms.mjs']
+    deploy: { replicas: 2 }
+    depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
     entrypoint: ['/usr/local/bin/node', '-e', 'http.createServer((_, response) => response.end()).listen(8000)']
-  db:
+  db: &db
     image: ${ORRERY_IMAGE:-node:24-slim}
     entrypoint: ['/bin/sh', '/market/db.sh']
     user: '65534'
@@ -31,3 +36,7 @@ services:
       - '/usr/share:/usr/share:ro'
       - '/etc/passwd:/etc/passwd:ro'
     healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 1s, retries: 240 }
+  replica:
+    <<: *db
+    environment: { POSTGRES_USER: market, POSTGRES_PASSWORD: test, PRIMARY: db }
+    depends_on: { db: { condition: service_healthy } }

@@ -1,11 +1,14 @@
 import pg from 'pg';
 
-const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
-pool.on('error', () => undefined);
-pool.on('connect', (client) => client.on('error', () => undefined));
+const open = (host) =>
+  new pg.Pool({ connectionString: process.env.DATABASE_URL.replace('@db', `@${host}`) })
+    .on('error', () => undefined)
+    .on('connect', (client) => client.on('error', () => undefined));
+const [pool, replica] = [open('db'), open('replica')];
 
 export const isFixed = Boolean(process.env.FIXED);
 export const sql = (query, ...values) => pool.query(query, values);
+export const onReplica = (query, ...values) => replica.query(query, values);
 
 export async function transaction(work) {
   const client = await pool.connect();

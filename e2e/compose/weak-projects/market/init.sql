@@ -15,3 +15,6 @@ create table entries (id serial primary key, list_id int, text text);
 create table notes (id int primary key, text text); insert into notes values (1, 'empty');
 create table invoices (id serial primary key, is_sent boolean default false);
 create table jobs (id serial primary key, invoice_id int);
+create table comments (id serial primary key, text text);
+create table alarms (id serial primary key, is_due boolean default true);
+create table rings (id serial primary key, alarm_id int);

@@ -26,4 +26,6 @@ await send('POST', '/settings', { name: 'colour', text: 'dark blue' });
 await send('POST', '/purses/up');
 await send('POST', '/purses/down');
 await send('PUT', '/note', { text: 'Closed on Sunday' });
+await send('POST', '/comments', { text: 'Nice lamp' });
+await send('POST', '/alarms');
 await send('POST', '/invoices');

@@ -30,6 +30,8 @@ test(
       'POST /lists/*/entries pair',
       'DELETE /lists/* pair',
       'POST /settings pair',
+      'POST /comments twice',
+      'POST /alarms twice',
       'POST /invoices cut',
       'POST /invoices twice',
       'POST /invoices kill',
@@ -41,6 +43,15 @@ test(
         when: 'api → db loses the response to COMMIT, after UPDATE wallets',
         rows: expect.arrayContaining([{ subject: 'db: wallets.balance', expected: '−7', seen: '−14' }]),
       }),
+    );
+    expect(report.findings).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ kind: 'race', when: expect.stringMatching(/^replication is delayed/) }),
+        expect.objectContaining({
+          kind: 'repeated-write',
+          rows: [{ subject: 'db: rings', expected: '1 new row', seen: '2 new rows' }],
+        }),
+      ]),
     );
     expect((await market.run('--replay', recording)).writes).toEqual(report.writes);
 
