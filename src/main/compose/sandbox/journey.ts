@@ -19,6 +19,8 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  /** The tables to which rows were added between the previous step and this one. */
+  appendedBefore?: string[];
 };
 
 type NamedStep = Step & { response: HttpResponse | null };
@@ -30,6 +32,9 @@ const QUIET_MS = 60;
 const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
 /** Bounds the memory. */
 const READS_MAX = 200;
+
+const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
+const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
 
 export class Journey {
   readonly steps: Step[] = [];
@@ -97,7 +102,8 @@ export class Journey {
   }
 
   async #stateNow(name: string): Promise<Step> {
-    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [] };
+    const appendedBefore = appendedIn(await this.#stores.changes());
+    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [], appendedBefore };
   }
 
   async #finish(step: Step, response: Promise<unknown>): Promise<void> {
@@ -108,8 +114,7 @@ export class Journey {
     const changes = (await this.#stores.changes()).filter(
       ({ before, after }) => (after ?? before)?.['expires'] !== true,
     );
-    const placesIn = (some: RowChange[]): string[] => [...new Set(some.map(placeOf))].toSorted();
-    [step.changed, step.appended] = [placesIn(changes), placesIn(changes.filter(({ before }) => before === null))];
+    [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     this.#state = await this.#stores.save();
     this.#onChange();
   }

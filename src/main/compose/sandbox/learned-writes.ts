@@ -19,7 +19,7 @@ const WRITES_MAX = 500;
 /** How many earlier writes are searched for the source of an id. */
 const SUPPLIERS_MAX = 30;
 
-export type LearnedWrite = Pick<Step, 'state' | 'appended'> & {
+export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
@@ -108,7 +108,7 @@ export function writesOf(
   };
   return all
     .filter(({ shown }) => shown !== null)
-    .map(({ step: { captured, state, appended }, shown }, index): LearnedWrite => {
+    .map(({ step: { captured, state, appended, appendedBefore = [] }, shown }, index): LearnedWrite => {
       const position = history.findIndex((one) => one.captured === captured);
       const noted = addressIn(captured) === null ? undefined : history[position];
       const reason = noted ? reasonOf(noted, index) : 'unread';
@@ -118,6 +118,7 @@ export function writesOf(
         label: shown ?? '',
         state,
         appended,
+        appendedBefore,
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
         template,
         freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),

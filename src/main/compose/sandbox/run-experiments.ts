@@ -101,6 +101,8 @@ async function settingOf(
     stores: stores.stores.map(({ name }) => name),
     keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
     ignored: [...ignoredDestinations],
+    // After the first write, such rows may be those of its jobs.
+    logs: writes[0]?.appendedBefore ?? [],
     background: [...recurring.values()].filter(isWrite).map(({ from, to, port, name }) => ({ from, to, port, name })),
     writes: writes.map(({ label, appended, hasIdentity }) => ({
       request: label,

@@ -133,13 +133,14 @@ export class Experiments {
     const { kind: wrong, differences } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
     const kind = experiment.action?.type === 'delay' || experiment.action?.type === 'lag' ? 'race' : wrong;
-    const appenders = (place: string): number =>
-      this.setting.writes.filter(({ appended }) => appended.includes(place)).length;
+    const { writes, logs = [] } = this.setting;
+    const isShared = (place: string): boolean =>
+      logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
     const normal = this.normalOf(experiment.write);
     const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      one.op === 'insert' && compared.size > 1 && appenders(nameOf(one)) >= SHARED_BY_MIN ? 'shared' : 'own',
+      one.op === 'insert' && compared.size > 1 && isShared(nameOf(one)) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const point = experiment.action && pointKey(experiment.action.point);

@@ -77,3 +77,19 @@ test('a call that a request has retried is cut at each attempt', () => {
   expect(after({ rows, calls: [{ ...insert, isUnserved: true }, insert] })).toBe('cut-always');
   expect(after({ rows: [], calls: [{ ...insert, isUnserved: true }], statuses: [500] })).toBe(undefined);
 });
+
+test('a request that keeps half of its rows after a cut, and after losing a race, is one finding', () => {
+  const [team, user] = [(id: number) => inserted('teams', { id }), inserted('users', { id: 9 })];
+  const normal = { rows: [team(1), user], calls: [call('INSERT teams'), call('INSERT users')] };
+  const notes = new Notes(WRITES).learn(0, normal);
+  notes.run({ write: 0, sent: [0, 0] }, { ...normal, statuses: [200, 409] });
+  for (const _ of [1, 2]) {
+    notes.run(cut(call('INSERT users')), { rows: [team(1)], statuses: [500] });
+    const race = { write: 0, sent: [0, 0], action: at('hold', call('INSERT teams')) };
+    notes.run(race, { rows: [team(1), team(2), user], statuses: [500, 200] });
+  }
+  notes.run({ write: 0, sent: [0] }, normal);
+  expect(findingsOf(replay(notes.events)).map(({ kind, writes }) => [kind, writes?.faults])).toEqual([
+    ['partial-write', ['cut', 'twice']],
+  ]);
+});

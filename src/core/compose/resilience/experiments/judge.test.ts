@@ -275,3 +275,12 @@ describe('two carts with a coupon that an earlier step allows once', () => {
   test('may both be paid if the second loses it', () => expect(kindOf(100, true)).toBe(null));
   test('may both use it if nothing limits it', () => expect(kindOf(80, false)).toBe(null));
 });
+
+test.each([
+  [['db: requests'], true],
+  [[], undefined],
+])('a table is a shared log if reads append to it: %j', (logs, isShared) => {
+  const notes = new Notes(WRITES, { logs }).learn(0, { rows: [item(1, 1), inserted('requests', { id: 2 })] });
+  const [cause] = notes.experiments.causesOf(notes.run(CUT, { rows: [item(1, 1)] }));
+  expect([cause?.places, cause?.isShared]).toEqual([['db: requests'], isShared]);
+});

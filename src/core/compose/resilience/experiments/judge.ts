@@ -69,7 +69,7 @@ const isIn = (scope: ReadonlySet<string>, difference: Difference): boolean =>
   difference.op === 'call' ||
   scope.has(difference.op === 'update' ? columnOf(difference, difference.column) : placeOf(difference));
 
-const isSurplus = (difference: Difference): boolean =>
+export const isSurplus = (difference: Difference): boolean =>
   difference.column === undefined
     ? difference.type === 'extra'
     : (difference.seen?.by ?? 0) / (difference.expected?.by ?? Infinity) > 1;

@@ -6,6 +6,7 @@ import type { Experiment, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
+import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { isSameSighting, type Cause, type WriteCell, type WriteRow, type WriteWeakness } from './write-row.ts';
 
@@ -149,6 +150,15 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     kept: listOf(changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
     time: formatRoundedMs(waitedMs),
   });
+  const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);
+  const keepsHalf = action?.type === 'hold' && failed.length === 1 && all.every(isSurplus);
+  const [loser] = keepsHalf ? requestsOf(experiments, { ...experiment, sent: failed }) : [];
+  const remedy =
+    variant === 'limit'
+      ? variant
+      : loser
+        ? 'transaction'
+        : remedyOf(normal, experiment, { ...cause, requests, differences });
   const first = normal.calls.find(isWrite);
   const { from, to, port } = action?.point ?? first ?? serviceSubject('');
   const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
@@ -161,11 +171,10 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   return {
     ...cause,
     requests,
+    ...(loser && { loser }),
     said,
     when: whenOf(experiment),
-    remedy: message(
-      `resilience.write.fix.${variant === 'limit' ? variant : remedyOf(normal, experiment, { ...cause, requests, differences })}`,
-    ),
+    remedy: message(`resilience.write.fix.${remedy}`),
     edge: { from, to, port },
     differences: differences.slice(0, DIFFERENCES_MAX),
     runMs,

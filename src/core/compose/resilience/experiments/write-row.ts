@@ -20,6 +20,8 @@ export type Cause = {
 export type WriteWeakness = Cause & {
   /** The write, and for `pair` the one that ran meanwhile. */
   requests: string[];
+  /** The request that lost a race, failed, and kept some of its changes all the same. */
+  loser?: string;
   said: ResilienceMessage;
   when: ResilienceMessage;
   remedy: ResilienceMessage;

@@ -102,6 +102,8 @@ export const sandboxFields = {
   keyStores: z.array(text),
   /** The patterns of the tables to leave out. */
   ignored: z.array(text),
+  /** The tables to which reads add rows. */
+  logs: z.array(text).exactOptional(),
   /** The write calls that are made without any request. */
   background: z.array(z.object(callName)),
   writes: z.array(

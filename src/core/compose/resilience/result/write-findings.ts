@@ -10,8 +10,8 @@ type Sighting = WriteWeakness & { fault: WriteFault };
 const REQUESTS_NAMED_MAX = 6;
 
 /** A wrong acknowledged write comes before half a failed one, and a row in a shared log comes last. */
-const rankOf = ({ kind, isShared }: WriteWeakness): number =>
-  2 * Number(isShared === true) + Number(kind === 'partial-write');
+const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
+  3 * Number(isShared === true) + (loser ? 2 : Number(kind === 'partial-write'));
 
 /** A write that waits at one call loses to several others, and one lock keeps them all out. */
 const isSameWindow = (a: Sighting, b: Sighting): boolean =>
@@ -27,7 +27,9 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   for (const sighting of sightings) {
     const isAlike = (other: Sighting): boolean =>
       isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted())) ||
-      isSameWindow(sighting, other);
+      isSameWindow(sighting, other) ||
+      // The race is only another way for that request to fail halfway.
+      (other.kind === 'partial-write' && other.requests[0] === sighting.loser);
     const cause = causes.find((group) => group.some(isAlike));
     if (cause === undefined) causes.push([sighting]);
     else cause.push(sighting);
