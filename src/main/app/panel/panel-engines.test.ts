@@ -20,6 +20,14 @@ test('`auto` does not choose Kubernetes, even after a cluster has run there', as
   expect([...bench.choices]).toEqual([{ context: 'course' }, 'auto']);
 });
 
+test('a start that fails before it has an engine leaves no progress', async () => {
+  const panel = await bench.open();
+  bench.fake.engine.info = () => Promise.reject(new Error('no login'));
+  await expect(start(panel)).rejects.toThrow('no login');
+  const progress = panel.handlers['cluster.progress'](undefined, new AbortController().signal);
+  expect((await progress[Symbol.asyncIterator]().next()).value).toBeNull();
+});
+
 test('a kept cluster starts on the engine that has its data, and on no other', async () => {
   const panel = await bench.open();
   await start(panel, { name: 'lab' });

@@ -132,6 +132,7 @@ export class Clusters {
       throw error;
     } finally {
       this.#starting = null;
+      this.progress.set(null);
       this.#reportNodeProgress();
     }
   }
@@ -228,8 +229,6 @@ export class Clusters {
       // which deletes its volumes too.
       await this.#removeResources(keptFile === undefined ? { ...file, name: null } : file, engine).catch(() => null);
       throw error;
-    } finally {
-      this.progress.set(null);
     }
   }
 
