@@ -3,11 +3,6 @@ import type { Text } from '../texts.ts';
 
 export const kubernetesFindings = {
   'finding.kubernetes.permitted': ['sufficient', 'suffisantes', 'suficientes'],
-  'finding.kubernetes.left-to-trial': [
-    'your role cannot read it; the test run checks it',
-    'votre rôle ne peut pas le lire ; l’essai le vérifie',
-    'su rol no puede leerlo; la prueba lo comprueba',
-  ],
   'finding.fix.no-kubeconfig': [
     'Start a cluster, for example with minikube start, or set KUBECONFIG.',
     'Démarrez un cluster, par exemple avec minikube start, ou définissez KUBECONFIG.',

@@ -14,8 +14,12 @@ import { LineSplitter, parseJsonLine } from '../../shared/engine/line-splitter.t
 import { selectContext, type SelectedContext } from './kubeconfig.ts';
 
 const REQUEST_LIMIT_MS = 30_000;
+/** An idle connection is closed before a load balancer would drop it. */
+const IDLE_MS = 10_000;
 /** A login program may wait for the user to sign in with a browser. */
 const LOGIN_LIMIT_MS = 60_000;
+/** While logins or requests fail, a login program runs at most this often. */
+const RELOAD_MS = 3_000;
 /** The protocol of exec and port forwards: the first byte of a message names its channel. */
 const CHANNEL_PROTOCOL = 'v4.channel.k8s.io';
 
@@ -45,6 +49,9 @@ export class ApiClient {
   #selected: SelectedContext;
   /** Set after a failure. A new login or a restarted minikube rewrites the kubeconfig. */
   #isStale = false;
+  #reloadedAtMs = -Infinity;
+  /** Why there are no credentials, until the next reload. */
+  #loginError: unknown = null;
   /** Shared by concurrent requests, so that a login program runs once. */
   #login: Promise<RequestOptions> | null = null;
 
@@ -154,16 +161,24 @@ export class ApiClient {
   }
 
   async #logIn(): Promise<RequestOptions> {
-    if (this.#isStale) this.#selected = this.#reselect();
-    this.#isStale = false;
-    const options: RequestOptions = {};
+    if (this.#isStale && performance.now() - this.#reloadedAtMs >= RELOAD_MS) {
+      this.#selected = this.#reselect();
+      this.#reloadedAtMs = performance.now();
+      this.#isStale = false;
+      this.#loginError = null;
+    }
+    if (this.#loginError !== null) throw this.#loginError;
+    const options: RequestOptions = { timeout: IDLE_MS };
     const timeout = Promise.withResolvers<never>();
     const timer = setTimeout(() => timeout.reject(new Error('its login program did not finish')), LOGIN_LIMIT_MS);
     try {
       await Promise.race([this.#selected.config.applyToHTTPSOptions(options), timeout.promise]);
+      // The library's agent would open a connection for each request.
+      Object.assign(options.agent ?? {}, { keepAlive: true });
       return options;
     } catch (error) {
-      throw this.#loginFailed(messageOf(error));
+      this.#loginError = this.#loginFailed(messageOf(error));
+      throw this.#loginError;
     } finally {
       clearTimeout(timer);
     }

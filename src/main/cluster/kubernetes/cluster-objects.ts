@@ -1,16 +1,18 @@
 /** Creates, counts and deletes a cluster's objects, always by Orrery's labels. */
 import type { KubernetesObject } from '@kubernetes/client-node';
 import { OrreryError } from '#protocol/errors.ts';
-import { pause } from '../../shared/engine/concurrency.ts';
+import { pause, Semaphore, settleAll } from '../../shared/engine/concurrency.ts';
 import type { Leftovers } from '../../shared/engine/engine.ts';
 import { checkName, type LabelKeys } from '../../shared/engine/engine-names.ts';
 import { nullIfStatus, type ApiClient } from './api-client.ts';
 
-const POLL_MS = 100;
+const POLL_MS = 200;
+const DELETIONS_MAX = 8;
 export const REMOVAL_LIMIT_MS = 120_000;
 
 export type Resource = 'pods' | 'persistentvolumeclaims' | 'services' | 'secrets';
 export type Selection = { cluster?: string | undefined; node?: string };
+type Identity = { name?: string; uid?: string };
 type NewObject = { metadata: { name: string; labels: Record<string, string> } } & Record<string, unknown>;
 
 /** Requires the run label: exported manifests also have the cluster label, but are the user's. */
@@ -25,6 +27,7 @@ export function selectorOf(keys: LabelKeys, { cluster, node }: Selection): strin
 export class ClusterObjects {
   readonly #api: ApiClient;
   readonly #keys: LabelKeys;
+  readonly #deletions = new Semaphore(DELETIONS_MAX);
 
   constructor(api: ApiClient, keys: LabelKeys) {
     this.#api = api;
@@ -42,16 +45,22 @@ export class ClusterObjects {
     throw new OrreryError('engine-failed', { reason: `${resource}/${name} exists and was not created by Orrery` });
   }
 
-  /** Requests the deletion. A pod gets the shortest grace period with which the kubelet still confirms its end. */
-  async delete(resource: Resource, selection: Selection): Promise<void> {
-    const query = { labelSelector: selectorOf(this.#keys, selection), gracePeriodSeconds: 1 };
-    await this.#api.request('DELETE', resource, { query });
+  /**
+   * Requests the deletion of each object, and returns their UIDs. Kubernetes would delete a collection one object at a
+   * time, in a request that outlasts its timeout in a large cluster.
+   */
+  async delete(resource: Resource, selection: Selection): Promise<string[]> {
+    const objects = (await this.#list(resource, selection)).map(({ metadata = {} }) => metadata);
+    await settleAll(objects.map((object) => this.deleteOne(resource, object, 1)));
+    return objects.flatMap(({ uid }) => uid ?? []);
   }
 
-  /** Deletes the pod without waiting for its kubelet. Only for one whose process cannot write any more. */
-  async forceDeletePod({ name, uid }: { name: string; uid: string }): Promise<void> {
-    const body = { gracePeriodSeconds: 0, preconditions: { uid } };
-    await this.#api.request('DELETE', `pods/${name}`, { body }).catch(nullIfStatus(404, 409));
+  /** A grace period of 1 s is the shortest with which a pod stays until its kubelet has confirmed its end. */
+  async deleteOne(resource: Resource, { name, uid }: Identity, gracePeriodSeconds: 0 | 1): Promise<void> {
+    const body = { gracePeriodSeconds, preconditions: { uid } };
+    await this.#deletions.run(() =>
+      this.#api.request('DELETE', `${resource}/${name}`, { body }).catch(nullIfStatus(404, 409)),
+    );
   }
 
   /** Waits until the claims are gone, because a pod cannot use one that is being deleted. */

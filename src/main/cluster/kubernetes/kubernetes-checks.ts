@@ -11,16 +11,16 @@ import { tryNode } from '../supervisor/trial-node.ts';
 import { ApiClient, nullIfStatus } from './api-client.ts';
 import { clusterInfo, listMachines } from './cluster-info.ts';
 
-const OWNED = ['create', 'get', 'list', 'deletecollection'];
+const OWNED = ['create', 'get', 'list', 'delete'];
 /** Everything that the engine does. A WebSocket request counts as `get`, and from Kubernetes 1.35 also as `create`. */
 const PERMISSIONS: Record<string, string[]> = {
-  pods: [...OWNED, 'watch', 'patch', 'delete'],
+  pods: [...OWNED, 'watch', 'patch'],
   'pods/log': ['get'],
   'pods/exec': ['get', 'create'],
   'pods/portforward': ['get', 'create'],
   persistentvolumeclaims: OWNED,
   services: OWNED,
-  secrets: ['create', 'get', 'deletecollection'],
+  secrets: OWNED,
 };
 const DEFAULT_CLASS = 'storageclass.kubernetes.io/is-default-class';
 
@@ -31,7 +31,10 @@ type CheckOptions = {
   env?: NodeJS.ProcessEnv;
 };
 
-/** Stops after a failure that would also fail the remaining checks. Only the last two change anything. */
+/**
+ * Stops after a failure that would also fail the remaining checks. Only the last two change anything. A check that the
+ * user's role cannot make is left out, because the test pod reveals the same problem.
+ */
 export async function* checkKubernetes({ choice, engineFor, files, env }: CheckOptions): AsyncGenerator<MachineCheck> {
   let api: ApiClient;
   try {
@@ -39,7 +42,7 @@ export async function* checkKubernetes({ choice, engineFor, files, env }: CheckO
   } catch (error) {
     return yield { id: 'context', ...failed(error) };
   }
-  const stages: Partial<Record<MachineCheck['id'], () => Promise<CheckOutcome>>>[] = [
+  const stages: Partial<Record<MachineCheck['id'], () => Promise<CheckOutcome | null>>>[] = [
     { context: async () => passed(verbatim((await clusterInfo(api)).title)) },
     {
       permissions: () => permissions(api),
@@ -51,8 +54,11 @@ export async function* checkKubernetes({ choice, engineFor, files, env }: CheckO
   ];
   try {
     for (const stage of stages) {
-      const checks = Object.entries(stage).map(async ([id, run]) => ({ id, ...(await run().catch(failed)) }));
-      const results = (await Promise.all(checks)) as MachineCheck[];
+      const checks = Object.entries(stage).map(async ([id, run]) => {
+        const outcome = await run().catch(failed);
+        return outcome === null ? [] : [{ id, ...outcome } as MachineCheck];
+      });
+      const results = (await Promise.all(checks)).flat();
       yield* results;
       if (results.some(({ ok }) => ok === false)) return;
     }
@@ -85,18 +91,18 @@ async function permissions(api: ApiClient): Promise<CheckOutcome> {
   return passed(findingMessage('finding.kubernetes.permitted'));
 }
 
-async function storage(api: ApiClient): Promise<CheckOutcome> {
+async function storage(api: ApiClient): Promise<CheckOutcome | null> {
   const path = '/apis/storage.k8s.io/v1/storageclasses';
   const classes = await api.request<V1StorageClassList>('GET', path).catch(nullIfStatus(403));
-  if (classes === null) return passed(findingMessage('finding.kubernetes.left-to-trial'));
+  if (classes === null) return null;
   const name = classes.items.find(({ metadata }) => metadata?.annotations?.[DEFAULT_CLASS] === 'true')?.metadata?.name;
   if (name === undefined) throw new OrreryError('no-storage-class');
   return passed(verbatim(name));
 }
 
-async function architecture(api: ApiClient, docker: ContainerEngine): Promise<CheckOutcome> {
+async function architecture(api: ApiClient, docker: ContainerEngine): Promise<CheckOutcome | null> {
   const [machines, { architecture: built = '' }] = await Promise.all([listMachines(api), docker.info()]);
-  if (machines === null) return passed(findingMessage('finding.kubernetes.left-to-trial'));
+  if (machines === null) return null;
   if (machines.some(({ status }) => status?.nodeInfo?.architecture === built)) return passed(verbatim(built));
   throw new OrreryError('wrong-architecture', { architecture: built });
 }

@@ -258,18 +258,19 @@ export class KubernetesEngine implements Port.ContainerEngine {
 
   /** Waits until the pods are gone, so that no two processes ever share a volume. */
   async #deletePods(selection: Selection): Promise<void> {
-    // No kubelet confirms the end of a pod on a lost machine. It ends the pod when it is back.
-    const needsNoKubelet = (pod: Pod) => pod.isLost || pod.node.state === 'exited';
-    await this.#objects.delete('pods', selection);
-    const endMs = performance.now() + REMOVAL_LIMIT_MS;
+    // Without a grace period, Kubernetes does not wait for the kubelet. That of a lost machine ends the pod when it is back.
+    const graceOf = (pod: Pod): 0 | 1 => (pod.isLost || pod.node.state === 'exited' ? 0 : 1);
+    const requested = new Map<string, number>((await this.#objects.delete('pods', selection)).map((uid) => [uid, 1]));
+    const isDue = (pod: Pod): boolean => graceOf(pod) < (requested.get(pod.uid) ?? Infinity);
     for (;;) {
       const left = selected(await this.#watch.pods(), selection);
       if (left.length === 0) return;
-      const forced = left.filter(needsNoKubelet);
-      await settleAll(forced.map((pod) => this.#objects.forceDeletePod(pod)));
-      const isDue = (pod: Pod) => needsNoKubelet(pod) && !forced.some(({ uid }) => uid === pod.uid);
-      const hasChanged = (now: Pod[]) => now.length === 0 || now.some(isDue);
-      if (!(await this.#watch.until((pods) => hasChanged(selected(pods, selection)), endMs - performance.now())))
+      const due = left.filter(isDue);
+      for (const pod of due) requested.set(pod.uid, graceOf(pod));
+      await settleAll(due.map((pod) => this.#objects.deleteOne('pods', pod, graceOf(pod))));
+      // The limit applies to each step, so that a large cluster may take longer.
+      const hasChanged = (now: Pod[]): boolean => now.length < left.length || now.some(isDue);
+      if (!(await this.#watch.until((pods) => hasChanged(selected(pods, selection)), REMOVAL_LIMIT_MS)))
         throw new OrreryError('engine-failed', { reason: `pod ${left[0]?.name} is still terminating` });
     }
   }

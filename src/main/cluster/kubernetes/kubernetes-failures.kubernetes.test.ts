@@ -158,9 +158,7 @@ test('the doctor names a missing permission or an expired login, and changes not
       .map(({ id, found, fix }) => `${id}: ${findingInEnglish(found)} ${fix && findingInEnglish(fix)}`)
       .join('\n');
   };
-  expect(await failures()).toMatch(
-    /^permissions: .*create, deletecollection, patch, delete on pods;.*Ask for the edit role/,
-  );
+  expect(await failures()).toMatch(/^permissions: .*create, delete, patch on pods;.*Ask for the edit role/);
   await namespace.writeKubeconfig({ token: 'expired' });
   expect(await failures()).toMatch(/^context: The login to context test has expired.*Log in again/);
 });
