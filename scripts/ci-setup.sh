@@ -2,7 +2,7 @@
 # Makes a bare Debian machine ready for `npm run test:full`: Docker engine, Podman, Chromium, and the tools that tests call.
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
-get() { apt-get install -y -qq --no-install-recommends "$@" >/dev/null; }
+get() { apt-get install -y -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io "$@" >/dev/null; }
 
 # Debian 12's Docker 20.10 and Compose 1.29 are too old for current projects. Only these packages come from Debian 14;
 # they need nothing else from it.
@@ -31,6 +31,15 @@ from_conda_forge() {
     echo "could not install $*, which needs micromamba or conda; its tests are reported as skipped" >&2
   fi
 }
+
+# These need nothing from apt, and download while it unpacks.
+{
+  for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
+  from_conda_forge mysql mysql-server
+  from_conda_forge mongodb mongodb
+  from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
+} &
+conda_packages=$!
 
 need=()
 get_needed() {
@@ -99,10 +108,7 @@ command -v docker-registry >/dev/null || { need+=(docker-registry); is_registry_
 get_needed
 # The package's own server would take port 5000, which the course tests need.
 [ -z "${is_registry_new:-}" ] || systemctl disable --now docker-registry 2>/dev/null || true
-for major in 18 20 22 24; do from_conda_forge "node-$major" "nodejs=$major"; done
-from_conda_forge mysql mysql-server
-from_conda_forge mongodb mongodb
-from_conda_forge kubernetes kubernetes-{server,node,client}=1.34 etcd coredns
+wait "$conda_packages"
 wait "$image_build"
 
 # Podman's API for the engine tests, on a socket of their own that whoever ran sudo may use.
