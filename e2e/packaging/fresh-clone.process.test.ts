@@ -10,7 +10,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import os from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { STOCK_NODES, stockNodeFolder } from '../../scripts/test/requirements.mjs';
 import { copyWorkingTree } from './working-tree.ts';
 
@@ -22,12 +22,31 @@ const BROWSER = `#!/bin/sh
 printf '%s\\n' "$PATH" "$(node --version)" "$npm_config_loglevel" >"$0.part" && mv "$0.part" "$0.seen"
 `;
 
-/** A clone, and the environment of a user who has only that Node, and no display. */
-async function prepare(nodeFolder: string) {
+const clones = mkdtempSync(path.join(os.tmpdir(), 'orrery fresh clones '));
+afterAll(() => rmSync(clones, { recursive: true, force: true }));
+
+/**
+ * A clone without dependencies. Every older Node hands the build to the same Node 24 in node_modules, so they share one
+ * clone and its build. The test checks that they install the same packages.
+ */
+function cloneFor(major: number): string {
+  const clone = path.join(clones, major < 24 ? 'older' : 'current');
+  if (!existsSync(clone)) copyWorkingTree(ROOT, clone);
+  for (const name of ['node_modules', '.cache']) rmSync(path.join(clone, name), { recursive: true, force: true });
+  return clone;
+}
+
+/** The installed packages, including the native code that the build needs. */
+function packagesIn(clone: string): string[] {
+  const record = readFileSync(path.join(clone, 'node_modules/.package-lock.json'), 'utf8');
+  return Object.keys((JSON.parse(record) as { packages: object }).packages);
+}
+let packagesOfBuild: string[] = [];
+
+/** The environment of a user who has only that Node, and no display. */
+async function prepare(cwd: string, nodeFolder: string) {
   const work = mkdtempSync(path.join(os.tmpdir(), 'orrery fresh clone '));
   onTestFinished(() => rmSync(work, { recursive: true, force: true }));
-  const cwd = path.join(work, 'orrery');
-  copyWorkingTree(ROOT, cwd);
   const browser = path.join(work, 'bin', 'xdg-open');
   mkdirSync(path.dirname(browser));
   writeFileSync(browser, BROWSER, { mode: 0o755 });
@@ -44,11 +63,12 @@ async function prepare(nodeFolder: string) {
 }
 
 test.each(STOCK_NODES)('on Node %i, `npm start` runs a cluster and keeps the PATH', async (major) => {
-  const { options, seen } = await prepare(stockNodeFolder(major));
+  const { options, seen } = await prepare(cloneFor(major), stockNodeFolder(major));
   // Building is the first command of CI. One Node is enough, and the oldest lacks the most.
   if (major === 18) {
     await run('npm', ['run', 'build'], options);
     expect(existsSync(path.join(options.cwd, 'out/main/headless.js'))).toBe(true);
+    packagesOfBuild = packagesIn(options.cwd);
   }
   const start = spawn('npm', ['start', '--silent', '--', ...CLUSTER], options);
   const closed = once(start, 'close');
@@ -57,6 +77,7 @@ test.each(STOCK_NODES)('on Node %i, `npm start` runs a cluster and keeps the PAT
   try {
     await Promise.race([once(start.stdout, 'data'), closed]);
     expect(start.exitCode, errors).toBeNull();
+    if (major < 24) expect(packagesIn(options.cwd)).toEqual(expect.arrayContaining(packagesOfBuild));
     await expect.poll(() => existsSync(seen)).toBe(true);
     const [userPath, version, logLevel] = readFileSync(seen, 'utf8').split('\n');
     expect({ userPath, logLevel }).toEqual({ userPath: options.env.PATH, logLevel: '' });
