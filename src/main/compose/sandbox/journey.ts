@@ -19,6 +19,8 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  /** The columns that it left as they were, in the rows that it updated. */
+  keptColumns?: string[];
   /** The tables to which rows were added between the previous step and this one. */
   appendedBefore?: string[];
 };
@@ -35,6 +37,15 @@ const READS_MAX = 200;
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
+
+function keptColumnsIn(changes: RowChange[]): string[] {
+  const cells = changes.flatMap(({ before, after }) =>
+    Object.keys(after ?? {}).map((name) => ({ name, isKept: before?.[name] === after?.[name] })),
+  );
+  return [...Map.groupBy(cells, ({ name }) => name)].flatMap(([name, same]) =>
+    same.every(({ isKept }) => isKept) ? name : [],
+  );
+}
 
 export class Journey {
   readonly steps: Step[] = [];
@@ -115,6 +126,7 @@ export class Journey {
       ({ before, after }) => (after ?? before)?.['expires'] !== true,
     );
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
+    step.keptColumns = keptColumnsIn(changes);
     this.#state = await this.#stores.save();
     this.#onChange();
   }

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { compareResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { englishText } from '#core/compose/resilience/texts/texts.ts';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from './journey.ts';
@@ -34,6 +35,20 @@ test('a GET that stores is tested only if it is named, and naming leaves the oth
   const [steps, read] = [[step('POST /save')], step('GET /unsubscribe', [], [], '')];
   expect(rowsOf(steps, [], read)).toEqual(['POST web:80/save', expect.stringContaining('name it with --write')]);
   expect(rowsOf(steps, ['GET /unsubscribe'], read)).toEqual(['POST web:80/save: not chosen', 'GET web:80/unsubscribe']);
+});
+
+test('a flag of the record is no failure if the write leaves it alone, and is one if the write sets it', () => {
+  const edit = { ...step('PATCH /addons/1'), keptColumns: ['id', 'is_listed'] };
+  const response = (isListed: boolean, isReviewed: boolean) => ({
+    status: 200,
+    headers: {},
+    body: JSON.stringify({ id: 1, isListed, isReviewed }),
+  });
+  Object.assign(edit.captured ?? {}, { response: response(true, true) });
+  const [{ alsoNormal = [] } = {}] = writesOf({ steps: [edit], reads: new Map() }, [], []);
+  const hasFailed = (seen: ReturnType<typeof response>) =>
+    compareResponse(seen, [response(true, true), ...alsoNormal]) === 'failed';
+  expect([response(false, true), response(true, false)].map(hasFailed)).toEqual([false, true]);
 });
 
 test('the 501st write is listed, and not tested', () => {

@@ -4,6 +4,7 @@ import { message, type ResilienceMessage } from '#core/compose/resilience/messag
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
+import { parseJson } from '#core/compose/workload/json-text.ts';
 import { kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
@@ -23,6 +24,8 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> &
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
+  /** Further responses that would be a success. */
+  alsoNormal?: HttpResponse[];
   /** Null unless it was learned. It has placeholders for the ids that earlier writes supplied. */
   template: (ChainStep & { history: History }) | null;
   /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
@@ -43,6 +46,16 @@ export function requestOf({ node, port, method, target, headers, body }: Capture
     source: 'curl' as const,
   };
   return new ProjectRequest(spec, { service: node, port }, []);
+}
+
+const lettersOf = (name: string): string => name.replaceAll('_', '').toLowerCase();
+
+/** A response may show the whole record. A flag that the write leaves alone says nothing about its success, and others may flip it. */
+function withOtherFlags(response: HttpResponse, keptColumns: readonly string[]): HttpResponse[] {
+  const [kept, record] = [new Set(keptColumns.map(lettersOf)), parseJson(response.body ?? '')];
+  const flip = (name: string, value: unknown): unknown =>
+    typeof value === 'boolean' && kept.has(lettersOf(name)) ? !value : value;
+  return record === undefined || kept.size === 0 ? [] : [{ ...response, body: JSON.stringify(record, flip) }];
 }
 
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
@@ -108,23 +121,26 @@ export function writesOf(
   };
   return all
     .filter(({ shown }) => shown !== null)
-    .map(({ step: { captured, state, appended, appendedBefore = [] }, shown }, index): LearnedWrite => {
-      const position = history.findIndex((one) => one.captured === captured);
-      const noted = addressIn(captured) === null ? undefined : history[position];
-      const reason = noted ? reasonOf(noted, index) : 'unread';
-      const suppliers = history.slice(0, position).slice(-SUPPLIERS_MAX);
-      const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
-      return {
-        label: shown ?? '',
-        state,
-        appended,
-        appendedBefore,
-        original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
-        template,
-        freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
-        patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
-        hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
-        reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
-      };
-    });
+    .map(
+      ({ step: { captured, state, appended, appendedBefore = [], keptColumns = [] }, shown }, index): LearnedWrite => {
+        const position = history.findIndex((one) => one.captured === captured);
+        const noted = addressIn(captured) === null ? undefined : history[position];
+        const reason = noted ? reasonOf(noted, index) : 'unread';
+        const suppliers = history.slice(0, position).slice(-SUPPLIERS_MAX);
+        const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
+        return {
+          label: shown ?? '',
+          state,
+          appended,
+          appendedBefore,
+          alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],
+          original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
+          template,
+          freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
+          patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
+          hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
+          reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
+        };
+      },
+    );
 }

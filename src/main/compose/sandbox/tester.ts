@@ -8,7 +8,7 @@ import { isWrite, NormalOutcome } from '#core/compose/resilience/experiments/nor
 import { jobsMs, patienceMs, POLL_PERIOD_MS, tracesOf } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
-import { changesOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -152,13 +152,11 @@ export class Tester {
   async test(plan: ExperimentPlan): Promise<boolean> {
     const { experiments, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
-    const check = `${experiments.writesIn(plan)} ${experiments.faultOf(plan)}`;
+    const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
     let suspect = await this.#run(plan, false);
     if (!suspect.isInForce && (await this.#recover(write))) suspect = await this.#run(plan, false);
-    const isListed = (cause: Cause): boolean =>
-      this.#confirmed.some((one) => one.check === check && isSameSighting(cause, one.cause));
-    if (experiments.causesOf(suspect).every(isListed)) return experiments.causesOf(suspect).length > 0;
+    if (this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     if (plan.action?.type === 'hold') {
       const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
       await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
@@ -176,6 +174,13 @@ export class Tester {
     return true;
   }
 
+  /** Whether the report already has all that is wrong with it. */
+  #isListed(experiment: Experiment): boolean {
+    const { experiments } = this.#context;
+    const own = this.#confirmed.filter(({ check }) => check === checkOf(experiments, experiment));
+    return experiments.causesOf(experiment).every((cause) => own.some((one) => isSameSighting(cause, one.cause)));
+  }
+
   async #run(plan: ExperimentPlan, isRepeat: boolean): Promise<Recorded> {
     const { experiments, arrivalMs, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
@@ -190,11 +195,11 @@ export class Tester {
       if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
-      const hasWaited = this.#timedOut.has(tracesOf(draft));
+      const hasWaited = isRepeat || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
       const circumstances = {
         arrivalMs,
         hasWaited,
-        isKnown: isKnown || isRepeat,
+        isKnown,
         slowestRecoveryMs: this.#slowestRecoveryMs,
       };
       lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, circumstances) : 0;

@@ -1,4 +1,4 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, other texts, and the last item. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, other texts, two carts, and the last item. */
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
@@ -12,7 +12,9 @@ import type { Context } from './tester.ts';
 /** A larger stock is not used up. */
 const ITEMS_MAX = 100;
 /** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
-const LIMIT_MAX = 10;
+const LIMIT_MAX = 5;
+
+type Pair = [number, number];
 
 function derive(
   { bench, record }: Context,
@@ -68,22 +70,56 @@ function stocksOf({ experiments, bench }: Context, write: number): { place: stri
     .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
 }
 
-/**
- * Repeats a write until it is refused, or has used up a number that it lowers. Returns two copies that start where exactly
- * one more fits, each with a cart of its own if it needs one. Null if that adds nothing to the plain `twice`.
- */
-export async function atLastItem(context: Context, write: number): Promise<[number, number] | null> {
-  const { bench, experiments } = context;
-  const { stores, writes } = bench;
+type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
+
+/** Sends the write as another client would, with a cart of its own if it needs one. */
+function clientOf(context: Context, write: number): Client {
+  const { writes } = context.bench;
   const { template, original } = writes.learned[write] ?? {};
-  const stocks = stocksOf(context, write);
   const createsStock = (step: Noted): boolean =>
-    stocks.some(({ place }) => template?.history.get(step)?.appended.includes(place));
+    stocksOf(context, write).some(({ place }) => template?.history.get(step)?.appended.includes(place));
   const cart = template && ownCartOf(template.history, template, createsStock);
   const copy = cart?.steps.length ? cart : writes.freshCopyOf(write);
-  const prepare = async (): Promise<ProjectRequest | undefined> =>
-    (copy ? await writes.prepare(copy) : original)?.request;
-  const left = stocks.length > 0 ? Math.min(...stocks.map(({ count }) => count)) : Infinity;
+  return { copy, prepare: async () => (copy ? await writes.prepare(copy) : original)?.request };
+}
+
+/** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
+async function twoClients(context: Context, write: number, state: number, isLast = false): Promise<Pair | null> {
+  const { bench, experiments } = context;
+  const { copy, prepare } = clientOf(context, write);
+  if (copy && bench.writes.freshCopyOf(write))
+    return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
+  await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
+  await bench.stores.restore(state);
+  const [first, second] = [await prepare(), await prepare()];
+  if (!first || !second) return null;
+  await untilQuiet(bench, 0);
+  const ready = await bench.stores.save();
+  return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];
+}
+
+const addsRows = ({ experiments }: Context, write: number): boolean =>
+  experiments.normalOf(write).effect.some(({ op }) => op === 'insert');
+
+/** Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number. */
+export async function withOwnCarts(context: Context, write: number): Promise<Pair | null> {
+  if (!addsRows(context, write) || !clientOf(context, write).copy?.steps.length) return null;
+  return twoClients(context, write, context.bench.writes.stateOf(write));
+}
+
+/**
+ * Repeats a write until it is refused, or has used up a number that it lowers. Returns two copies that start where exactly
+ * one more fits. Null if that adds nothing to the plain `twice`.
+ */
+export async function atLastItem(context: Context, write: number): Promise<Pair | null> {
+  const { bench } = context;
+  const { stores, writes } = bench;
+  const { copy, prepare } = clientOf(context, write);
+  const left = Math.min(...stocksOf(context, write).map(({ count }) => count));
+  const raisesNumber = context.experiments
+    .normalOf(write)
+    .effect.some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
+  if (left === Infinity && !raisesNumber && !addsRows(context, write)) return null;
   await untilQuiet(bench, 0);
   await stores.restore(writes.stateOf(write));
   const states: number[] = [];
@@ -97,14 +133,7 @@ export async function atLastItem(context: Context, write: number): Promise<[numb
     await untilQuiet(bench, 0);
   }
   const lastFitting = states.at(-1);
-  if (lastFitting === undefined || (states.length === 1 && !copy)) return null;
-  if (copy && writes.freshCopyOf(write))
-    return [derive(context, write, copy, lastFitting, isLast), derive(context, write, copy, lastFitting)];
-  await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
-  await stores.restore(lastFitting);
-  const [first, second] = [await prepare(), await prepare()];
-  if (!first || !second) return null;
-  await untilQuiet(bench, 0);
-  const state = await stores.save();
-  return [derive(context, write, first, state, isLast), derive(context, write, second, state)];
+  return lastFitting === undefined || (states.length === 1 && !copy)
+    ? null
+    : twoClients(context, write, lastFitting, isLast);
 }

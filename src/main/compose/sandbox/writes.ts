@@ -20,6 +20,7 @@ type Entry = {
   /** Each experiment prepares one of these, and sends it in place of `request`. */
   copy?: FreshCopy;
   successes: HttpResponse[];
+  alsoNormal?: HttpResponse[] | undefined;
   /** How long the jobs of the copy's steps take. */
   settleMs?: number;
 };
@@ -39,8 +40,9 @@ export class Writes {
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
-    this.#entries = learned.map(({ state, original }) => ({
+    this.#entries = learned.map(({ state, original, alsoNormal }) => ({
       state,
+      alsoNormal,
       request: original?.request,
       successes: original ? [original.response] : [],
     }));
@@ -68,7 +70,8 @@ export class Writes {
   /** Adds a write that succeeds as `parent` does. Returns its number. */
   derive(parent: number, sent: ProjectRequest | FreshCopy, state: number): number {
     const how = sent instanceof ProjectRequest ? { request: sent } : { request: undefined, copy: sent };
-    return this.#entries.push({ ...how, state, successes: this.#entries[parent]?.successes ?? [] }) - 1;
+    const { successes = [], alsoNormal } = this.#entries[parent] ?? {};
+    return this.#entries.push({ ...how, state, successes, alsoNormal }) - 1;
   }
 
   prepare(copy: FreshCopy): Promise<Prepared | null> {
@@ -105,10 +108,10 @@ export class Writes {
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
     const response = request && (await this.#fetch(request));
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
-    const { successes = [] } = this.#entries[write] ?? {};
+    const { successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
     const hasText = (this.#options.expected ?? []).every((text) => !holds(original, text) || holds(response, text));
-    const result = compareResponse(response, successes);
+    const result = compareResponse(response, [...successes, ...alsoNormal]);
     const isAcknowledged = hasText && result !== 'failed';
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
     const { status, headers } = response;

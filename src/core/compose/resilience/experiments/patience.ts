@@ -18,7 +18,7 @@ const ARRIVAL_MS = 100_000;
 export type Circumstances = {
   /** The user's choice of how long work may be late. */
   arrivalMs: number | undefined;
-  /** Whether an earlier experiment has timed out with the same traces. */
+  /** Whether an earlier experiment has timed out with the same traces, or with the same result at the same connection. */
   hasWaited: boolean;
   /** Whether its cause has been confirmed. That says nothing about a job which is still pending. */
   isKnown: boolean;

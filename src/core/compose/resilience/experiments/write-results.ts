@@ -2,7 +2,7 @@
 import { edgeText, serviceSubject } from '../edge.ts';
 import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
-import type { Experiment, WriteFault } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
@@ -67,6 +67,13 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
 const serverErrorsIn = ({ responses }: Experiment): string[] =>
   responses.flatMap(({ status }) => ((status ?? 0) >= 500 ? String(status) : []));
 
+/** Equal for the experiments of which one wrong outcome stands for all. A cut of another connection meets other code. */
+export function checkOf(experiments: Experiments, plan: ExperimentPlan): string {
+  const fault = experiments.faultOf(plan);
+  const edge = fault === 'cut' && plan.action ? edgeText(plan.action.point) : '';
+  return `${experiments.writesIn(plan)} ${fault} ${edge}`;
+}
+
 type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
@@ -76,7 +83,7 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     .filter((one) => isConfirmed(experiments, one))
     .flatMap((one) => experiments.causesOf(one).map((cause) => ({ one, cause })));
   const isAlike = (a: Sighting, b: Sighting): boolean =>
-    isSameSighting(a.cause, b.cause) && String(experiments.writesIn(a.one)) === String(experiments.writesIn(b.one));
+    isSameSighting(a.cause, b.cause) && checkOf(experiments, a.one) === checkOf(experiments, b.one);
   const weaknesses = sightings
     .filter((sighting) => sightings.find((other) => isAlike(sighting, other)) === sighting)
     .map(({ one, cause }) => weaknessOf(experiments, one, cause, runMs));

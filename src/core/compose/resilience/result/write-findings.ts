@@ -1,4 +1,5 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
+import { edgeText } from '../edge.ts';
 import { listOf } from '../experiments/write-results.ts';
 import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
 import { message } from '../message.ts';
@@ -7,7 +8,7 @@ import type { Finding } from './finding.ts';
 
 type Sighting = WriteWeakness & { fault: WriteFault };
 
-const REQUESTS_NAMED_MAX = 6;
+const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 
 /** A wrong acknowledged write comes before half a failed one, and a row in a shared log comes last. */
 const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
@@ -35,7 +36,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     else cause.push(sighting);
   }
   return causes.map((group) => {
-    const [{ kind, places, requests, said, when, remedy, log, differences, runMs, edge, isShared, isInJob }] = group;
+    const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob }] = group;
     const all = [...new Set(group.flatMap((one) => one.requests))];
     const others = all.filter((request) => !requests.includes(request));
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
@@ -50,7 +51,9 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
       weaknesses: [],
       writes: { requests: all, faults, edge, places, differences, runMs, isShared: isShared === true },
       seen: [said, ...(others.length > 0 ? [also] : [])],
-      when: [when],
+      when: [...Map.groupBy(group, (one) => edgeText(one.edge)).values()]
+        .slice(0, WHENS_MAX)
+        .flatMap(([one]) => one?.when ?? []),
       log,
       logNotes: [],
       fix: [remedy],
