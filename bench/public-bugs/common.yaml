@@ -14,7 +14,11 @@ services:
     image: ${ORRERY_IMAGE}
     user: '65534'
     working_dir: /tmp
-    environment: { HOME: /tmp, PATH: '${SERVERS:-/opt}/bin:/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin' }
+    environment:
+      {
+        HOME: /tmp,
+        PATH: '${SERVERS:-/opt}/bin:/opt/orrery-tests/mysql/bin:/opt/orrery-tests/mongodb/bin:/usr/lib/rabbitmq/bin:/usr/sbin:/usr/bin',
+      }
     volumes:
       - /usr:/usr:ro
       - /bin:/bin:ro
@@ -48,3 +52,19 @@ services:
       RABBITMQ_ENABLED_PLUGINS_FILE: /tmp/plugins
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +sbwt none +sbwtdcpu none +sbwtdio none
     healthcheck: { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/5672'], interval: 3s, retries: 60 }
+  mysql:
+    extends: server
+    entrypoint: [sh, /cases/mysql.sh]
+    volumes: ['/opt/orrery-tests:/opt/orrery-tests:ro']
+    environment: { MYSQL_USER: app, MYSQL_PASSWORD: trial, MYSQL_DATABASE: app }
+    healthcheck: { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/3306'], interval: 2s, retries: 90 }
+  mongodb:
+    extends: server
+    entrypoint: [mongod, --bind_ip_all, --dbpath, /tmp, --quiet, --wiredTigerCacheSizeGB, '0.25']
+    volumes: ['/opt/orrery-tests:/opt/orrery-tests:ro']
+    healthcheck: { test: [CMD, bash, -c, ': </dev/tcp/127.0.0.1/27017'], interval: 2s, retries: 60 }
+  python:
+    extends: server
+    entrypoint: [python3, -m]
+    command: gunicorn -b :8000 --threads 8 app:application
+    environment: { V: '${V:?old or new}', PYTHONPATH: /cases, DATABASE_URL: 'postgres://app@db/postgres' }

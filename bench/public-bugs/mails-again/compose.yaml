@@ -1,0 +1,17 @@
+name: mails-again-${V}
+services:
+  db: { extends: { file: ../common.yaml, service: db }, volumes: [/tmp] }
+  redis: { extends: { file: ../common.yaml, service: redis }, volumes: [/tmp] }
+  mail: { extends: { file: ../common.yaml, service: node }, command: mails-again/mail.js }
+  api:
+    image: ${ORRERY_IMAGE}
+    extends: { file: ../common.yaml, service: node }
+    command: mails-again/api.js
+    restart: unless-stopped
+    depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }
+    ports: ['127.0.0.1:24109:8000']
+  worker:
+    extends: { file: ../common.yaml, service: node }
+    command: mails-again/worker.js
+    restart: unless-stopped
+    depends_on: { db: { condition: service_healthy }, redis: { condition: service_started } }

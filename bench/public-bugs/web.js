@@ -1,0 +1,18 @@
+// Express and Knex as most applications set them up: JSON bodies, 500 on an error, and a graceful stop.
+const express = require('express');
+const url = process.env.DATABASE_URL;
+const db = require('knex')({ client: url.startsWith('mysql') ? 'mysql2' : 'pg', connection: url });
+const app = express().use(express.json());
+app.get('/health', (_, response) => response.json({}));
+
+/** Runs the schema's statements, then serves. */
+async function start(...schema) {
+  for (const statement of schema) await db.raw(statement);
+  app.use((error, request, response, _next) => {
+    console.error(`${request.method} ${request.path} failed:`, error.message);
+    response.status(500).json({ error: 'internal' });
+  });
+  const server = app.listen(8000);
+  process.on('SIGTERM', () => server.close(() => process.exit(0)));
+}
+module.exports = { app, db, start, isFixed: process.env.V === 'new' };
