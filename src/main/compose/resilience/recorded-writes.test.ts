@@ -1,0 +1,53 @@
+/** Verdicts on recorded sandbox runs of bench/public-bugs: each bug beside its fix. */
+import { expect, test } from 'vitest';
+import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { recordingsIn, reportOf } from './recordings.testing.ts';
+
+// Celery acknowledges a task before it runs, so both variants lose it with their worker.
+const EARLY_ACK = ['POST /assessments cut: lost-work', 'POST /assessments kill: lost-work'];
+
+/** The weak spots and inconclusive checks of each recording. */
+const EXPECTED: Record<string, string[]> = {
+  'double-booking-old': ['POST /bookings twice: race'],
+  'double-booking-new': [],
+  // The loser of two signups fails at the unique address, and leaves its organisation too.
+  'signup-orphan-old': [
+    'POST /signup cut: partial-write',
+    'POST /signup twice: race',
+    'POST /signup kill: partial-write',
+  ],
+  'signup-orphan-new': [],
+  'task-before-commit-old': [...EARLY_ACK, 'POST /assessments twice: race'],
+  // A task that is queued on commit is never queued if the broker or the service fails just then.
+  'task-before-commit-new': [
+    ...EARLY_ACK,
+    'POST /assessments cut: partial-write',
+    'POST /assessments kill: partial-write',
+  ],
+  'dequeued-forever-old': ['POST /exports cut: lost-work', 'POST /exports kill: lost-work'],
+  'dequeued-forever-new': [],
+  'reorder-deadlock-new': [],
+  'invoice-number-new': [],
+  'stale-cache-new': [],
+};
+
+test.each(recordingsIn('writes'))('%s', (name) => {
+  const { writes = [] } = reportOf(`writes/${name}`);
+  expect(new Set(writes.map(({ reason }) => reason ?? 'tested'))).toEqual(new Set(['tested']));
+  const results = writes.flatMap(({ request, cells }) =>
+    cells.flatMap(({ fault, state, weaknesses }) =>
+      (state === 'unclear' ? ['inconclusive'] : weaknesses.map(({ kind }) => kind)).map(
+        (result) => `${request.replace('api:8000', '')} ${fault}: ${result}`,
+      ),
+    ),
+  );
+  expect(new Set(results)).toEqual(new Set(EXPECTED[name]));
+});
+
+test.each([
+  ['double-booking-old', /When: +the first waits before INSERT bookings, after SELECT bookings/],
+  ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
+  ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
+])('the report of %s leads to its fix', (name, text) => {
+  expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);
+});
