@@ -128,3 +128,18 @@ test('of a mail, only the end of its text is a write, and no line of it is a nam
   ]);
   expect([settled.get(text), settled.get(end)]).toEqual(['pass', undefined]);
 });
+
+test('an HTTP write is identified by its idempotency key, or else by a body that follows its headers', () => {
+  const hashOf = (body: string, header = '') => {
+    const { send, gate, events } = connect([]);
+    send('caller', `POST /charges HTTP/1.1\r\nHost: pay\r\n${header}Content-Length: ${body.length}\r\n\r\n`);
+    send('caller', body);
+    send('caller', body, { isRetransmitted: true });
+    gate.decide(1, 'pass');
+    send('callee', 'HTTP/1.1 201 Created\r\nContent-Length: 0\r\n\r\n');
+    return events.find((event) => event.type === 'ended')?.hash;
+  };
+  const keyed = (key: string, body: string) => hashOf(body, `Idempotency-Key: ${key}\r\n`);
+  expect(new Set([hashOf('one'), hashOf('one', 'Traceparent: 1\r\n'), hashOf('two')]).size).toBe(2);
+  expect([keyed('a', 'one') === keyed('a', 'two'), keyed('a', 'one') === keyed('b', 'one')]).toEqual([true, false]);
+});

@@ -2,6 +2,8 @@
 import type { GatedCall, GateEvent, GateVerdict } from '../../shared/protocol/call-gate.ts';
 import { AGAIN, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
+import { textAt } from './decoders/decoder.ts';
+import { identityOf } from './decoders/http.ts';
 import { connectionKeyOf } from './faults-core.ts';
 import type { HeldPacket } from './packet-queue.ts';
 import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
@@ -24,7 +26,19 @@ type Connection = {
   /** The packet of the call that awaits its verdict, and what the caller has sent since, in order. */
   held: Queued[];
   cutsResponse: boolean;
+  /** The HTTP write that is being received, and the sequence number of its next byte. */
+  request?: { id: number; text: string; next: number } | undefined;
 };
+
+/** A longer request is identified by its beginning. */
+const REQUEST_CHARACTERS_MAX = 65_536;
+
+/** Many clients send the body in a segment of its own. */
+function extend({ request }: Connection, { bytes, payloadStart, payloadEnd, payloadBytes, sequence }: Packet): void {
+  if (request?.next !== sequence || request.text.length > REQUEST_CHARACTERS_MAX) return;
+  request.text += textAt(bytes, payloadStart, payloadEnd);
+  request.next = (sequence + payloadBytes) >>> 0;
+}
 
 export class CallGate {
   readonly #ports: GatePorts;
@@ -86,8 +100,11 @@ export class CallGate {
     if (tracker.state === 'unserved') return 'refuse';
     if (packet.payloadBytes === 0 || tracker.state !== 'intact') return 'pass';
     const position = tracker.readRequest(packet, this.#ports.nowMs());
-    if (position === null) return 'pass';
+    if (position === null) return (extend(connection, packet), 'pass');
     const call = this.#describe(tracker, packet, position);
+    connection.request =
+      call.protocol === 'http' && call.write ? { id: call.id, text: '', next: packet.sequence } : undefined;
+    extend(connection, packet);
     if (call.response !== 'none') connection.open.push(call.id);
     this.#ports.emit({ type: 'call', call });
     if (call.role !== 'write') return 'pass';
@@ -108,8 +125,11 @@ export class CallGate {
     return 'close';
   }
 
-  #endCalls({ open }: Connection): void {
-    for (const id of open.splice(0)) this.#ports.emit({ type: 'ended', id });
+  #endCalls({ open, request }: Connection): void {
+    for (const id of open.splice(0)) {
+      const identity = id === request?.id ? identityOf(request.text) : null;
+      this.#ports.emit({ type: 'ended', id, ...(identity && { hash: hashOf(this.#salt, identity) }) });
+    }
   }
 
   #describe({ protocol, decoded, isAwaiting }: CallTracker, packet: Packet, position: Position): GatedCall {
@@ -118,7 +138,6 @@ export class CallGate {
     // A segment may hold several commands, as in `BEGIN; INSERT …`.
     const index = writes.some(Boolean) ? writes.findIndex(Boolean) : commands.length - 1;
     const write = writes[index];
-    const content = write === 'once' ? decoded?.contentOf?.(index) : null;
     return {
       id: (this.#lastId += 1),
       peer: packet.addressText(packet.peer),
@@ -130,7 +149,6 @@ export class CallGate {
       role: position.role,
       response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
       ...(write && { write }),
-      ...(content && { hash: hashOf(this.#salt, content) }),
     };
   }
 }

@@ -23,12 +23,13 @@ export type GatedCall = {
   /** `blocking`: the response may take arbitrarily long, as from an empty queue. */
   response: 'prompt' | 'blocking' | 'none';
   write?: TapWrite;
-  /** A salted hash of the content of a `once` write. */
-  hash?: string;
 };
 
-/** A call has `ended` when its response begins, or its connection closes. */
-export type GateEvent = { type: 'call'; call: GatedCall } | { type: 'ended'; id: number };
+/**
+ * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
+ * the same idempotency key, or else the same content.
+ */
+export type GateEvent = { type: 'call'; call: GatedCall } | { type: 'ended'; id: number; hash?: string };
 
 /**
  * `cut-before` resets the connection in place of the call. `cut-after` closes it in place of the response, as a proxy or a

@@ -95,11 +95,19 @@ function decoder(): Decoder {
   };
 }
 
+const IDEMPOTENCY_KEY = /\r\n(?:x-)?idempotency-key:.*/i;
+
 function refineWrite(request: string, byName: TapWrite): TapWrite | null {
   const [head = '', body] = request.split('\r\n\r\n', 2);
-  if (byName === 'idempotent' || /\r\n(?:x-)?idempotency-key:/i.test(head)) return 'idempotent';
+  if (byName === 'idempotent' || IDEMPOTENCY_KEY.test(head)) return 'idempotent';
   // The key may be among the headers that were not captured.
   return body === undefined ? null : byName;
+}
+
+/** What lets the callee recognize a repeat: the idempotency key, or else the content. Null for a PUT or a DELETE. */
+export function identityOf(request: string): string[] | null {
+  const key = IDEMPOTENCY_KEY.exec(request.split('\r\n\r\n', 1)[0] ?? '');
+  return /^(?:PUT|DELETE) /.test(request) ? null : key ? [key[0]] : contentOf(request);
 }
 
 /** A request's first line and body. Headers differ between attempts, in trace ids for example. */

@@ -86,7 +86,7 @@ export class Gates {
   }
 
   #add(callee: string, tap: Tap, event: GateEvent): void {
-    if (event.type === 'ended') return this.#end(`${callee} ${event.id}`);
+    if (event.type === 'ended') return this.#end(`${callee} ${event.id}`, event.hash);
     const { id, peer, role, response } = event.call;
     const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
@@ -114,15 +114,16 @@ export class Gates {
     Promise.resolve(this.decide(seen)).then(release, () => release('pass'));
   }
 
-  #end(key: string): void {
+  #end(key: string, hash?: string): void {
     const open = this.#open.get(key);
+    if (open && hash) open.seen.call.hash = hash;
     if (open?.isAwaited) this.#activeMs = Date.now();
     open?.end();
     this.#open.delete(key);
   }
 
   #describe(callee: string, gated: GatedCall): Omit<SeenCall, 'ended'> {
-    const { peer, callerPort, port, protocol, name, command, role, response, write, hash } = gated;
+    const { peer, callerPort, port, protocol, name, command, role, response, write } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));
     const serviceOf = (node: string): string => this.#session.find(node)?.service || node;
@@ -142,7 +143,6 @@ export class Gates {
       connection,
       ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
-      ...(hash && { hash }),
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };

@@ -102,7 +102,8 @@ class Trial {
     const { gates, setting, services } = this.#bench;
     if (seen.isEntry && !services.isOnHost) return 'pass';
     const isLate = seen.caller === null && this.#inFlight === 0;
-    const call: ExperimentCall = { ...seen.call, ...(isLate && { isJob: true }) };
+    const { call } = seen;
+    if (isLate) call.isJob = true;
     this.#calls.push(call);
     if (isWrite(call) && !gates.background.has(callKey(call)) && !setting.keyStores.includes(call.to))
       this.#writtenMs = Date.now();

@@ -93,3 +93,13 @@ test('a request that keeps half of its rows after a cut, and after losing a race
     ['partial-write', ['cut', 'twice']],
   ]);
 });
+
+test.each([
+  ['the same key', 'a', null],
+  ['a new key', 'b', 'repeated-write'],
+])('a charge that is retried under %s', (_, hash, kind) => {
+  const charge = (key: string) => call('POST /charges', { to: 'pay', write: 'idempotent', hash: key });
+  const notes = new Notes(WRITES).learn(0, { rows: [], calls: [charge('a')] });
+  const retried = notes.run(cut(charge('a')), { rows: [], calls: [charge('a'), charge(hash)] });
+  expect(notes.experiments.judge(retried).kind).toBe(kind);
+});

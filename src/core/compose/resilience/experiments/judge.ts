@@ -26,12 +26,10 @@ function outcomeOf(normals: readonly NormalOutcome[], experiment: Experiment, vo
     if (first === undefined) continue;
     const calls = experiment.calls.filter((call) => callKey(call) === key && !call.isUnserved);
     // The callee can recognize a repeat by its idempotency key, or by content that is new in every run.
+    const distinct = new Set(calls.map(({ hash }, index) => hash ?? index)).size;
+    const recognized = first.hash === undefined ? Math.min(calls.length, 1 + same.length) : distinct;
     const count =
-      first.write === 'idempotent'
-        ? Math.min(calls.length, 1 + same.length)
-        : hasGeneratedContent(normals, key)
-          ? new Set(calls.map(({ hash }, index) => hash ?? index)).size
-          : calls.length;
+      first.write === 'idempotent' ? recognized : hasGeneratedContent(normals, key) ? distinct : calls.length;
     served.set(key, { store: first.to, table: first.command ?? '', count });
   }
   return { changes, served };
