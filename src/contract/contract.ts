@@ -134,6 +134,8 @@ export type DiscoveredProject = {
   envFiles: string[];
   running: number;
   containers: number;
+  /** Set for the disposable copy of a project, which `projects.list` leaves out. */
+  isCopy?: true;
 };
 export type OpenProjectInput = z.infer<typeof inputs.openProjectInput>;
 /**

@@ -122,9 +122,9 @@ export class Projects {
     this.#prepareClosing = prepare;
   }
 
-  /** The projects that have containers on this engine. */
+  /** The projects that can be opened. A copy cannot: the Orrery that made it restores and deletes it at any time. */
   async list(): Promise<DiscoveredProject[]> {
-    return (await this.engine()).docker.projects();
+    return (await (await this.engine()).docker.projects()).filter(({ isCopy }) => !isCopy);
   }
 
   /**
@@ -189,7 +189,7 @@ export class Projects {
     // Start building the tap image in the background, because its first build is slow. A failure is reported later,
     // when the taps start.
     target.engine.prepare(() => undefined).catch(() => undefined);
-    const resolved = resolveProject(await target.docker.projects(), request);
+    const resolved = resolveProject(await this.list(), request);
     const { found, place } = resolved;
     const { profiles = [] } = request;
     const called = request.asked ?? [];

@@ -27,6 +27,8 @@ export type CopyRef = { name: string; original: string };
 /** `folder` has the copy's Compose file. `stopped`: the ids of the containers to start again. */
 export type CopyRecord = CopyRef & { folder: string | null; stopped: string[] };
 
+export const belongsToCopy = (labels: Record<string, string>): boolean => LABELS.copy in labels;
+
 export const copyLabels = ({ name, original }: CopyRef): Record<string, string> => ({
   [LABELS.copy]: name,
   [LABELS.original]: original,

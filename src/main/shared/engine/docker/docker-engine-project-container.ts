@@ -7,6 +7,7 @@ import type { Dependency, Lifecycle, ServicePort } from '#core/shared/services/p
 import { publishedAddress } from '#core/shared/services/published-address.ts';
 import { errorLine, plainLines } from '#core/shared/services/tool-output.ts';
 import type { EngineTime } from '../engine-time.ts';
+import { belongsToCopy } from './docker-engine-copies.ts';
 
 /** Groups containers into their Compose projects, sorted by project name. */
 export function readProjects(
@@ -26,6 +27,7 @@ export function readProjects(
         envFiles: labelValues(COMPOSE_LABELS.envFiles),
         running: members.filter(({ State }) => State === 'running' || State === 'paused').length,
         containers: members.length,
+        ...(members.some(({ Labels }) => belongsToCopy(Labels)) && { isCopy: true }),
       };
     })
     .sort((a, b) => a.name.localeCompare(b.name));
