@@ -56,6 +56,9 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
   });
 
   await test.step('the original comes back without the writes, so a retest asks for its write', async () => {
+    await press('Close project');
+    await expect(page.getByRole('dialog')).toContainText('The sandbox is deleted in any case');
+    await press('Cancel');
     await press('Delete the sandbox');
     await expect(page.getByText('The sandbox is deleted. Your data was not changed.')).toBeVisible();
     const original = `http://${(await docker('port', `${name}-web-1`, '8000')).trim()}`;

@@ -22,7 +22,7 @@ export function StopDialog() {
   const title = project === null ? t('action.stop-cluster') : t('projects.close-title', { name: project.name });
   return (
     <Dialog opened={opened} onClose={closeDialog} title={title} size={project === null ? 460 : 'md'}>
-      {project === null ? <StopCluster /> : <CloseProject before={project.before} />}
+      {project === null ? <StopCluster /> : <CloseProject project={project} />}
     </Dialog>
   );
 }
@@ -64,7 +64,7 @@ function StopCluster() {
 const DEFAULT_BUTTON = { variant: 'filled', 'data-autofocus': true };
 
 /** Dialog body for closing a project. `before` is the state of the project's containers before Orrery opened it. */
-function CloseProject({ before }: { before: ProjectInfo['before'] }) {
+function CloseProject({ project: { name, before, copy } }: { project: ProjectInfo }) {
   const choose = (action: Parameters<typeof closeProject>[0]): void => {
     closeDialog();
     fireAndForget(closeProject(action));
@@ -72,7 +72,8 @@ function CloseProject({ before }: { before: ProjectInfo['before'] }) {
   return (
     <>
       <Text size="sm">
-        {t(`projects.close-text.${before}`)} {t('projects.volumes-stay')}
+        {copy === undefined ? t(`projects.close-text.${before}`) : t('projects.close-text.copy', { name })}{' '}
+        {t('projects.volumes-stay')}
       </Text>
       <Group mt="lg" gap="sm" justify="flex-end">
         <Button onClick={closeDialog}>{t('action.cancel')}</Button>

@@ -134,7 +134,7 @@ function Progress() {
   const step = progress && (progress.text ?? t(`progress.${progress.step}`));
   const percentText = progress?.total ? `${Math.round((100 * progress.done) / progress.total)} %` : '';
   return (
-    <span className="dim num" role="status" aria-label={t('progress.label')}>
+    <span className={`dim num ${styles['progress']}`} role="status" aria-label={t('progress.label')}>
       {[step, percentText, age].filter(Boolean).join(' · ')}
     </span>
   );

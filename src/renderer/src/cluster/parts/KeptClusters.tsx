@@ -35,8 +35,16 @@ export function KeptClusters() {
         keyOf={({ name }) => name}
         isPlain
         columns={[
-          { title: t('kept.name'), mono: true, cell: ({ name }) => name },
-          { title: t('kept.size'), num: true, cell: ({ name }) => formatBytes(sizes[name]) },
+          {
+            title: t('kept.name'),
+            wide: true,
+            // One column that wraps, because a card of the start page has no room for three.
+            cell: ({ name }) => (
+              <>
+                <span className="mono">{name}</span> <span className="dim">{formatBytes(sizes[name])}</span>
+              </>
+            ),
+          },
           { title: t('kept.actions'), cell: (cluster) => <Actions cluster={cluster} onDelete={setDeleting} /> },
         ]}
       />

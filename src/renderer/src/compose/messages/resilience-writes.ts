@@ -54,6 +54,11 @@ export const resilienceWrites = {
     'Les requêtes ne sont pas enregistrées. Pour retester, refaites celles-ci dans un bac à sable : {names}',
     'Las peticiones no se guardan. Para volver a probar, repita estas en un entorno aislado: {names}',
   ],
+  'resilience.on-copy.unsent': [
+    'known once the test has sent it',
+    'connues une fois envoyée par le test',
+    'se sabrán cuando la prueba la envíe',
+  ],
   'resilience.on-copy.no-writes': [
     'Each write appears here, with the tables that it changed.',
     'Chaque écriture apparaît ici, avec les tables qu’elle a modifiées.',

@@ -116,7 +116,6 @@ export const cluster = {
   'start.name': ['Name (optional)', 'Nom (facultatif)', 'Nombre (opcional)'],
   'kept.title': ['Kept clusters', 'Clusters conservés', 'Clústeres conservados'],
   'kept.name': ['Kept cluster', 'Cluster conservé', 'Clúster conservado'],
-  'kept.size': ['Size', 'Taille', 'Tamaño'],
   'kept.actions': ['Actions', 'Actions', 'Acciones'],
   'kept.start': ['Start', 'Démarrer', 'Arrancar'],
   'kept.delete': ['Delete', 'Supprimer', 'Eliminar'],

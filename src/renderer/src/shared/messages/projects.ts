@@ -73,6 +73,11 @@ export const projects = {
   ],
   'projects.close': ['Close project', 'Fermer le projet', 'Cerrar proyecto'],
   'projects.close-title': ['Close {name}?', 'Fermer {name} ?', '¿Cerrar {name}?'],
+  'projects.close-text.copy': [
+    'The sandbox is deleted in any case. Your choice applies to the original {name}.',
+    'Le bac à sable est supprimé dans tous les cas. Votre choix s’applique à l’original de {name}.',
+    'El entorno aislado se borra en cualquier caso. Su elección se aplica al original de {name}.',
+  ],
   'projects.close-text.running': [
     'It was already running when you opened it.',
     'Il tournait avant que vous l’ouvriez.',

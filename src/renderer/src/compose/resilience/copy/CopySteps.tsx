@@ -55,7 +55,7 @@ export function CopyControls({ plan, learning, isNext }: Props) {
 export function SeenWrites({ seen, pasted }: { seen: readonly SeenWrite[]; pasted: readonly string[] }) {
   const rows = [
     ...seen.map(({ label, changed }) => ({ label, text: changed.join(', ') || '–' })),
-    ...pasted.map((label) => ({ label, text: t('resilience.pasted') })),
+    ...pasted.map((label) => ({ label, text: t('resilience.on-copy.unsent') })),
   ];
   if (rows.length === 0) return <p className="dim">{t('resilience.on-copy.no-writes')}</p>;
   return (

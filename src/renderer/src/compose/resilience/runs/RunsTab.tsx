@@ -65,7 +65,7 @@ export function RunsTab() {
         <RunList runs={runs} checked={checked} onSelect={select} />
       </div>
       <div className="row between">
-        <span className="dim">{t('resilience.runs.text')}</span>
+        <span className="dim">{older === undefined && t('resilience.runs.text')}</span>
         <BaselineButton onOpen={(opened) => (setFile(opened), select([shown.startedAtMs]))} />
       </div>
       {report && reference && <Comparison {...reference} report={report} />}

@@ -1,5 +1,5 @@
 /** A row for each write of a sandbox, with a column per fault. A cell expands. */
-import { useState } from 'react';
+import { Fragment, useState } from 'react';
 import type { WriteCell } from '#core/compose/resilience/experiments/write-row.ts';
 import type { LogTexts } from '#core/compose/resilience/logs/circumstances.ts';
 import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -104,11 +104,13 @@ function Experiments({ request, cell, texts }: { request: string; cell: WriteCel
           </Field>
         )}
         {[...weaknesses.entries()].map(([index, { when, said: seen, differences, runMs }]) => (
-          <Field key={index} name={t('resilience.field.seen')}>
-            <p>{translate(seen)}.</p>
-            <p className="dim">{translate(when)}.</p>
-            <Differences {...{ differences, runMs, texts }} />
-          </Field>
+          <Fragment key={index}>
+            <Field name={t('resilience.field.seen')}>
+              <p>{translate(seen)}.</p>
+              <Differences {...{ differences, runMs, texts }} />
+            </Field>
+            <Field name={t('resilience.field.when')}>{translate(when)}.</Field>
+          </Fragment>
         ))}
       </Fields>
     </section>
