@@ -58,3 +58,10 @@ test('an asset is served as immutable, with its content type', async () => {
 test.each(['/absent.js', '/assets/absent.css', '/assets.js', '/../index.html'])('%s returns 404', async (urlPath) => {
   expect((await readRendererFile(folder, urlPath)).status).toBe(404);
 });
+
+test("serves the guide's screenshots from an npm package, which has them only in docs", async () => {
+  mkdirSync(path.join(folder, 'docs/pages'), { recursive: true });
+  for (const file of ['pages/load.jpg', 'other.jpg']) writeFileSync(path.join(folder, 'docs', file), 'image');
+  const statusOf = async (url: string) => (await readRendererFile(path.join(folder, 'out/renderer'), url)).status;
+  expect([await statusOf('/guide/pages/load.jpg'), await statusOf('/guide/other.jpg')]).toEqual([200, 404]);
+});

@@ -61,7 +61,7 @@ export function fileNameOf(urlPath: string): string | null {
 /** Responds with a file from `folder`, or 404. Each page gets a fresh nonce. */
 export async function readRendererFile(folder: string, urlPath: string): Promise<FileResponse> {
   const name = fileNameOf(urlPath);
-  const content = name === null ? null : await readFile(path.join(folder, name)).catch(nullIfMissing);
+  const content = name === null ? null : await readBuilt(folder, name);
   if (name === null || content === null) {
     const headers = { ...SECURITY_HEADERS, 'Content-Type': 'text/plain; charset=utf-8', 'Cache-Control': 'no-store' };
     return { status: 404, headers, body: 'There is no such file.\n' };
@@ -77,6 +77,13 @@ export async function readRendererFile(folder: string, urlPath: string): Promise
   };
   const body = extension === '.html' ? content.toString('utf8').replaceAll(NONCE_PLACEHOLDER, nonce) : content;
   return { status: 200, headers, body };
+}
+
+/** The npm package holds the guide's screenshots only once, among its sources in `docs`. */
+async function readBuilt(folder: string, name: string) {
+  const built = await readFile(path.join(folder, name)).catch(nullIfMissing);
+  if (built !== null || !name.startsWith('guide/pages/')) return built;
+  return readFile(path.join(folder, '../../docs/pages', path.basename(name))).catch(nullIfMissing);
 }
 
 function nullIfMissing(error: unknown): null {
