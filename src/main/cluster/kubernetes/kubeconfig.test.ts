@@ -1,4 +1,4 @@
-import { mkdtempSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from 'vitest';
@@ -7,7 +7,7 @@ import { completeChoice, saveChoice, variablesOf } from './saved-choice.ts';
 
 const folder = (): string => mkdtempSync(path.join(tmpdir(), 'orrery-kubeconfig-'));
 
-function file(text: string): string {
+function file(text: string | Buffer): string {
   const name = path.join(folder(), 'config');
   writeFileSync(name, text);
   return name;
@@ -47,6 +47,15 @@ test('files merge as in kubectl: missing and empty ones are skipped, and the fir
   );
   expect(contextNames(env)).toEqual(['minikube', 'other']);
   expect(selectContext({}, env).context.server).toBe('https://127.0.0.1:1');
+});
+
+test("PowerShell's UTF-16 is read, and an incomplete entry of another cluster does no harm", () => {
+  const text = readFileSync(kubeconfig('minikube', 'https://127.0.0.1:1'), 'utf8');
+  const variants = [
+    Buffer.from(`\uFEFF${text}`, 'utf16le'),
+    text.replace('clusters: [', '$&{ name: old, cluster: {} }, '),
+  ];
+  for (const variant of variants) expect(selectContext({}, listing(file(variant))).target.context).toBe('minikube');
 });
 
 test('a missing, empty or damaged kubeconfig is reported, without its credentials', () => {

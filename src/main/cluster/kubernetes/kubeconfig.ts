@@ -42,8 +42,13 @@ function readKubeconfig(env: NodeJS.ProcessEnv): { config: KubeConfig; providerO
 function readPart(file: string): { part: KubeConfig; raw: Extensions | null } {
   const part = new KubeConfig();
   try {
-    const raw = parse(readFileSync(file, 'utf8'), { logLevel: 'error' }) as Extensions | null;
-    if (raw !== null) part.loadFromFile(path.resolve(file));
+    const bytes = readFileSync(file);
+    // Windows PowerShell redirects output as UTF-16.
+    const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+    const raw = parse(text, { logLevel: 'error' }) as Extensions | null;
+    // As for kubectl, an incomplete entry matters only if it is used.
+    if (raw !== null) part.loadFromString(text, { onInvalidEntry: 'filter' });
+    part.makePathsAbsolute(path.dirname(path.resolve(file)));
     return { part, raw };
   } catch (error) {
     // Later lines of a YAML error quote the file, which holds credentials.
@@ -67,7 +72,7 @@ export function selectContext(choice: KubernetesChoice, env = process.env): Sele
   const entry = config.getContextObject(name);
   if (entry === null) {
     const contexts = contextNames(env).join(', ');
-    throw new OrreryError('unknown-context', { context: name || 'that is current', contexts });
+    throw new OrreryError('unknown-context', { context: name || 'selected', contexts });
   }
   config.setCurrentContext(name);
   const server = config.getCurrentCluster()?.server ?? '';
@@ -75,6 +80,6 @@ export function selectContext(choice: KubernetesChoice, env = process.env): Sele
   const context = { name, server, provider: providerOf(name) };
   if (choice.context === undefined && localCluster(context) === null)
     throw new OrreryError('context-not-named', { context: name });
-  const namespace = choice.namespace ?? (entry.namespace || 'default');
+  const namespace = choice.namespace ?? String(entry.namespace || 'default');
   return { config, context, target: { ...choice, context: name, namespace } };
 }
