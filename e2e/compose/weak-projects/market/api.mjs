@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isFixed, onReplica, sql, transaction } from './database.mjs';
 
+const [folders, baskets] = [new Set(), new Map()];
 const retryOnce = (work) => work().catch(work);
 const atomically = (work) => (isFixed ? transaction(work) : work(sql));
 const first = async (result) => (await result).rows[0];
@@ -90,6 +91,32 @@ const routes = {
     if (!isFixed) await put();
     return created(upload);
   },
+  // Correct in both: a name is taken in memory, where no restore frees it.
+  async 'POST /folders'({ name }) {
+    if (folders.has(name)) return [409];
+    folders.add(name);
+    return created(await first(sql('insert into folders (name) values ($1) returning id', name)));
+  },
+  // Correct in both: a session that is left without its first visit is no half of a write.
+  async 'POST /basket'({ sku }) {
+    const session = randomUUID();
+    await sql('insert into sessions values ($1)', session);
+    await sql('insert into visits (sku) values ($1)', sku);
+    baskets.set(session, sku);
+    return [200, {}, { 'set-cookie': `session=${session}` }];
+  },
+  async 'POST /basket/order'(_, __, { cookie = '' }) {
+    const session = cookie.replace('session=', '');
+    const sku = baskets.get(session);
+    if (!baskets.delete(session)) return [409];
+    return routes['POST /orders']({ sku });
+  },
+  'POST /keys': () =>
+    transaction(async (run) => {
+      if (isFixed) await run('lock table keys in exclusive mode');
+      if ((await run('select id from keys')).rowCount >= 3) return [409];
+      return created(await first(run('insert into keys default values returning id')));
+    }),
   'POST /lists': async ({ name }) =>
     created(await first(sql('insert into lists (name) values ($1) returning id', name))),
   'POST /lists/*/entries': (body, list) =>
@@ -134,9 +161,9 @@ http
   .createServer(async (request, response) => {
     const [, id] = /^\/\w+\/([\da-f-]+)(?:\/|$)/.exec(request.url) ?? [];
     const route = routes[`${request.method} ${id ? request.url.replace(id, '*') : request.url}`] ?? (() => [404]);
-    const [status, body = {}] = await text(request)
-      .then((sent) => route(JSON.parse(sent || '{}'), id))
+    const [status, body = {}, headers = {}] = await text(request)
+      .then((sent) => route(JSON.parse(sent || '{}'), id, request.headers))
       .catch((error) => (console.error(error), [503]));
-    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    response.writeHead(status, { ...headers, 'content-type': 'application/json' }).end(JSON.stringify(body));
   })
   .listen(8000);

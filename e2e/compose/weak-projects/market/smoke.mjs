@@ -3,10 +3,13 @@ import { execSync } from 'node:child_process';
 
 const address = execSync('docker compose port api 8000', { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
 
+let cookie = '';
+
 async function send(method, path, body = {}) {
-  const headers = { 'content-type': 'application/json' };
+  const headers = { 'content-type': 'application/json', ...(cookie && { cookie }) };
   const response = await fetch(`http://${address}${path}`, { method, headers, body: JSON.stringify(body) });
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status}`);
+  cookie = response.headers.get('set-cookie') ?? cookie;
   return response.status === 204 ? null : response.json();
 }
 
@@ -19,6 +22,8 @@ await send('PATCH', '/product/price', { price: 25 });
 await send('POST', `/carts/${(await send('POST', '/carts')).id}/checkout`);
 await send('POST', '/webhook', { id: 'evt_1a2b3c4d5e6f', amount: 30 });
 await send('POST', '/uploads', { name: 'photo' });
+await send('POST', '/folders', { name: 'Holidays' });
+await send('POST', '/keys');
 const list = await send('POST', '/lists', { name: 'Wishes' });
 await send('POST', `/lists/${list.id}/entries`, { text: 'A shelf' });
 await send('DELETE', `/lists/${list.id}`);
@@ -29,3 +34,5 @@ await send('PUT', '/note', { text: 'Closed on Sunday' });
 await send('POST', '/comments', { text: 'Nice lamp' });
 await send('POST', '/alarms');
 await send('POST', '/invoices');
+await send('POST', '/basket', { sku: 'shelf' });
+await send('POST', '/basket/order');

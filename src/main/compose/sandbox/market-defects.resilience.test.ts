@@ -27,6 +27,7 @@ test(
       'POST /webhook twice',
       'POST /uploads cut',
       'POST /uploads kill',
+      'POST /keys pair',
       'POST /lists/*/entries pair',
       'DELETE /lists/* pair',
       'POST /settings pair',
@@ -35,6 +36,8 @@ test(
       'POST /invoices cut',
       'POST /invoices twice',
       'POST /invoices kill',
+      'POST /basket/order cut',
+      'POST /basket/order kill',
     ]);
     expect(checksIn(report, 'unclear')).toEqual([]);
     expect(report.findings).toContainEqual(

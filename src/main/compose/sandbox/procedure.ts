@@ -24,6 +24,8 @@ export class Procedure {
     await this.#forEach(async (write) => {
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
+      // Shows the counters among its new rows. `twice` needs it too.
+      await this.#tester.refer({ write, sent: [write, write] });
       await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
     });

@@ -88,7 +88,12 @@ export class Experiments {
     const write = this.parentOf(variant);
     const normal =
       this.#normals.get(write) ??
-      new NormalOutcome(this.setting, this.like({ write, sent: [write] }), this.like({ write, sent: [] }));
+      new NormalOutcome(
+        this.setting,
+        this.like({ write, sent: [write] }),
+        this.like({ write, sent: [] }),
+        this.like({ write, sent: [write, write] })[0],
+      );
     this.#normals.set(write, normal);
     return normal;
   }

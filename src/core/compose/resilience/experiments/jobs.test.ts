@@ -103,3 +103,24 @@ test.each([
   const retried = notes.run(cut(charge('a')), { rows: [], calls: [charge('a'), charge(hash)] });
   expect(notes.experiments.judge(retried).kind).toBe(kind);
 });
+
+test.each([
+  ['a counter that an upsert has created', 1, 'repeated-write'],
+  ['the attempts of a job', 2, null],
+])('a new row that says 2 after a retry: %s', (_, rowsOfTwo, kind) => {
+  const row = (n: number, id = 1) => inserted('rows', { id, n });
+  const calls = [call('INSERT rows')];
+  const notes = new Notes(WRITES).learn(0, { rows: [row(1)], calls });
+  notes.run({ write: 0, sent: [0, 0] }, { rows: rowsOfTwo === 1 ? [row(2)] : [row(1), row(1, 2)] });
+  expect(notes.experiments.judge(notes.run(cut(call('INSERT rows')), { rows: [row(2)], calls })).kind).toBe(kind);
+});
+
+test.each([
+  ['has been run meanwhile', [call('INSERT jobs'), job('DELETE jobs')], null],
+  ['was never stored', [{ ...call('INSERT jobs'), isUnserved: true as const }, job('DELETE jobs')], 'lost-work'],
+  ['is gone, although no worker deletes there', [call('INSERT jobs')], 'lost-work'],
+])('a job row that normally still waits, and %s', (_, calls, kind) => {
+  const page = inserted('pages', { id: 1 });
+  const notes = new Notes(WRITES).learn(0, { rows: [page, inserted('jobs', { id: 2 })], calls: [call('INSERT jobs')] });
+  expect(notes.experiments.judge(notes.run(cut(call('INSERT jobs')), { rows: [page], calls })).kind).toBe(kind);
+});

@@ -85,6 +85,12 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
   placeOf(difference) === `${call?.to}: ${call?.command}` &&
   difference.seen === difference.expected + 1;
 
+/** Whether workers delete from that table. How many of its rows are left depends on how far they have come. */
+const isJobTable = ({ store, table }: Difference, experiments: readonly Experiment[]): boolean =>
+  experiments.some(({ calls }) =>
+    calls.some(({ isJob, to, command }) => isJob && to === store && command === `DELETE ${table}`),
+  );
+
 function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -94,15 +100,26 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   const [model = experiment] = normal.repeats.slice(0, 2).toReversed();
   const [expected, seen] = [outcomeOf([normal], model), outcomeOf([normal], experiment)];
   const [scope, unserved] = [scopeOf(expected.changes), unservedIn(normal, experiment)];
+  const isCounter = (difference: Difference): boolean =>
+    difference.op === 'insert' &&
+    unserved.length === 0 &&
+    normal.counters.has(columnOf(difference, difference.column ?? ''));
   const { differences, remarks } = split(compare(expected, seen), (difference) => {
     if (!isIn(scope, difference) || isOneMore(messageInDoubt(normal, experiment), difference)) return false;
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
+    if (difference.op === 'insert' && isJobTable(difference, [...normal.repeats, experiment]))
+      return difference.type === 'missing' && unserved.some(({ command }) => command === `INSERT ${difference.table}`);
     if (difference.type !== 'value' || difference.op !== 'insert') return true;
-    return isShort || isOtherState(difference) || ['delay', 'lag'].includes(experiment.action?.type ?? '');
+    return (
+      isShort ||
+      isCounter(difference) ||
+      isOtherState(difference) ||
+      ['delay', 'lag'].includes(experiment.action?.type ?? '')
+    );
   });
-  const surplus = differences.filter(isSurplus);
+  const surplus = differences.filter((difference) => isSurplus(difference) || isCounter(difference));
   if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
   // A session that begins with the request is no part of what the request was sent for.
@@ -155,7 +172,10 @@ export function judgeRace(
       isPossible: acknowledged.every((write) => acknowledgedIn(reference).includes(write)) && !exceedsLimit(reference),
       ...split(
         compare(outcomeIn(reference), seen),
-        (difference) => isIn(scope, difference) && !normals.some((normal) => normal.isQueue(difference.store)),
+        (difference) =>
+          isIn(scope, difference) &&
+          !normals.some((normal) => normal.isQueue(difference.store)) &&
+          !(difference.op === 'insert' && isJobTable(difference, [...references, experiment])),
       ),
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);

@@ -35,6 +35,8 @@ export class NormalOutcome {
   /** How long after the response its jobs take. */
   readonly lateMs: number;
   readonly repeats: readonly Experiment[];
+  /** The columns of its new rows that a second request moves on, as an upsert does with a counter. */
+  readonly counters: Set<string>;
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
   readonly #leftOut: Set<string>;
   readonly #volatile: Set<string>;
@@ -42,8 +44,8 @@ export class NormalOutcome {
   readonly #queues: Set<string>;
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
 
-  /** `idle` are the experiments that sent nothing. Later `repeats` reveal more of what varies, such as a minute. */
-  constructor(setting: Setting, repeats: readonly Experiment[], idle: readonly Experiment[]) {
+  /** `idle` are the experiments that sent nothing, and `inTurn` sent the write twice. Later `repeats` reveal more of what varies, such as a minute. */
+  constructor(setting: Setting, repeats: readonly Experiment[], idle: readonly Experiment[], inTurn?: Experiment) {
     [this.setting, this.repeats] = [setting, repeats];
     this.#isIgnored = destinationFilter(setting.ignored);
     const [first, second = first] = repeats;
@@ -62,6 +64,15 @@ export class NormalOutcome {
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
     ]);
     this.effect = this.compared(two);
+    const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
+    const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
+    this.counters = new Set(
+      doubled.flatMap((cell) =>
+        cell.op === 'insert' && cell.column && !cell.seen?.isLabel && !grown.has(placeOf(cell))
+          ? columnOf(cell, cell.column)
+          : [],
+      ),
+    );
     const places = new Set(this.effect.map(placeOf));
     this.touched = new Set(two.flatMap((change) => (places.has(placeOf(change)) ? [] : change.table)));
     const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];

@@ -1,0 +1,57 @@
+import { expect, test } from 'vitest';
+import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { ownCartOf, type FreshCopy } from './fresh-copies.ts';
+import { writesOf } from './learned-writes.ts';
+
+/** Each line is a request, its body, and the id in its response. */
+function lastOf(...lines: [string, object, number][]) {
+  const steps = lines.map(([target, body, id], state) => {
+    const response = { status: 201, headers: {}, body: JSON.stringify({ id }) };
+    const headers = [['content-type', 'application/json']];
+    const exchange = { method: 'POST', target, body: JSON.stringify(body), headers, response, status: 201 };
+    const captured = {
+      ...exchange,
+      node: 'web',
+      port: 80,
+      contentType: '',
+      location: '',
+      startUs: state,
+      endUs: state,
+    };
+    return { name: target, state, captured: captured as Captured, changed: [target], appended: [target] };
+  });
+  const write = writesOf({ steps, reads: new Map() }, [], []).at(-1);
+  if (!write?.template) throw new Error('no write');
+  return { ...write, template: write.template };
+}
+
+/** The requests of one copy, whose steps all get the id 9. */
+async function requestsOf(copy: FreshCopy): Promise<string[]> {
+  const sent: string[] = [];
+  const prepared = await copy.prepare('zqmark', async ({ spec }) => {
+    sent.push(spec.address);
+    return { status: 201, headers: {}, body: '{"id":9}' };
+  });
+  return [...sent, prepared?.request.spec.address ?? 'none'];
+}
+
+test('another client fills a cart of its own, with the same product', async () => {
+  const { template } = lastOf(
+    ['/carts', {}, 1],
+    ['/products', { name: 'Teapot' }, 4],
+    ['/carts/1/items', { productId: 4 }, 1],
+    ['/carts/1/checkout', {}, 1],
+  );
+  const copy = ownCartOf(template.history, template, ({ captured }) => captured.target === '/products');
+  expect(await requestsOf(copy)).toEqual(['web:80/carts', 'web:80/carts/9/items', 'web:80/carts/9/checkout']);
+});
+
+test('fresh texts are tried before the steps, which start from their own state', () => {
+  const write = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
+  const copies = Iterator.from(write.freshCopies()).toArray();
+  expect(copies.map(({ state, steps }) => [state, steps.length])).toEqual([
+    [1, 0],
+    [0, 1],
+    [0, 1],
+  ]);
+});
