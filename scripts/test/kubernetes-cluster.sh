@@ -80,8 +80,9 @@ END
   echo "$registry" >registry
 }
 
+# A machine holds many pods, so it gets more processor time than one container of another test.
 create_machine() {
-  run "$1" --hostname "machine-$1" --privileged --cgroupns private --network "$name" --ip "$(address "$1")" \
+  run "$1" --hostname "machine-$1" --cpu-shares 4096 --privileged --cgroupns private --network "$name" --ip "$(address "$1")" \
     --sysctl net.ipv4.ip_forward=1 --tmpfs /run:exec -v /var "$name:machine" bash -c 'sleep infinity & wait'
   boot_machine "$1"
   docker save "$name:pause" | docker exec -i "$name-$1" ctr -n k8s.io images import --local -
