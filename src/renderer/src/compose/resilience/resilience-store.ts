@@ -22,6 +22,7 @@ import { hasCopy, isSwitching, prepareCopy, seenWrites } from './copy/copy-store
 import { chosenLearned, type TrialOptions } from './learning-store.ts';
 import { requestsOf } from './resilience-view.ts';
 import { fixKeys, retestOf, writeRetestOf, type Checks } from './retest.ts';
+import { workloadOf } from './setup/workload.ts';
 
 export type InputName = 'requests' | 'reads' | 'ignored' | 'expect' | 'rate';
 type ByInput = Partial<Record<InputName, string | undefined>>;
@@ -227,12 +228,13 @@ export async function retest(report: ResilienceReport, finding: Finding): Promis
   // What was found on a copy is never retested on the user's own data without a new choice.
   const needsCopy = writes !== undefined || report.sandbox !== undefined;
   const learned = seenWrites().map(({ label }) => label);
-  const hasPasted = writesIn(requestsText(store.getState())).length > 0;
+  const pasted = workloadOf(writesIn(requestsText(store.getState())), []).writes;
+  const hasPasted = pasted.length > 0;
   const requests = writes?.requests ?? report.requests?.map(({ request }) => request) ?? [];
   const isKnown = writes === undefined || hasPasted || requests.every((request) => learned.includes(request));
   if (needsCopy && !(hasCopy() && isKnown))
     store.setState({ isOnCopy: true, isSetupOpen: true, lacking: hasPasted ? [] : requests });
-  else if (writes) await startResilience(writeRetestOf(writes, learned), fixKeys(finding));
+  else if (writes) await startResilience(writeRetestOf(writes, [...learned, ...pasted]), fixKeys(finding));
   else if (hasRequestsOf(report, weaknesses)) await startResilience(retestOf(report, weaknesses), fixKeys(finding));
 }
 

@@ -4,7 +4,7 @@ import { message } from '#core/compose/resilience/message.ts';
 import { mergeReports, withFixes } from '#core/compose/resilience/result/comparison.ts';
 import { cellOf, EDGE, missingTimeout, reportOf } from '#core/compose/resilience/result/example-report.testing.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { describeRetest, fixedIn, retestOf } from './retest.ts';
+import { describeRetest, fixedIn, retestOf, writeRetestOf } from './retest.ts';
 
 const WEAK_SPOT = { edge: EDGE, kind: 'no-timeout' } as const;
 const weak = { weaknesses: [missingTimeout()] };
@@ -59,4 +59,15 @@ test('one race is fixed although its check still shows another', () => {
     fixedIn(reportOf(cellOf('twice', { weaknesses: [raceOf(shown)], fixed: [raceOf('POST /teams')] })));
   expect(fixedWhile('POST /tokens')).toHaveLength(1);
   expect(fixedWhile('POST /teams')).toEqual([]);
+});
+
+test.each([
+  ['names its own write', ['POST web/pay'], ['POST web/pay']],
+  ['names both writes of a pair', ['POST web/pay', 'POST web/cancel'], ['POST web/pay', 'POST web/cancel']],
+  ['names equal labels once', ['POST web/pay', 'POST web/pay (2)'], ['POST web/pay']],
+  ['tests every write if one of a pair has another label here', ['POST web/pay', 'POST web/refund'], []],
+  ['tests every write if a label is no pattern', ['POST web/a b c'], []],
+])('the retest of a write %s', (_, requests, writes) => {
+  const known = ['POST web/order', 'POST web/pay', 'POST web/pay (2)', 'POST web/cancel', 'POST web/a b c'];
+  expect(writeRetestOf({ requests, faults: ['pair'] }, known).sandbox).toEqual({ faults: ['pair'], writes });
 });

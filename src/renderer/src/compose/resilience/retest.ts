@@ -14,6 +14,7 @@ import {
   type WeakSpot,
 } from '#core/compose/resilience/result/comparison.ts';
 import { weakSpotKey, checksOf, weaknessesOf, type ResilienceReport } from '#core/compose/resilience/result/report.ts';
+import { isWritePattern } from '#core/compose/workload/write-pattern.ts';
 import { reportLines, type ProjectChanges } from '#core/shared/services/project-changes.ts';
 import { t } from '../messages/i18n.ts';
 import { translate } from './resilience-view.ts';
@@ -36,14 +37,15 @@ export const fixKeys = (finding: Finding): string[] => [
     []),
 ];
 
-/** `learned` are the labels of the copy's writes. Pasted ones are always sent, and no pattern names them. */
+/** `known` are the labels of the learned and the pasted writes. Without a pattern, every write is tested. */
 export function writeRetestOf(
-  { requests, faults }: NonNullable<Finding['writes']>,
-  learned: readonly string[],
+  { requests, faults }: Pick<NonNullable<Finding['writes']>, 'requests' | 'faults'>,
+  known: readonly string[],
 ): Checks {
   // The number that tells equal labels apart is no part of a pattern.
-  const writes = requests.filter((one) => learned.includes(one)).map((one) => one.replace(/ \(\d+\)$/, ''));
-  return { faults: [], only: [], sandbox: { faults, writes: [...new Set(writes)] } };
+  const writes = requests.map((one) => one.replace(/ \(\d+\)$/, ''));
+  const canName = requests.every((one) => known.includes(one)) && writes.every(isWritePattern);
+  return { faults: [], only: [], sandbox: { faults, writes: canName ? [...new Set(writes)] : [] } };
 }
 
 /** Selects every check that showed a finding, because it is fixed only when none of them does, and what led to them. */
