@@ -23,7 +23,8 @@ export function run({ quick, say }: Options): Promise<Figures> {
     const [container] = spec?.containers ?? [];
     for (const variable of container?.env ?? [])
       if (variable.name in PEER_VARIABLES) variable.value = PEER_VARIABLES[variable.name] ?? '';
-    const overrides = JSON.stringify({ apiVersion: 'v1', spec: { ...spec, nodeName: undefined } });
+    delete spec?.nodeName;
+    const overrides = JSON.stringify({ apiVersion: 'v1', spec });
     const { a, b } = await interleaved(
       quick ? 5 : 15,
       async () => {

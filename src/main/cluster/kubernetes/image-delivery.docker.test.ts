@@ -27,7 +27,7 @@ async function registryAndImage({ needsLogin = false } = {}): Promise<{ address:
   const image = `orrery-delivery-test:${port}`;
   await run('tar', ['-cf', 'layer.tar', 'config.yml'], { cwd: folder });
   await docker('import', path.join(folder, 'layer.tar'), image);
-  onTestFinished(async () => void (await docker('rmi', image)));
+  onTestFinished(() => docker('rmi', image).then(() => undefined));
   await expect.poll(async () => (await fetch(`http://${address}/v2/`)).status).toBe(needsLogin ? 401 : 200);
   return { address, image };
 }
@@ -40,7 +40,7 @@ test('the image can be pulled from the registry under the returned name', { tags
   expect(remote).toBe(`${address}/team/${image}`);
   expect(await namesOf(image)).toBe(`[${image}]`);
   await docker('pull', remote);
-  onTestFinished(async () => void (await docker('rmi', remote)));
+  onTestFinished(() => docker('rmi', remote).then(() => undefined));
   expect(await namesOf(image)).toContain(remote);
 });
 

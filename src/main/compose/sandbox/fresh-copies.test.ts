@@ -48,7 +48,7 @@ test('another client fills a cart of its own, with the same product', async () =
 
 test('fresh texts are tried before the steps, which start from their own state', () => {
   const write = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
-  const copies = Iterator.from(write.freshCopies()).toArray();
+  const copies = [...write.freshCopies()];
   expect(copies.map(({ state, steps }) => [state, steps.length])).toEqual([
     [1, 0],
     [0, 1],

@@ -29,7 +29,7 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> &
   /** Null unless it was learned. It has placeholders for the ids that earlier writes supplied. */
   template: (ChainStep & { history: History }) | null;
   /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
-  freshCopies(): Iterator<FreshCopy, void>;
+  freshCopies(): IterableIterator<FreshCopy, void>;
   hasIdentity: boolean;
   /** The patterns of `--write` that name it. */
   patterns: string[];

@@ -26,7 +26,7 @@ const REPEAT_GAP_MS = 1_100;
 /** How long a service may take to work again, before and after Orrery restarts it. */
 const [RECOVERY_MS, RESTART_MS] = [20_000, 90_000];
 const RETRY_MS = 200;
-const REJECTIONS_MAX = 10;
+const [REJECTIONS_MAX, RENEWALS_MAX] = [10, 3];
 
 export type Context = {
   bench: Bench;
@@ -88,7 +88,7 @@ export class Tester {
   async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const plain = { write, sent: [write] };
-    const first = await this.#try(plain, (draft) =>
+    const first = await this.#tryNamed(plain, (draft) =>
       rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS),
     );
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
@@ -118,6 +118,20 @@ export class Tester {
       rejection(second) ??
       (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
     );
+  }
+
+  /**
+   * A statement that was prepared before the gate opened has no text, and gets its name only when a cut has it prepared
+   * again. So such connections are cut before anything is learned.
+   */
+  async #tryNamed(plain: ExperimentPlan, patience: (draft: Experiment) => number): Promise<Experiment> {
+    for (let cuts = 0; ; cuts += 1) {
+      const experiment = await this.#try(plain, patience);
+      const unnamed = experiment.calls.find((call) => isWrite(call) && call.command === '?');
+      if (unnamed === undefined || cuts === RENEWALS_MAX) return experiment;
+      const action = { type: 'cut-before', point: { ...unnamed, nth: 0, previous: null } } as const;
+      await this.#try({ ...plain, action }, () => 0);
+    }
   }
 
   /** An application may also ignore a request that it remembers. */

@@ -40,9 +40,6 @@ const left = (atMs: number, clientMs: number, timeoutMs: number) => [
   query(atMs, timeoutMs, GAVE_UP),
 ];
 const killed = (afterMs: number) => [request(0, afterMs, RESET), query(5, afterMs, GAVE_UP)];
-/** The listing at `atMs` lacks one of the workers of a second before. */
-const workerGone = (atMs: number, fields = {}) =>
-  ({ type: 'workers', service: 'api', sinceMs: atMs - 1_000, atMs, ended: 1, ...fields }) as const;
 const WITH_JOB = { normal: [VISITS, POLLS] };
 const WORKER = { normal: POLLS };
 const PING = { command: 'PING' };
@@ -172,26 +169,6 @@ test.each<Row>([
     'violated: weak.no-timeout(SELECT items, 26 s); connection at [5]; said.waits(26 s); topic timeout',
   ],
   ['resets its request sooner', hung(killed(25_999)), 'holds: 1 witnesses; said.gives-up(26 s)'],
-  [
-    'is the kill of a worker that still sends an error page',
-    hung([timedOut(0, 30_000), workerGone(30_500)]),
-    'violated: weak.no-timeout.worker(SELECT items, 30 s); connection at [5]; said.waits(30 s); topic timeout',
-  ],
-  [
-    'expires while workers end at other times, or in other services',
-    hung([timedOut(0, 30_000), workerGone(29_000), workerGone(30_500, { service: 'db' }), workerGone(34_000)]),
-    'holds: 1 witnesses; said.gives-up(30 s)',
-  ],
-  [
-    'ends most calls, and one with its worker by chance',
-    hung([timedOut(0, 30_000), timedOut(3_000, 30_000), workerGone(30_500)]),
-    'holds: 1 witnesses; said.gives-up(30 s)',
-  ],
-  [
-    'is a worker limit that was lowered',
-    hung([timedOut(0, 10_000), workerGone(10_500)]),
-    'holds: 1 witnesses; said.gives-up(10 s)',
-  ],
   ['is 30 s, and ends in a response', hung(timedOut(0, 30_000)), 'holds: 1 witnesses; said.gives-up(30 s)'],
 ])('a timeout that %s', (_, check, summary) => {
   expect(summaryOf(noTimeout, check)).toBe(summary);

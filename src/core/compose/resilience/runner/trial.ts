@@ -57,7 +57,7 @@ export class TrialRun {
   *applyFault(newAddress = true): Procedure {
     const { restarts: names } = this.#job;
     const wait = names === null ? message('resilience.wait.fault') : message('resilience.wait.restart', { names });
-    const [applying, [{ from = '' } = {}]] = [this.#run.waitingFor(wait, this.#apply(newAddress)), this.#subjects];
+    const [applying, from] = [this.#run.waitingFor(wait, this.#apply(newAddress)), this.#subjects[0]?.from ?? ''];
     if (this.#job.fault !== 'hung') return yield* applying;
     yield* this.#run.beside(applying, (isOver) => watchWorkers(this.#run, from, isOver));
   }
