@@ -25,7 +25,7 @@ export class Procedure {
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       // Shows the counters among its new rows. `twice` needs it too.
-      await this.#tester.refer({ write, sent: [write, write] });
+      if (!experiments.hasIdentity(write)) await this.#tester.refer({ write, sent: [write, write] });
       await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
     });

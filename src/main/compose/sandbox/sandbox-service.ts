@@ -3,6 +3,7 @@ import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { isAboutLeftWrites } from '#core/compose/resilience/audit/summary.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -140,8 +141,12 @@ export class SandboxService {
           onEvents?.(held ?? events);
           held = null;
         },
-        onProgress: (progress) =>
-          onProgress({ ...progress, report: assessment.report(Date.now(), progress.report ?? null) }),
+        onProgress: ({ warnings = [], ...progress }) =>
+          onProgress({
+            ...progress,
+            warnings: warnings.filter((one) => !isAboutLeftWrites(one)),
+            report: assessment.report(Date.now(), progress.report ?? null),
+          }),
       });
     } catch (error) {
       if (held === null && !(signal.aborted || (error instanceof OrreryError && error.code === 'no-traffic')))

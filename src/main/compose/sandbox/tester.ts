@@ -4,7 +4,7 @@ import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
-import { isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { jobsMs, patienceMs, POLL_PERIOD_MS, tracesOf } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
@@ -125,9 +125,12 @@ export class Tester {
    * again. So such connections are cut before anything is learned.
    */
   async #tryNamed(plain: ExperimentPlan, patience: (draft: Experiment) => number): Promise<Experiment> {
+    const { background } = this.#context.bench.gates;
     for (let cuts = 0; ; cuts += 1) {
       const experiment = await this.#try(plain, patience);
-      const unnamed = experiment.calls.find((call) => isWrite(call) && call.command === '?');
+      const unnamed = experiment.calls.find(
+        (call) => isWrite(call) && call.command === '?' && !background.has(callKey(call)),
+      );
       if (unnamed === undefined || cuts === RENEWALS_MAX) return experiment;
       const action = { type: 'cut-before', point: { ...unnamed, nth: 0, previous: null } } as const;
       await this.#try({ ...plain, action }, () => 0);

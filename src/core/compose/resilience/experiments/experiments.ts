@@ -1,6 +1,6 @@
 /** Indexes the experiments of a recording, and judges each against the plain ones from the same state. Pure. */
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
-import type { Experiment, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentCall, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
 import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Difference } from './differences.ts';
@@ -27,6 +27,7 @@ export class Experiments {
   readonly #tested = new Set<string>();
   /** By the write whose state they start from. */
   readonly #all = new Map<number, Recorded[]>();
+  readonly #jobTables = new Set<string>();
   readonly #normals = new Map<number, NormalOutcome>();
   /** By learned write, until it gets another experiment without a fault. */
   readonly #judgements = new Map<number, WeakMap<Experiment, Judgement>>();
@@ -49,7 +50,20 @@ export class Experiments {
       this.#all.set(event.write, [...this.from(event.write), event]);
       if (event.action === undefined)
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
+      this.#noteJobTables(event);
     }
+  }
+
+  /** A worker that polls slowly may show itself only in another write's experiment. */
+  #noteJobTables({ calls }: Experiment): void {
+    const known = this.#jobTables.size;
+    for (const { isJob, from, to, command } of calls) {
+      const table = /^DELETE (.+)/.exec(command ?? '')?.[1];
+      const isHandedOver = (call: ExperimentCall): boolean =>
+        call.from !== from && call.to === to && call.command === `INSERT ${table}`;
+      if (isJob && table && calls.some(isHandedOver)) this.#jobTables.add(placeOf({ store: to, table }));
+    }
+    if (this.#jobTables.size > known) this.#judgements.clear();
   }
 
   get all(): Recorded[] {
@@ -94,6 +108,7 @@ export class Experiments {
         this.like({ write, sent: [] }),
         this.like({ write, sent: [write, write] })[0],
       );
+    normal.jobTables = this.#jobTables;
     this.#normals.set(write, normal);
     return normal;
   }
@@ -117,6 +132,7 @@ export class Experiments {
 
   judge(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
+    this.#noteJobTables(experiment);
     const known = this.#judgements.get(this.parentOf(write)) ?? new WeakMap<Experiment, Judgement>();
     const judgeOne = action?.type === 'lag' ? judgeLag : action?.type === 'replicas' ? judgeReplicas : judgeSingle;
     const judgement =

@@ -118,6 +118,7 @@ test.each([
 test.each([
   ['has been run meanwhile', [call('INSERT jobs'), job('DELETE jobs')], null],
   ['was never stored', [{ ...call('INSERT jobs'), isUnserved: true as const }, job('DELETE jobs')], 'lost-work'],
+  ['is gone, although the worker only replaces rows of its own', [job('DELETE jobs'), job('INSERT jobs')], 'lost-work'],
   ['is gone, although no worker deletes there', [call('INSERT jobs')], 'lost-work'],
 ])('a job row that normally still waits, and %s', (_, calls, kind) => {
   const page = inserted('pages', { id: 1 });

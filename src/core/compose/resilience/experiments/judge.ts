@@ -85,11 +85,8 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
   placeOf(difference) === `${call?.to}: ${call?.command}` &&
   difference.seen === difference.expected + 1;
 
-/** Whether workers delete from that table. How many of its rows are left depends on how far they have come. */
-const isJobTable = ({ store, table }: Difference, experiments: readonly Experiment[]): boolean =>
-  experiments.some(({ calls }) =>
-    calls.some(({ isJob, to, command }) => isJob && to === store && command === `DELETE ${table}`),
-  );
+const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
+  difference.op === 'insert' && jobTables.has(placeOf(difference));
 
 function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
@@ -109,7 +106,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     // If every usual call was served, a queue's entries and the write's own new rows differ only by counting attempts.
     const isShort = unserved.some(({ to }) => to === difference.store);
     if (normal.isQueue(difference.store)) return isShort && difference.type === 'missing';
-    if (difference.op === 'insert' && isJobTable(difference, [...normal.repeats, experiment]))
+    if (isJobRow(normal, difference))
       return difference.type === 'missing' && unserved.some(({ command }) => command === `INSERT ${difference.table}`);
     if (difference.type !== 'value' || difference.op !== 'insert') return true;
     return (
@@ -174,8 +171,7 @@ export function judgeRace(
         compare(outcomeIn(reference), seen),
         (difference) =>
           isIn(scope, difference) &&
-          !normals.some((normal) => normal.isQueue(difference.store)) &&
-          !(difference.op === 'insert' && isJobTable(difference, [...references, experiment])),
+          !normals.some((normal) => normal.isQueue(difference.store) || isJobRow(normal, difference)),
       ),
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);

@@ -35,6 +35,8 @@ export class NormalOutcome {
   /** How long after the response its jobs take. */
   readonly lateMs: number;
   readonly repeats: readonly Experiment[];
+  /** The tables in which one service adds a row that another then deletes. What is left depends on how far that has come. */
+  jobTables: ReadonlySet<string> = new Set();
   /** The columns of its new rows that a second request moves on, as an upsert does with a counter. */
   readonly counters: Set<string>;
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */

@@ -4,7 +4,8 @@ import { LONG_OUTAGE_MS } from '../claims/exposure.ts';
 import { edgeText, HOST, isOnEdge, isService, type ServiceEdge } from '../edge.ts';
 import type { WriteCell } from '../experiments/write-row.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
-import { CONNECTION_FAULTS, type FaultName } from '../recording/events.ts';
+import { CONNECTION_FAULTS, type AnyFault, type FaultName } from '../recording/events.ts';
+import { WRITE_FAULTS } from '../recording/experiment-events.ts';
 import { isInconclusive, unseenIn } from '../claims/cell.ts';
 import { causesOf } from './causes.ts';
 import { checksOf, connectionFaultsOf, faultsOf, weaknessesOf, type ResilienceReport } from './report.ts';
@@ -22,7 +23,7 @@ export type Coverage = {
   judged: number;
   inconclusive: number;
   skipped: number;
-  skippedFaults: FaultName[];
+  skippedFaults: AnyFault[];
 };
 
 /** Whether the connection is internal to a replicated store: replication or health checks. */
@@ -62,7 +63,8 @@ export function coverageOf(report: ResilienceReport): Coverage {
   const planned = report.isMerged ? checksOf(report).length : combinations;
   const judged = checksOf(report).filter(({ cell }) => !isInconclusive(cell)).length;
   const tried: readonly string[] = [...faults, ...(report.sandbox?.faults ?? [])];
-  const skippedFaults = known.filter((fault) => !tried.includes(fault));
+  const offered = new Set([...known, ...(report.writes ? WRITE_FAULTS : [])]);
+  const skippedFaults = [...offered].filter((fault) => !tried.includes(fault));
   const ofWrites = writeChecksOf(report);
   const unclear = ofWrites.filter(({ state }) => state === 'unclear').length;
   return {
