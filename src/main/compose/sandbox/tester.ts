@@ -5,7 +5,13 @@ import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { jobsMs, patienceMs, POLL_PERIOD_MS, tracesOf } from '#core/compose/resilience/experiments/patience.ts';
+import {
+  jobsMs,
+  patienceMs,
+  POLL_PERIOD_MS,
+  referenceMs,
+  tracesOf,
+} from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
@@ -162,7 +168,8 @@ export class Tester {
   /** Sends writes in turn, to learn an outcome that is right. */
   async refer(plan: ExperimentPlan, minWaitMs = 0): Promise<Recorded> {
     const waitMs = Math.max(minWaitMs, this.#jobsMs(plan));
-    return this.#keep(await this.#try(plan, () => waitMs, waitMs));
+    const normalOf = (write: number): NormalOutcome => this.#context.experiments.normalOf(write);
+    return this.#keep(await this.#try(plan, (draft) => Math.max(waitMs, referenceMs(normalOf, draft)), waitMs));
   }
 
   /** Returns whether the outcome was wrong. A new kind of wrong outcome is repeated, and followed by a plain run. */

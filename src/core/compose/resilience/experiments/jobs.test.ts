@@ -3,7 +3,7 @@ import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { replay } from '../result/build-report.ts';
 import { findingsOf } from '../result/findings.ts';
 import { at, call, inserted, Notes, type Seen } from './experiments.testing.ts';
-import { patienceMs, tracesOf } from './patience.ts';
+import { patienceMs, referenceMs, tracesOf } from './patience.ts';
 import { cutsOf, repeatedCutOf } from './points.ts';
 
 const WRITES = [{ request: 'POST /a', appended: [] }];
@@ -27,6 +27,13 @@ describe('an event whose fee a worker stores', () => {
     const { experiments } = notes;
     const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: true, slowestRecoveryMs: 0 };
     expect(patienceMs(experiments.normalOf(0), later, experiments.judge(later), circumstances)).toBe(100_000);
+  });
+
+  test('two in turn are watched longer while the second job has not run', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const waitMs = (calls: ExperimentCall[]) =>
+      referenceMs(() => notes.experiments.normalOf(0), notes.run({ write: 0, sent: [0, 0] }, { rows: [], calls }));
+    expect(waitMs(normal.calls) - waitMs([...normal.calls, ...normal.calls])).toBe(3_000);
   });
 
   test('a loss in the request and one in the job are two findings', () => {

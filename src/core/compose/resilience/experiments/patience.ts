@@ -1,7 +1,7 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Experiment } from '../recording/experiment-events.ts';
 import { unservedIn, type Judgement } from './judge.ts';
-import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { hasJobs } from './points.ts';
 
 /** Most workers poll at least this often. */
@@ -28,6 +28,24 @@ export type Circumstances = {
 
 /** The time in which a write's jobs normally end. */
 export const jobsMs = (normal: NormalOutcome): number => (hasJobs(normal) ? 2 * normal.lateMs + 2 * SETTLE_MS : 0);
+
+/** Whether an acknowledged write's job has not made its last write. On a busy machine, it may only be late. */
+function lacksJobs(normalOf: (write: number) => NormalOutcome, { sent, responses, calls }: Experiment): boolean {
+  const awaited = sent
+    .filter((_, index) => responses[index]?.isAcknowledged)
+    .map(normalOf)
+    .filter(hasJobs)
+    .flatMap((normal) => normal.calls.findLast((call) => call.isJob && isWrite(call)) ?? [])
+    .map(callKey);
+  return awaited.some(
+    (key) => calls.filter((call) => callKey(call) === key).length < awaited.filter((one) => one === key).length,
+  );
+}
+
+/** For writes that are sent in turn, to learn a right outcome. */
+export const referenceMs = (normalOf: (write: number) => NormalOutcome, experiment: Experiment): number =>
+  Math.max(0, ...experiment.sent.map((write) => jobsMs(normalOf(write)))) +
+  (lacksJobs(normalOf, experiment) ? SUSPICION_MS : 0);
 
 /** Whether a job calls a service that cannot be read, and to which something else has handed work. */
 const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
@@ -68,7 +86,10 @@ export function patienceMs(
   const isKill = experiment.action?.type === 'kill';
   const longMs = arrivalMs ?? ARRIVAL_MS;
   const briefMs = Math.max(usualMs, SETTLE_MS, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
-  if (experiment.action?.type === 'hold') return kind === null ? usualMs : Math.max(usualMs, SETTLE_MS);
+  if (experiment.action?.type === 'hold')
+    return kind === null
+      ? usualMs
+      : Math.max(SETTLE_MS, usualMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0));
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
