@@ -36,8 +36,10 @@ const ALL = [
   [[resilience], [resilienceEndToEnd, podman, desktop], [...staticStages, unitStage].map(inBackground)],
   [
     [processes, docker],
-    [browser, browserOnDocker, kubernetes],
+    [browser, browserOnDocker],
   ],
+  // On an overloaded machine, pods do not become ready in time.
+  [[kubernetes]],
 ];
 
 /** What a run of each tier does not cover, for its summary. */
