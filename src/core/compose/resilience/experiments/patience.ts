@@ -66,7 +66,7 @@ export function tracesOf({ write, responses, changes, action }: Experiment): str
     [op, store, table],
     Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
   ]);
-  // After a kill the wait is longer. What a broker holds shows in no store, so the caller has to be the same.
+  // A kill is always waited for. What a broker holds shows in no store, so the caller has to be the same.
   const fault = [action?.type === 'kill', action?.point.from];
   return [
     write,
