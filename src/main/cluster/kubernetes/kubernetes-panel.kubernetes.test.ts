@@ -28,7 +28,9 @@ test('a cluster serves, survives its killed panel and a killed datanode, is kept
   const { nodes, endpoints } = await snapshot();
   const machineOf = (node: string) =>
     namespace.kubectl('get', 'pods', '-l', `dev.orrery.node=${node}`, '-o', 'jsonpath={..nodeName}');
-  expect(nodes.map(({ host }) => host)).toEqual(await Promise.all(nodes.map(({ node }) => machineOf(node))));
+  const machines = await Promise.all(nodes.map(({ node }) => machineOf(node)));
+  // A node is ready with its first heartbeat, which may arrive before the kubelet reports the pod as started.
+  await expect.poll(async () => (await snapshot()).nodes.map(({ host }) => host)).toEqual(machines);
   await panel.use((client) => client.call('records.put', { key: 'city', value: 'Lyon' }));
   await expect.poll(read).toBe('Lyon');
   const load = await panel.run('load', '--rate', '5', '--duration', '2s');
