@@ -94,7 +94,8 @@ export class CopyService {
     const survey = isPlanned ? planned.survey : await this.#survey(request, context, signal);
     const { plan, place } = survey;
     refuse(plan.project, plan.refusals);
-    const info = { name: plan.project, folder: place.folder, before: 'running' } as const;
+    // Closing the project applies to the original, so the copy carries the state in which that was found.
+    const info = { name: plan.project, folder: place.folder, before: projects.session?.project.before ?? 'running' };
     if ((projects.session?.project.name ?? info.name) !== info.name) throw new OrreryError('project-open');
     // Another Orrery may be testing the original.
     lockForRun({
