@@ -215,7 +215,7 @@ class Trial {
   }
 
   async #observe(responses: Response[]): Promise<Experiment> {
-    const { stores, values, signal } = this.#bench;
+    const { stores, values, writes, signal } = this.#bench;
     const respondedMs = Date.now();
     for (;;) {
       await untilQuiet(this.#bench, 0);
@@ -227,7 +227,7 @@ class Trial {
         startMs: this.#startMs,
         endMs: Date.now(),
         responses,
-        isInForce: this.#isInForce,
+        isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
         // Only the plain repeats need their reads, to say what precedes a write.
         calls: this.#calls.filter((call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2)),
         changes,

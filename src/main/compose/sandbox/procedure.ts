@@ -109,14 +109,14 @@ export class Procedure {
   async #race(write: number, other: number): Promise<boolean> {
     const { experiments } = this.#context;
     const known = async (...sent: number[]) =>
-      experiments.like({ write, sent })[0] ?? (await this.#tester.refer({ write, sent }));
+      experiments.like({ write, sent }).find(({ isInForce }) => isInForce) ??
+      (await this.#tester.refer({ write, sent }));
     for (const one of [other, write]) {
       const { responses, changes } = await known(one);
       if (!responses[0]?.isAcknowledged || (one !== write && experiments.normalOf(one).compared(changes).length === 0))
         return false;
     }
-    await known(write, other);
-    await known(other, write);
+    if (!(await known(write, other)).isInForce || !(await known(other, write)).isInForce) return false;
     const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
     const orders: [number, number][] = [
       [write, other],

@@ -3,6 +3,7 @@ import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
+import { message } from '#core/compose/resilience/message.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopyOf, ownCartOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { untilQuiet } from './lab.ts';
@@ -92,7 +93,11 @@ async function twoClients(context: Context, write: number, state: number, isLast
   await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
   await bench.stores.restore(state);
   const [first, second] = [await prepare(), await prepare()];
-  if (!first || !second) return null;
+  if (!first || !second) {
+    const note = message('resilience.write.one-client', { request: bench.writes.learned[write]?.label ?? '' });
+    context.record({ type: 'note', atMs: Date.now(), note });
+    return null;
+  }
   await untilQuiet(bench, 0);
   const ready = await bench.stores.save();
   return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];

@@ -101,6 +101,11 @@ export class Writes {
     return settleMs;
   }
 
+  /** False if one of the steps of its fresh copy has failed in the present experiment. */
+  isPrepared(write: number): boolean {
+    return !this.#prepared.has(write) || this.#prepared.get(write) !== undefined;
+  }
+
   /** `request` is sent in place of the write's own. */
   async send(
     write: number,

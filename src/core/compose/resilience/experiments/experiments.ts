@@ -127,7 +127,7 @@ export class Experiments {
   /** The experiments without a fault with which one of two simultaneous writes is compared. */
   referencesOf({ write, sent }: ExperimentPlan): Recorded[] {
     const orders = [sent, sent.toReversed(), ...sent.map((one) => [one])].map(String);
-    return this.from(write).filter((one) => one.action === undefined && orders.includes(String(one.sent)));
+    return this.from(write).filter((one) => !one.action && one.isInForce && orders.includes(String(one.sent)));
   }
 
   judge(experiment: Experiment): Judgement {

@@ -155,6 +155,13 @@ describe('two requests at once', () => {
     expect(kindAtOnce([member(1)], unique, { rows: [member(2)], statuses: [500, 201] })).toBeNull();
   });
 
+  test('are not compared with an order whose second request could not be prepared', () => {
+    const notes = new Notes(WRITES).learn(0, { rows: [member(1)] });
+    notes.run({ write: 0, sent: [0, 0] }, { ...unique, isInForce: false });
+    const both = notes.run({ write: 0, sent: [0, 0] }, { rows: [member(1), member(2)] });
+    expect(notes.experiments.referencesOf(HOLD).filter(({ sent }) => sent.length > 1)).toEqual([both]);
+  });
+
   test('must not lose an update, even if the count equals a new id', () => {
     const count = (to: number) => updated('teams', { id: 9, members: 0 }, { members: to });
     const both = (to: number) => ({ rows: [member(1), member(2), count(to)] });

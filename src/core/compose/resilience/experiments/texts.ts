@@ -330,6 +330,11 @@ const coverage: Texts = {
     'Les modifications de {service} ne sont ni comparées ni annulées : {cause}',
     'Los cambios en {service} no se comparan ni se deshacen: {cause}',
   ],
+  'resilience.write.one-client': [
+    '{request} was not raced from two clients, because an earlier step of the second one was refused',
+    '{request} n’a pas été envoyée par deux clients à la fois, car une étape antérieure du second a été refusée',
+    '{request} no se envió desde dos clientes a la vez, porque se rechazó un paso anterior del segundo',
+  ],
   'resilience.write.pairs-left-out': [
     'Pairs that share a table and were left out: {count}. --write chooses among them',
     'Paires qui partagent une table et n’ont pas été essayées : {count}. --write permet de choisir',

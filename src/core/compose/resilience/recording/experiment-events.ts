@@ -83,7 +83,7 @@ const experiment = plan.extend({
   endMs: number,
   /** For each sent write. It `isAcknowledged` if it looks like the normal response, and `isUnusual` if only roughly. */
   responses: z.array(z.object({ status: number.nullable(), isAcknowledged: z.boolean(), isUnusual: flag })),
-  /** Whether the action took place. For `hold`, the second write must have made a call meanwhile. */
+  /** Whether every write was sent, and the action took place. For `hold`, the second write must have made a call meanwhile. */
   isInForce: z.boolean(),
   calls: z.array(call),
   changes: z.array(change),
