@@ -22,7 +22,12 @@ const DATABASE = {
     './start.sh:/start.sh:ro',
     ...['/usr/bin', '/usr/lib', '/usr/share', '/etc/passwd'].map((shared) => `${shared}:${shared}:ro`),
   ],
-  healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'] },
+  healthcheck: {
+    test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'],
+    interval: '30s',
+    start_interval: '1s',
+    start_period: '4m',
+  },
 };
 
 /** Copies `examples/orders` to `folder`, with the machine's PostgreSQL in place of its image, which tests cannot pull. */

@@ -29,7 +29,10 @@ services:
       RABBITMQ_LOGS: '-'
       # Erlang's schedulers would otherwise use CPU time while they wait.
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: +sbwt none +sbwtdcpu none +sbwtdio none
-    healthcheck: { test: ['CMD', 'bash', '-c', ': </dev/tcp/127.0.0.1/5672'], interval: 2s, retries: 120 }
+    healthcheck:
+      test: ['CMD', 'bash', '-c', ': </dev/tcp/127.0.0.1/5672']
+      start_interval: 2s
+      start_period: 4m
   redis:
     <<: *debian
     command: redis-server --protected-mode no --save ''

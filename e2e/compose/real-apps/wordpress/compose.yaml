@@ -30,4 +30,7 @@ services:
       sh -c 'install -d -o mysql /run/mysqld;
       exec mariadbd --user mysql --bind-address 0.0.0.0 --skip-name-resolve --init-file /init.sql'
     volumes: ['./init.sql:/init.sql:ro']
-    healthcheck: { test: 'mariadb-admin ping', interval: 2s, retries: 120 }
+    healthcheck:
+      test: 'mariadb-admin ping'
+      start_interval: 2s
+      start_period: 4m

@@ -47,4 +47,7 @@ services:
       - '/usr/lib:/usr/lib:ro'
       - '/usr/share:/usr/share:ro'
       - '/etc/passwd:/etc/passwd:ro'
-    healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 1s, retries: 240 }
+    healthcheck:
+      test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432']
+      start_interval: 1s
+      start_period: 4m

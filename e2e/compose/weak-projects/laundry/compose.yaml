@@ -28,4 +28,7 @@ services:
       - '/usr/lib:/usr/lib:ro'
       - '/usr/share:/usr/share:ro'
       - '/etc/passwd:/etc/passwd:ro'
-    healthcheck: { test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432'], interval: 2s, retries: 120 }
+    healthcheck:
+      test: ['CMD', '/usr/bin/bash', '-c', ': </dev/tcp/127.0.0.1/5432']
+      start_interval: 2s
+      start_period: 4m
