@@ -99,6 +99,21 @@ test('one cause is one finding, and a shared log comes last', () => {
   );
 });
 
+test.each([
+  ['a statement', (table: string) => `INSERT ${table}`, [REQUESTS.slice(0, 2)]],
+  ['a transaction', () => 'COMMIT', [[REQUESTS[0]], [REQUESTS[1]]]],
+])('two writes that send %s again have one cause only if the client does it', (_, commandOf, expected) => {
+  const notes = new Notes(REQUESTS.slice(0, 2).map((request) => ({ request, appended: [] })));
+  for (const [write, table] of ['issues', 'comments'].entries()) {
+    const rows = [inserted(table, { id: 1 }), inserted(table, { id: 2 })];
+    const cut = { write, sent: [write], action: at('cut-after', call(commandOf(table))) };
+    notes.learn(write, { rows: rows.slice(0, 1) }).run(cut, { rows });
+    notes.run(cut, { rows });
+    notes.run({ write, sent: [write] }, { rows: rows.slice(0, 1) });
+  }
+  expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests)).toEqual(expected);
+});
+
 test('the counts under traffic add no finding for a loss that the experiments show', () => {
   const lostUnderStop = (request: string): ResilienceReport => {
     const proof = { request, destinations: [], totals: [] } as unknown as Proof;

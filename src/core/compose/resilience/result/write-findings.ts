@@ -1,5 +1,6 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
 import { edgeText } from '../edge.ts';
+import { endsTransaction } from '../experiments/points.ts';
 import { listOf } from '../experiments/write-results.ts';
 import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
 import { message } from '../message.ts';
@@ -20,6 +21,15 @@ const isSameWindow = (a: Sighting, b: Sighting): boolean =>
   a.requests[0] === b.requests[0] &&
   JSON.stringify([a.kind, a.when, a.places]) === JSON.stringify([b.kind, b.when, b.places]);
 
+/** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
+const isResent = ({ kind, when }: Sighting): boolean =>
+  kind === 'repeated-write' &&
+  when.text === 'resilience.write.when.cut-after' &&
+  !endsTransaction({ command: String(when.values?.['command']) });
+
+const isSameClient = (a: Sighting, b: Sighting): boolean =>
+  isResent(a) && isResent(b) && edgeText(a.edge) === edgeText(b.edge);
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
@@ -29,6 +39,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     const isAlike = (other: Sighting): boolean =>
       isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted())) ||
       isSameWindow(sighting, other) ||
+      isSameClient(sighting, other) ||
       // The race is only another way for that request to fail halfway.
       (other.kind === 'partial-write' && other.requests[0] === sighting.loser);
     const cause = causes.find((group) => group.some(isAlike));
