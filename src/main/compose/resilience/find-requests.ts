@@ -50,7 +50,7 @@ export async function findRequests(
   outside?: OutsidePolicy,
 ): Promise<FoundRequests> {
   const nodes = (await client.call('cluster.picture', undefined)).nodes.filter((node) => !isDown(node));
-  using observing = new DisposableStack();
+  await using observing = new AsyncDisposableStack();
   const done = observing.adopt(new AbortController(), (controller) => controller.abort());
   const calls = observeCalls(client, () => nodes, done.signal);
   const { ports, skipped } = await idleWebPorts(client, nodes, signal);

@@ -139,7 +139,7 @@ export class CopyService {
   async #start(open: OpenProject, survey: Survey, block: AsyncDisposableStack, signal: AbortSignal): Promise<void> {
     const { session } = open;
     const called: { node: string; peer: string; port: number; host: string }[] = [];
-    using watching = new DisposableStack();
+    await using watching = new AsyncDisposableStack();
     watching.defer(
       session.taps.watchFlows((node, flows) => {
         for (const { direction, peer, peerName = peer, port, open: sockets, responseBytes } of flows)
