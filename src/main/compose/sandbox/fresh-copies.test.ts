@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
-import { ownCartOf, type FreshCopy } from './fresh-copies.ts';
+import { ownCartsOf, type FreshCopy } from './fresh-copies.ts';
 import { writesOf } from './learned-writes.ts';
 
 /** Each line is a request, its body, and the id in its response. */
@@ -42,8 +42,18 @@ test('another client fills a cart of its own, with the same product', async () =
     ['/carts/1/items', { productId: 4 }, 1],
     ['/carts/1/checkout', {}, 1],
   );
-  const copy = ownCartOf(template.history, template, ({ captured }) => captured.target === '/products');
-  expect(await requestsOf(copy)).toEqual(['web:80/carts', 'web:80/carts/9/items', 'web:80/carts/9/checkout']);
+  const copies = ownCartsOf(template.history, template, ({ captured }) => captured.target === '/products');
+  expect(await Promise.all(copies.map(requestsOf))).toEqual([
+    ['web:80/carts', 'web:80/carts/9/items', 'web:80/carts/9/checkout'],
+  ]);
+});
+
+test('a cart with a name is also offered under another name', async () => {
+  const { template } = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
+  const bodies: unknown[] = [];
+  for (const copy of ownCartsOf(template.history, template, () => false))
+    await copy.prepare('zqmark', async ({ spec }) => (bodies.push(spec.body), null));
+  expect(bodies).toEqual(['{"name":"Wishes"}', expect.stringContaining('zqmark')]);
 });
 
 test('fresh texts are tried before the steps, which start from their own state', () => {

@@ -70,11 +70,15 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
 
 /**
  * The steps that give another client a cart of its own: those from the latest write that supplied an id. `isShared` names
- * the steps whose result both clients must use, such as the one that creates the product.
+ * the steps whose result both clients must use, such as the one that creates the product. In the second copy the first step
+ * has other texts, for a cart whose name is unique.
  */
-export function ownCartOf(history: History, write: Step, isShared: (step: Noted) => boolean): FreshCopy {
+export function ownCartsOf(history: History, write: Step, isShared: (step: Noted) => boolean): FreshCopy[] {
   const steps = chainOf([...history.keys()], write.noted, 'values', () => true);
   const start = steps.findLastIndex(({ noted }) => write.carried.some(({ source }) => source === noted));
   const own = steps.slice(Math.max(0, start)).filter(({ noted }) => noted === write.noted || !isShared(noted));
-  return freshCopyOf(history, own.some(({ noted }) => noted !== write.noted && noted.kind === 'write') ? own : [write]);
+  const first = own.find(({ noted }) => noted !== write.noted && noted.kind === 'write');
+  if (first === undefined) return [];
+  const renamed = freshCopyOf(history, own, (step) => (step === first ? textsOf(step) : []));
+  return [freshCopyOf(history, own), ...(textsOf(first).length > 0 ? [renamed] : [])];
 }

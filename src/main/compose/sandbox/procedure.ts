@@ -7,7 +7,7 @@ import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
-import { atLastItem, onSameRecord, withOtherTexts, withOwnCarts } from './variants.ts';
+import { clientPairsOf, onSameRecord, withOtherTexts } from './variants.ts';
 
 export class Procedure {
   readonly #context: Context;
@@ -88,10 +88,7 @@ export class Procedure {
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
-      for (const variant of [atLastItem, withOwnCarts]) {
-        const pair = await variant(this.#context, write);
-        if (pair !== null) await this.#race(...pair);
-      }
+      for await (const pair of clientPairsOf(this.#context, write)) await this.#race(...pair);
       const reworded = await withOtherTexts(this.#context, write);
       if (reworded !== null) await this.#race(write, reworded);
       for (const [, other] of chosen.filter(([first]) => first === write)) {

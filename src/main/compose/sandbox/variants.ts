@@ -5,7 +5,7 @@ import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
-import { freshCopyOf, ownCartOf, textsOf, type FreshCopy } from './fresh-copies.ts';
+import { freshCopyOf, ownCartsOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { untilQuiet } from './lab.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
@@ -71,60 +71,57 @@ function stocksOf({ experiments, bench }: Context, write: number): { place: stri
     .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
 }
 
+/** How another client sends the write. Without `copy`, it sends the same request. */
 type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
 
-/** Sends the write as another client would, with a cart of its own if it needs one. */
-function clientOf(context: Context, write: number): Client {
-  const { writes } = context.bench;
+/** Gives the client a cart of its own if it needs one: the first kind that the application accepts. */
+async function clientOf(context: Context, write: number): Promise<Client> {
+  const { bench } = context;
+  const { writes } = bench;
   const { template, original } = writes.learned[write] ?? {};
   const createsStock = (step: Noted): boolean =>
     stocksOf(context, write).some(({ place }) => template?.history.get(step)?.appended.includes(place));
-  const cart = template && ownCartOf(template.history, template, createsStock);
-  const copy = cart?.steps.length ? cart : writes.freshCopyOf(write);
+  const [cart, renamed] = template ? ownCartsOf(template.history, template, createsStock) : [];
+  let copy = cart ?? writes.freshCopyOf(write);
+  // A fresh copy starts before its steps, where the name is still free, and its steps may leave something in memory.
+  if (cart && renamed && !writes.freshCopyOf(write)) {
+    await untilQuiet(bench, 0);
+    await bench.stores.restore(writes.stateOf(write));
+    if ((await writes.prepare(cart)) === null) copy = renamed;
+  }
   return { copy, prepare: async () => (copy ? await writes.prepare(copy) : original)?.request };
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
-async function twoClients(context: Context, write: number, state: number, isLast = false): Promise<Pair | null> {
+async function twoClients(
+  context: Context,
+  write: number,
+  { copy, prepare }: Client,
+  { state, isLast }: Start,
+): Promise<Pair | null> {
   const { bench, experiments } = context;
-  const { copy, prepare } = clientOf(context, write);
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
   await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
   await bench.stores.restore(state);
   const [first, second] = [await prepare(), await prepare()];
-  if (!first || !second) {
-    const note = message('resilience.write.one-client', { request: bench.writes.learned[write]?.label ?? '' });
-    context.record({ type: 'note', atMs: Date.now(), note });
-    return null;
-  }
+  if (!first || !second) return null;
   await untilQuiet(bench, 0);
   const ready = await bench.stores.save();
   return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];
 }
 
-const addsRows = ({ experiments }: Context, write: number): boolean =>
-  experiments.normalOf(write).effect.some(({ op }) => op === 'insert');
-
-/** Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number. */
-export async function withOwnCarts(context: Context, write: number): Promise<Pair | null> {
-  if (!addsRows(context, write) || !clientOf(context, write).copy?.steps.length) return null;
-  return twoClients(context, write, context.bench.writes.stateOf(write));
-}
+/** `isLast`: an earlier step refuses the next client. */
+type Start = { state: number; isLast: boolean };
 
 /**
- * Repeats a write until it is refused, or has used up a number that it lowers. Returns two copies that start where exactly
- * one more fits. Null if that adds nothing to the plain `twice`.
+ * Repeats a write until it is refused, or has used up a number that it lowers. Returns the state in which exactly one more
+ * fits. Null if that adds nothing to the plain `twice`.
  */
-export async function atLastItem(context: Context, write: number): Promise<Pair | null> {
+async function lastItemOf(context: Context, write: number, { copy, prepare }: Client): Promise<Start | null> {
   const { bench } = context;
   const { stores, writes } = bench;
-  const { copy, prepare } = clientOf(context, write);
   const left = Math.min(...stocksOf(context, write).map(({ count }) => count));
-  const raisesNumber = context.experiments
-    .normalOf(write)
-    .effect.some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
-  if (left === Infinity && !raisesNumber && !addsRows(context, write)) return null;
   await untilQuiet(bench, 0);
   await stores.restore(writes.stateOf(write));
   const states: number[] = [];
@@ -137,8 +134,27 @@ export async function atLastItem(context: Context, write: number): Promise<Pair 
     states.push(state);
     await untilQuiet(bench, 0);
   }
-  const lastFitting = states.at(-1);
-  return lastFitting === undefined || (states.length === 1 && !copy)
-    ? null
-    : twoClients(context, write, lastFitting, isLast);
+  const state = states.at(-1);
+  return state === undefined || (states.length === 1 && !copy) ? null : { state, isLast };
+}
+
+/** The races of two clients: for the last item, and with a cart each. Each pair is to be run before the next is prepared. */
+export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
+  const { bench, experiments, record } = context;
+  const { effect } = experiments.normalOf(write);
+  const addsRows = effect.some(({ op }) => op === 'insert');
+  const raisesNumber = effect.some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
+  if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
+  const client = await clientOf(context, write);
+  const last = await lastItemOf(context, write, client);
+  // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
+  const usual = addsRows && client.copy?.steps.length ? { state: bench.writes.stateOf(write), isLast: false } : null;
+  let isRefused = false;
+  for (const start of [last, usual].filter((one) => one !== null)) {
+    const pair = await twoClients(context, write, client, start);
+    if (pair === null) isRefused = true;
+    else yield pair;
+  }
+  const note = message('resilience.write.one-client', { request: bench.writes.learned[write]?.label ?? '' });
+  if (isRefused) record({ type: 'note', atMs: Date.now(), note });
 }
