@@ -29,6 +29,17 @@ describe('an event whose fee a worker stores', () => {
     expect(patienceMs(experiments.normalOf(0), later, experiments.judge(later), circumstances)).toBe(100_000);
   });
 
+  test.each([
+    ['something is stored', [event], 100_000],
+    ['nothing is stored', [], 3_000],
+  ])('after a kill, the wait for the job depends on whether %s', (_, rows, expectedMs) => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const killed = notes.run({ write: 0, sent: [0], action: at('kill', job('INSERT fees')) }, { rows });
+    const { experiments } = notes;
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+    expect(patienceMs(experiments.normalOf(0), killed, experiments.judge(killed), circumstances)).toBe(expectedMs);
+  });
+
   test('two in turn are watched longer while the second job has not run', () => {
     const notes = new Notes(WRITES).learn(0, normal);
     const waitMs = (calls: ExperimentCall[]) =>

@@ -75,6 +75,17 @@ test('the rows that a fresh copy has prepared are compared, although their ids d
   expect([5, 10].map((cents) => kindUnderCut(() => paid(5), paid(cents)))).toEqual([null, 'repeated-write']);
 });
 
+test.each([
+  ['sent again', 2, 'repeated-write'],
+  ['rolled back', 1, 'false-success'],
+])('a toggle that is unchanged after its call was %s', (_, times, kind) => {
+  const toggle = call('UPDATE entries');
+  const starred = updated('entries', { id: 1, starred: false }, { starred: true });
+  const notes = new Notes(WRITES).learn(0, { rows: [starred], calls: [toggle] });
+  const seen = { rows: [], calls: Array.from({ length: times }, () => toggle) };
+  expect(notes.experiments.judge(notes.run({ ...CUT, action: at('cut-after', toggle) }, seen)).kind).toBe(kind);
+});
+
 test('a transfer whose sum stays equal is compared row by row', () => {
   const move = (by: number) =>
     [1, 2].map((id) => updated('accounts', { id, balance: 50 }, { balance: 50 + (id === 1 ? -by : by) }));

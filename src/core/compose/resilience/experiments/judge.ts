@@ -4,7 +4,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { messageInDoubt } from './points.ts';
+import { messageInDoubt, timesIn } from './points.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -127,8 +127,19 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
       !sessions.has(placeOf(change)) &&
       [...scopeOf([change])].some((name) => scope.has(name)),
   );
-  if (experiment.responses.some(({ isAcknowledged }) => isAcknowledged))
-    return { kind: kept.length === 0 ? 'false-success' : 'lost-work', differences, remarks };
+  if (experiment.responses.some(({ isAcknowledged }) => isAcknowledged)) {
+    // A toggle that is sent again undoes itself.
+    const isUndone =
+      experiment.action?.type === 'cut-after' &&
+      unserved.length === 0 &&
+      timesIn(experiment, experiment) > timesIn(model, experiment) &&
+      differences.every(({ op }) => op === 'update');
+    return {
+      kind: isUndone ? 'repeated-write' : kept.length === 0 ? 'false-success' : 'lost-work',
+      differences,
+      remarks,
+    };
+  }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
   if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
@@ -178,9 +189,8 @@ export function judgeRace(
   const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
   if (isPossible && differences.length === 0) return { kind: null, differences, remarks };
   // A caller that times out during the hold, and sends its call again, needs no second request to store it twice.
-  const timesIn = ({ calls }: Experiment): number =>
-    calls.filter((call) => experiment.action && callKey(call) === callKey(experiment.action.point)).length;
-  const perRequest = Math.max(...normals.flatMap(({ repeats }) => repeats.map(timesIn)));
-  const isRetried = timesIn(experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
+  const perRequest = Math.max(...normals.flatMap(({ repeats }) => repeats.map((one) => timesIn(one, experiment))));
+  const isRetried =
+    timesIn(experiment, experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
   return { kind: isRetried ? 'repeated-write' : 'race', differences, remarks };
 }

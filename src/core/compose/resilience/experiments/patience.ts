@@ -60,6 +60,12 @@ const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
 const hasLeftAnything = ({ setting }: NormalOutcome, { changes, calls }: Experiment): boolean =>
   changes.length > 0 || calls.some((call) => isWrite(call) && !call.isUnserved && !setting.stores.includes(call.to));
 
+/** A job outlives its process only if something was stored, other than a time of last use. */
+const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boolean =>
+  changes.some(
+    (change) => change.op !== 'update' || normal.isQueue(change.store) || normal.compared([change]).length > 0,
+  );
+
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
 export function tracesOf({ write, responses, changes, action }: Experiment): string {
   const places = changes.map(({ op, store, table, cells }) => [
@@ -94,7 +100,8 @@ export function patienceMs(
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');
     if (hasWaited) return briefMs;
-    if (hasJobs(normal) && (hasTraces || usesBroker(normal) || isKill)) return longMs;
+    if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
+      return longMs;
     return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;

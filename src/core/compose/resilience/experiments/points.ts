@@ -65,13 +65,17 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
+/** How often the call that meets the plan's fault is made. */
+export const timesIn = ({ calls }: { calls: readonly ExperimentCall[] }, { action }: ExperimentPlan): number =>
+  calls.filter((call) => action && callKey(call) === callKey(action.point)).length;
+
 /** A single retry hides what a request does when the call keeps failing. Null unless the experiment has made it again. */
-export function repeatedCutOf(normal: NormalOutcome, { action, responses, calls }: Experiment): Action | null {
+export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
+  const { action, responses } = experiment;
   if (action?.type !== 'cut-before' || !responses[0]?.isAcknowledged) return null;
-  const timesIn = (some: readonly ExperimentCall[]): number =>
-    some.filter((call) => callKey(call) === callKey(action.point)).length;
   const unit = unitsOf(normal).find(({ last }) => pointKey(last) === pointKey(action.point));
-  const isRetried = unit && !unit.last.isJob && matters(normal, unit) && timesIn(calls) > timesIn(normal.calls);
+  const isRetried =
+    unit && !unit.last.isJob && matters(normal, unit) && timesIn(experiment, experiment) > timesIn(normal, experiment);
   return isRetried ? { ...action, type: 'cut-always' } : null;
 }
 

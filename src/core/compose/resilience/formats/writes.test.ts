@@ -114,6 +114,18 @@ test.each([
   expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests)).toEqual(expected);
 });
 
+test('a lost new row and a lost change in one table are two findings', () => {
+  const notes = new Notes(REQUESTS.slice(0, 2).map((request) => ({ request, appended: [] })));
+  const changes = [inserted('issues', { id: 2 }), updated('issues', { id: 1, title: 'a b' }, { title: 'c d' })];
+  for (const [write, change] of changes.entries()) {
+    const cut = { write, sent: [write], action: at('cut-before', call('COMMIT')) };
+    notes.learn(write, { rows: [change] }).run(cut, { rows: [] });
+    notes.run(cut, { rows: [] });
+    notes.run({ write, sent: [write] }, { rows: [change] });
+  }
+  expect(new Set(findingsOf(replay(notes.events)).map(({ key }) => key)).size).toBe(2);
+});
+
 test('the counts under traffic add no finding for a loss that the experiments show', () => {
   const lostUnderStop = (request: string): ResilienceReport => {
     const proof = { request, destinations: [], totals: [] } as unknown as Proof;

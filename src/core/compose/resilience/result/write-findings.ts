@@ -30,14 +30,21 @@ const isResent = ({ kind, when }: Sighting): boolean =>
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
   isResent(a) && isResent(b) && edgeText(a.edge) === edgeText(b.edge);
 
+/** Two writes that lose a new row and a changed one of the same table run different code. */
+const operationsOf = ({ differences }: Sighting): string =>
+  [...new Set(differences.map(({ op }) => op))].toSorted().join();
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {
+    const isSameWrite = (other: Sighting): boolean =>
+      String(sighting.requests.toSorted()) === String(other.requests.toSorted());
     const isAlike = (other: Sighting): boolean =>
-      isSameCause(sighting, other, String(sighting.requests.toSorted()) === String(other.requests.toSorted())) ||
+      (isSameCause(sighting, other, isSameWrite(other)) &&
+        (isSameWrite(other) || operationsOf(sighting) === operationsOf(other))) ||
       isSameWindow(sighting, other) ||
       isSameClient(sighting, other) ||
       // The race is only another way for that request to fail halfway.
@@ -53,9 +60,11 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
     const also = message('resilience.write.seen.also', { names: listOf(others, REQUESTS_NAMED_MAX) });
     return {
-      key: [familyOf({ kind }), ...places, ...(kind === 'race' && !isShared ? requests : [isShared, isInJob])].join(
-        ' ',
-      ),
+      key: [
+        familyOf({ kind }),
+        ...places,
+        ...(kind === 'race' && !isShared ? requests : [isShared, isInJob, operationsOf(group[0])]),
+      ].join(' '),
       kind,
       title: message(`resilience.title.${kind}`),
       isToReview: false,
