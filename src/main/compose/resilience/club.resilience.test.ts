@@ -84,7 +84,9 @@ test('tests the other writes, but is inconclusive, if a named write needs a step
   const run = vi.fn<() => Promise<ExitCode>>(async () => EXIT.done);
   const { code, output } = await learn(await smokeTest(), ['POST /votes', 'POST /events'], run);
   expect([code, run.mock.calls.length]).toEqual([EXIT.inconclusive, 1]);
-  expect(output).toContain('Not tested, because the application rejected the copies: POST web:8000/votes.');
+  expect(output).toContain(
+    'Not tested under continuous traffic, because the application rejected the copies: POST web:8000/votes.',
+  );
   expect(output).toContain('step 3 of 3, POST web:8000/votes, was rejected; a copy got 409');
   expect(output).toContain('needs: --write "POST web:8000/drafts"');
 });

@@ -88,9 +88,9 @@ export const learningTexts = {
     'Un --write abarca varias acciones en una dirección y solo permite {label}. Nombre las demás para probarlas: {names}',
   ],
   'resilience.learn.not-repeated': [
-    'Not tested, because the application rejected the copies: {names}',
-    'Non testé, car l’application a rejeté les copies : {names}',
-    'Sin probar, porque la aplicación rechazó las copias: {names}',
+    'Not tested under continuous traffic, because the application rejected the copies: {names}',
+    'Non testé sous trafic continu, car l’application a rejeté les copies : {names}',
+    'Sin probar con tráfico continuo, porque la aplicación rechazó las copias: {names}',
   ],
   'resilience.learn.only-steps': [
     'Sent only to prepare {label}, and not judged: {names}. For a verdict, allow them without that write',
