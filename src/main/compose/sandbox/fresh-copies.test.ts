@@ -52,7 +52,7 @@ test('a cart with a name is also offered under another name', async () => {
   const { template } = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
   const bodies: unknown[] = [];
   for (const copy of ownCartsOf(template.history, template, () => false))
-    await copy.prepare('zqmark', async ({ spec }) => (bodies.push(spec.body), null));
+    await copy.prepare('zqmark', async ({ spec }) => (bodies.push(atob(spec.body ?? '')), null));
   expect(bodies).toEqual(['{"name":"Wishes"}', expect.stringContaining('zqmark')]);
 });
 
