@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { _electron, type BrowserContext, type ElectronApplication, type Page } from '@playwright/test';
+import { WAIT_TIMEOUT_MS } from '#scripts/test/timeouts.ts';
 
 /** The window's host: a browser, the Electron stub (electron-stub/), or Electron. */
 export type HostKind = 'web' | 'electron-stub' | 'electron';
@@ -67,7 +68,9 @@ export async function startElectron(
     env: { ...screen, ...(env as Record<string, string>) },
   });
   applications.set(application.context(), application);
-  // Without a GPU, animations cost CPU time, and Playwright's configuration does not apply to these windows.
+  // Playwright's configuration does not apply to these windows.
+  application.context().setDefaultTimeout(WAIT_TIMEOUT_MS);
+  // Without a GPU, animations cost CPU time.
   const still = (page: Page): void => void page.emulateMedia({ reducedMotion: 'reduce' }).catch(() => undefined);
   application.on('window', still);
   application.windows().forEach(still);
