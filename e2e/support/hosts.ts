@@ -65,7 +65,8 @@ export async function startElectron(
   const screen = host === 'electron-stub' ? { DISPLAY: ':0' } : {};
   const application = await _electron.launch({
     args: [folder, ...args],
-    env: { ...screen, ...(env as Record<string, string>) },
+    // Playwright hides its `--no-sandbox` from the application, which then cannot pass it on to a watchdog.
+    env: { ...screen, ELECTRON_DISABLE_SANDBOX: '1', ...(env as Record<string, string>) },
   });
   applications.set(application.context(), application);
   // Playwright's configuration does not apply to these windows.
