@@ -73,7 +73,7 @@ function CloseProject({ project: { name, before, copy } }: { project: ProjectInf
     <>
       <Text size="sm">
         {copy === undefined ? t(`projects.close-text.${before}`) : t('projects.close-text.copy', { name })}{' '}
-        {t('projects.volumes-stay')}
+        {before !== 'stopped' && t('projects.volumes-stay')}
       </Text>
       <Group mt="lg" gap="sm" justify="flex-end">
         <Button onClick={closeDialog}>{t('action.cancel')}</Button>
