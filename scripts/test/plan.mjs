@@ -4,7 +4,7 @@ import { PODMAN_SOCKET } from './requirements.mjs';
 
 const processes = { name: 'process', vitest: 'process', workers: 3 };
 const docker = { name: 'docker', vitest: 'docker', workers: 3, needs: ['docker'] };
-const resilience = { name: 'resilience', vitest: 'resilience', workers: 4, needs: ['docker'] };
+const resilience = { name: 'resilience', vitest: 'resilience', workers: 5, needs: ['docker'] };
 const podman = { name: 'podman', vitest: 'podman', needs: ['podman'], env: { ORRERY_TEST_PODMAN: PODMAN_SOCKET } };
 const kubernetes = { name: 'kubernetes', vitest: 'kubernetes', workers: 3, needs: ['docker', 'kubernetes'] };
 
