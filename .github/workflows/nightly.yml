@@ -25,7 +25,6 @@ jobs:
           - npx vitest run --project hosts
           - ORRERY_TEST_NPM=10 npx vitest run --project process packaging/install
           - ORRERY_TEST_NPM=11 npx vitest run --project process packaging/install
-          - ORRERY_TEST_NODES=all npx vitest run --project process packaging/fresh-clone
           - npm run orrery -- test examples/scenarios/*.yaml --engine process
     runs-on: ubuntu-24.04
     timeout-minutes: 90

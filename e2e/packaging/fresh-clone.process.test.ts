@@ -1,6 +1,5 @@
 /**
- * The README's first command in a fresh clone, under the oldest and the newest supported Node, each with the npm that comes
- * with it. `ORRERY_TEST_NODES=all` adds those between them.
+ * The README's first command in a fresh clone, under each supported Node with the npm that comes with it.
  * @module-tag slow
  * @module-tag registry
  * @module-tag stock-node
@@ -63,10 +62,7 @@ async function prepare(cwd: string, nodeFolder: string) {
   return { options: { cwd, env }, seen: `${browser}.seen` };
 }
 
-const majors =
-  process.env['ORRERY_TEST_NODES'] === 'all' ? STOCK_NODES : [Math.min(...STOCK_NODES), Math.max(...STOCK_NODES)];
-
-test.each(majors)('on Node %i, `npm start` runs a cluster and keeps the PATH', async (major) => {
+test.each(STOCK_NODES)('on Node %i, `npm start` runs a cluster and keeps the PATH', async (major) => {
   const { options, seen } = await prepare(cloneFor(major), stockNodeFolder(major));
   // Building is the first command of CI. One Node is enough, and the oldest lacks the most.
   if (major === 18) {
