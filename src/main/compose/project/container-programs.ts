@@ -11,7 +11,7 @@ type ContainerReader = {
 /**
  * Read-only script that lists the libraries of all processes: loaded shared objects, open JAR files, JARs nested in a
  * Spring Boot JAR, the Node packages of the working directory and of the script, Elixir's Postgrex, and the modules in a
- * Go executable's build information.
+ * Go executable's build information. BusyBox needs seconds to match a pattern in a large executable, so a fixed string comes first.
  */
 const LIST_LIBRARIES = String.raw`
 export LC_ALL=C
@@ -31,7 +31,7 @@ for process in /proc/[0-9]*; do
   done
 done
 for process in /proc/[0-9]*; do readlink "$process/exe"; done | sort -u | while read -r file; do
-  grep -aoE '^dep[[:blank:]][[:graph:]]+' "$file" | cut -f 2
+  grep -aF "$(printf 'dep\t')" "$file" | grep -aoE '^dep[[:blank:]][[:graph:]]+' | cut -f 2
 done`;
 
 /**
