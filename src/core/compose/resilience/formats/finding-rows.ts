@@ -36,9 +36,12 @@ export function findingRows(finding: Finding, options: RowOptions): Row[] {
     { label: 'Log', texts: [...logTexts(finding, options), ...notes.map((note) => `${englishText(note)}.`)] },
     { label: 'Fix', texts: [[...fix.map(englishText), ...(isBrief ? [] : ignoreOffer(finding))].join(' '), ...advice] },
   ];
+  // A sandbox's second description names the other writes that have this cause.
+  const isWhole = (label: Row['label']): boolean =>
+    !isBrief || label === 'Fix' || (label === 'Seen' && !!finding.writes);
   return rows
     .filter(({ texts }) => texts.length > 0)
-    .map(({ label, texts }) => ({ label, texts: isBrief && label !== 'Fix' ? texts.slice(0, 1) : texts }));
+    .map(({ label, texts }) => ({ label, texts: isWhole(label) ? texts : texts.slice(0, 1) }));
 }
 
 function rowTexts({ writes }: Finding, { outputs, isVerbose }: RowOptions): string[] {

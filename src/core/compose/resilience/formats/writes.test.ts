@@ -14,6 +14,7 @@ import { causesOf } from '../result/causes.ts';
 import { withFixes } from '../result/comparison.ts';
 import { findingsOf } from '../result/findings.ts';
 import type { ResilienceReport } from '../result/report.ts';
+import { findingRows } from './finding-rows.ts';
 import { reportHtml } from './report-html.ts';
 import { reportJson } from './report-json.ts';
 import { reportJunit } from './report-junit.ts';
@@ -112,6 +113,11 @@ test.each([
     notes.run({ write, sent: [write] }, { rows: rows.slice(0, 1) });
   }
   expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests)).toEqual(expected);
+});
+
+test('the brief form of a finding still names every write', () => {
+  const [seen] = findingsOf(reportOf({ losesFeed: true })).flatMap((one) => findingRows(one, { isBrief: true }));
+  expect(seen?.texts).toEqual([expect.stringContaining(REQUESTS[0] ?? ''), `Also: ${REQUESTS[1]}.`]);
 });
 
 test('a lost new row and a lost change in one table are two findings', () => {
