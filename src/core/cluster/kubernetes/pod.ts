@@ -21,7 +21,7 @@ export type PodOptions = {
   service?: string | undefined;
   /** The claim to mount at /data. A StatefulSet omits it, and supplies a claim template named `DATA_VOLUME`. */
   claim?: string | undefined;
-  /** Who restarts the node. With `orrery`, Kubernetes neither probes nor restarts it, so that faults stay active. */
+  /** With `orrery`, the pod has no probes and is never restarted by Kubernetes, which would end an injected fault. */
   supervisor: 'kubernetes' | 'orrery';
 };
 

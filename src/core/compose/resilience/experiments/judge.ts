@@ -4,7 +4,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { messageInDoubt, timesIn } from './points.ts';
+import { messageInDoubt, occurrencesOf } from './points.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -132,7 +132,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
     const isUndone =
       experiment.action?.type === 'cut-after' &&
       unserved.length === 0 &&
-      timesIn(experiment, experiment) > timesIn(model, experiment) &&
+      occurrencesOf(experiment) > occurrencesOf(experiment, model.calls) &&
       differences.every(({ op }) => op === 'update');
     return {
       kind: isUndone ? 'repeated-write' : kept.length === 0 ? 'false-success' : 'lost-work',
@@ -189,8 +189,9 @@ export function judgeRace(
   const [{ isPossible, differences, remarks } = { isPossible: true, differences: [], remarks: [] }] = results;
   if (isPossible && differences.length === 0) return { kind: null, differences, remarks };
   // A caller that times out during the hold, and sends its call again, needs no second request to store it twice.
-  const perRequest = Math.max(...normals.flatMap(({ repeats }) => repeats.map((one) => timesIn(one, experiment))));
-  const isRetried =
-    timesIn(experiment, experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
+  const perRequest = Math.max(
+    ...normals.flatMap(({ repeats }) => repeats.map(({ calls }) => occurrencesOf(experiment, calls))),
+  );
+  const isRetried = occurrencesOf(experiment) > experiment.sent.length * perRequest && differences.some(isSurplus);
   return { kind: isRetried ? 'repeated-write' : 'race', differences, remarks };
 }

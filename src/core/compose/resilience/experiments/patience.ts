@@ -72,7 +72,7 @@ export function tracesOf({ write, responses, changes, action }: Experiment): str
     [op, store, table],
     Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
   ]);
-  // A kill is always waited for. What a broker holds shows in no store, so the caller has to be the same.
+  // A kill has a wait of its own. What a broker holds shows in no store, so the caller has to be the same.
   const fault = [action?.type === 'kill', action?.point.from];
   return [
     write,

@@ -65,9 +65,9 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
-/** How often the call that meets the plan's fault is made. */
-export const timesIn = ({ calls }: { calls: readonly ExperimentCall[] }, { action }: ExperimentPlan): number =>
-  calls.filter((call) => action && callKey(call) === callKey(action.point)).length;
+/** How often the call that meets the experiment's fault occurs in it, or else in `calls`. */
+export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>
+  calls.filter((call) => experiment.action && callKey(call) === callKey(experiment.action.point)).length;
 
 /** A single retry hides what a request does when the call keeps failing. Null unless the experiment has made it again. */
 export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Action | null {
@@ -75,7 +75,10 @@ export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Ac
   if (action?.type !== 'cut-before' || !responses[0]?.isAcknowledged) return null;
   const unit = unitsOf(normal).find(({ last }) => pointKey(last) === pointKey(action.point));
   const isRetried =
-    unit && !unit.last.isJob && matters(normal, unit) && timesIn(experiment, experiment) > timesIn(normal, experiment);
+    unit &&
+    !unit.last.isJob &&
+    matters(normal, unit) &&
+    occurrencesOf(experiment) > occurrencesOf(experiment, normal.calls);
   return isRetried ? { ...action, type: 'cut-always' } : null;
 }
 
