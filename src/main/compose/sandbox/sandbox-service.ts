@@ -3,11 +3,12 @@ import { messageOf, OrreryError } from '#protocol/errors.ts';
 import type { Client, HandlersOf, InputOf } from '#contract/contract.ts';
 import type { ResilienceStart } from '#contract/resilience-schema.ts';
 import type { SeenWrite } from '#contract/sandbox-schema.ts';
+import { isAboutLeftWrites } from '#core/compose/resilience/audit/summary.ts';
 import { HOST } from '#core/compose/resilience/edge.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
-import { isUntrueOnCopy, type SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
+import type { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { throwUsageError } from '#core/shared/input/parse-values.ts';
 import { Latest } from '../../shared/latest.ts';
 import { lockForRun } from '../../shared/store/project-lock.ts';
@@ -143,7 +144,7 @@ export class SandboxService {
         onProgress: ({ warnings = [], ...progress }) =>
           onProgress({
             ...progress,
-            warnings: warnings.filter((one) => !isUntrueOnCopy(one)),
+            warnings: warnings.filter((one) => !isAboutLeftWrites(one)),
             report: assessment.report(Date.now(), progress.report ?? null),
           }),
       });

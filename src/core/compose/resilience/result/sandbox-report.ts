@@ -6,15 +6,11 @@ import type { ResilienceMessage } from '../message.ts';
 import type { EventOf, RecordedEvent } from '../recording/events.ts';
 import { REPORT_VERSION, type ResilienceReport } from './report.ts';
 
-/** Whether a note of the run under traffic is untrue on a copy, whose data is deleted and whose writes were each tested before. */
-export const isUntrueOnCopy = (note: ResilienceMessage): boolean =>
-  isAboutLeftWrites(note) || note.text === 'resilience.learn.only-steps';
-
 /** Marks a run under traffic as one that tested a copy, whose data is deleted with it. */
 export const onCopy = (report: ResilienceReport): ResilienceReport => ({
   sandbox: { faults: [], experiments: 0 },
   ...report,
-  notes: report.notes.filter((note) => !isUntrueOnCopy(note)),
+  notes: report.notes.filter((note) => !isAboutLeftWrites(note)),
 });
 
 /** The part of a run in which a sandbox tries one write at a time. */

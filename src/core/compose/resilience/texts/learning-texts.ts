@@ -93,9 +93,9 @@ export const learningTexts = {
     'Sin probar con tráfico continuo, porque la aplicación rechazó las copias: {names}',
   ],
   'resilience.learn.only-steps': [
-    'Sent only to prepare {label}, and not judged: {names}. For a verdict, allow them without that write',
-    'Envoyé seulement pour préparer {label}, sans être évalué : {names}. Pour un verdict, autorisez-les sans cette écriture',
-    'Enviado solo para preparar {label}, sin evaluar: {names}. Para un veredicto, permítalas sin esa escritura',
+    'Sent only to prepare {label}, and not judged under continuous traffic: {names}. For a verdict, allow them without that write',
+    'Envoyé seulement pour préparer {label}, sans être évalué sous trafic continu : {names}. Pour un verdict, autorisez-les sans cette écriture',
+    'Enviado solo para preparar {label}, sin evaluar con tráfico continuo: {names}. Para un veredicto, permítalas sin esa escritura',
   ],
   'resilience.learn.too-many': [
     'Not tested, because a run repeats at most {limit} writes: {names}',
