@@ -1,7 +1,7 @@
 /** What a baseline keeps of a sandbox's writes, and how a later run compares with that. Pure. */
 import { z } from 'zod';
 import { isWeaknessKind } from '../claims/claims.ts';
-import { isExcluded, isSameCause, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
+import { isExcluded, isSameCause, TRIGGERS, type WriteCell, type WriteRow } from '../experiments/write-row.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import { WRITE_FAULTS, type WriteFault } from '../recording/experiment-events.ts';
 import type { ResilienceReport } from '../result/report.ts';
@@ -13,6 +13,7 @@ const cause = z.object({
   places: z.array(z.string()),
   isShared: z.literal(true).exactOptional(),
   isInJob: z.literal(true).exactOptional(),
+  trigger: z.enum(TRIGGERS).exactOptional(),
 });
 /** By request: the tables that it changes, and the weak spots under each fault that had a verdict. */
 export const writeEntries = z.record(

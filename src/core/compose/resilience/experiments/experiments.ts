@@ -8,7 +8,7 @@ import { placeOf } from './encode.ts';
 import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
-import type { Cause } from './write-row.ts';
+import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
 
@@ -153,7 +153,8 @@ export class Experiments {
   causesOf(experiment: Experiment): Cause[] {
     const { kind: wrong, differences } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
-    const kind = experiment.action?.type === 'delay' || experiment.action?.type === 'lag' ? 'race' : wrong;
+    const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
+    const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const { writes, logs = [] } = this.setting;
     const isShared = (place: string): boolean =>
       logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
@@ -166,7 +167,7 @@ export class Experiments {
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const point = experiment.action && pointKey(experiment.action.point);
     const isInJob = kind !== 'race' && normal.calls.some((call) => call.isJob && pointKey(call) === point);
-    const cause = { kind, ...(isInJob && { isInJob }) };
+    const cause = { kind, ...(isInJob && { isInJob }), ...(trigger && { trigger }) };
     if (own.length > 0 || shared.length === 0) return [{ ...cause, places: placesIn(own) }];
     return placesIn(shared).map((place) => ({ ...cause, places: [place], isShared: true }));
   }

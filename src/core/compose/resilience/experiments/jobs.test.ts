@@ -54,6 +54,23 @@ describe('an event whose fee a worker stores', () => {
     notes.run({ write: 0, sent: [0] }, normal);
     expect(findingsOf(replay(notes.events)).map(({ kind }) => kind)).toEqual(['lost-work', 'partial-write']);
   });
+
+  test('a job that overtakes its commit is not hidden by a race in the same table', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const [second, secondFee] = [inserted('events', { id: 2 }), inserted('fees', { id: 2 })];
+    notes.run({ write: 0, sent: [0, 0] }, { rows: [event, fee, second, secondFee] });
+    for (const _ of [1, 2]) {
+      notes.run({ write: 0, sent: [0, 0], action: at('hold', job('INSERT fees')) }, { rows: [event, fee, second] });
+      notes.run({ write: 0, sent: [0], action: at('delay', call('COMMIT')) }, { rows: [event] });
+    }
+    notes.run({ write: 0, sent: [0] }, normal);
+    const findings = findingsOf(replay(notes.events));
+    expect(findings.map(({ fix }) => fix[0]?.text)).toEqual([
+      'resilience.write.fix.duplicate',
+      'resilience.write.fix.commit',
+    ]);
+    expect(new Set(findings.map(({ key }) => key)).size).toBe(2);
+  });
 });
 
 describe('a job that mails two people, and records each mail', () => {

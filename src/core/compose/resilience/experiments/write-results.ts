@@ -147,8 +147,8 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const requests = requestsOf(experiments, experiment);
   const race =
     wrong.length === 0 ? (experiments.isLast(write) ? 'limit' : 'both') : requests.length === 1 ? 'twice' : 'pair';
-  const byAction = action?.type === 'lag' || action?.type === 'replicas' ? action.type : null;
-  const variant = byAction ?? (action?.type === 'delay' ? 'lost-work' : cause.kind === 'race' ? race : cause.kind);
+  const variant =
+    cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (cause.kind === 'race' ? race : cause.kind));
   const said = message(`resilience.write.seen.${variant}`, {
     request: requests[0] ?? '',
     other: requests.at(-1) ?? '',
@@ -192,10 +192,9 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
 function remedyOf(
   normal: NormalOutcome,
   { action, sent }: Experiment,
-  { kind, requests, differences, isInJob }: Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>,
+  { kind, requests, differences, isInJob, trigger }: Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>,
 ): string {
-  if (action?.type === 'delay') return 'commit';
-  if (action?.type === 'lag' || action?.type === 'replicas') return action.type;
+  if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') {
     if (requests.length > 1) return 'pair';
     return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';

@@ -6,6 +6,9 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
+/** The experiments that show a defect of their own kind, whichever tables it damages. */
+export const TRIGGERS = ['delay', 'lag', 'replicas'] as const;
+
 /** What tells one defect from another. */
 export type Cause = {
   kind: WeaknessKind;
@@ -15,6 +18,7 @@ export type Cause = {
   isShared?: true;
   /** Set if the fault met a call of a job, which other code makes than that of the request. */
   isInJob?: true;
+  trigger?: (typeof TRIGGERS)[number];
 };
 
 export type WriteWeakness = Cause & {
@@ -69,7 +73,8 @@ export const familyOf = ({ kind }: Pick<Cause, 'kind'>): string =>
 
 /** Within one write, a later cut leaves out fewer tables than an earlier one. */
 export function isSameCause(a: Cause, b: Cause, isSameWrite: boolean): boolean {
-  if (familyOf(a) !== familyOf(b) || a.isShared !== b.isShared || a.isInJob !== b.isInJob) return false;
+  const traitsOf = (cause: Cause): string => String([familyOf(cause), cause.isShared, cause.isInJob, cause.trigger]);
+  if (traitsOf(a) !== traitsOf(b)) return false;
   // Two races in one table usually need two locks.
   if (a.places.join() === b.places.join()) return isSameWrite || a.kind !== 'race' || a.isShared === true;
   return isSameWrite && a.places.some((place) => b.places.includes(place));

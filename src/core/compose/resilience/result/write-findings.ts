@@ -54,7 +54,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
     else cause.push(sighting);
   }
   return causes.map((group) => {
-    const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob }] = group;
+    const [{ kind, places, requests, said, remedy, log, differences, runMs, edge, isShared, isInJob, trigger }] = group;
     const all = [...new Set(group.flatMap((one) => one.requests))];
     const others = all.filter((request) => !requests.includes(request));
     const faults = WRITE_FAULTS.filter((fault) => group.some((one) => one.fault === fault));
@@ -63,6 +63,7 @@ export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
       key: [
         familyOf({ kind }),
         ...places,
+        ...(trigger ? [trigger] : []),
         ...(kind === 'race' && !isShared ? requests : [isShared, isInJob, operationsOf(group[0])]),
       ].join(' '),
       kind,
