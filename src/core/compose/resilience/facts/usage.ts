@@ -62,7 +62,7 @@ const KEPT_OPEN_MS = 3_000;
 
 export const operationKey = ({ from, to, name }: Pick<Origin, 'from' | 'to' | 'name'>): string =>
   `${from}→${to} ${name}`;
-export const keyOfCall = (call: Call): string => operationKey({ ...call, name: nameOf(call) });
+export const keyOfCall = (call: Call): string => operationKey({ from: call.from, to: call.to, name: nameOf(call) });
 
 /** The traffic of a connection in the range; null if it had none, or only streams that never end. */
 export function trafficOf(timeline: Timeline, edge: ServiceEdge, range: TimeRange) {
