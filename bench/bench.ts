@@ -26,7 +26,7 @@ const BENCHES: Record<string, () => Promise<Bench>> = {
   copy: () => import('./copy.ts'),
 };
 /** Benchmarks that accept arguments. */
-const WITH_ARGUMENTS = new Set(['public-bugs', 'readers', 'requests', 'tap-idle', 'trackers']);
+const WITH_ARGUMENTS = new Set(['copy', 'public-bugs', 'readers', 'requests', 'tap-idle', 'trackers']);
 
 const usage = `usage: bench <${Object.keys(BENCHES).join('|')}> [file…] [--quick] [--json]\n`;
 

@@ -1,6 +1,7 @@
 /**
  * Copies a sandbox's data, against `cp -a` of the same folder: 1 GB in the shape of a database, and 100,000 source files.
- * The copier's time includes the start and removal of its container. Needs Docker on the disk of the temporary folder.
+ * The copier's time includes the start of its container. Neither side waits for a flush. Needs Docker on the disk of the
+ * temporary folder, and arguments choose among the shapes.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -24,7 +25,7 @@ const SHAPES: Record<string, [count: number, bytes: number][]> = {
 };
 const FILES_PER_FOLDER = 50;
 
-export async function run({ quick, say }: Options): Promise<Figures> {
+export async function run({ quick, say, files = [] }: Options): Promise<Figures> {
   await using cleanUp = new AsyncDisposableStack();
   const root = mkdtempSync(path.join(tmpdir(), 'orrery-bench-'));
   cleanUp.defer(() => rmSync(root, { recursive: true, force: true }));
@@ -34,7 +35,8 @@ export async function run({ quick, say }: Options): Promise<Figures> {
   await engine.prepare(() => undefined);
   logMachine(say);
   const figures: Figures = {};
-  for (const [name, shape] of Object.entries(SHAPES)) {
+  for (const name of files.length > 0 ? files : Object.keys(SHAPES)) {
+    const shape = SHAPES[name] ?? assert.fail(`the shapes are ${Object.keys(SHAPES).join(', ')}`);
     const source = path.join(root, name);
     fill(source, shape);
     const { a, b } = await interleaved(
@@ -80,9 +82,11 @@ async function withCopier({ copies, copier }: CopyEngine, source: string): Promi
   await copies.createVolume(copy, copy.name);
   const { signal } = new AbortController();
   const folder = { kind: 'folder', source } as const;
+  const { promise: removed, resolve: onRemoval } = Promise.withResolvers<void>();
   const ms = await timed(() =>
-    copier({ kind: 'copy', shared: [] }, { sources: [{ ...folder, name: copy.name }], signal }),
+    copier({ kind: 'copy', shared: [] }, { sources: [{ ...folder, name: copy.name }], signal, onRemoval }),
   );
+  await removed;
   const { sources } = await copier(
     { kind: 'measure' },
     { sources: [folder, { kind: 'volume', source: copy.name }], signal },

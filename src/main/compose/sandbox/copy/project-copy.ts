@@ -55,6 +55,8 @@ export class ProjectCopy {
   #keeper: TapProcess | null = null;
   #lastCopy: CopyTimes | null = null;
   #removal: Promise<void> | null = null;
+  /** A volume cannot be removed before its copier. */
+  readonly #copierRemovals: Promise<void>[] = [];
 
   constructor(original: string, context: CopyContext) {
     this.name = `${plain(original)}-copy-${randomBytes(3).toString('hex')}`;
@@ -176,6 +178,7 @@ export class ProjectCopy {
         `deleting the copy${this.#record.stopped.length > 0 ? `, and starting ${this.#record.original}` : ''}`,
       );
       try {
+        await Promise.all(this.#copierRemovals);
         await restoreOriginal(target, this.#record);
         leases.release(this.name);
       } finally {
@@ -204,7 +207,9 @@ export class ProjectCopy {
     const filled = added.filter(({ content }) => content !== 'missing');
     if (filled.length > 0) {
       const job = { kind: 'copy', shared: await this.#shared(filled) } as const;
-      const { times } = await target.copier(job, { sources: filled, ...this.#parts, signal });
+      const onRemoval = (removal: Promise<void>): void =>
+        void this.#copierRemovals.push(removal.catch(() => undefined));
+      const { times } = await target.copier(job, { sources: filled, ...this.#parts, signal, onRemoval });
       this.#lastCopy ??= times;
     }
     this.#volumes.push(...added);

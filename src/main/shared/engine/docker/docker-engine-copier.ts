@@ -12,6 +12,11 @@ export type CopierOptions = {
   beside?: string;
   labels?: Record<string, string>;
   signal: AbortSignal;
+  /**
+   * Takes over the wait for the container's removal, which follows the result. The engine then unmounts the container's
+   * files, and that flushes all that was copied.
+   */
+  onRemoval?: (removal: Promise<void>) => void;
 };
 
 /** To read every file, and to give its copy the same owner and mode. */
@@ -25,7 +30,7 @@ const volumeMount = (Source: string, Target: string, ReadOnly: boolean) =>
 export async function runCopier<Job extends CopierJob>(
   { client, image, labels: helperLabels }: Omit<DockerTapsOptions, 'hasControlGroups'>,
   job: Job,
-  { sources = [], beside, labels, signal }: CopierOptions,
+  { sources = [], beside, labels, signal, onRemoval }: CopierOptions,
 ): Promise<CopierResults[Job['kind']]> {
   const Mounts = sources.flatMap(({ kind, source, name }, index): Docker.MountSettings[] => {
     const [from, to] = [`${COPIER_FOLDERS.from}/${index}`, `${COPIER_FOLDERS.to}/${index}`];
@@ -65,6 +70,6 @@ export async function runCopier<Job extends CopierJob>(
     throw new OrreryError('sandbox-failed', { reason: copier.errors() || 'the copier ended without a result' });
   } finally {
     signal.removeEventListener('abort', kill);
-    await copier.close();
+    await (onRemoval ? onRemoval(copier.close()) : copier.close());
   }
 }
