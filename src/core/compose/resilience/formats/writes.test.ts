@@ -12,6 +12,7 @@ import type { Proof } from '../audit/proof.ts';
 import type { Cell } from '../claims/cell.ts';
 import { causesOf } from '../result/causes.ts';
 import { withFixes } from '../result/comparison.ts';
+import { headlineOf } from '../result/coverage.ts';
 import { findingsOf } from '../result/findings.ts';
 import type { ResilienceReport } from '../result/report.ts';
 import { findingRows } from './finding-rows.ts';
@@ -87,6 +88,12 @@ test('a write that cannot be tested makes the run inconclusive only if the user 
     'done',
     'inconclusive',
   ]);
+});
+
+test('the headline counts the tested writes, unless only outages were selected', () => {
+  expect(headlineOf(reportOf())).toContain('3 of 4 writes tested');
+  const { events } = new Notes([{ request: 'POST /a', appended: [] }], { faults: [] });
+  expect(headlineOf(replay(events))).not.toContain('write');
 });
 
 test('one cause is one finding, and a shared log comes last', () => {

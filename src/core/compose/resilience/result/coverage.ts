@@ -79,8 +79,9 @@ export function coverageOf(report: ResilienceReport): Coverage {
 const writeChecksOf = ({ writes = [] }: ResilienceReport): WriteCell[] =>
   writes.flatMap(({ cells }) => cells.filter(({ state }) => state !== 'none'));
 
-/** As in "13 of 14 writes tested on a copy of gitea". */
-function writesTested({ writes, project }: ResilienceReport): ResilienceMessage[] {
+/** As in "13 of 14 writes tested on a copy of gitea". Outages alone test no write by itself. */
+function writesTested({ writes, project, sandbox }: ResilienceReport): ResilienceMessage[] {
+  if (sandbox?.faults.length === 0) return [];
   const tested = writes?.filter(({ cells }) => cells.some(({ state }) => state === 'fine' || state === 'weak')).length;
   return writes ? [message('resilience.write.headline', { tested: tested ?? 0, count: writes.length, project })] : [];
 }
@@ -98,13 +99,14 @@ export function headlineParts(report: ResilienceReport): ResilienceMessage[] {
     checksOf(report).length + writeChecksOf(report).length,
     checks - skipped,
   ];
-  if (judged === 0 && report.writes) return writesTested(report);
+  const writes = writesTested(report);
+  if (judged === 0 && writes.length > 0) return writes;
   if (judged === 0) return [message('resilience.summary.nothing', { checks: planned || checks })];
   const review = causes.filter(({ isToReview }) => isToReview).length;
   const count = causes.length - review;
   return [
     message(`resilience.headline.${count === 0 && review > 0 ? 'review' : 'found'}`, { count, review }),
-    ...writesTested(report),
+    ...writes,
     message('resilience.headline.ran', {
       ran,
       planned,
