@@ -141,7 +141,8 @@ async function lastItemOf(context: Context, write: number, { copy, prepare }: Cl
 /** The races of two clients: for the last item, and with a cart each. Each pair is to be run before the next is prepared. */
 export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
   const { bench, experiments, record } = context;
-  const { effect } = experiments.normalOf(write);
+  const normal = experiments.normalOf(write);
+  const effect = normal.effect.filter(({ store }) => !normal.isQueue(store));
   const addsRows = effect.some(({ op }) => op === 'insert');
   const raisesNumber = effect.some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
   if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
