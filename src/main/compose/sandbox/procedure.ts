@@ -1,6 +1,6 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
-import { pairsOf } from '#core/compose/resilience/experiments/pairs.ts';
+import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import { cutsOf, delaysOf, holdsOf, killsOf, repeatedCutOf } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { message } from '#core/compose/resilience/message.ts';
@@ -31,6 +31,8 @@ export class Procedure {
     });
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
+    for (const names of unpreparedPairsOf(experiments))
+      record({ type: 'note', atMs: Date.now(), note: message('resilience.write.unprepared', names) });
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
     await this.#forEach((write) =>
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
@@ -78,9 +80,10 @@ export class Procedure {
     for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
       await this.#tester.test({ write, sent: [write], action });
     if (experiments.hasIdentity(write)) await this.#tester.test({ write, sent: [write, write] });
-    await this.#race(write, write);
+    // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
+    await this.#race(write, write);
   }
 
   async #checkPairs(): Promise<void> {

@@ -7,6 +7,7 @@ import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
+import { meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
@@ -151,7 +152,7 @@ export class Experiments {
 
   /** Empty if the outcome is right, or the fault was not in force. */
   causesOf(experiment: Experiment): Cause[] {
-    const { kind: wrong, differences } = this.judge(experiment);
+    const { kind: wrong, differences, logs: logged } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
     const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
@@ -165,10 +166,9 @@ export class Experiments {
       one.op === 'insert' && compared.size > 1 && isShared(nameOf(one)) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
-    const point = experiment.action && pointKey(experiment.action.point);
-    const isInJob = kind !== 'race' && normal.calls.some((call) => call.isJob && pointKey(call) === point);
+    const isInJob = kind !== 'race' && meetsJob(normal, experiment);
     const cause = { kind, ...(isInJob && { isInJob }), ...(trigger && { trigger }) };
-    if (own.length > 0 || shared.length === 0) return [{ ...cause, places: placesIn(own) }];
-    return placesIn(shared).map((place) => ({ ...cause, places: [place], isShared: true }));
+    if (!logged && (own.length > 0 || shared.length === 0)) return [{ ...cause, places: placesIn(own) }];
+    return (logged ?? placesIn(shared)).map((place) => ({ ...cause, places: [place], isShared: true }));
   }
 }

@@ -4,7 +4,7 @@ import { replay } from '../result/build-report.ts';
 import { findingsOf } from '../result/findings.ts';
 import { at, call, inserted, Notes, type Seen } from './experiments.testing.ts';
 import { patienceMs, referenceMs, tracesOf } from './patience.ts';
-import { cutsOf, repeatedCutOf } from './points.ts';
+import { cutsOf, delaysOf, repeatedCutOf } from './points.ts';
 
 const WRITES = [{ request: 'POST /a', appended: [] }];
 const job = (command: string, more = {}) => call(command, { from: 'worker', isJob: true, connection: 1, ...more });
@@ -31,13 +31,24 @@ describe('an event whose fee a worker stores', () => {
 
   test.each([
     ['something is stored', [event], 100_000],
-    ['nothing is stored', [], 3_000],
+    ['nothing is stored', [], 10_000],
   ])('after a kill, the wait for the job depends on whether %s', (_, rows, expectedMs) => {
     const notes = new Notes(WRITES).learn(0, normal);
     const killed = notes.run({ write: 0, sent: [0], action: at('kill', job('INSERT fees')) }, { rows });
     const { experiments } = notes;
     const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
     expect(patienceMs(experiments.normalOf(0), killed, experiments.judge(killed), circumstances)).toBe(expectedMs);
+  });
+
+  test.each([
+    ['job', job('INSERT fees'), 10_000],
+    ['request', enqueue, 3_000],
+  ])('a %s that fails without a trace has time for a retry', (_, point, expectedMs) => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const failed = notes.run(cut(point), { rows: [event] });
+    const { experiments } = notes;
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: false, slowestRecoveryMs: 0 };
+    expect(patienceMs(experiments.normalOf(0), failed, experiments.judge(failed), circumstances)).toBe(expectedMs);
   });
 
   test('two in turn are watched longer while the second job has not run', () => {
@@ -53,6 +64,14 @@ describe('an event whose fee a worker stores', () => {
     for (const _ of [1, 2]) notes.run(cut(take), taken);
     notes.run({ write: 0, sent: [0] }, normal);
     expect(findingsOf(replay(notes.events)).map(({ kind }) => kind)).toEqual(['lost-work', 'partial-write']);
+  });
+
+  test.each([
+    ['before', normal.calls, []],
+    ['after', [enqueue, call('INSERT events'), take, job('INSERT fees')], ['INSERT events']],
+  ])('a row that is stored %s the enqueue is delayed only if the job can overtake it', (_, calls, delayed) => {
+    const { experiments } = new Notes(WRITES).learn(0, { ...normal, calls });
+    expect(delaysOf(experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(delayed);
   });
 
   test('a job that overtakes its commit is not hidden by a race in the same table', () => {

@@ -302,3 +302,13 @@ test.each([
   const [cause] = notes.experiments.causesOf(notes.run(CUT, { rows: [item(1, 1)] }));
   expect([cause?.places, cause?.isShared]).toEqual([['db: requests'], isShared]);
 });
+
+test.each([
+  [['db: requests'], ['db: requests'], true],
+  [[], ['db: items'], undefined],
+])('a failure that leaves only its row in a log is a finding about that log: %j', (logs, places, isShared) => {
+  const logged = inserted('requests', { id: 2 });
+  const notes = new Notes(WRITES, { logs }).learn(0, { rows: [item(1, 1), logged] });
+  const [cause] = notes.experiments.causesOf(notes.run(CUT, { rows: [logged], statuses: [500] }));
+  expect([cause?.kind, cause?.places, cause?.isShared]).toEqual(['partial-write', places, isShared]);
+});

@@ -13,6 +13,8 @@ export type Judgement = {
   differences: Difference[];
   /** What else differs, such as the record of a failed attempt. */
   remarks: Difference[];
+  /** Set if a failed request has only added rows to these tables, to which reads add rows too. */
+  logs?: string[];
 };
 
 /** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
@@ -143,7 +145,8 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
   if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
-  return { kind: 'partial-write', differences, remarks };
+  const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
+  return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
 }
 
 /**

@@ -1,6 +1,6 @@
-/** Chooses the pairs of different writes that are run at once. Pure. */
+/** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { placeOf } from './encode.ts';
-import type { Experiments } from './experiments.ts';
+import type { Experiments, Recorded } from './experiments.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
 const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];
@@ -31,4 +31,16 @@ export function pairsOf(
     .toSorted((a, b) => b.rows - a.rows || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]));
   const chosen = pairs.slice(0, Math.max(PAIRS_MIN, PAIRS_PER_WRITE * writes.length)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };
+}
+
+/** The pairs that never ran at once, and for which a step of a fresh copy has failed. */
+export function unpreparedPairsOf(experiments: Experiments): { request: string; other: string }[] {
+  const pairOf = ({ write, sent }: Recorded): number[] => [...new Set([write, ...sent])].toSorted((a, b) => a - b);
+  const nameOf = (write: number): string => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '';
+  return [...Map.groupBy(experiments.all, (one) => String(pairOf(one))).values()].flatMap((tried) => {
+    const unprepared = tried.find(({ action, isInForce }) => action === undefined && !isInForce);
+    if (unprepared === undefined || tried.some(({ action }) => action?.type === 'hold')) return [];
+    const [first = 0, second = first] = pairOf(unprepared);
+    return experiments.untested.has(first) ? [] : { request: nameOf(first), other: nameOf(second) };
+  });
 }

@@ -2,7 +2,7 @@
 import type { Experiment } from '../recording/experiment-events.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { hasJobs } from './points.ts';
+import { hasJobs, meetsJob } from './points.ts';
 
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
@@ -10,7 +10,7 @@ export const POLL_PERIOD_MS = 2_200;
 const SETTLE_MS = 300;
 /** For a retry of which nothing in the stores gives notice. */
 const SUSPICION_MS = 3_000;
-/** For the retry of a job that has done its work, and has not been acknowledged. */
+/** For the retry of a job that has failed without a trace, or has done its work and has not been acknowledged. */
 const RETRY_MS = 10_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
 const ARRIVAL_MS = 100_000;
@@ -102,7 +102,7 @@ export function patienceMs(
     if (hasWaited) return briefMs;
     if (hasJobs(normal) && (hasTraces || usesBroker(normal) || (isKill && mayHaveStoredJob(normal, experiment))))
       return longMs;
-    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, SUSPICION_MS));
+    return isKnown ? briefMs : (arrivalMs ?? Math.max(briefMs, meetsJob(normal, experiment) ? RETRY_MS : SUSPICION_MS));
   }
   if (!hasJobs(normal)) return 0;
   if (!experiment.responses.some(({ isAcknowledged }) => isAcknowledged))

@@ -1,5 +1,6 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
+import { placeOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -107,6 +108,10 @@ function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
 export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
 
+/** Whether the experiment's fault meets a call of a job. */
+export const meetsJob = (normal: NormalOutcome, { action }: ExperimentPlan): boolean =>
+  normal.calls.some((call) => call.isJob && action && pointKey(call) === pointKey(action.point));
+
 /**
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
  * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
@@ -136,13 +141,25 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
     .map((call) => at(normal, 'hold', call));
 }
 
-/** The commits that a job could overtake, because the request enqueues it elsewhere while its transaction is open. */
+/**
+ * The writes that a job could overtake: a commit, if the request writes elsewhere while that transaction is open, and what
+ * the request stores after it has handed work over.
+ */
 export function delaysOf(normal: NormalOutcome): Action[] {
   const units = unitsOf(normal).filter((unit) => hasJobs(normal) && !unit.last.isJob && matters(normal, unit));
   const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
   const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
     indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
-  return units.flatMap((unit) => (units.some((other) => encloses(unit, other)) ? at(normal, 'delay', unit.last) : []));
+  const handsOver = ({ calls, last: { to } }: Unit): boolean =>
+    normal.isQueue(to) ||
+    normal.isUnreadable(to) ||
+    calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })));
+  const handedOverAt = Math.min(...units.filter(handsOver).map(({ last }) => indexOf(last)));
+  return units.flatMap((unit) => {
+    if (units.some((other) => encloses(unit, other))) return at(normal, 'delay', unit.last);
+    const [first = unit.last] = unit.calls;
+    return !handsOver(unit) && indexOf(first) > handedOverAt && isTried(first) ? at(normal, 'delay', first) : [];
+  });
 }
 
 /**

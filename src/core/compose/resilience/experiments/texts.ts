@@ -335,6 +335,11 @@ const coverage: Texts = {
     '{request} n’a pas été envoyée par deux clients à la fois, car une étape antérieure du second a été refusée',
     '{request} no se envió desde dos clientes a la vez, porque se rechazó un paso anterior del segundo',
   ],
+  'resilience.write.unprepared': [
+    '{request} was not raced against {other}, because an earlier step of one of them was refused',
+    '{request} n’a pas été envoyée en même temps que {other}, car une étape antérieure de l’une a été refusée',
+    '{request} no se envió a la vez que {other}, porque se rechazó un paso anterior de una de ellas',
+  ],
   'resilience.write.pairs-left-out': [
     'Pairs that share a table and were left out: {count}. --write chooses among them',
     'Paires qui partagent une table et n’ont pas été essayées : {count}. --write permet de choisir',

@@ -138,11 +138,11 @@ function whenOf({ action, sent }: Experiment): ResilienceMessage {
 function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause, runMs: number): WriteWeakness {
   const { write, action, responses, waitedMs, startMs } = experiment;
   const normal = experiments.normalOf(write);
-  const all = experiments.judge(experiment).differences;
+  const { differences: all, logs } = experiments.judge(experiment);
   const { own = [], other = [] } = Object.groupBy(all, (one) =>
     cause.places.includes(placeOf(one)) ? 'own' : 'other',
   );
-  const differences = cause.isShared ? own : [...own, ...other];
+  const differences = cause.isShared && !logs ? own : [...own, ...other];
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
   const race =
@@ -154,7 +154,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     other: requests.at(-1) ?? '',
     status: responses.map(({ status }) => status ?? '–').join(', '),
     places: listOf(wrong) || 'none',
-    kept: listOf(changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
+    kept: listOf(logs ?? changesOf(normal).filter((place) => !wrong.includes(place))) || 'none',
     time: formatRoundedMs(waitedMs),
   });
   const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);

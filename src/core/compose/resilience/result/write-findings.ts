@@ -15,11 +15,11 @@ const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
   3 * Number(isShared === true) + (loser ? 2 : Number(kind === 'partial-write'));
 
-/** A write that waits at one call loses to several others, and one lock keeps them all out. */
-const isSameWindow = (a: Sighting, b: Sighting): boolean =>
-  a.kind === 'race' &&
-  a.requests[0] === b.requests[0] &&
-  JSON.stringify([a.kind, a.when, a.places]) === JSON.stringify([b.kind, b.when, b.places]);
+const windowOf = ({ kind, requests, edge, when, places }: Sighting): string =>
+  JSON.stringify([kind, requests[0], edgeText(edge), when.values?.['command'], places]);
+
+/** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. */
+const isSameWindow = (a: Sighting, b: Sighting): boolean => a.kind === 'race' && windowOf(a) === windowOf(b);
 
 /** A client that sends a single call again does so for every write. A whole transaction is retried by the write's own code. */
 const isResent = ({ kind, when }: Sighting): boolean =>
