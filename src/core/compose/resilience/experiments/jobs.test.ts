@@ -51,6 +51,19 @@ describe('an event whose fee a worker stores', () => {
     expect(patienceMs(experiments.normalOf(0), failed, experiments.judge(failed), circumstances)).toBe(expectedMs);
   });
 
+  test('a job that is still writing is not cut short, unless it never ends', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    notes.run({ write: 0, sent: [0, 0] }, { rows: [event, fee, inserted('events', { id: 2 })] });
+    const held = notes.run({ write: 0, sent: [0, 0], action: at('hold', call('INSERT events')) }, { rows: [] });
+    const { experiments } = notes;
+    const circumstances = { arrivalMs: undefined, hasWaited: true, isKnown: true, slowestRecoveryMs: 0 };
+    const waitsMs = [0, 2_000, 60_000].map((lateMs) => [
+      patienceMs(experiments.normalOf(0), { ...held, lateMs }, experiments.judge(held), circumstances),
+      referenceMs(() => experiments.normalOf(0), { ...held, lateMs }),
+    ]);
+    expect(waitsMs).toEqual([3_600, 5_600, 6_000].map((ms) => [ms, ms]));
+  });
+
   test('two in turn are watched longer while the second job has not run', () => {
     const notes = new Notes(WRITES).learn(0, normal);
     const waitMs = (calls: ExperimentCall[]) =>
@@ -69,6 +82,19 @@ describe('an event whose fee a worker stores', () => {
   test.each([
     ['before', normal.calls, []],
     ['after', [enqueue, call('INSERT events'), take, job('INSERT fees')], ['INSERT events']],
+    [
+      'after, and committed after',
+      [
+        call('BEGIN'),
+        { ...enqueue, connection: 2 },
+        call('INSERT events'),
+        { ...enqueue, connection: 2 },
+        call('COMMIT'),
+        take,
+        job('INSERT fees'),
+      ],
+      ['INSERT events', 'COMMIT'],
+    ],
   ])('a row that is stored %s the enqueue is delayed only if the job can overtake it', (_, calls, delayed) => {
     const { experiments } = new Notes(WRITES).learn(0, { ...normal, calls });
     expect(delaysOf(experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(delayed);

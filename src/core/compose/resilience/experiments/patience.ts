@@ -14,6 +14,8 @@ const SUSPICION_MS = 3_000;
 const RETRY_MS = 10_000;
 /** A job that a worker has taken returns only when its lock has expired. BullMQ takes up to 90 s. */
 const ARRIVAL_MS = 100_000;
+/** Some jobs are retried without end. */
+const SLOWDOWN_MAX = 4;
 
 export type Circumstances = {
   /** The user's choice of how long work may be late. */
@@ -42,10 +44,14 @@ function lacksJobs(normalOf: (write: number) => NormalOutcome, { sent, responses
   );
 }
 
+/** On a busy machine a job outlasts its usual time, so a wait begins anew with each of its writes. */
+const progressMs = ({ lateMs }: Experiment, usualMs: number): number => Math.min(lateMs, SLOWDOWN_MAX * usualMs);
+
 /** For writes that are sent in turn, to learn a right outcome. */
-export const referenceMs = (normalOf: (write: number) => NormalOutcome, experiment: Experiment): number =>
-  Math.max(0, ...experiment.sent.map((write) => jobsMs(normalOf(write)))) +
-  (lacksJobs(normalOf, experiment) ? SUSPICION_MS : 0);
+export function referenceMs(normalOf: (write: number) => NormalOutcome, experiment: Experiment): number {
+  const usualMs = Math.max(0, ...experiment.sent.map((write) => jobsMs(normalOf(write))));
+  return usualMs + (lacksJobs(normalOf, experiment) ? progressMs(experiment, usualMs) + SUSPICION_MS : 0);
+}
 
 /** Whether a job calls a service that cannot be read, and to which something else has handed work. */
 const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
@@ -91,11 +97,10 @@ export function patienceMs(
   const usualMs = jobsMs(normal);
   const isKill = experiment.action?.type === 'kill';
   const longMs = arrivalMs ?? ARRIVAL_MS;
-  const briefMs = Math.max(usualMs, SETTLE_MS, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
+  const settledMs = Math.max(SETTLE_MS, progressMs(experiment, usualMs) + usualMs);
+  const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
   if (experiment.action?.type === 'hold')
-    return kind === null
-      ? usualMs
-      : Math.max(SETTLE_MS, usualMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0));
+    return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');

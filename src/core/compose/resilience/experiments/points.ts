@@ -156,9 +156,11 @@ export function delaysOf(normal: NormalOutcome): Action[] {
     calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })));
   const handedOverAt = Math.min(...units.filter(handsOver).map(({ last }) => indexOf(last)));
   return units.flatMap((unit) => {
-    if (units.some((other) => encloses(unit, other))) return at(normal, 'delay', unit.last);
     const [first = unit.last] = unit.calls;
-    return !handsOver(unit) && indexOf(first) > handedOverAt && isTried(first) ? at(normal, 'delay', first) : [];
+    // A delayed commit keeps its locks, which would make the job wait.
+    const isLate = !handsOver(unit) && indexOf(first) > handedOverAt && isTried(first);
+    const calls = [...(isLate ? [first] : []), ...(units.some((other) => encloses(unit, other)) ? [unit.last] : [])];
+    return calls.map((call) => at(normal, 'delay', call));
   });
 }
 
