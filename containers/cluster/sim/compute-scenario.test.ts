@@ -1,3 +1,4 @@
+/** @module-tag slow */
 import { computeScenario } from './compute-scenario.ts';
 import { scenarioCases } from './scenario.cases.ts';
 

@@ -1,3 +1,4 @@
+/** @module-tag slow */
 import { describe, expect, test } from 'vitest';
 import { createRandom } from '../../../shared/algorithms/seeded-random.ts';
 import { byErlang } from '../../master/scaling/policy.ts';
@@ -20,7 +21,7 @@ function ran(options: Partial<ElasticOptions> & Pick<ElasticOptions, 'seed' | 's
 }
 
 /** Checks the thresholds in docs/algorithms.md 3, which assume a worker startup time of three seconds. */
-describe('patterns', { tags: ['slow'] }, () => {
+describe('patterns', () => {
   test.each(PATTERNS.map((pattern, at): [Pattern, number] => [pattern, at + 1]))('%s, seed %i', (pattern, seed) => {
     const world = ran({ seed, seconds: PATTERN_S, rateAt: (s) => rateAt(pattern, s) });
     const score = scoreOf(world, pattern === 'step' ? STEP_AT_S : null);
@@ -36,7 +37,7 @@ describe('patterns', { tags: ['slow'] }, () => {
 test.each([
   { rate: 20, serviceMs: 30, thresholdMs: 100, shrinkAfterMs: 10_000 },
   { rate: 80, serviceMs: 60, thresholdMs: 200, shrinkAfterMs: 2_000 },
-])('tight settings do not cause flapping: %j', { tags: ['slow'] }, ({ rate, serviceMs, ...autoscaler }) => {
+])('tight settings do not cause flapping: %j', ({ rate, serviceMs, ...autoscaler }) => {
   const options = { serviceMs, startMs: 500, seconds: 300, rateAt: () => rate };
   const world = ran({ ...options, seed: 1, autoscaler: { maximum: 40, ...autoscaler } });
   expect(scoreOf(world).flipsPerMinute).toBeLessThanOrEqual(1.5);

@@ -114,7 +114,7 @@ const REQUESTS_MADE = 10_000;
 /** Keeping an entry per request would exceed this. */
 const KEPT_BYTES_MAX = 1_000_000;
 
-test.each(names)('%s: unanswered requests do not leak memory', (name) => {
+test.each(names)('%s: unanswered requests do not leak memory', { tags: ['slow'] }, (name) => {
   const decoder = PROTOCOLS[name].decoder();
   const before = usedBytes();
   for (let index = 1; index <= REQUESTS_MADE; index += 1) feed(decoder, bytes(REQUESTS[name](index)), true, 0);

@@ -1,6 +1,7 @@
 /**
  * Verdicts on recorded runs of real containers. `orders-*` and `minority-*` are small Node services on PostgreSQL or HTTP, each
  * with one planted defect or none. The other recordings are described where they are listed.
+ * @module-tag slow
  */
 import { expect, test } from 'vitest';
 import { edgeText } from '#core/compose/resilience/edge.ts';

@@ -1,4 +1,7 @@
-/** The runner's decisions, against simulated projects. */
+/**
+ * The runner's decisions, against simulated projects.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import { edgeText } from '../edge.ts';
 import type { FaultName } from '../recording/events.ts';
@@ -233,7 +236,7 @@ test('a retest says what was fixed, and keeps the other results', () => {
   expect(kindsIn(mergeReports(before, retest(1_500)))).toEqual(['misleading-status']);
 });
 
-describe('20 services behind a gateway', { tags: ['slow'] }, () => {
+describe('20 services behind a gateway', () => {
   const defects = {
     'search search-db': { timeoutMs: Infinity },
     'cart cache': { onError: 'fail' },

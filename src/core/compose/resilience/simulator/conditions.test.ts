@@ -1,4 +1,7 @@
-/** The verdicts against simulated callers, under conditions that make the truth hard to see. */
+/**
+ * The verdicts against simulated callers, under conditions that make the truth hard to see.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import type { FaultName } from '../recording/events.ts';
 import { describeCell } from '../claims/cell.ts';
@@ -17,7 +20,7 @@ const cellsOf = (model: ProjectModel, ...faults: FaultName[]) =>
 describe.each([
   ['on an overloaded machine', overloaded],
   ['with requests that fail anyway', flaky],
-])('%s', { tags: ['slow'] }, (_, condition) => {
+])('%s', (_, condition) => {
   test.each(CONTROLS)('a caller that $name has no weak spot, and is not restarted', ({ model, faults }) => {
     const { report, events } = simulate(condition(model(CALM)), { faults });
     expect([kindsIn(report), needlessRepairs(events)]).toEqual([[], []]);

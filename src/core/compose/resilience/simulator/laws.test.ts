@@ -1,4 +1,7 @@
-/** Four laws that every verdict on writes obeys, on generated shops. */
+/**
+ * Four laws that every verdict on writes obeys, on generated shops.
+ * @module-tag slow
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { RecordedEvent } from '../recording/events.ts';

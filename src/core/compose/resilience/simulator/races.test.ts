@@ -1,4 +1,7 @@
-/** The fault `twice` against simulated designs. */
+/**
+ * The fault `twice` against simulated designs.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import { baselineText, compareWithBaseline, readBaseline } from '../baseline/baseline.ts';
 import { describeCell } from '../claims/cell.ts';

@@ -1,4 +1,7 @@
-/** Workers whose work stops for good, and workers that only look like that for a while. */
+/**
+ * Workers whose work stops for good, and workers that only look like that for a while.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import type { FaultName } from '../recording/events.ts';
 import { replay } from '../result/build-report.ts';
@@ -88,7 +91,7 @@ const findingsIn = (report: ResilienceReport): string[] =>
 describe.each([
   ['a quiet', false],
   ['a busy', true],
-])('on %s machine', { tags: ['slow'] }, (_, isBusy) => {
+])('on %s machine', (_, isBusy) => {
   test.each<[string, FaultName, Loop]>([
     ['whose lock never expires', 'kill', locking(Infinity)],
     ['whose lock never expires', 'stop', locking(Infinity)],

@@ -1,4 +1,7 @@
-/** Verdicts that depend on the bodies of responses, and runs against a rate limit. */
+/**
+ * Verdicts that depend on the bodies of responses, and runs against a rate limit.
+ * @module-tag slow
+ */
 import { describe, expect, test } from 'vitest';
 import { reportText } from '../formats/report-text.ts';
 import type { FaultName } from '../recording/events.ts';
