@@ -3,9 +3,10 @@
  * traffic is measured over a short sliding window, so that a failure shows at once. Rare traffic, such as one scrape
  * every 15 s, would miss that window, so it is measured over its last few bursts of requests instead.
  */
-import { merge, quantile, type Buckets } from '#algorithms/histogram.ts';
+import { quantile, type Buckets } from '#algorithms/histogram.ts';
 import type { TapCommandCounts } from '#protocol/tap.ts';
 import type { Rates, CommandStats } from '../../shared/services/traffic.ts';
+import { mergeAll } from '../../shared/load/latency-counts.ts';
 
 const WINDOW_MS = 5_000;
 /** Requests that follow a pause of at least this length begin a new burst. */
@@ -121,7 +122,7 @@ function rareTrafficAt(bursts: readonly Burst[], nowMs: number): { slices: reado
 }
 
 const mergeLatencies = (parts: readonly { latency: Buckets }[]): Buckets =>
-  parts.reduce<Buckets>((all, { latency }) => merge(all, latency), []);
+  mergeAll(parts.map(({ latency }) => latency));
 
 function quantileMs(latency: Buckets, q: number): number | null {
   const us = quantile(latency, q);
@@ -137,13 +138,13 @@ function commandsOf(slices: readonly Slice[], overS: number): CommandStats[] {
     name,
     requests: counts.reduce((sum, { requests }) => sum + requests, 0),
     errors: counts.reduce((sum, { errors }) => sum + errors, 0),
-    latency: mergeLatencies(counts),
+    counts,
   }));
   const mostFrequent = totals.sort((a, b) => b.requests - a.requests).slice(0, COMMANDS_MAX);
-  return mostFrequent.map(({ name, requests, errors, latency }) => ({
+  return mostFrequent.map(({ name, requests, errors, counts }) => ({
     name,
     requestsPerS: requests / overS,
     failedPerS: errors / overS,
-    p50Ms: quantileMs(latency, 0.5),
+    p50Ms: quantileMs(mergeLatencies(counts), 0.5),
   }));
 }
