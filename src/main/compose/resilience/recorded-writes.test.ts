@@ -1,4 +1,4 @@
-/** Verdicts on recorded sandbox runs of bench/public-bugs: each bug beside its fix. */
+/** Verdicts on recorded sandbox runs of bench/public-bugs and of Vendure: each bug beside its fix. */
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
@@ -29,6 +29,9 @@ const EXPECTED: Record<string, string[]> = {
   'reorder-deadlock-new': [],
   'invoice-number-new': [],
   'stale-cache-new': [],
+  // Both give two collections one slug.
+  'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
+  'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
 };
 
 test.each(recordingsIn('writes'))('%s', (name) => {
@@ -50,4 +53,12 @@ test.each([
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
 ])('the report of %s leads to its fix', (name, text) => {
   expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);
+});
+
+test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () => {
+  const triggersOf = (version: string) =>
+    reportOf(`writes/vendure-${version}`).writes?.flatMap(({ cells }) =>
+      cells.flatMap(({ weaknesses }) => weaknesses.map(({ trigger }) => trigger)),
+    );
+  expect(['3.7.2', '3.7.3'].map(triggersOf)).toEqual([[undefined, 'delay'], [undefined]]);
 });
