@@ -16,10 +16,11 @@ type Suspects = { services: string[]; lagMs: number };
 export function suspectsFor({ assessment: { audit, normal, faults }, timeline }: Run, own: number): Suspects | null {
   // Such a run promises to restart nothing.
   if (normal === null || faults.every((fault) => fault === 'twice')) return null;
+  // On a busy machine, the role of a job's call may be unknown.
   const working = [...writePath(normal, [own])].filter(
     ({ from, calls, roles }) =>
       timeline.services.get(from)?.replicas !== undefined &&
-      calls.some((call) => mayWrite(call) && roles.get(nameOf(call)) === 'background'),
+      calls.some((call) => mayWrite(call) && roles.get(nameOf(call)) !== 'request'),
   );
   if (working.length === 0) return null;
   const { destinations = [] } = learnDestinations(audit.ledger, audit.brokers).find((one) => one.own === own) ?? {};
