@@ -179,7 +179,7 @@ export class Tester {
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
     let suspect = await this.#run(plan, false);
-    if (!suspect.isInForce && (await this.#recover(write))) suspect = await this.#run(plan, false);
+    if (!suspect.isInForce) suspect = await this.#recover(write).then(() => this.#run(plan, false));
     if (this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     if (plan.action?.type === 'hold') {
       const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
@@ -191,7 +191,8 @@ export class Tester {
           await this.refer({ write: plan.write, sent: order.split(',').map(Number) });
       if (experiments.causesOf(suspect).length === 0) return false;
     }
-    await this.#run(plan, true);
+    // A surplus ends the wait early, so it says nothing about how late the jobs may be.
+    await this.#run(plan, experiments.judge(suspect).kind !== 'repeated-write');
     await this.#run({ write, sent: [write] }, true);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
@@ -205,7 +206,7 @@ export class Tester {
     return experiments.causesOf(experiment).every((cause) => own.some((one) => isSameSighting(cause, one.cause)));
   }
 
-  async #run(plan: ExperimentPlan, isRepeat: boolean): Promise<Recorded> {
+  async #run(plan: ExperimentPlan, followsWait: boolean): Promise<Recorded> {
     const { experiments, arrivalMs, bench } = this.#context;
     const write = experiments.parentOf(plan.write);
     if (bench.services.hasRestarted) await this.#recover(write);
@@ -219,7 +220,8 @@ export class Tester {
       if (wasWrong && judgement.kind === null && plan.action?.type !== 'kill')
         this.#slowestRecoveryMs = Math.max(this.#slowestRecoveryMs, draft.waitedMs);
       wasWrong = judgement.kind !== null;
-      const hasWaited = isRepeat || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
+      const hasWaited =
+        followsWait || this.#timedOut.has(tracesOf(draft)) || (causes.length > 0 && this.#isListed(draft));
       const circumstances = {
         arrivalMs,
         hasWaited,
@@ -234,31 +236,29 @@ export class Tester {
     return experiment;
   }
 
-  /** Repeats the write until it works again, if need be after a restart. Returns whether it had to wait. */
-  async #recover(write: number): Promise<boolean> {
+  /** Repeats the write until it works again, if need be after a restart. */
+  async #recover(write: number): Promise<void> {
     const { experiments, bench, record } = this.#context;
     const normal = experiments.normalOf(write);
     const patience = (draft: Experiment): number => (experiments.judge(draft).kind === null ? 0 : jobsMs(normal));
-    const works = async (withinMs: number): Promise<number | null> => {
+    const works = async (withinMs: number): Promise<boolean> => {
       for (let [attempts, deadlineMs] = [1, Date.now() + withinMs]; Date.now() < deadlineMs; attempts += 1) {
         const plain = await this.#try({ write, sent: [write] }, patience);
         bench.services.hasRestarted = false;
-        if (plain.responses[0]?.isAcknowledged && experiments.judge(plain).kind === null) return attempts;
+        if (plain.responses[0]?.isAcknowledged && experiments.judge(plain).kind === null) return true;
         const status = plain.responses[0]?.status ?? 0;
         // No restart renews a token or a signature that has expired.
         if (status >= 400 && status < 500 && attempts >= REJECTIONS_MAX)
           throw new Error(`the write now gets status ${status} without a fault`);
         await delay(RETRY_MS, undefined, { signal: bench.signal });
       }
-      return null;
+      return false;
     };
-    const attempts = await works(bench.services.hasRestarted ? RESTART_MS : RECOVERY_MS);
-    if (attempts !== null) return attempts > 1;
+    if (await works(bench.services.hasRestarted ? RESTART_MS : RECOVERY_MS)) return;
     for (const service of new Set(normal.calls.filter(isWrite).map(({ from }) => from))) {
       for (const node of bench.services.nodesOf(service)) await bench.services.kill(node);
       record({ type: 'note', atMs: Date.now(), note: message('resilience.write.restarted', { service }) });
     }
-    if ((await works(RESTART_MS)) === null) throw new Error('the write no longer works without a fault');
-    return true;
+    if (!(await works(RESTART_MS))) throw new Error('the write no longer works without a fault');
   }
 }

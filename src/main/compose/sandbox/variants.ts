@@ -99,10 +99,10 @@ async function twoClients(
   { copy, prepare }: Client,
   { state, isLast }: Start,
 ): Promise<Pair | null> {
-  const { bench, experiments } = context;
+  const { bench } = context;
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
-  await untilQuiet(bench, jobsMs(experiments.normalOf(write)));
+  await untilQuiet(bench, 0);
   await bench.stores.restore(state);
   const [first, second] = [await prepare(), await prepare()];
   if (!first || !second) return null;
@@ -148,6 +148,8 @@ export async function* clientPairsOf(context: Context, write: number): AsyncGene
   if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
   const client = await clientOf(context, write);
   const last = await lastItemOf(context, write, client);
+  // A job that a service holds in memory outlasts a restore, and would become part of the next experiment.
+  await untilQuiet(bench, jobsMs(normal));
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
   const usual = addsRows && client.copy?.steps.length ? { state: bench.writes.stateOf(write), isLast: false } : null;
   let isRefused = false;

@@ -71,6 +71,25 @@ describe('an event whose fee a worker stores', () => {
     expect(waitMs(normal.calls) - waitMs([...normal.calls, ...normal.calls])).toBe(3_000);
   });
 
+  test('after a fault, a right outcome is watched for as long as a second run of the job would take', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    const { experiments } = notes;
+    const circumstances = { arrivalMs: undefined, hasWaited: false, isKnown: true, slowestRecoveryMs: 0 };
+    const waitsMs = [cut(enqueue), { write: 0, sent: [0] }]
+      .map((plan) => ({ ...notes.run(plan, normal), lateMs: 500 }))
+      .map((one) => patienceMs(experiments.normalOf(0), one, experiments.judge(one), circumstances));
+    expect(waitsMs).toEqual([800, 0]);
+  });
+
+  test('a surplus and a loss do not confirm each other', () => {
+    const notes = new Notes(WRITES).learn(0, normal);
+    notes.run(cut(take), { rows: [event, fee, inserted('fees', { id: 2 })] });
+    notes.run(cut(take), taken);
+    notes.run({ write: 0, sent: [0] }, normal);
+    notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+    expect(replay(notes.events).writes?.[0]?.cells).toMatchObject([{ state: 'unclear', weaknesses: [] }]);
+  });
+
   test('a loss in the request and one in the job are two findings', () => {
     const notes = new Notes(WRITES).learn(0, normal);
     for (const _ of [1, 2]) notes.run(cut(enqueue), neverEnqueued);

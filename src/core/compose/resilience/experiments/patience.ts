@@ -115,6 +115,8 @@ export function patienceMs(
   // A job that has not ended will run again, and may then repeat its work.
   const last = normal.calls.findLast((call) => call.isJob && isWrite(call));
   const isPending = unservedIn(normal, experiment).some((call) => call === last);
-  if (!isPending) return experiment.sent.length > 1 ? usualMs : 0;
+  // A fault may have started the job a second time. That run must not end in the next experiment.
+  const rerunMs = experiment.action ? progressMs(experiment, usualMs) + usualMs / 2 : 0;
+  if (!isPending) return Math.max(rerunMs, experiment.sent.length > 1 ? usualMs : 0);
   return hasWaited || experiment.action === undefined ? briefMs : isKill ? longMs : Math.max(briefMs, RETRY_MS);
 }

@@ -8,7 +8,14 @@ import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { isSameSighting, type Cause, type WriteCell, type WriteRow, type WriteWeakness } from './write-row.ts';
+import {
+  familyOf,
+  isSameSighting,
+  type Cause,
+  type WriteCell,
+  type WriteRow,
+  type WriteWeakness,
+} from './write-row.ts';
 
 const DIFFERENCES_MAX = 12;
 const NAMES_MAX = 4;
@@ -51,10 +58,13 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
   });
 }
 
-/** A wrong outcome counts if it came again, and a run without the fault after it was normal. */
+/** A wrong outcome counts if one of its kind came again, and a run without the fault after it was normal. */
 export function isConfirmed(experiments: Experiments, experiment: Recorded): boolean {
   const write = experiments.parentOf(experiment.write);
-  const wrong = experiments.like(experiment).filter((one) => experiments.causesOf(one).length > 0);
+  const [family] = experiments.causesOf(experiment).map(familyOf);
+  const wrong = experiments
+    .like(experiment)
+    .filter((one) => experiments.causesOf(one).some((cause) => familyOf(cause) === family));
   const control = experiments.like({ write, sent: [write] }).find(({ startMs }) => startMs > experiment.startMs);
   return (
     wrong.length > 1 &&
