@@ -9,6 +9,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { findEngine } from '#main/app/find-engine.ts';
 import { copyEngine, type CopyEngine } from '#main/compose/sandbox/copy/copy-engine.ts';
 import { shareCache } from '#main/shared/engine/shared-cache.testing.ts';
@@ -24,6 +25,8 @@ const SHAPES: Record<string, [count: number, bytes: number][]> = {
   small_files: [[100_000, 2_000]],
 };
 const FILES_PER_FOLDER = 50;
+/** A virtual machine may return freed memory to its host within seconds. A copy that reuses it before is twice as fast. */
+const COOL_DOWN_MS = 5_000;
 
 export async function run({ quick, say, files = [] }: Options): Promise<Figures> {
   await using cleanUp = new AsyncDisposableStack();
@@ -63,6 +66,7 @@ function fill(source: string, shape: (typeof SHAPES)[string]): void {
 /** Earlier writes are flushed first, so that neither side waits for the other's. */
 async function timed(work: () => unknown): Promise<number> {
   execFileSync('sync');
+  await delay(COOL_DOWN_MS);
   const startedMs = performance.now();
   await work();
   return performance.now() - startedMs;
