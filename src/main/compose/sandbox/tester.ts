@@ -6,6 +6,7 @@ import type { Experiments, Recorded } from '#core/compose/resilience/experiments
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
+  jobsEndMs,
   jobsMs,
   patienceMs,
   POLL_PERIOD_MS,
@@ -232,7 +233,7 @@ export class Tester {
       return Math.max(lastMs, plan.action?.type === 'hold' ? this.#jobsMs(plan) : 0);
     };
     const experiment = this.#keep(await this.#try(plan, patience, this.#jobsMs(plan)));
-    if (lastMs > jobsMs(normal)) this.#timedOut.add(tracesOf(experiment));
+    if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(tracesOf(experiment));
     return experiment;
   }
 

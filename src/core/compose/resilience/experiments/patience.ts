@@ -47,6 +47,10 @@ function lacksJobs(normalOf: (write: number) => NormalOutcome, { sent, responses
 /** On a busy machine a job outlasts its usual time, so a wait begins anew with each of its writes. */
 const progressMs = ({ lateMs }: Experiment, usualMs: number): number => Math.min(lateMs, SLOWDOWN_MAX * usualMs);
 
+/** When the jobs of a write that nothing holds up have ended. Only a longer wait shows that a job does not return. */
+export const jobsEndMs = (normal: NormalOutcome, experiment: Experiment): number =>
+  progressMs(experiment, jobsMs(normal)) + jobsMs(normal);
+
 /** For writes that are sent in turn, to learn a right outcome. */
 export function referenceMs(normalOf: (write: number) => NormalOutcome, experiment: Experiment): number {
   const usualMs = Math.max(0, ...experiment.sent.map((write) => jobsMs(normalOf(write))));
@@ -97,7 +101,7 @@ export function patienceMs(
   const usualMs = jobsMs(normal);
   const isKill = experiment.action?.type === 'kill';
   const longMs = arrivalMs ?? ARRIVAL_MS;
-  const settledMs = Math.max(SETTLE_MS, progressMs(experiment, usualMs) + usualMs);
+  const settledMs = Math.max(SETTLE_MS, jobsEndMs(normal, experiment));
   const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
   if (experiment.action?.type === 'hold')
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
