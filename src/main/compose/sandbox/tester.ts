@@ -180,7 +180,11 @@ export class Tester {
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
     let suspect = await this.#run(plan, false);
-    if (!suspect.isInForce) suspect = await this.#recover(write).then(() => this.#run(plan, false));
+    // A fault can miss its call by chance, or because an earlier experiment has left a service stuck.
+    if (!suspect.isInForce) {
+      await this.#recover(write);
+      suspect = await this.#run(plan, false);
+    }
     if (this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     if (plan.action?.type === 'hold') {
       const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);

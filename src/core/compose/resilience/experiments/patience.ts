@@ -47,7 +47,7 @@ function lacksJobs(normalOf: (write: number) => NormalOutcome, { sent, responses
 /** On a busy machine a job outlasts its usual time, so a wait begins anew with each of its writes. */
 const progressMs = ({ lateMs }: Experiment, usualMs: number): number => Math.min(lateMs, SLOWDOWN_MAX * usualMs);
 
-/** When the jobs of a write that nothing holds up have ended. Only a longer wait shows that a job does not return. */
+/** The usual wait for the write's jobs, counted from their latest write. Only a longer wait counts as a timeout. */
 export const jobsEndMs = (normal: NormalOutcome, experiment: Experiment): number =>
   progressMs(experiment, jobsMs(normal)) + jobsMs(normal);
 
