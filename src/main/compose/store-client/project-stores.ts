@@ -49,6 +49,7 @@ export class ProjectStores {
   readonly #logins = new Map<string, Login>();
   /** The servers for which the user supplied a login. Background detection does not replace these logins. */
   readonly #serversWithUserLogin = new Set<string>();
+  readonly #listings = new Map<string, { key: string; processes: string[] }>();
   readonly #clients = new Set<Promise<StoreClient>>();
   readonly #onContainersChanged = new Set<() => void>();
   /** The shared client, and the nodes that it has been asked to reach. */
@@ -73,7 +74,7 @@ export class ProjectStores {
       node,
       addresses: this.addressesOf(node),
       ports: this.#session.taps.listeningPorts(this.networkOwner(node)),
-      processes: await this.processesOf(node),
+      processes: await this.#serverProcessesOf(node),
     }));
     const { servers, ...detection } = await detectStores(
       {
@@ -222,6 +223,16 @@ export class ProjectStores {
   async processesOf(node: string): Promise<string[]> {
     const container = this.#find(node);
     return container === undefined ? [] : this.#host.processes(container.id).catch(() => []);
+  }
+
+  /** The engine starts two programs for each listing, so one is reused while the container listens on the same ports. */
+  async #serverProcessesOf(node: string): Promise<string[]> {
+    const ports = this.#session.taps.listeningPorts(this.networkOwner(node)) ?? [];
+    const [key, known] = [`${this.#find(node)?.startedAtMs} ${ports}`, this.#listings.get(node)];
+    if (known?.key === key) return known.processes;
+    const processes = await this.processesOf(node);
+    if (ports.length > 0 && processes.length > 0) this.#listings.set(node, { key, processes });
+    return processes;
   }
 
   /** With `readsSecrets`, the environment includes the variables that `isSecret` accepts and that are passed as files. */

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { Readable } from 'node:stream';
+import { expect, test, vi } from 'vitest';
 import type { DockerClient } from './docker-engine-client.ts';
 import { DockerProjects } from './docker-engine-projects.ts';
 
@@ -19,6 +20,22 @@ test.each([
   await projects.act('db', 'id', 'stop', action);
   await projects.act('db', 'id', 'restart', action);
   expect(asked).toEqual([parameters, parameters]);
+});
+
+test.each([
+  ['exec_create: pg_isready', false],
+  ['exec_die', false],
+  ['top', false],
+  ['health_status: unhealthy', true],
+  ['die', true],
+  ['an action of a later version', true],
+])('the event `%s` is a reason to list the containers: %s', async (Action, isReason) => {
+  const docker = { getEvents: () => Promise.resolve(Readable.from([`${JSON.stringify({ Action })}\n`])) };
+  const client = { docker, call: (response: Promise<unknown>) => response } as unknown as DockerClient;
+  const [projects, onChange] = [new DockerProjects(client, () => Promise.resolve(true)), vi.fn<() => void>()];
+  const watching = projects.watch('shop', new AbortController().signal, onChange, () => undefined);
+  await expect(watching).rejects.toMatchObject({ code: 'engine-unavailable' });
+  expect(onChange.mock.calls.length > 0).toBe(isReason);
 });
 
 const [BUILD, PULL] = [{ Build: [{ Ref: 'r1' }] }, { Pull: [{ Repository: 'docker.io/team/app' }] }];

@@ -59,6 +59,9 @@ async function pauseWithRetries(container: Docker.Container): Promise<void> {
 const isHelper = (labels: Record<string, string>): boolean =>
   Object.entries(labels).some(([key, value]) => key.endsWith('.cluster') && value === 'taps');
 
+/** Events that change nothing about a container. Each health check causes three of them. */
+const LEAVES_STATE = /^(?:exec|top|attach|detach|resize|archive-path|extract-to-dir)/;
+
 export class DockerProjects {
   readonly #client: DockerClient;
   readonly #hasControlGroups: () => Promise<boolean>;
@@ -170,18 +173,16 @@ export class DockerProjects {
   }
 
   /**
-   * Calls `onChange` for events of the project's containers and store clients, until `signal` aborts.
+   * Calls `onChange` when one of the project's containers or store clients may have changed, until `signal` aborts.
    * @param onListening called once the subscription is active
    * Throws engine-unavailable when the engine goes away.
    */
   async watch(project: string, signal: AbortSignal, onChange: () => void, onListening: () => void): Promise<void> {
-    const { docker, call } = this.#client;
     const ended = new AbortController();
     const until = AbortSignal.any([signal, ended.signal]);
     const follow = async (label: string, onOpen?: () => void) => {
-      const filters = { type: ['container' as const], label: [`${label}=${project}`] };
-      const open = () => call(docker.getEvents({ filters }));
-      for await (const chunk of dockerStream(until, open, (bytes) => [bytes.length], onOpen)) if (chunk > 0) onChange();
+      for await (const { Action = '' } of this.#events({ label: [`${label}=${project}`] }, until, onOpen))
+        if (!LEAVES_STATE.test(Action)) onChange();
     };
     // A Docker filter matches only containers that have all of its labels. To match either label, open one stream for
     // each.
@@ -197,17 +198,21 @@ export class DockerProjects {
     signal: AbortSignal,
     onRun: (id: string, hasStarted: boolean) => void,
   ): Promise<void> {
+    const filters = { event: ['start', 'die', 'died'], label: [`${COMPOSE_LABELS.project}=${project}`] };
+    for await (const { Action, Actor } of this.#events(filters, signal))
+      if (Actor?.ID !== undefined) onRun(Actor.ID, Action === 'start');
+  }
+
+  async *#events(
+    filters: { label: string[]; event?: string[] },
+    signal: AbortSignal,
+    onOpen?: () => void,
+  ): AsyncGenerator<{ Action?: string; Actor?: { ID?: string } }> {
     const { docker, call } = this.#client;
-    const filters = {
-      type: ['container' as const],
-      event: ['start', 'die', 'died'],
-      label: [`${COMPOSE_LABELS.project}=${project}`],
-    };
-    const [lines, open] = [new LineSplitter(), () => call(docker.getEvents({ filters }))];
-    for await (const line of dockerStream(signal, open, (bytes) => lines.push(bytes))) {
-      const event: { Action?: string; Actor?: { ID?: string } } | null = parseJsonLine(line);
-      if (event?.Actor?.ID !== undefined) onRun(event.Actor.ID, event.Action === 'start');
-    }
+    const open = () => call(docker.getEvents({ filters: { type: ['container'], ...filters } }));
+    const lines = new LineSplitter();
+    for await (const line of dockerStream(signal, open, (bytes) => lines.push(bytes), onOpen))
+      yield parseJsonLine(line) ?? {};
   }
 
   /**
