@@ -19,6 +19,8 @@ const IN_A_BROWSER = 'network-changed.spec.ts';
 export default defineConfig<object, { hostKind: HostKind }>({
   testDir: '.',
   outputDir: '../test-results/journeys',
+  // Node strips the types itself, six times as fast as Playwright compiles the source that the tests import.
+  build: { external: ['**/*.ts'] },
   fullyParallel: false,
   workers: 1,
   retries: 0,
