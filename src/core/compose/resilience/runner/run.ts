@@ -61,6 +61,9 @@ export type Procedure<Result = void> = Generator<ResilienceMessage | void, Resul
 /** An event whose time is now. */
 type Untimed<Event = RecordedEvent> = Event extends unknown ? Omit<Event, 'atMs'> : never;
 
+/** A decision is late by at most this fraction of the wait, and by at most this long. */
+const [JUDGING_BACKOFF, JUDGING_INTERVAL_MS_MAX] = [8, 1_000];
+
 export class Run {
   readonly assessment = new Assessment();
   nowMs = 0;
@@ -113,6 +116,17 @@ export class Run {
     const ids = actions.map((action) => this.start(action));
     yield* this.until(() => ids.every((id) => this.outcomes.has(id)));
     return ids.map((id) => this.outcomes.get(id) ?? null).find((failure) => failure !== null) ?? null;
+  }
+
+  /** As `until`, for a condition that evaluates claims. That takes longer with each recorded call, so it backs off. */
+  untilJudged(isDone: () => boolean, timeoutMs = Infinity): Procedure<boolean> {
+    const startMs = this.nowMs;
+    let dueMs = startMs;
+    return this.until(() => {
+      if (this.nowMs < dueMs) return false;
+      dueMs = this.nowMs + Math.min(JUDGING_INTERVAL_MS_MAX, (this.nowMs - startMs) / JUDGING_BACKOFF);
+      return isDone();
+    }, timeoutMs);
   }
 
   /** Waits until `isDone`, and returns false if `timeoutMs` passed first. */

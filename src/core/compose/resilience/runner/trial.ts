@@ -77,7 +77,7 @@ export class TrialRun {
   *watchRecovery(): Procedure {
     yield* watchViews(this.#run, this.#views, () => this.#facts());
     let open = this.#subjects;
-    yield* this.#run.until(() => {
+    yield* this.#run.untilJudged(() => {
       const decided = open.filter((subject) => !awaitedBy(this.#facts(subject)).has('recovery'));
       for (const subject of decided) this.#run.record({ type: 'check-ended', trial: this.id, subject });
       open = open.filter((subject) => !decided.includes(subject));
@@ -267,7 +267,8 @@ export class TrialRun {
         healthCheck ??= run.start({ type: 'check-health', trial: this.id });
       return !isTooShort && !awaited.has('fault') && !isChecking();
     };
-    yield* run.until(isDecided, maxMs);
+    // Most holds end at their minimum, which the backoff must not overshoot.
+    if (!(yield* run.untilJudged(isDecided, Math.min(minMs, maxMs)))) yield* run.untilJudged(isDecided, maxMs - minMs);
     yield* run.until(() => !isChecking());
   }
 
