@@ -5,6 +5,7 @@ import { findingsOf } from '../result/findings.ts';
 import { at, call, inserted, Notes, type Seen } from './experiments.testing.ts';
 import { patienceMs, referenceMs, tracesOf } from './patience.ts';
 import { cutsOf, delaysOf, repeatedCutOf } from './points.ts';
+import { writeRowsOf } from './write-results.ts';
 
 const WRITES = [{ request: 'POST /a', appended: [] }];
 const job = (command: string, more = {}) => call(command, { from: 'worker', isJob: true, connection: 1, ...more });
@@ -175,6 +176,21 @@ test('a call that a request has retried is cut at each attempt', () => {
   const after = (seen: Seen) => repeatedCutOf(notes.experiments.normalOf(0), notes.run(cut(insert), seen))?.type;
   expect(after({ rows, calls: [{ ...insert, isUnserved: true }, insert] })).toBe('cut-always');
   expect(after({ rows: [], calls: [{ ...insert, isUnserved: true }], statuses: [500] })).toBe(undefined);
+});
+
+test.each([
+  ['misses it twice', 'INSERT items', [false, false], 'unclear'],
+  ['meets it at the second attempt', 'INSERT items', [false, true], 'fine'],
+  ['misses only the write to a cache', 'SETEX', [false, false], 'fine'],
+])('a check whose fault meets one call, and at another %s', (_, command, attempts, state) => {
+  const calls = [call('INSERT orders'), call('INSERT items'), call('SETEX', { to: 'redis' })];
+  const normal = { rows: [inserted('orders', { id: 1 }), inserted('items', { id: 1 })], calls };
+  const notes = new Notes(WRITES).learn(0, normal);
+  notes.run(cut(call('INSERT orders')), { rows: [], statuses: [500] });
+  const missed = calls.find((one) => one.command === command) ?? expect.unreachable();
+  for (const isInForce of attempts) notes.run(cut(missed), { ...normal, isInForce });
+  notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
 });
 
 test('a request that keeps half of its rows after a cut, and after losing a race, is one finding', () => {

@@ -104,6 +104,12 @@ function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
   return effect.some(({ store }) => store === last.to) && !calls.every(isTouch);
 }
 
+/** Whether the experiment's fault is at a call that may hold a part of the outcome. */
+export const meetsOutcome = (normal: NormalOutcome, { action }: ExperimentPlan): boolean =>
+  unitsOf(normal).some(
+    (unit) => unit.calls.some((call) => action && pointKey(call) === pointKey(action.point)) && matters(normal, unit),
+  );
+
 /** Whether work that no request waits for writes to anything but its queue. */
 export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));

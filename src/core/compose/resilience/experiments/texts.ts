@@ -241,6 +241,11 @@ const cells: Texts = {
     'les requêtes ne se sont pas chevauchées ; le service en traite peut-être une à la fois',
     'las peticiones no se solaparon; quizá el servicio atienda una a la vez',
   ],
+  'resilience.write.missed': [
+    'the fault could not be tried at {names}: the call was not made again',
+    'la panne n’a pas pu être essayée à {names} : l’appel n’a pas été refait',
+    'el fallo no se pudo probar en {names}: la llamada no se repitió',
+  ],
   'resilience.write.unmet': [
     '{names} more could not be carried out',
     '{names} de plus n’ont pas pu être menées',

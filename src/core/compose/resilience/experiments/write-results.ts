@@ -2,12 +2,13 @@
 import { edgeText, serviceSubject } from '../edge.ts';
 import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
-import type { Experiment, ExperimentPlan, WriteFault } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { meetsOutcome } from './points.ts';
 import {
   familyOf,
   isSameSighting,
@@ -110,20 +111,27 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
     return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
   }
-  const [planned, met] = [own, own.filter(({ isInForce }) => isInForce)].map((some) => new Set(some.map(planKey)).size);
-  if (planned === 0) return cell('none', message(`resilience.write.none.${fault}`));
-  if (met === 0) return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
+  const plans = [...Map.groupBy(own, planKey).values()];
+  const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
+  const normal = experiments.normalOf(write);
+  if (plans.length === 0) return cell('none', message(`resilience.write.none.${fault}`));
+  if (unmet.length === plans.length)
+    return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
+  // A hold is also unmet if the service makes the second request wait, which is a correct design.
+  const missed = unmet.flatMap((one) =>
+    one.action && one.action.type !== 'hold' && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
+  );
+  if (missed.length > 0) return cell('unclear', message('resilience.write.missed', { names: listOf(missed) }));
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
-  const { unsteady } = experiments.normalOf(write);
   const details = {
-    unmet: String((planned ?? 0) - (met ?? 0) || ''),
+    unmet: String(unmet.length || ''),
     remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
-    unsteady: listOf([...unsteady]),
+    unsteady: listOf([...normal.unsteady]),
     errors: listOf(own.flatMap((one) => (one.action?.type === 'hold' ? serverErrorsIn(one) : []))),
   };
   return cell(
     'fine',
-    message(`resilience.write.fine.${fault}`, { count: met ?? 0 }),
+    message(`resilience.write.fine.${fault}`, { count: plans.length - unmet.length }),
     ...Object.entries(details).flatMap(([name, names]) =>
       names ? message(`resilience.write.${name}`, { names }) : [],
     ),
@@ -133,13 +141,15 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
 const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
   distinct(sent.map((write) => experiments.setting.writes[experiments.parentOf(write)]?.request ?? ''));
 
+const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
+
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message('resilience.write.when.again');
-  const { from, to, command, previous } = action.point;
+  const { from, previous } = action.point;
   return message(`resilience.write.when.${action.type}`, {
     edge: edgeText(action.point),
     service: from,
-    command: command ?? `a call to ${to}`,
+    command: commandOf(action.point),
     previous: previous ?? 'none',
     again: String(sent.length > 1),
   });
