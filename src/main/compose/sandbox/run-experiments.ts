@@ -9,6 +9,7 @@ import { valueKey } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
@@ -119,9 +120,12 @@ class Progress {
   #total: number;
   #done = 0;
   #trial: { fault: WriteFault; edge: string; point?: ServiceEdge } | null = null;
+  /** Building a report judges every experiment so far, so it is renewed only after news. */
+  #report: ResilienceReport;
 
   constructor(options: ResilienceOptions, assessment: SandboxAssessment, total: number) {
     [this.#options, this.#assessment, this.#total] = [options, assessment, total];
+    this.#report = assessment.report(Date.now());
   }
 
   begin(edge: string, fault: WriteFault): void {
@@ -139,16 +143,17 @@ class Progress {
     if (event.type === 'write-tested') this.#done += 1;
     // A plain run may confirm a finding.
     const isNews = event.type === 'experiment' ? event.action === undefined && event.sent.length === 1 : true;
-    const report = isNews ? this.#assessment.report(Date.now()) : null;
-    const tested = report?.writes?.filter(({ reason }) => reason === undefined).length;
-    if (report && tested !== undefined)
-      this.#total = Math.max(this.#done, tested * (report.sandbox?.faults.length ?? 0));
-    const found = (report?.writes ?? []).flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
-    if (report) queueMicrotask(() => this.#publish(report));
+    if (!isNews) return [];
+    this.#report = this.#assessment.report(Date.now());
+    const { writes = [], sandbox } = this.#report;
+    const tested = writes.filter(({ reason }) => reason === undefined).length;
+    this.#total = Math.max(this.#done, tested * (sandbox?.faults.length ?? 0));
+    queueMicrotask(() => this.#publish());
+    const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
     return found.flatMap(({ differences }) => differences);
   }
 
-  #publish(report = this.#assessment.report(Date.now())): void {
+  #publish(): void {
     const [done, of] = [this.#done, this.#total];
     const checkMs = done === 0 ? CHECK_MS : (Date.now() - this.#startMs) / done;
     this.#options.onProgress({
@@ -157,7 +162,7 @@ class Progress {
       done,
       of,
       leftMs: Math.round(checkMs * (of - done)),
-      report,
+      report: this.#report,
     });
   }
 }
