@@ -7,7 +7,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** By project, the first part of each file's name. The summary of a full run lists the slowest files of each stage. */
 const LONGEST: Record<string, string[]> = {
-  unit: ['properties', 'conditions', 'runner', 'recovery', 'audit', 'recordings'],
+  unit: ['runner', 'conditions', 'audit', 'properties', 'recovery', 'compute-scenario', 'elastic', 'recordings'],
   process: [
     'fresh-clone',
     'install',
@@ -28,6 +28,9 @@ const LONGEST: Record<string, string[]> = {
     'stores',
     'etcd',
     'projects',
+    'postgres',
+    'replication',
+    'mysql-tracker',
     'copy-build',
     'orphaned-project',
     'docker-engine',
@@ -42,8 +45,10 @@ const LONGEST: Record<string, string[]> = {
     'library',
     'harbour',
     'real-apps-celery',
-    'tower',
+    'checkout-jobs',
     'ferry',
+    'desktop',
+    'tower',
     'club',
   ],
 };

@@ -22,7 +22,7 @@ const browserOnDocker = {
 };
 const resilienceEndToEnd = { ...browserOnDocker, name: 'e2e-verdicts', required: ['resilience'], excluded: [] };
 
-const inBackground = (stage) => ({ ...stage, workers: 1, isBackground: true });
+const inBackground = (stage) => ({ ...stage, isBackground: true });
 
 const QUICK = [
   [
@@ -31,12 +31,12 @@ const QUICK = [
   ],
 ];
 const ALL = [
-  // Resilience tests mostly wait, but their verdicts are inconclusive on an overloaded machine. So the stages that compute
-  // run beside them one at a time, at a lower priority.
-  [[resilience], [resilienceEndToEnd, podman, desktop], [...staticStages, unitStage].map(inBackground)],
+  // Resilience tests mostly wait, but their verdicts are inconclusive on an overloaded machine. So what only computes runs
+  // at a lower priority, and most of it at the end, where the Docker tests leave a core idle.
   [
-    [processes, docker],
-    [browser, browserOnDocker],
+    [resilience, processes, docker],
+    [resilienceEndToEnd, podman, desktop, browser, browserOnDocker, inBackground({ ...unitStage, workers: 2 })],
+    staticStages.map(inBackground),
   ],
   // On an overloaded machine, pods do not become ready in time.
   [[kubernetes]],
