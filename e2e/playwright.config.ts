@@ -37,7 +37,14 @@ export default defineConfig<object, { hostKind: HostKind }>({
     contextOptions: { reducedMotion: 'reduce' },
     launchOptions: {
       executablePath: process.env['ORRERY_CHROMIUM'] || '/usr/bin/chromium-headless-shell',
-      args: ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--no-first-run'],
+      args: [
+        '--disable-background-networking',
+        '--disable-component-update',
+        '--disable-sync',
+        '--no-first-run',
+        // A page lives for seconds, too briefly for the optimizing compilers to earn their processor time.
+        '--js-flags=--no-turbofan --no-maglev',
+      ],
     },
     screenshot: 'only-on-failure',
   },

@@ -90,6 +90,7 @@ beforeAll(async () => {
   const git = (...args: string[]) =>
     run('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: repository });
   await git('init', '--quiet');
+  await git('config', 'core.compression', '0');
   await git('add', '--all');
   await git('commit', '--quiet', '--message', 'as it is');
   await build();
