@@ -39,6 +39,15 @@ const move = (from, to) => async () => {
   return [200];
 };
 
+/** A unique constraint admits each person once in both. Only the correct one locks the show before it counts. */
+const admit = (table, id, person) =>
+  transaction(async (run) => {
+    const show = await first(run(`select seats from shows where id = $1 ${isFixed ? 'for update' : ''}`, id));
+    if (!show || (await run(`select id from ${table} where show_id = $1`, id)).rowCount >= show.seats) return [409];
+    const insert = `insert into ${table} values (default, $1, $2) on conflict do nothing returning id`;
+    return created(await first(run(insert, id, person)));
+  });
+
 const routes = {
   'POST /orders': ({ sku }) =>
     atomically(async (run) => {
@@ -117,6 +126,10 @@ const routes = {
       if ((await run('select id from keys')).rowCount >= 3) return [409];
       return created(await first(run('insert into keys default values returning id')));
     }),
+  'POST /shows': async ({ seats }) =>
+    created(await first(sql('insert into shows (seats) values ($1) returning id', seats))),
+  'POST /shows/*/bookings': ({ guest }, show) => admit('bookings', show, guest),
+  'POST /shows/*/passes': ({ memberId }, show) => admit('passes', show, memberId),
   'POST /lists': async ({ name }) =>
     created(await first(sql('insert into lists (name) values ($1) returning id', name))),
   'POST /lists/*/entries': (body, list) =>

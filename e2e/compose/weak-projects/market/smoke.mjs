@@ -13,7 +13,7 @@ async function send(method, path, body = {}) {
   return response.status === 204 ? null : response.json();
 }
 
-await send('POST', '/members', { name: 'Ada' });
+const member = await send('POST', '/members', { name: 'Ada' });
 await send('POST', `/orders/${(await send('POST', '/orders', { sku: 'lamp' })).id}/pay`);
 await send('POST', `/orders/${(await send('POST', '/orders', { sku: 'desk' })).id}/cancel`);
 await send('POST', '/transfers', { amount: 7 });
@@ -24,6 +24,9 @@ await send('POST', '/webhook', { id: 'evt_1a2b3c4d5e6f', amount: 30 });
 await send('POST', '/uploads', { name: 'photo' });
 await send('POST', '/folders', { name: 'Holidays' });
 await send('POST', '/keys');
+const show = await send('POST', '/shows', { seats: 8 });
+await send('POST', `/shows/${show.id}/bookings`, { guest: 'Ada' });
+await send('POST', `/shows/${show.id}/passes`, { memberId: member.id });
 const list = await send('POST', '/lists', { name: 'Wishes' });
 await send('POST', `/lists/${list.id}/entries`, { text: 'A shelf' });
 await send('DELETE', `/lists/${list.id}`);

@@ -48,6 +48,16 @@ test('another client fills a cart of its own, with the same product', async () =
   ]);
 });
 
+test('another member is created for a shared show, although the show came later', async () => {
+  const { template } = lastOf(
+    ['/members', {}, 5],
+    ['/shows', { seats: 8 }, 4],
+    ['/shows/4/passes', { memberId: 5 }, 1],
+  );
+  const copies = ownCartsOf(template.history, template, ({ captured }) => captured.target === '/shows');
+  expect(await Promise.all(copies.map(requestsOf))).toEqual([['web:80/members', 'web:80/shows/4/passes']]);
+});
+
 test('a cart with a name is also offered under another name', async () => {
   const { template } = lastOf(['/lists', { name: 'Wishes' }, 7], ['/lists/7/entries', { text: 'A shelf' }, 3]);
   const bodies: unknown[] = [];

@@ -69,14 +69,15 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
 }
 
 /**
- * The steps that give another client a cart of its own: those from the latest write that supplied an id. `isShared` names
- * the steps whose result both clients must use, such as the one that creates the product. In the second copy the first step
- * has other texts, for a cart whose name is unique.
+ * The steps that give another client a cart of its own: those from the latest unshared write that supplied an id. `isShared`
+ * names the steps whose result both clients must use, such as the one that creates the product. In the second copy the first
+ * step has other texts, for a cart whose name is unique.
  */
-export function ownCartsOf(history: History, write: Step, isShared: (step: Noted) => boolean): FreshCopy[] {
+export function ownCartsOf(history: History, write: Step, isShared: (step: Step) => boolean): FreshCopy[] {
   const steps = chainOf([...history.keys()], write.noted, 'values', () => true);
-  const start = steps.findLastIndex(({ noted }) => write.carried.some(({ source }) => source === noted));
-  const own = steps.slice(Math.max(0, start)).filter(({ noted }) => noted === write.noted || !isShared(noted));
+  const suppliers = steps.filter(({ noted }) => write.carried.some(({ source }) => source === noted));
+  const start = steps.indexOf((suppliers.findLast((step) => !isShared(step)) ?? suppliers.at(-1)) as Step);
+  const own = steps.slice(Math.max(0, start)).filter((step) => step.noted === write.noted || !isShared(step));
   const first = own.find(({ noted }) => noted !== write.noted && noted.kind === 'write');
   if (first === undefined) return [];
   const renamed = freshCopyOf(history, own, (step) => (step === first ? textsOf(step) : []));

@@ -28,6 +28,8 @@ test(
       'POST /uploads cut',
       'POST /uploads kill',
       'POST /keys pair',
+      'POST /shows/*/bookings pair',
+      'POST /shows/*/passes pair',
       'POST /lists/*/entries pair',
       'DELETE /lists/* pair',
       'POST /settings pair',
@@ -50,6 +52,10 @@ test(
     expect(report.findings).toEqual(
       expect.arrayContaining([
         expect.objectContaining({ kind: 'race', when: expect.stringMatching(/^replication is delayed/) }),
+        expect.objectContaining({
+          when: 'the first waits before INSERT bookings, after SELECT bookings',
+          fix: expect.stringMatching(/^Both requests count before either adds its row/),
+        }),
         expect.objectContaining({
           kind: 'repeated-write',
           rows: [{ subject: 'db: rings', expected: '1 new row', seen: '2 new rows' }],

@@ -9,12 +9,14 @@ test('accuses no correct design', { tags: ['slow', 'postgres'], timeout: RUN_LIM
   const report = await market.test('--faults', 'cut,twice,pair,kill');
   expect([report.findings, checksIn(report, 'unclear')]).toEqual([[], []]);
   const passed = checksIn(report, 'fine');
-  expect(passed.filter((check) => / (?:cut|twice)$/.test(check))).toHaveLength(2 * 25);
+  expect(passed.filter((check) => / (?:cut|twice)$/.test(check))).toHaveLength(2 * 28);
   expect(passed).toEqual(
     expect.arrayContaining([
       'POST /orders/*/cancel pair',
       'PATCH /product/price pair',
       'POST /carts/*/checkout pair',
+      'POST /shows/*/bookings pair',
+      'POST /shows/*/passes pair',
       'DELETE /lists/* pair',
       'POST /settings pair',
       'POST /purses/up pair',

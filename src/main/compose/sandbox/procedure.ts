@@ -7,7 +7,8 @@ import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
-import { clientPairsOf, onSameRecord, withOtherTexts } from './variants.ts';
+import { clientPairsOf } from './two-clients.ts';
+import { onSameRecord, withOtherTexts } from './variants.ts';
 
 export class Procedure {
   readonly #context: Context;

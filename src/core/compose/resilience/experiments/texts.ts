@@ -150,6 +150,11 @@ const findings: Texts = {
     'Enregistrez l’identifiant de la requête sous une contrainte d’unicité, dans la transaction de ses modifications, et ignorez un identifiant connu.',
     'Guarde el id de la petición con una restricción de unicidad, en la transacción de sus cambios, e ignore un id conocido.',
   ],
+  'resilience.write.fix.count': [
+    'Both requests count before either adds its row. Before counting, lock the row to which the limit belongs (SELECT … FOR UPDATE), or keep a counter there and raise it only while it is below the limit.',
+    'Les deux requêtes comptent avant que l’une n’ajoute sa ligne. Avant de compter, verrouillez la ligne à laquelle la limite appartient (SELECT … FOR UPDATE), ou tenez-y un compteur et ne l’augmentez que sous la limite.',
+    'Ambas peticiones cuentan antes de que una añada su fila. Antes de contar, bloquee la fila a la que pertenece el límite (SELECT … FOR UPDATE), o lleve allí un contador y auméntelo solo mientras esté por debajo del límite.',
+  ],
   'resilience.write.fix.duplicate': [
     'Both requests pass the check before either writes. Add a unique constraint, or make the write conditional on what was checked.',
     'Les deux requêtes passent la vérification avant que l’une n’écrive. Ajoutez une contrainte d’unicité, ou conditionnez l’écriture à ce qui a été vérifié.',

@@ -185,7 +185,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
       ? variant
       : loser
         ? 'transaction'
-        : remedyOf(normal, experiment, { ...cause, requests, differences });
+        : remedyOf(experiments, experiment, { ...cause, requests, differences });
   const first = normal.calls.find(isWrite);
   const { from, to, port } = action?.point ?? first ?? serviceSubject('');
   const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
@@ -210,14 +210,19 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
 }
 
 function remedyOf(
-  normal: NormalOutcome,
-  { action, sent }: Experiment,
+  experiments: Experiments,
+  experiment: Experiment,
   { kind, requests, differences, isInJob, trigger }: Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>,
 ): string {
+  const { write, action, sent } = experiment;
+  const normal = experiments.normalOf(write);
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') {
     if (requests.length > 1) return 'pair';
-    return differences.some(({ op }) => op === 'update') ? 'update' : 'duplicate';
+    if (differences.some(({ op }) => op === 'update')) return 'update';
+    // Two prepared clients, of which only one fits. No unique constraint limits a count.
+    const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
+    return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
   }
   if (kind === 'repeated-write' && isInJob) return 'step';
   if (kind === 'repeated-write') return sent.length > 1 && action?.type !== 'hold' ? 'delivery' : 'retry';

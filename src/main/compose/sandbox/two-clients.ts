@@ -1,0 +1,178 @@
+/** Prepares the races of two clients that send the same kind of write: for the last item, and with a cart each. */
+import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import type { Step } from '#core/compose/workload/write-steps.ts';
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
+import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import { message } from '#core/compose/resilience/message.ts';
+import type { ProjectRequest } from '../resilience/project-request.ts';
+import { ownCartsOf, type FreshCopy } from './fresh-copies.ts';
+import { untilQuiet } from './lab.ts';
+import type { Context } from './tester.ts';
+import { derive } from './variants.ts';
+
+/** A larger stock is not used up. */
+const ITEMS_MAX = 100;
+/** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
+const LIMIT_MAX = 5;
+/** A whole value in JSON, in a form or in a part of one. */
+const SMALL_NUMBER = /(?<=": ?"?|=|\r\n\r\n)\d{1,3}(?![^\s",}&])/g;
+
+type Pair = [number, number];
+/** How another client sends the write. Without `copy`, it sends the same request. */
+type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
+/** Where two clients begin. `isLast`: an earlier step refuses the next one. */
+type Start = { client: Client; state: number; isLast: boolean };
+
+const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
+  normal.effect.filter(({ store }) => !normal.isQueue(store));
+
+/** The numbers that the write lowers, each with how many more times it can do so before the number is negative. */
+function stocksOf({ experiments, bench }: Context, write: number): { place: string; count: number }[] {
+  return experiments
+    .normalOf(write)
+    .effect.flatMap((change) => Object.values(change.cells).map((cell) => ({ ...cell, place: placeOf(change) })))
+    .flatMap(({ from, by = 0, place }) =>
+      from !== undefined && by < 0 ? { place, count: Math.floor(Number(bench.values.textOf(from)) / -by) } : [],
+    )
+    .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
+}
+
+/** The numbers that a step has sent and that may be a limit, such as the seats of a show. */
+const limitsIn = ({ captured }: Noted): number[] =>
+  (captured.body.match(SMALL_NUMBER) ?? []).map(Number).filter((number) => number >= 1 && number <= ITEMS_MAX);
+
+/** The steps that have created the records to which the write refers. */
+const suppliersOf = ({ bench }: Context, write: number): Noted[] =>
+  bench.writes.learned[write]?.template?.carried.map(({ source }) => source) ?? [];
+
+function clientOf({ bench: { writes } }: Context, write: number, copy: FreshCopy | undefined): Client {
+  const { original } = writes.learned[write] ?? {};
+  return { copy, prepare: async () => (copy ? await writes.prepare(copy) : original)?.request };
+}
+
+/**
+ * The clients that share the smoke test's record, such as its show. The cheapest first: with the same request, with other
+ * texts, and with another record of their own, such as a member.
+ */
+function sharingClientsOf(context: Context, write: number): Client[] {
+  const { writes } = context.bench;
+  const [own, learned] = [writes.freshCopyOf(write), writes.learned[write]];
+  if (own || !learned) return own?.steps.length === 0 ? [clientOf(context, write, own)] : [];
+  const { template } = learned;
+  const suppliers = suppliersOf(context, write);
+  const limited = suppliers.filter((step) => limitsIn(step).length > 0);
+  // What the smoke test has done to the shared record since then is not done again.
+  const isShared = ({ noted, carried }: Step): boolean =>
+    suppliers.includes(noted) ? limited.includes(noted) : carried.some(({ source }) => limited.includes(source));
+  return [
+    undefined,
+    ...[...learned.freshCopies()].filter(({ steps }) => steps.length === 0),
+    ...(template && limited.length > 0 ? ownCartsOf(template.history, template, isShared) : []),
+  ].map((copy) => clientOf(context, write, copy));
+}
+
+/** The client with a cart of its own: the first kind that the application accepts. Null if no step makes one. */
+async function cartClientOf(context: Context, write: number): Promise<Client | null> {
+  const { bench } = context;
+  const { writes } = bench;
+  const { template } = writes.learned[write] ?? {};
+  const createsStock = ({ noted }: Step): boolean =>
+    stocksOf(context, write).some(({ place }) => template?.history.get(noted)?.appended.includes(place));
+  const [cart, renamed] = template ? ownCartsOf(template.history, template, createsStock) : [];
+  let copy = cart ?? writes.freshCopyOf(write);
+  // A fresh copy starts before its steps, where the name is still free, and its steps may leave something in memory.
+  if (cart && renamed && !writes.freshCopyOf(write)) {
+    await untilQuiet(bench, 0);
+    await bench.stores.restore(writes.stateOf(write));
+    if ((await writes.prepare(cart)) === null) copy = renamed;
+  }
+  return copy?.steps.length ? clientOf(context, write, copy) : null;
+}
+
+/** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
+async function twoClients(context: Context, write: number, { client, state, isLast }: Start): Promise<Pair | null> {
+  const { bench } = context;
+  const { copy, prepare } = client;
+  if (copy && bench.writes.freshCopyOf(write))
+    return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
+  await untilQuiet(bench, 0);
+  await bench.stores.restore(state);
+  const [first, second] = [await prepare(), await prepare()];
+  if (!first || !second) return null;
+  await untilQuiet(bench, 0);
+  const ready = await bench.stores.save();
+  return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];
+}
+
+/**
+ * Repeats a write until it is refused or ignored, or has used up a number that it lowers. Returns the state in which exactly
+ * one more fits. Null if that adds nothing to the plain `twice`. `unlimited` if it still takes full effect past `limit`.
+ */
+async function lastItemOf(
+  context: Context,
+  write: number,
+  client: Client,
+  limit: number,
+): Promise<Start | 'unlimited' | null> {
+  const { bench, experiments } = context;
+  const { stores, writes } = bench;
+  const normal = experiments.normalOf(write);
+  const places = new Set(normal.effect.map(placeOf));
+  const changedPlaces = async (): Promise<number> =>
+    new Set((await stores.changes()).map(placeOf).filter((place) => places.has(place))).size;
+  const left = Math.min(...stocksOf(context, write).map(({ count }) => count));
+  await untilQuiet(bench, 0);
+  await stores.restore(writes.stateOf(write));
+  const states: number[] = [];
+  const repeatsMax = left === Infinity ? limit : left;
+  let isLast = false;
+  while (states.length <= repeatsMax) {
+    const [state, request] = [await stores.save(), await client.prepare()];
+    isLast = !request;
+    if (!request || states.length === left || !(await writes.send(write, request)).response.isAcknowledged) break;
+    await untilQuiet(bench, 0);
+    if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
+    states.push(state);
+  }
+  // A job in memory or in a broker outlasts a restore, and would become part of the next experiment.
+  for (let waits = 0; waits <= states.length && bench.gates.quietMs < jobsMs(normal); waits += 1)
+    await untilQuiet(bench, jobsMs(normal));
+  if (states.length > repeatsMax) return (await changedPlaces()) === places.size ? 'unlimited' : null;
+  const state = states.at(-1);
+  return state === undefined || (states.length === 1 && !client.copy) ? null : { client, state, isLast };
+}
+
+/** Where the last item is left: of the smoke test's own record, such as a show, and of what all carts draw on. */
+async function lastItemsOf(context: Context, write: number, cart: Client | null): Promise<Start[]> {
+  let shared: Start | 'unlimited' | null = null;
+  const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
+  const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap(limitsIn)));
+  for (const client of sharingClientsOf(context, write)) shared ??= await lastItemOf(context, write, client, limit);
+  // Carts are slow to make. After so many repeats, only a limit in one of their steps could remain.
+  const needsCarts = cart !== null && (shared !== 'unlimited' || (await cart.prepare()) === undefined);
+  const own = needsCarts ? await lastItemOf(context, write, cart, LIMIT_MAX) : null;
+  return [shared, own].filter((start) => start !== null && start !== 'unlimited');
+}
+
+/** Each pair is to be run before the next is prepared. */
+export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
+  const { bench, experiments, record } = context;
+  const normal = experiments.normalOf(write);
+  const addsRows = rowsOf(normal).some(({ op }) => op === 'insert');
+  const raisesNumber = rowsOf(normal).some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
+  if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
+  const cart = await cartClientOf(context, write);
+  const starts = await lastItemsOf(context, write, cart);
+  // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
+  if (addsRows && cart) starts.push({ client: cart, state: bench.writes.stateOf(write), isLast: false });
+  let isRefused = false;
+  for (const start of starts) {
+    const pair = await twoClients(context, write, start);
+    if (pair === null) isRefused = true;
+    else yield pair;
+  }
+  const note = message('resilience.write.one-client', { request: bench.writes.learned[write]?.label ?? '' });
+  if (isRefused) record({ type: 'note', atMs: Date.now(), note });
+}
