@@ -42,7 +42,7 @@ export default defineConfig<object, { hostKind: HostKind }>({
         '--disable-component-update',
         '--disable-sync',
         '--no-first-run',
-        // A page lives for seconds, too briefly for the optimizing compilers to earn their processor time.
+        // In these tests, the optimizing compilers cost more processor time than they save.
         '--js-flags=--no-turbofan --no-maglev',
       ],
     },

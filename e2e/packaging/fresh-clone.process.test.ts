@@ -25,21 +25,14 @@ printf '%s\\n' "$PATH" "$(node --version)" "$npm_config_loglevel" >"$0.part" && 
 const clones = mkdtempSync(path.join(os.tmpdir(), 'orrery fresh clones '));
 afterAll(() => rmSync(clones, { recursive: true, force: true }));
 
-/** The versions of npm that have installed the dependencies. */
-const triedNpms = new Set<string>();
-
 /**
- * Every older Node hands the build to the same Node 24 in node_modules, so they share one clone and its build. Each
- * version of npm installs once, under the oldest Node that comes with it. The test checks that all install the same packages.
+ * A clone without dependencies. Every older Node hands the build to the same Node 24 in node_modules, so they share one
+ * clone and its build. The test checks that they install the same packages.
  */
 function cloneFor(major: number): string {
   const clone = path.join(clones, major < 24 ? 'older' : 'current');
   if (!existsSync(clone)) copyWorkingTree(ROOT, clone);
-  const manifest = readFileSync(path.join(stockNodeFolder(major), '../lib/node_modules/npm/package.json'), 'utf8');
-  const { version } = JSON.parse(manifest) as { version: string };
-  if (!triedNpms.has(version))
-    for (const name of ['node_modules', '.cache']) rmSync(path.join(clone, name), { recursive: true, force: true });
-  triedNpms.add(version);
+  for (const name of ['node_modules', '.cache']) rmSync(path.join(clone, name), { recursive: true, force: true });
   return clone;
 }
 
