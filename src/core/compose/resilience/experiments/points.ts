@@ -27,6 +27,9 @@ function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Actio
   return { type, point };
 }
 
+const isFaulted = ({ action }: ExperimentPlan, call: UsualCall): boolean =>
+  action !== undefined && pointKey(call) === pointKey(action.point);
+
 const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
 
 /** In the order in which they become permanent. */
@@ -87,11 +90,9 @@ export function repeatedCutOf(normal: NormalOutcome, experiment: Experiment): Ac
  * The message that was sent just before the faulted call. Unless that call succeeds, nothing records it, so every design
  * either sends it once more or risks never sending it.
  */
-export function messageInDoubt(normal: NormalOutcome, { action }: Experiment): UsualCall | undefined {
-  const units = unitsOf(normal).filter(({ last }) => last.from === action?.point.from);
-  const index = units.findIndex(({ calls }) =>
-    calls.some((call) => action && pointKey(call) === pointKey(action.point)),
-  );
+export function messageInDoubt(normal: NormalOutcome, experiment: Experiment): UsualCall | undefined {
+  const units = unitsOf(normal).filter(({ last }) => last.from === experiment.action?.point.from);
+  const index = units.findIndex(({ calls }) => calls.some((call) => isFaulted(experiment, call)));
   return [units[index - 1]?.last].find((call) => call?.isOneWay);
 }
 
@@ -105,18 +106,16 @@ function matters(normal: NormalOutcome, { calls, last }: Unit): boolean {
 }
 
 /** Whether the experiment's fault is at a call that may hold a part of the outcome. */
-export const meetsOutcome = (normal: NormalOutcome, { action }: ExperimentPlan): boolean =>
-  unitsOf(normal).some(
-    (unit) => unit.calls.some((call) => action && pointKey(call) === pointKey(action.point)) && matters(normal, unit),
-  );
+export const meetsOutcome = (normal: NormalOutcome, plan: ExperimentPlan): boolean =>
+  unitsOf(normal).some((unit) => unit.calls.some((call) => isFaulted(plan, call)) && matters(normal, unit));
 
 /** Whether work that no request waits for writes to anything but its queue. */
 export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
 
 /** Whether the experiment's fault meets a call of a job. */
-export const meetsJob = (normal: NormalOutcome, { action }: ExperimentPlan): boolean =>
-  normal.calls.some((call) => call.isJob && action && pointKey(call) === pointKey(action.point));
+export const meetsJob = (normal: NormalOutcome, plan: ExperimentPlan): boolean =>
+  normal.calls.some((call) => call.isJob && isFaulted(plan, call));
 
 /**
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
