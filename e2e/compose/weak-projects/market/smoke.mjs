@@ -26,7 +26,7 @@ await send('POST', '/folders', { name: 'Holidays' });
 await send('POST', '/keys');
 const show = await send('POST', '/shows', { seats: 8 });
 await send('POST', `/shows/${show.id}/bookings`, { guest: 'Ada' });
-await send('POST', `/shows/${show.id}/passes`, { memberId: member.id });
+await send('POST', `/shows/${show.id}/passes`, { memberId: member.id, note: 'On the aisle' });
 const list = await send('POST', '/lists', { name: 'Wishes' });
 await send('POST', `/lists/${list.id}/entries`, { text: 'A shelf' });
 await send('DELETE', `/lists/${list.id}`);

@@ -107,15 +107,15 @@ async function twoClients(context: Context, write: number, { client, state, isLa
 }
 
 /**
- * Repeats a write until it is refused or ignored, or has used up a number that it lowers. Returns the state in which exactly
- * one more fits. Null if that adds nothing to the plain `twice`. `unlimited` if it still takes full effect past `limit`.
+ * Repeats a write until it is refused or ignored, has used up a number that it lowers, or has passed `limit`. `start` is where
+ * exactly one more fits; null if that adds nothing to the plain `twice`. `canRepeat`: it has taken effect more than once.
  */
 async function lastItemOf(
   context: Context,
   write: number,
   client: Client,
   limit: number,
-): Promise<Start | 'unlimited' | null> {
+): Promise<{ start: Start | null; canRepeat: boolean }> {
   const { bench, experiments } = context;
   const { stores, writes } = bench;
   const normal = experiments.normalOf(write);
@@ -139,21 +139,23 @@ async function lastItemOf(
   // A job in memory or in a broker outlasts a restore, and would become part of the next experiment.
   for (let waits = 0; waits <= states.length && bench.gates.quietMs < jobsMs(normal); waits += 1)
     await untilQuiet(bench, jobsMs(normal));
-  if (states.length > repeatsMax) return (await changedPlaces()) === places.size ? 'unlimited' : null;
-  const state = states.at(-1);
-  return state === undefined || (states.length === 1 && !client.copy) ? null : { client, state, isLast };
+  if (states.length > repeatsMax) return { start: null, canRepeat: (await changedPlaces()) === places.size };
+  const [state, canRepeat] = [states.at(-1), states.length > 1];
+  return { start: state !== undefined && (canRepeat || client.copy) ? { client, state, isLast } : null, canRepeat };
 }
 
-/** Where the last item is left: of the smoke test's own record, such as a show, and of what all carts draw on. */
-async function lastItemsOf(context: Context, write: number, cart: Client | null): Promise<Start[]> {
-  let shared: Start | 'unlimited' | null = null;
+/** Where the last item of the smoke test's own record is left, such as the last seat of its show. */
+async function sharedLastItemOf(context: Context, write: number, cart: Client | null): Promise<Start | null> {
   const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
   const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap(limitsIn)));
-  for (const client of sharingClientsOf(context, write)) shared ??= await lastItemOf(context, write, client, limit);
-  // Carts are slow to make. After so many repeats, only a limit in one of their steps could remain.
-  const needsCarts = cart !== null && (shared !== 'unlimited' || (await cart.prepare()) === undefined);
-  const own = needsCarts ? await lastItemOf(context, write, cart, LIMIT_MAX) : null;
-  return [shared, own].filter((start) => start !== null && start !== 'unlimited');
+  let found: Start | null = null;
+  for (const client of sharingClientsOf(context, write)) {
+    const { start, canRepeat } = await lastItemOf(context, write, client, limit);
+    found = start ?? found;
+    // A client whose second request is refused may only be a duplicate, so the next kind is tried too.
+    if (canRepeat) break;
+  }
+  return found;
 }
 
 /** Each pair is to be run before the next is prepared. */
@@ -164,7 +166,10 @@ export async function* clientPairsOf(context: Context, write: number): AsyncGene
   const raisesNumber = rowsOf(normal).some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
   if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
   const cart = await cartClientOf(context, write);
-  const starts = await lastItemsOf(context, write, cart);
+  const starts = [
+    await sharedLastItemOf(context, write, cart),
+    cart && (await lastItemOf(context, write, cart, LIMIT_MAX)).start,
+  ].filter((start) => start !== null);
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
   if (addsRows && cart) starts.push({ client: cart, state: bench.writes.stateOf(write), isLast: false });
   let isRefused = false;
