@@ -8,6 +8,7 @@ import { createHash, hash as hashOf, randomUUID } from 'node:crypto';
 import { access, mkdir, open, readdir, readFile, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { crc32 } from 'node:zlib';
 import { messageOf } from '#protocol/errors.ts';
 import { findKoffi } from '../../own-files.ts';
 import type { TarEntry } from './tar-entries.ts';
@@ -95,7 +96,8 @@ async function contentHash(sources: Map<string, string>, layoutKey: string, cach
     await using file = await open(source);
     for (let bytes = -1; bytes !== 0;) {
       ({ bytesRead: bytes } = await file.read(buffer));
-      content.update(buffer.subarray(0, bytes));
+      // The hash only has to change with this machine's own files, and SHA-256 of Node's binary can take a second.
+      content.update(`${bytes} ${crc32(buffer.subarray(0, bytes))} `);
     }
   }
   const hash = content.digest('hex');
