@@ -39,11 +39,14 @@ export function createPairInterner(): (counts: Counts) => Counts {
   };
 }
 
+/** Reused, because allocating it takes longer than most merges. */
+const sums = new Float64Array(BUCKET_COUNT);
+
 /** Merges histograms into one, sorted by bucket. */
-export function mergeAll(histograms: Iterable<Buckets>): Counts {
-  const dense = new Float64Array(BUCKET_COUNT);
-  for (const buckets of histograms) for (const [bucket, count] of buckets) dense[bucket] = (dense[bucket] ?? 0) + count;
-  return sparse(dense);
+export function mergeAll(histograms: readonly Buckets[]): Counts {
+  sums.fill(0);
+  for (const buckets of histograms) for (const [bucket, count] of buckets) sums[bucket] = (sums[bucket] ?? 0) + count;
+  return sparse(sums);
 }
 
 /** A dense histogram as sparse counts, sorted by bucket. */
