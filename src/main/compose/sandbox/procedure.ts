@@ -109,15 +109,12 @@ export class Procedure {
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
   async #race(write: number, other: number): Promise<boolean> {
     const { experiments } = this.#context;
-    const known = async (...sent: number[]) =>
-      experiments.like({ write, sent }).find(({ isInForce }) => isInForce) ??
-      (await this.#tester.refer({ write, sent }));
     for (const one of [other, write]) {
-      const { responses, changes } = await known(one);
+      const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
       if (!responses[0]?.isAcknowledged || (one !== write && experiments.normalOf(one).compared(changes).length === 0))
         return false;
     }
-    if (!(await known(write, other)).isInForce || !(await known(other, write)).isInForce) return false;
+    if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return false;
     const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
     const orders: [number, number][] = [
       [write, other],

@@ -173,6 +173,20 @@ export class Tester {
     return this.#keep(await this.#try(plan, (draft) => Math.max(waitMs, referenceMs(normalOf, draft)), waitMs));
   }
 
+  /** Like `refer`, unless that outcome is known. */
+  async referOnce(plan: ExperimentPlan): Promise<Recorded> {
+    return this.#context.experiments.like(plan).find(({ isInForce }) => isInForce) ?? (await this.refer(plan));
+  }
+
+  /** An outcome that equals one order of two writes needs no other. Returns false if a needed one cannot be prepared. */
+  async #referToOrders(race: Experiment): Promise<boolean> {
+    const { kind, remarks } = this.#context.experiments.judge(race);
+    if (!race.isInForce || (kind === null && remarks.length === 0)) return true;
+    for (const sent of [race.sent, race.sent.toReversed()])
+      if (!(await this.referOnce({ write: race.write, sent })).isInForce) return false;
+    return true;
+  }
+
   /** Returns whether the outcome was wrong. A new kind of wrong outcome is repeated, and followed by a plain run. */
   async test(plan: ExperimentPlan): Promise<boolean> {
     const { experiments, bench } = this.#context;
@@ -185,7 +199,8 @@ export class Tester {
       await this.#recover(write);
       suspect = await this.#run(plan, false);
     }
-    if (this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
+    const canConfirm = plan.action?.type !== 'hold' || (await this.#referToOrders(suspect));
+    if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     if (plan.action?.type === 'hold') {
       const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
       await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
