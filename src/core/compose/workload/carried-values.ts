@@ -56,6 +56,9 @@ function mayCarry(offer: Offer, slots: readonly Omit<BodyField, 'start'>[]): boo
   return !offer.path.includes('[]') && names.some((name) => TOKEN_NAME.test(name));
 }
 
+/** A later record's `user_id` only refers to the user, whose own `id` comes from the step that created it. */
+const referenceRank = (offer: Offer): number => Math.sign(stemsOf(nameOf(offer)).length);
+
 /** Short ids repeat from table to table, so the names have to agree too. 0: the slot does not hold this id. */
 function affinity(offer: Offer, slot: BodyField, isSegment: boolean): number {
   const { source, path, value, isLink } = offer;
@@ -109,7 +112,7 @@ export function templateOf(
       (slot) => {
         const scoreOf = (offer: Offer): number => affinity(offer, slot, segments.includes(slot));
         const [best] = (byValue.get(slot.value) ?? []).toSorted(
-          (a, b) => scoreOf(b) - scoreOf(a) || a.path.length - b.path.length,
+          (a, b) => scoreOf(b) - scoreOf(a) || a.path.length - b.path.length || referenceRank(a) - referenceRank(b),
         );
         const [encode = inUrl] = encodingsIn(part, text);
         return best && scoreOf(best) > 0 && mayRepeat(best.source) ? carry(best, encode) : slot.value;

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Captured } from '#core/compose/workload/learned-requests.ts';
-import { ownCartsOf, type FreshCopy } from './fresh-copies.ts';
+import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { writesOf } from './learned-writes.ts';
 
 /** Each line is a request, its body, and the id in its response. */
 function lastOf(...lines: [string, object, number][]) {
   const steps = lines.map(([target, body, id], state) => {
-    const response = { status: 201, headers: {}, body: JSON.stringify({ id }) };
+    const response = { status: 201, headers: {}, body: JSON.stringify({ id, ...body }) };
     const headers = [['content-type', 'application/json']];
     const exchange = { method: 'POST', target, body: JSON.stringify(body), headers, response, status: 201 };
     const captured = {
@@ -56,6 +56,21 @@ test('another member is created for a shared show, although the show came later'
   );
   const copies = ownCartsOf(template.history, template, ({ captured }) => captured.target === '/shows');
   expect(await Promise.all(copies.map(requestsOf))).toEqual([['web:80/members', 'web:80/shows/4/passes']]);
+});
+
+test('each named record has a sibling, which comes from the step that created it', async () => {
+  const { template } = lastOf(['/users', {}, 5], ['/posts', { userId: 5 }, 4], ['/posts/4/likes', { userId: 5 }, 1]);
+  expect(await Promise.all(siblingsOf(template.history, template).flat().map(requestsOf))).toEqual([
+    ['web:80/posts', 'web:80/posts/9/likes'],
+    ['web:80/users', 'web:80/posts/4/likes'],
+  ]);
+});
+
+test('a record in the path has no sibling if another named one belongs to it', async () => {
+  const { template } = lastOf(['/boards', {}, 5], ['/boards/5/cards', {}, 4], ['/boards/5/cards/4/done', {}, 1]);
+  expect(await Promise.all(siblingsOf(template.history, template).flat().map(requestsOf))).toEqual([
+    ['web:80/boards/5/cards', 'web:80/boards/5/cards/9/done'],
+  ]);
 });
 
 test('a cart with a name is also offered under another name', async () => {

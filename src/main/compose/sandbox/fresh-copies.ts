@@ -4,8 +4,9 @@
  */
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { isFreeText, markableOf, type BodyField } from '#core/compose/workload/body-fields.ts';
+import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { fieldsIn, isAuthenticated, type Noted } from '#core/compose/workload/learned-requests.ts';
-import { ChainCopy, chainOf, chainsOf, markStep, type Step } from '#core/compose/workload/write-steps.ts';
+import { ChainCopy, chainOf, chainsOf, markStep, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 
 /** Null unless the response is a success like `original`. */
@@ -68,18 +69,36 @@ export function* freshCopiesOf(history: History, write: Step): Generator<FreshCo
   }
 }
 
+/** In the second copy the first write has other texts, for a record whose name is unique. Empty if no step writes. */
+function underEachName(history: History, steps: readonly Step[]): FreshCopy[] {
+  const first = steps.slice(0, -1).find(({ noted }) => noted.kind === 'write');
+  if (first === undefined) return [];
+  const renamed = freshCopyOf(history, steps, (step) => (step === first ? textsOf(step) : []));
+  return [freshCopyOf(history, steps), ...(textsOf(first).length > 0 ? [renamed] : [])];
+}
+
+/**
+ * For each record that the write names, the copies that name a new one of its kind and keep the others: another member for
+ * the same post. A record in the path stays if another named one belongs to it.
+ */
+export function siblingsOf(history: History, write: Step): FreshCopy[][] {
+  const sources = [...new Set(write.carried.map(({ source }) => source))];
+  const isOwner = (source: Noted): boolean =>
+    write.carried.some((one) => one.source === source && write.captured.target.includes(one.placeholder)) &&
+    sources.some((other) => other !== source && templateOf(other, [source], () => true).carried.length > 0);
+  return sources
+    .filter((source) => !isOwner(source))
+    .map((source) => underEachName(history, [plainStep(source), write]));
+}
+
 /**
  * The steps that give another client a cart of its own: those from the latest unshared write that supplied an id. `isShared`
- * names the steps whose result both clients must use, such as the one that creates the product. In the second copy the first
- * step has other texts, for a cart whose name is unique.
+ * names the steps whose result both clients must use, such as the one that creates the product.
  */
 export function ownCartsOf(history: History, write: Step, isShared: (step: Step) => boolean): FreshCopy[] {
   const steps = chainOf([...history.keys()], write.noted, 'values', () => true);
   const suppliers = steps.filter(({ noted }) => write.carried.some(({ source }) => source === noted));
   const start = steps.indexOf((suppliers.findLast((step) => !isShared(step)) ?? suppliers.at(-1)) as Step);
   const own = steps.slice(Math.max(0, start)).filter((step) => step.noted === write.noted || !isShared(step));
-  const first = own.find(({ noted }) => noted !== write.noted && noted.kind === 'write');
-  if (first === undefined) return [];
-  const renamed = freshCopyOf(history, own, (step) => (step === first ? textsOf(step) : []));
-  return [freshCopyOf(history, own), ...(textsOf(first).length > 0 ? [renamed] : [])];
+  return underEachName(history, own);
 }

@@ -8,7 +8,7 @@ import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/record
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import { clientPairsOf } from './two-clients.ts';
-import { onSameRecord, withOtherTexts } from './variants.ts';
+import { onOtherRecords, onSameRecord, withOtherTexts } from './variants.ts';
 
 export class Procedure {
   readonly #context: Context;
@@ -93,6 +93,7 @@ export class Procedure {
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
       for await (const pair of clientPairsOf(this.#context, write)) await this.#race(...pair);
+      for (const variant of onOtherRecords(this.#context, write)) await this.#race(write, variant);
       const reworded = await withOtherTexts(this.#context, write);
       if (reworded !== null) await this.#race(write, reworded);
       for (const [, other] of chosen.filter(([first]) => first === write)) {

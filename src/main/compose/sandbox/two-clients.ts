@@ -1,29 +1,26 @@
-/** Prepares the races of two clients that send the same kind of write: for the last item, and with a cart each. */
+/** Prepares the races of two clients that send the same kind of write: for the last item, and with records of their own. */
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from '#core/compose/workload/write-steps.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
-import { ownCartsOf, type FreshCopy } from './fresh-copies.ts';
+import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { untilQuiet } from './lab.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
 
-/** A larger stock is not used up. */
-const ITEMS_MAX = 100;
 /** A limit that shows in no number, such as on the keys of an account, is searched for up to here. */
 const LIMIT_MAX = 5;
-/** A whole value in JSON, in a form or in a part of one. */
-const SMALL_NUMBER = /(?<=": ?"?|=|\r\n\r\n)\d{1,3}(?![^\s",}&])/g;
 
 type Pair = [number, number];
 /** How another client sends the write. Without `copy`, it sends the same request. */
 type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
-/** Where two clients begin. `isLast`: an earlier step refuses the next one. */
-type Start = { client: Client; state: number; isLast: boolean };
+/** Where two clients begin. `isLast`: an earlier step refuses the next one. `first` takes the place of the first client. */
+type Start = { client: Client; state: number; isLast: boolean; first?: ProjectRequest | undefined };
 
 const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
   normal.effect.filter(({ store }) => !normal.isQueue(store));
@@ -39,17 +36,26 @@ function stocksOf({ experiments, bench }: Context, write: number): { place: stri
     .filter(({ count }) => count >= 1 && count <= ITEMS_MAX);
 }
 
-/** The numbers that a step has sent and that may be a limit, such as the seats of a show. */
-const limitsIn = ({ captured }: Noted): number[] =>
-  (captured.body.match(SMALL_NUMBER) ?? []).map(Number).filter((number) => number >= 1 && number <= ITEMS_MAX);
+const limitsIn = ({ bench }: Context, write: number, step: Noted): number[] =>
+  limitsOf(step.captured.body, bench.writes.learned[write]?.template?.captured.body ?? '');
 
 /** The steps that have created the records to which the write refers. */
 const suppliersOf = ({ bench }: Context, write: number): Noted[] =>
   bench.writes.learned[write]?.template?.carried.map(({ source }) => source) ?? [];
 
-function clientOf({ bench: { writes } }: Context, write: number, copy: FreshCopy | undefined): Client {
-  const { original } = writes.learned[write] ?? {};
-  return { copy, prepare: async () => (copy ? await writes.prepare(copy) : original)?.request };
+/** Keeps to the first of `copies` that the application accepts. Without any, it sends the same request. */
+function clientOf({ bench: { writes } }: Context, write: number, ...copies: FreshCopy[]): Client {
+  let untried = copies;
+  async function prepare(): Promise<ProjectRequest | undefined> {
+    for (const copy of untried) {
+      const prepared = await writes.prepare(copy);
+      if (prepared === null) continue;
+      untried = [copy];
+      return prepared.request;
+    }
+    return copies.length === 0 ? writes.learned[write]?.original?.request : undefined;
+  }
+  return { copy: copies[0], prepare };
 }
 
 /**
@@ -62,44 +68,49 @@ function sharingClientsOf(context: Context, write: number): Client[] {
   if (own || !learned) return own?.steps.length === 0 ? [clientOf(context, write, own)] : [];
   const { template } = learned;
   const suppliers = suppliersOf(context, write);
-  const limited = suppliers.filter((step) => limitsIn(step).length > 0);
+  const limited = suppliers.filter((step) => limitsIn(context, write, step).length > 0);
   // What the smoke test has done to the shared record since then is not done again.
   const isShared = ({ noted, carried }: Step): boolean =>
     suppliers.includes(noted) ? limited.includes(noted) : carried.some(({ source }) => limited.includes(source));
-  return [
-    undefined,
+  const copies = [
     ...[...learned.freshCopies()].filter(({ steps }) => steps.length === 0),
     ...(template && limited.length > 0 ? ownCartsOf(template.history, template, isShared) : []),
-  ].map((copy) => clientOf(context, write, copy));
+  ];
+  return [clientOf(context, write), ...copies.map((copy) => clientOf(context, write, copy))];
 }
 
-/** The client with a cart of its own: the first kind that the application accepts. Null if no step makes one. */
-async function cartClientOf(context: Context, write: number): Promise<Client | null> {
-  const { bench } = context;
-  const { writes } = bench;
+/** The client with a cart of its own. Null if no step makes one. */
+function cartClientOf(context: Context, write: number): Client | null {
+  const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
   const createsStock = ({ noted }: Step): boolean =>
     stocksOf(context, write).some(({ place }) => template?.history.get(noted)?.appended.includes(place));
-  const [cart, renamed] = template ? ownCartsOf(template.history, template, createsStock) : [];
-  let copy = cart ?? writes.freshCopyOf(write);
-  // A fresh copy starts before its steps, where the name is still free, and its steps may leave something in memory.
-  if (cart && renamed && !writes.freshCopyOf(write)) {
-    await untilQuiet(bench, 0);
-    await bench.stores.restore(writes.stateOf(write));
-    if ((await writes.prepare(cart)) === null) copy = renamed;
-  }
-  return copy?.steps.length ? clientOf(context, write, copy) : null;
+  const carts = template ? ownCartsOf(template.history, template, createsStock) : [];
+  const own = writes.freshCopyOf(write);
+  // A fresh copy starts before its steps, where the name is still free.
+  const copies = own ? [carts[0] ?? own] : carts;
+  return copies[0]?.steps.length ? clientOf(context, write, ...copies) : null;
+}
+
+/** The clients that differ from the smoke test's in one record, other than `cart`. */
+function siblingClientsOf(context: Context, write: number, cart: Client | null): Client[] {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const [only, more] = cart?.copy?.steps ?? [];
+  return (template && !writes.freshCopyOf(write) ? siblingsOf(template.history, template) : [])
+    .filter(([copy]) => copy && (more !== undefined || copy.steps[0] !== only))
+    .map((copies) => clientOf(context, write, ...copies));
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
-async function twoClients(context: Context, write: number, { client, state, isLast }: Start): Promise<Pair | null> {
-  const { bench } = context;
+async function twoClients(context: Context, write: number, start: Start): Promise<Pair | null> {
+  const [{ bench }, { client, state, isLast }] = [context, start];
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
   await untilQuiet(bench, 0);
   await bench.stores.restore(state);
-  const [first, second] = [await prepare(), await prepare()];
+  const [first, second] = [start.first ?? (await prepare()), await prepare()];
   if (!first || !second) return null;
   await untilQuiet(bench, 0);
   const ready = await bench.stores.save();
@@ -147,7 +158,7 @@ async function lastItemOf(
 /** Where the last item of the smoke test's own record is left, such as the last seat of its show. */
 async function sharedLastItemOf(context: Context, write: number, cart: Client | null): Promise<Start | null> {
   const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
-  const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap(limitsIn)));
+  const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap((step) => limitsIn(context, write, step))));
   let found: Start | null = null;
   for (const client of sharingClientsOf(context, write)) {
     const { start, canRepeat } = await lastItemOf(context, write, client, limit);
@@ -158,20 +169,26 @@ async function sharedLastItemOf(context: Context, write: number, cart: Client | 
   return found;
 }
 
-/** Each pair is to be run before the next is prepared. */
-export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
-  const { bench, experiments, record } = context;
-  const normal = experiments.normalOf(write);
-  const addsRows = rowsOf(normal).some(({ op }) => op === 'insert');
-  const raisesNumber = rowsOf(normal).some(({ cells }) => Object.values(cells).some(({ by = 0 }) => by > 0));
-  if (!addsRows && !raisesNumber && stocksOf(context, write).length === 0) return;
-  const cart = await cartClientOf(context, write);
-  const starts = [
+async function lastItemsOf(context: Context, write: number, cart: Client | null): Promise<Start[]> {
+  const mayUseUp = rowsOf(context.experiments.normalOf(write)).some(
+    ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
+  );
+  if (!mayUseUp && stocksOf(context, write).length === 0) return [];
+  return [
     await sharedLastItemOf(context, write, cart),
     cart && (await lastItemOf(context, write, cart, LIMIT_MAX)).start,
   ].filter((start) => start !== null);
+}
+
+/** Each pair is to be run before the next is prepared. */
+export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
+  const { bench, record } = context;
+  const cart = cartClientOf(context, write);
+  const starts = await lastItemsOf(context, write, cart);
+  const [state, first] = [bench.writes.stateOf(write), bench.writes.learned[write]?.original?.request];
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
-  if (addsRows && cart) starts.push({ client: cart, state: bench.writes.stateOf(write), isLast: false });
+  for (const client of [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)])
+    starts.push({ client, state, isLast: false, first });
   let isRefused = false;
   for (const start of starts) {
     const pair = await twoClients(context, write, start);

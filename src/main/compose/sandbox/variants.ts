@@ -1,4 +1,4 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, and other texts. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, and other texts. */
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
@@ -32,6 +32,26 @@ export function onSameRecord(context: Context, write: number, other: number): nu
     return null;
   const captured = fillTemplate(template, (source) => counterpartOf(source).captured.response);
   return captured && derive(context, other, requestOf(captured), writes.stateOf(write));
+}
+
+/**
+ * A smoke test adds two admins and removes one. Returns the write once for each record that it names, with the latest other
+ * one from the same kind of step.
+ */
+export function onOtherRecords(context: Context, write: number): number[] {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  if (!template || writes.freshCopyOf(write)) return [];
+  const steps = [...template.history.keys()];
+  const [earlier, sources] = [
+    steps.slice(0, steps.indexOf(template.noted)),
+    new Set(template.carried.map(({ source }) => source)),
+  ];
+  return [...sources].flatMap((source) => {
+    const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
+    const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
+    return captured ? derive(context, write, requestOf(captured), writes.stateOf(write)) : [];
+  });
 }
 
 /**
