@@ -25,6 +25,15 @@ function identityOf({ key, before, after }: RowChange): Cell {
 
 export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): string => `${store}: ${table}`;
 
+/** The existing rows that are updated or deleted, and so locked. */
+export const rewrittenRowsIn = (changes: readonly Change[]): Set<string> =>
+  new Set(changes.flatMap((change) => (change.op === 'insert' ? [] : `${placeOf(change)} ${change.key}`)));
+
+export function shareRow(a: readonly Change[], b: readonly Change[]): boolean {
+  const rows = rewrittenRowsIn(a);
+  return [...rewrittenRowsIn(b)].some((row) => rows.has(row));
+}
+
 /** The values of a run. They may be personal data, so this must stay in memory. */
 export class Values {
   readonly #ids = new Map<string, number>();

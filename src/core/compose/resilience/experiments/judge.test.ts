@@ -255,6 +255,7 @@ describe('the holds of a write that numbers an issue, checks its milestone, and 
     expect(holdsBeside('DELETE milestones', deleted('milestones', { id: 1 }))).toEqual([
       'UPDATE numbers',
       'INSERT issues',
+      'COMMIT',
       'INSERT feed',
     ]);
   });
@@ -262,6 +263,22 @@ describe('the holds of a write that numbers an issue, checks its milestone, and 
   test('leave out the feed if the other write only adds to it too', () => {
     expect(holdsBeside('INSERT feed', inserted('feed', { id: 2 }))).toEqual(['UPDATE numbers']);
   });
+});
+
+test.each([
+  [
+    ['UPDATE tasks', 'SELECT tasks'],
+    ['UPDATE tasks', 'COMMIT'],
+  ],
+  [
+    ['INSERT lines', 'UPDATE orders'],
+    ['INSERT lines', 'COMMIT'],
+  ],
+  [['INSERT orders', 'INSERT lines'], ['INSERT orders']],
+])('beside its own kind, a transaction of %j is held at %j', (commands, holds) => {
+  const calls = ['BEGIN', ...commands, 'COMMIT'].map((one) => call(one));
+  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+  expect(holdsOf(normal).map(({ point }) => point.command)).toEqual(holds);
 });
 
 test('of several writes in a row to a cache, only the first is cut', () => {

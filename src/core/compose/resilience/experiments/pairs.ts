@@ -1,5 +1,5 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
-import { placeOf } from './encode.ts';
+import { placeOf, rewrittenRowsIn } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
@@ -15,9 +15,7 @@ export function pairsOf(
   const footprints = writes.map((write) => {
     const normal = experiments.normalOf(write);
     const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
-    const rowsOf = (some: typeof changes) => new Set(some.map((change) => `${placeOf(change)} ${change.key}`));
-    const rewritten = changes.filter(({ op }) => op !== 'insert');
-    return { write, tables: new Set(changes.map(placeOf)), rows: rowsOf(rewritten) };
+    return { write, tables: new Set(changes.map(placeOf)), rows: rewrittenRowsIn(changes) };
   });
   const pairs = footprints
     .flatMap((a, index) =>

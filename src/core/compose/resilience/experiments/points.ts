@@ -1,6 +1,6 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, shareRow } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -120,7 +120,8 @@ export const meetsJob = (normal: NormalOutcome, plan: ExperimentPlan): boolean =
 /**
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
  * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
- * takes no notice, ends the same whenever it runs.
+ * takes no notice, ends the same whenever it runs. It also waits before a commit, so that neither sees the other's rows in
+ * what follows its first write, unless a row that two different writes both change makes them take turns.
  */
 export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
   const changed = new Set(other.effect.map(({ table }) => table));
@@ -136,12 +137,22 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       .filter(({ role, connection }) => role === 'read' && connection === call.connection)
       .map(tableOf)
       .some((table) => changed.has(table) && !earlier.some((one) => tableOf(one) === table));
+  const mayOverlap = other === normal || !shareRow(normal.effect, other.effect);
+  const delayed = new Set(delaysOf(normal).map(({ point }) => pointKey(point)));
+  const looksAfterWriting = ({ calls: [first], last }: Unit): boolean =>
+    endsTransaction(last) &&
+    normal.calls
+      .slice(normal.calls.indexOf(first ?? last) + 1, normal.calls.indexOf(last))
+      .filter((call) => call.connection === last.connection && call.role !== 'setup' && !isInsert(call))
+      .some((call) => other === normal || changed.has(tableOf(call)));
   return unitsOf(normal)
     .filter((unit) => matters(normal, unit) && !normal.isQueue(unit.last.to))
     .filter((unit, index) => index === 0 || !isIndependent(unit))
-    .flatMap(({ calls }) => {
+    .flatMap((unit) => {
+      const { calls, last } = unit;
+      const waitsAtEnd = mayOverlap && looksAfterWriting(unit) && !delayed.has(pointKey(last));
       const later = calls.find((call, index) => !endsTransaction(call) && followsRead(call, calls.slice(0, index)));
-      return [...calls.slice(0, 1), ...(later ? [later] : [])].filter(isTried);
+      return [...calls.slice(0, 1), ...(later ? [later] : []), ...(waitsAtEnd ? [last] : [])].filter(isTried);
     })
     .map((call) => at(normal, 'hold', call));
 }

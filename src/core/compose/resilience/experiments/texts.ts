@@ -46,6 +46,11 @@ const findings: Texts = {
     '{request} et {other} simultanées reçoivent {status} et laissent {places} comme aucun des deux ordres',
     '{request} y {other} a la vez reciben {status} y dejan {places} como ningún orden lo hace',
   ],
+  'resilience.write.seen.both-twice': [
+    'Two {request} at once both succeed, although the second is rejected when they are sent in turn',
+    'Deux {request} simultanées réussissent toutes deux, alors que la seconde est rejetée si elles se suivent',
+    'Dos {request} a la vez tienen éxito, aunque la segunda se rechaza si se envían una tras otra',
+  ],
   'resilience.write.seen.both': [
     '{request} and {other} at once both succeed, although each order rejects one',
     '{request} et {other} simultanées réussissent toutes deux, alors que chaque ordre en rejette une',
@@ -164,6 +169,11 @@ const findings: Texts = {
     'Both requests read before either writes. Lock the row while reading it (SELECT … FOR UPDATE), or put the condition into the write and check how many rows it changed.',
     'Les deux requêtes lisent avant que l’une n’écrive. Verrouillez la ligne à la lecture (SELECT … FOR UPDATE), ou mettez la condition dans l’écriture et vérifiez le nombre de lignes modifiées.',
     'Ambas peticiones leen antes de que una escriba. Bloquee la fila al leerla (SELECT … FOR UPDATE), o ponga la condición en la escritura y compruebe cuántas filas cambió.',
+  ],
+  'resilience.write.fix.apart': [
+    'Each request changes another row, so neither waits for the other. First lock a row that they share, such as their parent (SELECT … FOR UPDATE), or add a unique constraint.',
+    'Chaque requête modifie une autre ligne, donc aucune n’attend l’autre. Verrouillez d’abord une ligne commune, comme leur parent (SELECT … FOR UPDATE), ou ajoutez une contrainte d’unicité.',
+    'Cada petición cambia una fila distinta, así que ninguna espera a la otra. Bloquee primero una fila común, como la principal (SELECT … FOR UPDATE), o añada una restricción de unicidad.',
   ],
   'resilience.write.fix.pair': [
     'The first request acts on what it read before the other changed it. Lock that row in both (SELECT … FOR UPDATE), or make the write conditional on it.',
@@ -341,9 +351,9 @@ const coverage: Texts = {
     'Los cambios en {service} no se comparan ni se deshacen: {cause}',
   ],
   'resilience.write.one-client': [
-    '{request} was not raced from two clients, because an earlier step of the second one was refused',
-    '{request} n’a pas été envoyée par deux clients à la fois, car une étape antérieure du second a été refusée',
-    '{request} no se envió desde dos clientes a la vez, porque se rechazó un paso anterior del segundo',
+    '{request} was not raced with every kind of second client, because an earlier step of one was refused',
+    '{request} n’a pas été envoyée avec chaque type de second client, car une étape antérieure de l’un d’eux a été refusée',
+    '{request} no se envió con cada tipo de segundo cliente, porque se rechazó un paso anterior de uno de ellos',
   ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',

@@ -4,7 +4,7 @@ import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, shareRow } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -165,8 +165,8 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const differences = cause.isShared && !logs ? own : [...own, ...other];
   const wrong = distinct(differences.map(placeOf));
   const requests = requestsOf(experiments, experiment);
-  const race =
-    wrong.length === 0 ? (experiments.isLast(write) ? 'limit' : 'both') : requests.length === 1 ? 'twice' : 'pair';
+  const [differs, succeeds] = requests.length === 1 ? (['twice', 'both-twice'] as const) : (['pair', 'both'] as const);
+  const race = wrong.length > 0 ? differs : experiments.isLast(write) ? 'limit' : succeeds;
   const variant =
     cause.trigger === 'delay' ? 'lost-work' : (cause.trigger ?? (cause.kind === 'race' ? race : cause.kind));
   const said = message(`resilience.write.seen.${variant}`, {
@@ -209,6 +209,14 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   };
 }
 
+/** Whether two simultaneous writes change one existing row, whose lock could make them take turns. */
+function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): boolean {
+  const [first = [], second = []] = sent.map((one) =>
+    experiments.normalOf(one).compared(experiments.like({ write, sent: [one] }).flatMap(({ changes }) => changes)),
+  );
+  return sent[0] === sent[1] || shareRow(first, second);
+}
+
 function remedyOf(
   experiments: Experiments,
   experiment: Experiment,
@@ -219,7 +227,8 @@ function remedyOf(
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') {
     if (requests.length > 1) return 'pair';
-    if (differences.some(({ op }) => op === 'update')) return 'update';
+    if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
+      return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
     // Two prepared clients, of which only one fits. No unique constraint limits a count.
     const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
     return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
