@@ -3,13 +3,12 @@ import { randomUUID } from 'node:crypto';
 import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isFixed, onReplica, sql, transaction } from './database.mjs';
+import { created, first, isFixed, onReplica, sql, transaction } from './database.mjs';
+import { officeRoutes } from './office.mjs';
 
 const [folders, baskets] = [new Set(), new Map()];
 const retryOnce = (work) => work().catch(work);
 const atomically = (work) => (isFixed ? transaction(work) : work(sql));
-const first = async (result) => (await result).rows[0];
-const created = (row) => [row ? 201 : 409, row];
 
 const settle = (state, refund) => (_, id) =>
   transaction(async (run) => {
@@ -49,6 +48,7 @@ const admit = (table, id, person) =>
   });
 
 const routes = {
+  ...officeRoutes,
   'POST /orders': ({ sku }) =>
     atomically(async (run) => {
       const order = await first(run('insert into orders default values returning id'));

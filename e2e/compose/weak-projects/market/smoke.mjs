@@ -1,17 +1,5 @@
 // An ordinary smoke test: each write once, and never two at a time.
-import { execSync } from 'node:child_process';
-
-const address = execSync('docker compose port api 8000', { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
-
-let cookie = '';
-
-async function send(method, path, body = {}) {
-  const headers = { 'content-type': 'application/json', ...(cookie && { cookie }) };
-  const response = await fetch(`http://${address}${path}`, { method, headers, body: JSON.stringify(body) });
-  if (!response.ok) throw new Error(`${method} ${path}: ${response.status}`);
-  cookie = response.headers.get('set-cookie') ?? cookie;
-  return response.status === 204 ? null : response.json();
-}
+import { send } from './client.mjs';
 
 const member = await send('POST', '/members', { name: 'Ada' });
 await send('POST', `/orders/${(await send('POST', '/orders', { sku: 'lamp' })).id}/pay`);

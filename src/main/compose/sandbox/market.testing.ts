@@ -13,7 +13,7 @@ const ROOT = path.resolve(import.meta.dirname, '../../../..');
 type Report = ReturnType<typeof reportJson>;
 type Write = { request: string; states: Record<string, string> };
 
-export function openMarket() {
+export function openMarket(script = 'smoke.mjs') {
   const home = mkdtempSync(path.join(os.tmpdir(), 'orrery-market-'));
   // Compose names a project after its folder.
   const folder = path.join(home, path.basename(home).toLowerCase());
@@ -33,7 +33,7 @@ export function openMarket() {
     expect(code, err).toBe(0);
     return JSON.parse(out) as Report;
   }
-  const smoke = `"${process.execPath}" "${path.join(folder, 'smoke.mjs')}"`;
+  const smoke = `"${process.execPath}" "${path.join(folder, script)}"`;
   return { home, run, test: (...args: string[]) => run(folder, '--sandbox', '--learn-from', smoke, ...args) };
 }
 
