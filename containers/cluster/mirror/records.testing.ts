@@ -6,10 +6,15 @@ type StoredRecord = { version: number; value: string; updatedAtMs: number };
 
 export class FakeRecords {
   readonly #records = new Map<string, StoredRecord>();
-  readonly #server = createServer((request, response) => this.#respond(request, response));
+  readonly #server = createServer((request, response) => {
+    setTimeout(() => this.#respond(request, response), this.stallMs);
+    this.stallMs = 0;
+  });
   #port = 0;
   /** Responds with 503, like a headnode that is still starting. */
   away = false;
+  /** Delays the next response, like a headnode that waits for a datanode. */
+  stallMs = 0;
 
   async start(): Promise<this> {
     await new Promise<void>((resolve) => this.#server.listen(0, '127.0.0.1', resolve));

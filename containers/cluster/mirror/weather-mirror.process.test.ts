@@ -140,6 +140,16 @@ describe('the mirror', () => {
     expect(await mirrored('away', 'dakar', 1)).toHaveLength(1);
   });
 
+  test('keeps its pace after one stalled response', async () => {
+    put('quito', 1);
+    // Twenty times this is more than a test waits.
+    records.stallMs = 7_000;
+    await mirrorOf('stalled');
+    await mirrored('stalled', 'quito', 1);
+    put('quito', 2);
+    expect(await mirrored('stalled', 'quito', 2)).toHaveLength(2);
+  });
+
   test('skips values that are not weather records', async () => {
     records.put('weather/paris/notes', 'rain, I think');
     put('paris', 1);

@@ -11,7 +11,10 @@ import { isDataError, PostgresDatabase } from './postgres-database.ts';
 import { listWeather, readValues } from './weather-records.ts';
 
 const POLL_INTERVAL_MS = 5_000;
-/** The pause after a poll is at least the poll's duration times this factor. This bounds the load on the cluster. */
+/**
+ * The pause after a poll is at least the time to list the records times this factor. This bounds the load on the
+ * cluster. The quicker of the last two listings counts, because a single slow one has only waited for a node.
+ */
 const PAUSE_FACTOR = 20;
 /** Delay between attempts to connect to the database. No backoff is needed: a refused connection is cheap. */
 const RETRY_MS = 2_000;
@@ -41,7 +44,7 @@ export class WeatherMirror {
   /** The record versions that the database rejected. A set, so that each counts once however often it is retried. */
   #rejectedVersions = new Set<string>();
   #mirroredCluster: string | null = null;
-  #lastPollMs = 0;
+  #listingsMs: [number, number] = [0, 0];
   #status: MirrorStatus = OFF;
 
   constructor(options: WeatherMirrorOptions) {
@@ -100,7 +103,7 @@ export class WeatherMirror {
 
   #nextPauseMs(): number {
     if (this.#database === null) return RETRY_MS;
-    return Math.max(this.#options.lookEveryMs ?? POLL_INTERVAL_MS, PAUSE_FACTOR * this.#lastPollMs);
+    return Math.max(this.#options.lookEveryMs ?? POLL_INTERVAL_MS, PAUSE_FACTOR * Math.min(...this.#listingsMs));
   }
 
   /** One poll: connects if needed, then mirrors new records. Never rejects. */
@@ -110,9 +113,7 @@ export class WeatherMirror {
     try {
       const database = this.#database ?? (await this.#connect(url));
       if (database === null) return;
-      const startedMs = performance.now();
       await this.#mirror(database);
-      this.#lastPollMs = performance.now() - startedMs;
     } catch (error) {
       // Ignore a failure of a database that has been replaced meanwhile.
       if (this.#url !== url) return;
@@ -148,8 +149,10 @@ export class WeatherMirror {
     this.#mirroredCluster = target.cluster;
     const watermark = await database.watermark(target.cluster);
     this.#status = { ...this.#status, state: 'mirroring', mirrored: watermark.mirrored, trouble: null };
+    const startedMs = performance.now();
     const listed = await nullOnError(listWeather(target.endpoints.headnode));
     if (listed === null) return;
+    this.#listingsMs = [this.#listingsMs[1], performance.now() - startedMs];
     for (const batch of planMirror(listed, watermark.storedAtMs, this.#mirroredVersions)) {
       const keys = batch.map(({ key }) => key);
       const values = await nullOnError(readValues(target.endpoints.headnode, keys));

@@ -82,6 +82,11 @@ test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, a
     const put = await master('/records/greeting', { method: 'PUT', body: 'hello' });
     expect([200, 201]).toContain(put.status);
   }, AWAIT);
+  // A lookup also succeeds while the datanodes recover, and its reading is then not stored.
+  await vi.waitFor(async () => {
+    const weather = await master('/weather?city=Paris');
+    expect([weather.status, await weather.json()]).toMatchObject([200, { record: expect.stringContaining('paris') }]);
+  }, AWAIT);
 
   await compose('kill', 'master', 'datanode-1');
   await compose('up', '-d');
@@ -91,7 +96,6 @@ test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, a
   }, AWAIT);
   await vi.waitFor(async () => expect(await calculate('6 * 7')).toMatchObject({ result: '42' }), AWAIT);
 
-  await vi.waitFor(async () => expect((await master('/weather?city=Paris')).status).toBe(200), AWAIT);
   const database = `orrery-test-${own.unique}-postgres-1`;
   await vi.waitFor(
     async () => expect((await run('docker', ['exec', database, ...CITIES_QUERY])).stdout).toBe('Paris\n'),
