@@ -82,11 +82,6 @@ test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, a
     const put = await master('/records/greeting', { method: 'PUT', body: 'hello' });
     expect([200, 201]).toContain(put.status);
   }, AWAIT);
-  // A lookup also succeeds while the datanodes recover, and its reading is then not stored.
-  await vi.waitFor(async () => {
-    const weather = await master('/weather?city=Paris');
-    expect([weather.status, await weather.json()]).toMatchObject([200, { record: expect.stringContaining('paris') }]);
-  }, AWAIT);
 
   await compose('kill', 'master', 'datanode-1');
   await compose('up', '-d');
@@ -96,6 +91,12 @@ test('runs a task, keeps a record across a kill, stores weather in PostgreSQL, a
   }, AWAIT);
   await vi.waitFor(async () => expect(await calculate('6 * 7')).toMatchObject({ result: '42' }), AWAIT);
 
+  // While the datanodes recover, a reading may be cached without being stored. Other coordinates bypass the cache.
+  let attempts = 0;
+  await vi.waitFor(async () => {
+    const weather = await master(`/weather?city=Paris&lat=48.85&lon=${2.35 + attempts++ / 100}`);
+    expect([weather.status, await weather.json()]).toMatchObject([200, { record: expect.stringContaining('paris') }]);
+  }, AWAIT);
   const database = `orrery-test-${own.unique}-postgres-1`;
   await vi.waitFor(
     async () => expect((await run('docker', ['exec', database, ...CITIES_QUERY])).stdout).toBe('Paris\n'),
