@@ -104,7 +104,8 @@ function siblingClientsOf(context: Context, write: number, cart: Client | null):
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
 async function twoClients(context: Context, write: number, start: Start): Promise<Pair | null> {
-  const [{ bench }, { client, state, isLast }] = [context, start];
+  const { bench } = context;
+  const { client, state, isLast } = start;
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];

@@ -43,10 +43,8 @@ export function onOtherRecords(context: Context, write: number): number[] {
   const { template } = writes.learned[write] ?? {};
   if (!template || writes.freshCopyOf(write)) return [];
   const steps = [...template.history.keys()];
-  const [earlier, sources] = [
-    steps.slice(0, steps.indexOf(template.noted)),
-    new Set(template.carried.map(({ source }) => source)),
-  ];
+  const earlier = steps.slice(0, steps.indexOf(template.noted));
+  const sources = new Set(template.carried.map(({ source }) => source));
   return [...sources].flatMap((source) => {
     const other = earlier.findLast((step) => step.label === source.label && !sources.has(step));
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
