@@ -4,6 +4,7 @@ import http from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { created, first, isFixed, onReplica, sql, transaction } from './database.mjs';
+import { forumRoutes } from './forum.mjs';
 import { officeRoutes } from './office.mjs';
 
 const [folders, baskets] = [new Set(), new Map()];
@@ -48,6 +49,7 @@ const admit = (table, id, person) =>
   });
 
 const routes = {
+  ...forumRoutes,
   ...officeRoutes,
   'POST /orders': ({ sku }) =>
     atomically(async (run) => {

@@ -69,11 +69,11 @@ export const operationsOf = (exchange: Captured): string[] =>
 
 const isLoginPath = (path: string): boolean => LOGIN.test(path) || LOGIN_PATH.test(path);
 const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(location, 'http://host')?.pathname ?? '');
-const passwordsIn = (exchange: Captured): BodyField[] =>
+export const passwordsIn = (exchange: Captured): BodyField[] =>
   fieldsIn(exchange).filter(({ name, value }) => PASSWORD.test(name) && value !== '');
 
 /** A request with a password is a login or a change of that password, unless it shows that it creates an account. */
-function isSignUp(exchange: Captured): boolean {
+export function isSignUp(exchange: Captured): boolean {
   const [names, passwords] = [[pathOf(exchange), ...operationsOf(exchange)], passwordsIn(exchange)];
   const isChange = names.some((name) => PASSWORD.test(name)) || passwords.some(({ name }) => /old|current/i.test(name));
   if (passwords.length === 0 || methodOf(exchange) !== 'POST' || isChange) return false;
@@ -139,7 +139,7 @@ export function specOf(
   };
 }
 
-const credentialsOf = ({ headers }: Captured): Header[] =>
+export const credentialsOf = ({ headers }: Captured): Header[] =>
   headers.flatMap(([name, value]): Header[] =>
     CREDENTIAL.test(name) && !IDEMPOTENCY_KEY.test(name) ? [[name, fromByteString(value)]] : [],
   );

@@ -5,7 +5,7 @@ import { ChainCopy, chainOf, chainsOf, markStep, type ChainScope, type MarkedSte
 
 const [OLD, NEW] = ['0ld+t0ken/0123456789=', 'n3w+t0ken/9876543210='];
 const chain = (history: Noted[], scope: ChainScope = 'values', allowed: (label: string) => boolean = () => true) =>
-  chainOf(history, history.at(-1) as Noted, scope, allowed).map((step) => markStep(step, []));
+  chainOf(history, history.at(-1) as Noted, scope, ({ label }) => allowed(label)).map((step) => markStep(step, []));
 const labels = (...args: Parameters<typeof chain>) => chain(...args).map((step) => step.noted.label);
 
 /** The last request of a copy whose first step gets this response. */

@@ -32,7 +32,7 @@ export const markStep = (step: Step, fields: readonly BodyField[], remaining = 0
 });
 
 const cookiesSent = ({ captured }: Noted): Map<string, string> => parseCookies(headerOf(captured, 'cookie'));
-const isLogin = ({ kind, captured }: Noted): boolean =>
+export const isLogin = ({ kind, captured }: Noted): boolean =>
   kind === 'logout' || (kind === 'login' && captured.method !== 'GET');
 const shapeOf = ({ label, captured }: Noted): string =>
   [label, captured.target, ...fieldsIn(captured).map(({ name }) => name)].join();
@@ -51,15 +51,15 @@ export function chainOf(
   history: readonly Noted[],
   write: Noted,
   scope: ChainScope,
-  allowed: (label: string) => boolean,
+  allowed: (write: Noted) => boolean,
 ): Step[] {
   const before = history.slice(0, Math.max(0, history.indexOf(write)));
   // A session that began before the login would be anonymous in a copy.
   const since = before.slice(before.findLastIndex(isLogin) + 1);
-  const mayRepeat = ({ kind, label, captured }: Noted): boolean =>
-    kind === 'write'
-      ? scope !== 'tokens' && allowed(label)
-      : kind === 'read' || (captured.method === 'GET' && captured.status < 400);
+  const mayRepeat = (noted: Noted): boolean =>
+    noted.kind === 'write'
+      ? scope !== 'tokens' && allowed(noted)
+      : noted.kind === 'read' || (noted.captured.method === 'GET' && noted.captured.status < 400);
   const analyse = (noted: Noted) => {
     const earlier = noted === write ? since : since.slice(0, since.indexOf(noted));
     const template = templateOf(noted, earlier, mayRepeat);
@@ -89,7 +89,7 @@ export function* chainsOf(
   allowed: readonly string[],
 ): Generator<{ scope: ChainScope; steps: Step[] }> {
   const within = (scope: ChainScope, labels: readonly string[]): Step[] =>
-    chainOf(history, write, scope, (label) => labels.includes(label));
+    chainOf(history, write, scope, ({ label }) => labels.includes(label));
   const labelsOf = (scope: ChainScope): string[] =>
     within(scope, allowed).flatMap(({ noted }) => (noted.kind === 'write' ? noted.label : []));
   const [linked, all] = [labelsOf('values'), labelsOf('session')];

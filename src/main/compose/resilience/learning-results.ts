@@ -166,7 +166,7 @@ function renewSteps({ steps, chain }: Trial, later: Notebook): MarkedStep[] {
   const fresh =
     again &&
     (chain
-      ? chainOf(later.history, again, chain.scope, (label) => labels.includes(label))
+      ? chainOf(later.history, again, chain.scope, ({ label }) => labels.includes(label))
       : [plainStep({ ...again, kind: noted.kind })]);
   const marked = (fresh ?? []).map((step, index) =>
     markStep(step, fieldsNamed(step.captured, steps[index]?.fields ?? []), steps.length - 1 - index),

@@ -7,7 +7,7 @@ import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
-import { clientPairsOf } from './two-clients.ts';
+import { raceClients, type Gap } from './two-clients.ts';
 import { onOtherRecords, onSameRecord, withOtherTexts } from './variants.ts';
 
 export class Procedure {
@@ -90,9 +90,11 @@ export class Procedure {
   async #checkPairs(): Promise<void> {
     const { experiments, record } = this.#context;
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
+    const gaps: Record<Gap, string[]> = { refused: [], 'one-user': [] };
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
-      for await (const pair of clientPairsOf(this.#context, write)) await this.#race(...pair);
+      for (const gap of await raceClients(this.#context, write, (...pair) => this.#race(...pair)))
+        gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
       for (const variant of onOtherRecords(this.#context, write)) await this.#race(write, variant);
       const reworded = await withOtherTexts(this.#context, write);
       if (reworded !== null) await this.#race(write, reworded);
@@ -103,8 +105,12 @@ export class Procedure {
       }
     });
     for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
-    const note = message('resilience.write.pairs-left-out', { count: leftOut });
-    if (leftOut > 0) record({ type: 'note', atMs: Date.now(), note });
+    const notes = [
+      leftOut > 0 && message('resilience.write.pairs-left-out', { count: leftOut }),
+      gaps.refused.length > 0 && message('resilience.write.one-client', { request: gaps.refused.join(', ') }),
+      gaps['one-user'].length > 0 && message('resilience.write.one-user', { count: gaps['one-user'].length }),
+    ];
+    for (const note of notes) if (note) record({ type: 'note', atMs: Date.now(), note });
   }
 
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */

@@ -1,4 +1,4 @@
-/** Prepares the races of two clients that send the same kind of write: for the last item, and with records of their own. */
+/** Prepares the races of two clients that send the same kind of write: for the last item, with records of their own, and as two users. */
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
 import type { Step } from '#core/compose/workload/write-steps.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
@@ -6,10 +6,10 @@ import type { NormalOutcome } from '#core/compose/resilience/experiments/normal-
 import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits.ts';
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
-import { message } from '#core/compose/resilience/message.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
 import { untilQuiet } from './lab.ts';
+import { otherUsersOf, type OtherUser } from './other-users.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
 
@@ -42,6 +42,9 @@ const limitsIn = ({ bench }: Context, write: number, step: Noted): number[] =>
 /** The steps that have created the records to which the write refers. */
 const suppliersOf = ({ bench }: Context, write: number): Noted[] =>
   bench.writes.learned[write]?.template?.carried.map(({ source }) => source) ?? [];
+
+const addsTo = ({ bench }: Context, write: number, step: Noted, places: { place: string }[]): boolean =>
+  places.some(({ place }) => bench.writes.learned[write]?.template?.history.get(step)?.appended.includes(place));
 
 /** Keeps to the first of `copies` that the application accepts. Without any, it sends the same request. */
 function clientOf({ bench: { writes } }: Context, write: number, ...copies: FreshCopy[]): Client {
@@ -83,9 +86,8 @@ function sharingClientsOf(context: Context, write: number): Client[] {
 function cartClientOf(context: Context, write: number): Client | null {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
-  const createsStock = ({ noted }: Step): boolean =>
-    stocksOf(context, write).some(({ place }) => template?.history.get(noted)?.appended.includes(place));
-  const carts = template ? ownCartsOf(template.history, template, createsStock) : [];
+  const isShared = ({ noted }: Step): boolean => addsTo(context, write, noted, stocksOf(context, write));
+  const carts = template ? ownCartsOf(template.history, template, isShared) : [];
   const own = writes.freshCopyOf(write);
   // A fresh copy starts before its steps, where the name is still free.
   const copies = own ? [carts[0] ?? own] : carts;
@@ -100,6 +102,19 @@ function siblingClientsOf(context: Context, write: number, cart: Client | null):
   return (template && !writes.freshCopyOf(write) ? siblingsOf(template.history, template) : [])
     .filter(([copy]) => copy && (more !== undefined || copy.steps[0] !== only))
     .map((copies) => clientOf(context, write, ...copies));
+}
+
+/** A user's own steps are those of `cart`, and those that add the rows which the write changes, other than a stock. */
+function usersOf(context: Context, write: number, cart: Client | null): OtherUser[] | null {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  const changed = rowsOf(context.experiments.normalOf(write)).flatMap((change) =>
+    change.op === 'insert' ? [] : { place: placeOf(change) },
+  );
+  const isOwn = (step: Noted): boolean =>
+    cart?.copy?.steps.includes(step) === true ||
+    (addsTo(context, write, step, changed) && !addsTo(context, write, step, stocksOf(context, write)));
+  return template && !writes.freshCopyOf(write) ? otherUsersOf(template.history, template, isOwn) : null;
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
@@ -157,11 +172,16 @@ async function lastItemOf(
 }
 
 /** Where the last item of the smoke test's own record is left, such as the last seat of its show. */
-async function sharedLastItemOf(context: Context, write: number, cart: Client | null): Promise<Start | null> {
+async function sharedLastItemOf(
+  context: Context,
+  write: number,
+  cart: Client | null,
+  newUsers: Client[],
+): Promise<Start | null> {
   const steps = [...suppliersOf(context, write), ...(cart?.copy?.steps ?? [])];
   const limit = Math.max(LIMIT_MAX, ...new Set(steps.flatMap((step) => limitsIn(context, write, step))));
   let found: Start | null = null;
-  for (const client of sharingClientsOf(context, write)) {
+  for (const client of [...sharingClientsOf(context, write), ...newUsers]) {
     const { start, canRepeat } = await lastItemOf(context, write, client, limit);
     found = start ?? found;
     // A client whose second request is refused may only be a duplicate, so the next kind is tried too.
@@ -170,32 +190,48 @@ async function sharedLastItemOf(context: Context, write: number, cart: Client | 
   return found;
 }
 
-async function lastItemsOf(context: Context, write: number, cart: Client | null): Promise<Start[]> {
+async function lastItemsOf(context: Context, write: number, cart: Client | null, newUsers: Client[]): Promise<Start[]> {
   const mayUseUp = rowsOf(context.experiments.normalOf(write)).some(
     ({ op, cells }) => op === 'insert' || Object.values(cells).some(({ by = 0 }) => by > 0),
   );
   if (!mayUseUp && stocksOf(context, write).length === 0) return [];
   return [
-    await sharedLastItemOf(context, write, cart),
+    await sharedLastItemOf(context, write, cart, newUsers),
     cart && (await lastItemOf(context, write, cart, LIMIT_MAX)).start,
   ].filter((start) => start !== null);
 }
 
-/** Each pair is to be run before the next is prepared. */
-export async function* clientPairsOf(context: Context, write: number): AsyncGenerator<Pair> {
-  const { bench, record } = context;
+/** What could not be tried: the application `refused` a kind of second client, or the smoke test has only `one-user`. */
+export type Gap = 'refused' | 'one-user';
+
+/** Races the write with each kind of second client. `race` returns false unless both are valid. */
+export async function raceClients(
+  context: Context,
+  write: number,
+  race: (...pair: Pair) => Promise<boolean>,
+): Promise<Set<Gap>> {
+  const { writes } = context.bench;
   const cart = cartClientOf(context, write);
-  const starts = await lastItemsOf(context, write, cart);
-  const [state, first] = [bench.writes.stateOf(write), bench.writes.learned[write]?.original?.request];
+  const users = usersOf(context, write, cart);
+  const clientsOf = (some: OtherUser[]): Client[] => some.map(({ copies }) => clientOf(context, write, ...copies));
+  const besideFirst = (client: Client): Start => ({
+    client,
+    state: writes.stateOf(write),
+    isLast: false,
+    first: writes.learned[write]?.original?.request,
+  });
+  const racesAny = async (starts: Start[]): Promise<boolean> => {
+    for (const start of starts) {
+      const pair = await twoClients(context, write, start);
+      if (pair !== null && (await race(...pair))) return true;
+    }
+    return false;
+  };
+  const lastItems = await lastItemsOf(context, write, cart, clientsOf((users ?? []).filter(({ isNew }) => isNew)));
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
-  for (const client of [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)])
-    starts.push({ client, state, isLast: false, first });
-  let isRefused = false;
-  for (const start of starts) {
-    const pair = await twoClients(context, write, start);
-    if (pair === null) isRefused = true;
-    else yield pair;
-  }
-  const note = message('resilience.write.one-client', { request: bench.writes.learned[write]?.label ?? '' });
-  if (isRefused) record({ type: 'note', atMs: Date.now(), note });
+  const others = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
+  const gaps = new Set<Gap>(users?.length === 0 ? ['one-user'] : []);
+  for (const start of [...lastItems, ...others]) if (!(await racesAny([start]))) gaps.add('refused');
+  if (users?.length && !(await racesAny(clientsOf(users).map(besideFirst)))) gaps.add('refused');
+  return gaps;
 }

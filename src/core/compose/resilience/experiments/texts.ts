@@ -351,9 +351,14 @@ const coverage: Texts = {
     'Los cambios en {service} no se comparan ni se deshacen: {cause}',
   ],
   'resilience.write.one-client': [
-    '{request} was not raced with every kind of second client, because an earlier step of one was refused',
-    '{request} n’a pas été envoyée avec chaque type de second client, car une étape antérieure de l’un d’eux a été refusée',
-    '{request} no se envió con cada tipo de segundo cliente, porque se rechazó un paso anterior de uno de ellos',
+    'not raced with every kind of second client, because the application refused one: {request}',
+    'pas d’essai avec chaque type de second client, car l’application en a refusé un : {request}',
+    'no se probó con cada tipo de segundo cliente, porque la aplicación rechazó uno: {request}',
+  ],
+  'resilience.write.one-user': [
+    '{count, plural, one {# write was} other {# writes were}} not raced between two users. Let the smoke test sign up a user, or log in two',
+    '{count, plural, one {# écriture n’a pas été essayée} other {# écritures n’ont pas été essayées}} avec deux utilisateurs. Faites inscrire un utilisateur par le test, ou en connecter deux',
+    '{count, plural, one {# escritura no se probó} other {# escrituras no se probaron}} con dos usuarios. Haga que la prueba registre un usuario, o inicie sesión con dos',
   ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',
