@@ -1,4 +1,4 @@
-// An ordinary smoke test of the routes in office.mjs.
+// An ordinary smoke test of the routes in office.mjs, and then of those in forum.mjs.
 import { send } from './client.mjs';
 
 const post = (...request) => send('POST', ...request);
@@ -26,3 +26,4 @@ const team = await post('/teams');
 await post(`/teams/${team.id}/admins`, { name: 'Ada' });
 await send('DELETE', `/admins/${(await post(`/teams/${team.id}/admins`, { name: 'Bob' })).id}`);
 await post(`/tickets/${(await post('/tickets', { title: 'Broken lamp' })).id}/claim`, { userId: user.id });
+await import('./forum-smoke.mjs');

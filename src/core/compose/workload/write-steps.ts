@@ -11,8 +11,8 @@ import { fromByteString } from './shell-words.ts';
 
 const STEPS_MAX = 12;
 
-/** A request with placeholders for the values that it takes from earlier steps. */
-export type Step = Template & { noted: Noted };
+/** A request with placeholders for the values that it takes from earlier steps. `endsSession`: the cookies so far are dropped after it. */
+export type Step = Template & { noted: Noted; endsSession?: boolean };
 /** `spec` has `{value}` in the `fields`. */
 export type MarkedStep = Step & { spec: RequestSpec; fields: string[] };
 
@@ -115,8 +115,9 @@ export class ChainCopy {
   }
 
   /** Returns false if the response lacks a value that a later step needs. */
-  receive({ noted }: Step, response: HttpResponse): boolean {
+  receive({ noted, endsSession }: Step, response: HttpResponse): boolean {
     for (const [name, value] of cookiesOf(response)) this.#cookies.set(name, value);
+    if (endsSession) this.#cookies.clear();
     const needed = this.#steps.flatMap(({ carried }) => carried).filter(({ source }) => source === noted);
     this.#responses.set(noted, response);
     this.#values.delete(noted);

@@ -1,29 +1,16 @@
 import { expect, test } from 'vitest';
-import type { Captured } from '#core/compose/workload/learned-requests.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
-import { writesOf } from './learned-writes.ts';
+import { lastWriteOf } from './smoke-test.testing.ts';
 
 /** Each line is a request, its body, and the id in its response. */
-function lastOf(...lines: [string, object, number][]) {
-  const steps = lines.map(([target, body, id], state) => {
-    const response = { status: 201, headers: {}, body: JSON.stringify({ id, ...body }) };
-    const headers = [['content-type', 'application/json']];
-    const exchange = { method: 'POST', target, body: JSON.stringify(body), headers, response, status: 201 };
-    const captured = {
-      ...exchange,
-      node: 'web',
-      port: 80,
-      contentType: '',
-      location: '',
-      startUs: state,
-      endUs: state,
-    };
-    return { name: target, state, captured: captured as Captured, changed: [target], appended: [target] };
-  });
-  const write = writesOf({ steps, reads: new Map() }, [], []).at(-1);
-  if (!write?.template) throw new Error('no write');
-  return { ...write, template: write.template };
-}
+const lastOf = (...lines: [string, object, number][]) =>
+  lastWriteOf(
+    lines.map(([target, body, id]) => ({
+      target,
+      body,
+      response: { status: 201, headers: {}, body: JSON.stringify({ id, ...body }) },
+    })),
+  );
 
 /** The requests of one copy, whose steps all get the id 9. */
 async function requestsOf(copy: FreshCopy): Promise<string[]> {

@@ -6,7 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
-import type { Captured } from '#core/compose/workload/learned-requests.ts';
+import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 
@@ -33,7 +33,7 @@ const QUIET_MS = 60;
 /** A slow write, or a busy application, holds back the next write for at most this long. */
 const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
 /** Bounds the memory. */
-const READS_MAX = 200;
+const READS_MAX = 500;
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
@@ -49,7 +49,7 @@ function keptColumnsIn(changes: RowChange[]): string[] {
 
 export class Journey {
   readonly steps: Step[] = [];
-  /** The latest capture of each GET, which may turn out to store something. */
+  /** The latest capture of each GET between two writes. It may supply the next write's token, or turn out to store something. */
   readonly reads = new Map<string, Step>();
   readonly #stores: TrackedStores;
   readonly #gates: Gates;
@@ -71,7 +71,8 @@ export class Journey {
     const { method, node, callerPort, target } = captured;
     if (method === 'GET') {
       const step = { name: '', state: this.#state, captured, appended: [], changed: [] };
-      if (this.reads.size < READS_MAX) this.reads.set(`${node} ${target}`, step);
+      if (this.reads.size < READS_MAX && kindOf(captured) !== 'static')
+        this.reads.set(`${this.steps.length} ${node} ${target}`, step);
     } else if (method !== 'HEAD' && method !== 'OPTIONS') {
       const step = this.#awaited.get(`${node} ${callerPort}`)?.shift();
       if (step !== undefined) step.captured = captured;

@@ -1,4 +1,4 @@
-/** Races between clients that differ in one record, each beside its correct twin. */
+/** Races between clients that differ in one record or in their user, each beside its correct twin. */
 import { expect, test, vi } from 'vitest';
 import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
 import { checksIn, openMarket } from './market.testing.ts';
@@ -10,6 +10,9 @@ const WRITES = [
   'POST /tasks/*/done',
   'DELETE /admins/*',
   'POST /tickets/*/claim',
+  'POST /shifts/*/take',
+  'POST /me/collect',
+  'POST /meetups/*/attend',
 ];
 const CHECKS = WRITES.toSpliced(4, 0, 'POST /tasks/*/done (2)').map((write) => `${write} pair`);
 

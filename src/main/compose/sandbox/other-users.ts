@@ -24,6 +24,7 @@ export type OtherUser = { copies: FreshCopy[]; isNew: boolean };
 const entersPassword = ({ kind, captured }: Noted): boolean =>
   kind === 'login' && captured.status < 400 && passwordsIn(captured).length > 0;
 const createsAccount = ({ kind, captured }: Noted): boolean => kind === 'write' && isSignUp(captured);
+/** As a write, a login can have a mark and supply values. */
 const asWrite = (noted: Noted): Noted => ({ ...noted, kind: 'write' });
 /** A form encodes the `@` of a mail address, and JSON does not. */
 const plainText = ({ value }: BodyField): string => value.replace('%40', '@');
@@ -57,38 +58,38 @@ function accountOf(history: History, noted: Noted): Account | null {
 const userOf = (account: Account | null): Noted | string | undefined =>
   account?.signUp ?? (account?.login && nameIn(account.login));
 
-/**
- * `repeated` and the pages that give them tokens, ending with the write. `entering` takes the place of `login`: as a write, it
- * can have a mark and supply values.
- */
-function stepsOf(history: History, repeated: readonly Noted[], login?: Noted, entering?: Noted): Step[] {
-  const all = [...history.keys()].flatMap((one) => (one === login ? (entering ?? []) : isLogin(one) ? [] : one));
-  const roots = [...(entering ? [entering] : []), ...repeated];
-  const steps = roots.flatMap((root) => chainOf(all, root, 'values', (one) => roots.includes(one)));
+/** `repeated` and the pages among `requests` that give them tokens. The write is the last of them. */
+function stepsOf(requests: readonly Noted[], repeated: readonly Noted[]): Step[] {
+  const all = requests.filter((one) => !isLogin(one));
+  const steps = repeated.flatMap((root) => chainOf(all, root, 'values', (one) => repeated.includes(one)));
   return all.flatMap((one) => steps.find(({ noted }) => noted === one) ?? []);
 }
 
-/** A sign-up may have a unique name beside its address, or accept only letters there. It may also log the user in. */
+/** A sign-up may have a unique name beside its address, or accept only letters there. */
 function newUserOf(history: History, { signUp, login }: Account, repeated: readonly Noted[]): OtherUser[] {
   if (signUp === undefined) return [];
   const entering = login && asWrite(login);
+  const all = [...history.keys()].map((one) => (one === login && entering ? entering : one));
+  const steps = stepsOf(all, [signUp, ...(entering ? [entering] : []), ...repeated]);
+  // A sign-up that logs the user in leaves no login form to fill.
+  const loggedOut = steps.map((step) => (step.noted === signUp ? { ...step, endsSession: true } : step));
+  const chains = login && cookiesOf(signUp.captured.response).length > 0 ? [steps, loggedOut] : [steps];
   const isIdentity = (field: BodyField): boolean =>
     isMailAddress(field) || (login !== undefined && plainText(field) === nameIn(login));
-  const markings = [(field: BodyField): boolean => isIdentity(field) || isFreeText(field), isIdentity];
-  const mayBeLoggedIn = login !== undefined && cookiesOf(signUp.captured.response).length > 0;
-  const copies = [entering, ...(mayBeLoggedIn ? [undefined] : [])].flatMap((entry) =>
-    markings.map((isMarked) =>
-      freshCopyOf(history, stepsOf(history, [signUp, ...repeated], login, entry), (step) =>
-        step.noted === signUp ? textsOf(step).filter(isMarked) : step.noted === entry ? nameFieldOf(step) : [],
-      ),
-    ),
+  const copies = [(field: BodyField): boolean => isIdentity(field) || isFreeText(field), isIdentity].flatMap(
+    (isMarked) => {
+      const fieldsOf = (step: Step): BodyField[] =>
+        step.noted === signUp ? textsOf(step).filter(isMarked) : step.noted === entering ? nameFieldOf(step) : [];
+      return chains.map((chain) => freshCopyOf(history, chain, fieldsOf));
+    },
   );
   return [{ copies, isNew: true }];
 }
 
 /** Each logs in through the form of `login`, whose response shows where the write's token comes from. */
 function loggedInUsersOf(history: History, login: Noted, repeated: readonly Noted[]): OtherUser[] {
-  const others = new Map([...history.keys()].filter(entersPassword).map((one) => [nameIn(one), one]));
+  const all = [...history.keys()];
+  const others = new Map(all.filter(entersPassword).map((one) => [nameIn(one), one]));
   others.delete(nameIn(login));
   const secretsOf = (one: Noted): BodyField[] => [...nameFieldOf(plainStep(one)), ...passwordsIn(one.captured)];
   return [...others.values()].slice(0, KNOWN_USERS_MAX).map((other) => {
@@ -96,7 +97,8 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
       fieldsIn(other.captured).find((field) => field.name === name)?.value ?? value;
     const body = replaceFields(login.captured.body, secretsOf(login), valueOf);
     const entering = asWrite({ ...login, captured: { ...login.captured, body } });
-    return { copies: [freshCopyOf(history, stepsOf(history, repeated, login, entering))], isNew: false };
+    const steps = stepsOf(all.with(all.indexOf(login), entering), [entering, ...repeated]);
+    return { copies: [freshCopyOf(history, steps)], isNew: false };
   });
 }
 

@@ -98,7 +98,7 @@ function cartClientOf(context: Context, write: number): Client | null {
 function siblingClientsOf(context: Context, write: number, cart: Client | null): Client[] {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
-  const [only, more] = cart?.copy?.steps ?? [];
+  const [only, more] = (cart?.copy?.steps ?? []).filter(({ kind }) => kind === 'write');
   return (template && !writes.freshCopyOf(write) ? siblingsOf(template.history, template) : [])
     .filter(([copy]) => copy && (more !== undefined || copy.steps[0] !== only))
     .map((copies) => clientOf(context, write, ...copies));

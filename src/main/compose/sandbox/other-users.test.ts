@@ -1,0 +1,102 @@
+import { expect, test } from 'vitest';
+import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
+import type { RequestSpec } from '#core/shared/input/request-spec.ts';
+import type { FreshCopy } from './fresh-copies.ts';
+import { otherUsersOf } from './other-users.ts';
+import { lastWriteOf } from './smoke-test.testing.ts';
+
+const ok = (body: object = {}, cookie?: string): HttpResponse => ({
+  status: 200,
+  headers: cookie ? { 'set-cookie': cookie } : {},
+  body: JSON.stringify(body),
+});
+const [ADA, BOB, NEW] = ['ada-0123456789', 'bob-0123456789', 'new-0123456789'];
+const bearer = (token: string) => ({ authorization: `Bearer ${token}` });
+const signUp = (name: string, response = ok()) => ({
+  target: '/signup',
+  body: { email: `${name}@example.org`, name, role: 'member', password: `${name}-secret` },
+  response,
+});
+const logIn = (name: string, response: HttpResponse) => ({
+  target: '/login',
+  body: { email: `${name}@example.org`, password: `${name}-secret` },
+  response,
+});
+const vote = (headers: Record<string, string>) => ({ target: '/polls/4/votes', body: {}, headers, response: ok() });
+
+function usersOf(exchanges: Parameters<typeof lastWriteOf>[0], own = '') {
+  const { template } = lastWriteOf(exchanges);
+  return otherUsersOf(template.history, template, ({ captured }) => captured.target === own);
+}
+
+function lineOf({ address, headers, body }: RequestSpec): string {
+  const credentials = Object.entries(headers).flatMap(([name, value]) => (/auth|cookie/i.test(name) ? value : []));
+  return [address.replace('web:80', ''), ...credentials, atob(body ?? '')].join(' ').trim();
+}
+
+async function linesOf(copy: FreshCopy | undefined, response = ok({ access: NEW })): Promise<string[]> {
+  const sent: RequestSpec[] = [];
+  const prepared = await copy?.prepare('zqmark', async ({ spec }) => (sent.push(spec), response));
+  return [...sent, ...(prepared ? [prepared.request.spec] : [])].map(lineOf);
+}
+
+test('a new user signs up under another name, logs in with it, and acts on the same record', async () => {
+  const poll = { target: '/polls', body: {}, headers: bearer(ADA), response: ok({ id: 4 }) };
+  const users = usersOf([signUp('ada'), logIn('ada', ok({ access: ADA })), poll, vote(bearer(ADA))]);
+  expect(users?.map(({ isNew }) => isNew)).toEqual([true]);
+  expect(await linesOf(users?.[0]?.copies[0])).toEqual([
+    '/signup {"email":"zqmark@example.com","name":"zqmark","role":"member","password":"ada-secret"}',
+    '/login {"email":"zqmark@example.com","password":"ada-secret"}',
+    `/polls/4/votes Bearer ${NEW} {}`,
+  ]);
+});
+
+test('a user from the seed data logs in, although the write is that of the earlier login', async () => {
+  const users = usersOf([logIn('ada', ok({ access: ADA })), logIn('bob', ok({ access: BOB })), vote(bearer(ADA))]);
+  expect(await linesOf(users?.[0]?.copies[0])).toEqual([
+    '/login {"email":"bob@example.org","password":"bob-secret"}',
+    `/polls/4/votes Bearer ${NEW} {}`,
+  ]);
+});
+
+test('a sign-up that sets a cookie needs no login', async () => {
+  const users = usersOf([signUp('ada', ok({}, `sid=${ADA}`)), vote({ cookie: `sid=${ADA}` })]);
+  expect((await linesOf(users?.[0]?.copies[0], ok({}, `sid=${NEW}`))).slice(1)).toEqual([
+    `/polls/4/votes sid=${NEW} {}`,
+  ]);
+});
+
+test('the login is also tried without the session that the sign-up has begun', async () => {
+  const entries = [signUp('ada', ok({}, `sid=${BOB}`)), logIn('ada', ok({}, `sid=${ADA}`))];
+  const copies = usersOf([...entries, vote({ cookie: `sid=${ADA}` })])?.[0]?.copies.slice(0, 2) ?? [];
+  const logins = await Promise.all(copies.map(async (copy) => (await linesOf(copy, ok({}, `sid=${NEW}`)))[1]));
+  expect(logins.map((line) => line?.includes('sid='))).toEqual([true, false]);
+});
+
+test('only the earlier writes of the same user are repeated as their own', async () => {
+  const add = (token: string, sku: string) => ({
+    target: '/cart',
+    body: { sku },
+    headers: bearer(token),
+    response: ok(),
+  });
+  const logins = [signUp('ada'), logIn('ada', ok({ access: ADA })), logIn('bob', ok({ access: BOB }))];
+  const users = usersOf([...logins, add(ADA, 'tea'), add(BOB, 'jam'), vote(bearer(ADA))], '/cart');
+  expect(users?.map(({ isNew }) => isNew)).toEqual([true, false, true, false]);
+  expect((await linesOf(users?.[2]?.copies[0])).slice(2)).toEqual([
+    `/cart Bearer ${NEW} {"sku":"tea"}`,
+    `/polls/4/votes Bearer ${NEW} {}`,
+  ]);
+});
+
+test('another key of the smoke test takes the place of the write’s own', async () => {
+  const other = { target: '/polls', body: {}, headers: { authorization: 'Basic Ym9i' }, response: ok() };
+  const users = usersOf([other, vote({ authorization: 'Basic YWRh' })]);
+  expect(await linesOf(users?.[0]?.copies[0])).toEqual(['/polls/4/votes Basic Ym9i {}']);
+});
+
+test('a single user has no other, and an anonymous write has no user', () => {
+  expect(usersOf([logIn('ada', ok({ access: ADA })), vote(bearer(ADA))])).toEqual([]);
+  expect(usersOf([vote({ authorization: 'Basic YWRh' })])).toEqual([]);
+  expect(usersOf([signUp('ada'), vote({})])).toBeNull();
+});
