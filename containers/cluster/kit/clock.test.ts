@@ -88,3 +88,10 @@ function methodsOf(clock: ManualClock) {
     every: clock.every.bind(clock),
   };
 }
+
+test('a deadline that has passed fires without a warning', async () => {
+  const warn = vi.spyOn(process, 'emitWarning');
+  onTestFinished(() => warn.mockRestore());
+  await new Promise<void>((resolve) => systemClock.after(-5, resolve));
+  expect(warn).not.toHaveBeenCalled();
+});

@@ -12,7 +12,8 @@ export const systemClock: Clock = {
       let cancel = systemClock.after(TIMER_MS_MAX, rearm);
       return () => cancel();
     }
-    const timer = setTimeout(callback, delayMs);
+    // A deadline may have passed, and Node warns of a negative delay.
+    const timer = setTimeout(callback, Math.max(0, delayMs));
     return () => clearTimeout(timer);
   },
   every(intervalMs, callback) {
@@ -25,7 +26,7 @@ export const systemClock: Clock = {
       // Skip ticks that were missed while the event loop was blocked.
       dueMs += intervalMs * (1 + Math.floor(lateMs / intervalMs));
       callback(lateMs);
-      if (!cancelled) cancelTimer = systemClock.after(Math.max(0, dueMs - performance.now()), fire);
+      if (!cancelled) cancelTimer = systemClock.after(dueMs - performance.now(), fire);
     }
     return () => {
       cancelled = true;
