@@ -210,6 +210,21 @@ test('a request that keeps half of its rows after a cut, and after losing a race
 });
 
 test.each([
+  ['one counter are one finding', 'members', 1],
+  ['two counters of a table are two findings', 'guests', 2],
+])('two writes that race on %s', (_, other, count) => {
+  const notes = new Notes(['POST /a', 'POST /b'].map((request) => ({ request, appended: [] })));
+  for (const [write, column] of ['members', other].entries()) {
+    const raised = (to: number) => ({ rows: [updated('teams', { id: 9, [column]: 0 }, { [column]: to })] });
+    notes.learn(write, raised(1)).run({ write, sent: [write, write] }, raised(2));
+    const race = { write, sent: [write, write], action: at('hold', call('UPDATE teams')) };
+    for (const _ of [1, 2]) notes.run(race, raised(1));
+    notes.run({ write, sent: [write] }, raised(1));
+  }
+  expect(findingsOf(replay(notes.events))).toHaveLength(count);
+});
+
+test.each([
   ['the same key', 'a', null],
   ['a new key', 'b', 'repeated-write'],
 ])('a charge that is retried under %s', (_, hash, kind) => {

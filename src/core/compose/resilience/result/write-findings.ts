@@ -1,5 +1,6 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
 import { edgeText } from '../edge.ts';
+import { columnOf } from '../experiments/differences.ts';
 import { endsTransaction } from '../experiments/points.ts';
 import { listOf } from '../experiments/write-results.ts';
 import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
@@ -34,22 +35,35 @@ const isSameClient = (a: Sighting, b: Sighting): boolean =>
 const operationsOf = ({ differences }: Sighting): string =>
   [...new Set(differences.map(({ op }) => op))].toSorted().join();
 
+function isSameDamage(a: Sighting, b: Sighting): boolean {
+  const isSameWrite = String(a.requests.toSorted()) === String(b.requests.toSorted());
+  return isSameCause(a, b, isSameWrite) && (isSameWrite || operationsOf(a) === operationsOf(b));
+}
+
+const countersOf = ({ kind, trigger, differences }: Sighting): string[] =>
+  differences.flatMap((one) =>
+    kind === 'race' && !trigger && one.op === 'update' && (one.expected ?? one.seen)?.by !== undefined
+      ? columnOf(one, one.column)
+      : [],
+  );
+
+/** A counter stays right only if all of its writers take the same lock. */
+const isSameCounter = (a: Sighting, b: Sighting): boolean => countersOf(a).some((name) => countersOf(b).includes(name));
+
+/** The race is only another way for that request to fail halfway. */
+const failsHalfway = (race: Sighting, earlier: Sighting): boolean =>
+  earlier.kind === 'partial-write' && earlier.requests[0] === race.loser;
+
+/** If one of these holds, one change fixes both. */
+const SAME_CAUSE = [isSameDamage, isSameWindow, isSameClient, isSameCounter, failsHalfway];
+
 export function writeFindingsOf(rows: readonly WriteRow[] = []): Finding[] {
   const sightings = rows
     .flatMap(({ cells }) => cells.flatMap(({ fault, weaknesses }) => weaknesses.map((one) => ({ ...one, fault }))))
     .toSorted((a, b) => rankOf(a) - rankOf(b));
   const causes: [Sighting, ...Sighting[]][] = [];
   for (const sighting of sightings) {
-    const isSameWrite = (other: Sighting): boolean =>
-      String(sighting.requests.toSorted()) === String(other.requests.toSorted());
-    const isAlike = (other: Sighting): boolean =>
-      (isSameCause(sighting, other, isSameWrite(other)) &&
-        (isSameWrite(other) || operationsOf(sighting) === operationsOf(other))) ||
-      isSameWindow(sighting, other) ||
-      isSameClient(sighting, other) ||
-      // The race is only another way for that request to fail halfway.
-      (other.kind === 'partial-write' && other.requests[0] === sighting.loser);
-    const cause = causes.find((group) => group.some(isAlike));
+    const cause = causes.find((group) => group.some((other) => SAME_CAUSE.some((holds) => holds(sighting, other))));
     if (cause === undefined) causes.push([sighting]);
     else cause.push(sighting);
   }
