@@ -29,9 +29,10 @@ export const placeOf = ({ store, table }: Pick<Change, 'store' | 'table'>): stri
 export const rewrittenRowsIn = (changes: readonly Change[]): Set<string> =>
   new Set(changes.flatMap((change) => (change.op === 'insert' ? [] : `${placeOf(change)} ${change.key}`)));
 
-export function shareRow(a: readonly Change[], b: readonly Change[]): boolean {
+/** How many existing rows both change. */
+export function sharedRowsOf(a: readonly Change[], b: readonly Change[]): number {
   const rows = rewrittenRowsIn(a);
-  return [...rewrittenRowsIn(b)].some((row) => rows.has(row));
+  return [...rewrittenRowsIn(b)].filter((row) => rows.has(row)).length;
 }
 
 /** The values of a run. They may be personal data, so this must stay in memory. */

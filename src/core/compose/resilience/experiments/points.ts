@@ -1,6 +1,6 @@
 /** Chooses the calls of a write at which each fault is tried. Pure. */
 import type { Experiment, ExperimentCall, ExperimentPlan, Point } from '../recording/experiment-events.ts';
-import { placeOf, shareRow } from './encode.ts';
+import { placeOf, sharedRowsOf } from './encode.ts';
 import { callKey, isWrite, pointKey, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -121,7 +121,8 @@ export const meetsJob = (normal: NormalOutcome, plan: ExperimentPlan): boolean =
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
  * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
  * takes no notice, ends the same whenever it runs. It also waits before a commit, so that neither sees the other's rows in
- * what follows its first write, unless a row that two different writes both change makes them take turns.
+ * what follows its first write, unless a row that two different writes both change makes them take turns. If they share several
+ * rows, it waits with the first one locked, which shows a deadlock.
  */
 export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
   const changed = new Set(other.effect.map(({ table }) => table));
@@ -137,7 +138,7 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       .filter(({ role, connection }) => role === 'read' && connection === call.connection)
       .map(tableOf)
       .some((table) => changed.has(table) && !earlier.some((one) => tableOf(one) === table));
-  const mayOverlap = other === normal || !shareRow(normal.effect, other.effect);
+  const sharedRows = other === normal ? 0 : sharedRowsOf(normal.effect, other.effect);
   const delayed = new Set(delaysOf(normal).map(({ point }) => pointKey(point)));
   const looksAfterWriting = ({ calls: [first], last }: Unit): boolean =>
     endsTransaction(last) &&
@@ -150,9 +151,10 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
     .filter((unit, index) => index === 0 || !isIndependent(unit))
     .flatMap((unit) => {
       const { calls, last } = unit;
-      const waitsAtEnd = mayOverlap && looksAfterWriting(unit) && !delayed.has(pointKey(last));
+      const waitsAtEnd = sharedRows === 0 && looksAfterWriting(unit) && !delayed.has(pointKey(last));
       const later = calls.find((call, index) => !endsTransaction(call) && followsRead(call, calls.slice(0, index)));
-      return [...calls.slice(0, 1), ...(later ? [later] : []), ...(waitsAtEnd ? [last] : [])].filter(isTried);
+      const secondLock = sharedRows > 1 && calls.filter((call) => !isInsert(call) && changed.has(tableOf(call)))[1];
+      return calls.filter((call) => [calls[0], later, secondLock, waitsAtEnd && last].includes(call) && isTried(call));
     })
     .map((call) => at(normal, 'hold', call));
 }

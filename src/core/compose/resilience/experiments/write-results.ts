@@ -4,7 +4,7 @@ import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
-import { placeOf, shareRow } from './encode.ts';
+import { placeOf, sharedRowsOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
@@ -214,7 +214,7 @@ function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): bo
   const [first = [], second = []] = sent.map((one) =>
     experiments.normalOf(one).compared(experiments.like({ write, sent: [one] }).flatMap(({ changes }) => changes)),
   );
-  return sent[0] === sent[1] || shareRow(first, second);
+  return sent[0] === sent[1] || sharedRowsOf(first, second) > 0;
 }
 
 function remedyOf(
