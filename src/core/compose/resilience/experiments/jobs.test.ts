@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { ExperimentCall } from '../recording/experiment-events.ts';
 import { replay } from '../result/build-report.ts';
 import { findingsOf } from '../result/findings.ts';
-import { at, call, inserted, Notes, type Seen } from './experiments.testing.ts';
+import { at, call, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
 import { patienceMs, referenceMs, tracesOf } from './patience.ts';
 import { cutsOf, delaysOf, repeatedCutOf } from './points.ts';
 import { writeRowsOf } from './write-results.ts';
