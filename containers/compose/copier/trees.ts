@@ -49,7 +49,7 @@ export function copyTree(from: Buffer, to: Buffer, options: CopyOptions): void {
     if (first !== undefined) return fs.linkSync(first, to);
     if (stats.nlink > 1n) options.links.set(inodeOf(stats), to);
     if (isSparse(stats)) copySparse(from, to, Number(stats.size));
-    else fs.copyFileSync(from, to, fs.constants.COPYFILE_FICLONE);
+    else copyFile(from, to);
   } else return;
   copyAttributes(stats, to, options.isShared && !from.toString().endsWith('.cnf'));
 }
@@ -61,6 +61,12 @@ function copyAttributes(stats: BigIntStats, to: Buffer, isShared: boolean): void
   fs.lchownSync(to, Number(stats.uid), Number(stats.gid));
   if (!stats.isSymbolicLink()) fs.chmodSync(to, isShared && stats.uid === 0n && mode & 0o4 ? mode | 0o22 : mode);
   fs.lutimesSync(to, Number(stats.atimeNs / 1_000n) / 1e6, Number(stats.mtimeNs / 1_000n) / 1e6);
+}
+
+/** Without `COPYFILE_EXCL` Node truncates even a new file, and ext4 then flushes it when it is closed. That doubles the time. */
+function copyFile(from: Buffer, to: Buffer): void {
+  const { COPYFILE_EXCL, COPYFILE_FICLONE } = fs.constants;
+  fs.copyFileSync(from, to, COPYFILE_FICLONE | (statOf(to) === undefined ? COPYFILE_EXCL : 0));
 }
 
 function copySparse(from: Buffer, to: Buffer, size: number): void {
