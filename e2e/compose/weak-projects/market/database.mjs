@@ -11,6 +11,8 @@ export const sql = (query, ...values) => pool.query(query, values);
 export const onReplica = (query, ...values) => replica.query(query, values);
 export const first = async (result) => (await result).rows[0];
 export const created = (row) => [row ? 201 : 409, row];
+export const lock = isFixed ? 'for update' : '';
+export const add = async (insert, ...values) => created(await first(sql(`${insert} returning *`, ...values)));
 
 export async function transaction(work) {
   const client = await pool.connect();

@@ -1,8 +1,6 @@
 // Races between two users, who are known only from their sessions. With FIXED, each takes a lock before its check.
-import { created, first, isFixed, sql, transaction } from './database.mjs';
+import { add, created, first, isFixed, lock, sql, transaction } from './database.mjs';
 
-const lock = isFixed ? 'for update' : '';
-const add = async (insert, ...values) => created(await first(sql(`${insert} returning *`, ...values)));
 const beginSession = async ({ id }) =>
   (await first(sql('insert into logins (person_id) values ($1) returning token', id))).token;
 

@@ -1,8 +1,5 @@
 // Races between clients that differ in one record. With FIXED, each takes a lock before its check.
-import { created, first, isFixed, sql, transaction } from './database.mjs';
-
-const lock = isFixed ? 'for update' : '';
-const add = async (insert, ...values) => created(await first(sql(`${insert} returning *`, ...values)));
+import { add, created, first, isFixed, lock, transaction } from './database.mjs';
 
 export const officeRoutes = {
   'POST /users': (body) => add('insert into users (email) values ($1) on conflict do nothing', body.email),
