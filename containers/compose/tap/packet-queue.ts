@@ -57,6 +57,8 @@ export class PacketQueue {
   readonly #queueSocket = new RawSocket(AF_NETLINK, RAW, NETLINK_NETFILTER);
   /** Receive buffer, sized for the largest datagram of a netlink dump (32 KiB). */
   readonly #buffer = new Uint8Array(32_768);
+  /** Reused, because every queued packet waits for its verdict. */
+  readonly #verdicts: Partial<Record<PacketVerdict, Buffer>> = {};
   /** The bound queue number; 0 until a queue is bound. */
   #queue = 0;
   #table: RuleTable | null = null;
@@ -108,10 +110,9 @@ export class PacketQueue {
   }
 
   setVerdict(id: number, action: PacketVerdict): void {
-    const header = Buffer.concat([u32Bytes(action === 'drop' ? DROP : ACCEPT), u32Bytes(id)]);
-    // To refuse a packet, mark it. A later chain rejects marked packets.
-    const mark = action === 'refuse' ? [u32(VERDICT.mark, REFUSED_MARK)] : [];
-    this.#queueSocket.send(message(this.#queue, MESSAGE.verdict, 0, [attribute(VERDICT.header, header), ...mark]));
+    const bytes = (this.#verdicts[action] ??= verdictMessage(this.#queue, action));
+    bytes.writeUInt32BE(id, bytes.length - 4);
+    this.#queueSocket.send(bytes);
   }
 
   /** Removes this tap's tables. Needed before Linux 5.12, where they outlive the socket that created them. */
@@ -169,6 +170,14 @@ export class PacketQueue {
 
 const message = (queue: number, type: number, flags: number, attributes: readonly Uint8Array[]): Uint8Array =>
   encode({ type: [QUEUE_SUBSYSTEM, type], flags, family: 0, resource: queue, attributes });
+
+/** Its last four bytes are for the packet's id. */
+function verdictMessage(queue: number, action: PacketVerdict): Buffer {
+  const header = Buffer.concat([u32Bytes(action === 'drop' ? DROP : ACCEPT), u32Bytes(0)]);
+  // To refuse a packet, mark it. A later chain rejects marked packets.
+  const mark = action === 'refuse' ? [u32(VERDICT.mark, REFUSED_MARK)] : [];
+  return Buffer.from(message(queue, MESSAGE.verdict, 0, [...mark, attribute(VERDICT.header, header)]));
+}
 
 function copying(hasPayload: boolean): Uint8Array {
   const bytes = COPY_BYTES[hasPayload ? 'payload' : 'headers'];

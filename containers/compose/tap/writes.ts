@@ -44,6 +44,7 @@ export function writeOf(protocol: TapProtocol, decoded: DecodedRequests, index: 
   return byName === null || decoded.refineWrite === undefined ? byName : decoded.refineWrite(index, byName);
 }
 
+const SINGLE_SELECT = /^SELECT [^;]*$/i;
 const SQL_WRITE =
   /^[\s(]*(?:INSERT|UPDATE|DELETE|MERGE|REPLACE|WITH\b.*\b(?:INSERT INTO|DELETE FROM|UPDATE\b.*\bSET))\b/i;
 const INSERT = /^[\s(]*INSERT\b|^[\s(]*WITH\b.*\bINSERT INTO\b/i;
@@ -55,6 +56,8 @@ const ACCUMULATION =
   /(?:\bSET|\bUPDATE|,) ?(\w+) ?= ?\(*(?:(?:COALESCE\(|IFNULL\()?\1\b(?:, ?[?$\d]+\))? ?(?:[-+*/]|\|\|)|[?$\d]+ ?[+*] ?\1\b|(?:CONCAT|ARRAY_APPEND)\(\1\b)/i;
 
 function sqlWriteOf(redacted: string, isTruncated: boolean): TapWrite | null {
+  // Most queries are a single read, which needs none of the rewriting below.
+  if (SINGLE_SELECT.test(redacted)) return null;
   const statements = redacted.replaceAll(/["`]/g, '').replaceAll(/\s+/g, ' ').split(';');
   const writes = statements.filter((statement) => SQL_WRITE.test(statement));
   if (writes.length === 0) return null;

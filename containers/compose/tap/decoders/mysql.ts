@@ -4,7 +4,7 @@
  */
 import type { DecodedResponses, Decoder, Protocol, DecodedRequests } from './decoder.ts';
 import { FrameReader, type Framed } from './frames.ts';
-import { QUERY_BYTES_MAX, Query } from './sql.ts';
+import { QUERY_BYTES_MAX, Query, statementReader } from './sql.ts';
 
 const HEADER_BYTES = 4;
 /** Command codes. */
@@ -35,6 +35,8 @@ const ERROR_BYTES = 9;
 /** A packet header. `isCompressed` means that the payload is compressed. */
 type Header = { headerBytes: number; length: number; sequenceId: number; isCompressed: boolean };
 type Packet = Framed<Header>;
+
+const statementAt = statementReader('mysql');
 
 export const mysql: Protocol = { isRequest: isMysql, decoder, isStore: true, needsFullCapture: true };
 
@@ -171,7 +173,7 @@ class Commands {
     if (code === EXECUTE) return commandOf(this.#prepared.get(u32At(bytes, from)) ?? this.#preparing);
     if (code === QUERY) return commandOf(new Query(bytes.subarray(queryAt(bytes, from, end), end), 'mysql'));
     if (code !== PREPARE) return commandOf(null, NAMES[code] ?? '?');
-    this.#preparing = new Query(bytes.subarray(from, end), 'mysql');
+    this.#preparing = statementAt(bytes, from, end);
     return { ...commandOf(this.#preparing), isPreparation: true };
   }
 

@@ -7,7 +7,7 @@
 import { textAt, type DecodedResponses, type Decoder, type Protocol, type DecodedRequests } from './decoder.ts';
 import { FrameReader, type Framed } from './frames.ts';
 import { subject } from './names.ts';
-import { QUERY_BYTES_MAX, Query } from './sql.ts';
+import { QUERY_BYTES_MAX, Query, statementReader } from './sql.ts';
 
 const MESSAGE_BYTES_MAX = 2 ** 30;
 const FIRST_LETTER = 'A'.charCodeAt(0);
@@ -198,11 +198,12 @@ class Queries {
       this.#bound = this.#prepared.get(textAt(bytes, textEnd + 1, zeroFrom(bytes, textEnd + 1, end))) ?? null;
     if (kind !== 'P') return;
     if (this.#prepared.size >= PREPARED_MAX) this.#prepared.clear();
-    this.#bound = queryAt(bytes, textEnd + 1, end);
+    this.#bound = statementAt(bytes, textEnd + 1, zeroFrom(bytes, textEnd + 1, end));
     this.#prepared.set(textAt(bytes, start, textEnd), this.#bound);
   }
 }
 
+const statementAt = statementReader('postgres');
 const queryAt = (bytes: Uint8Array, start: number, end: number): Query =>
   new Query(bytes.subarray(start, zeroFrom(bytes, start, end)), 'postgres');
 

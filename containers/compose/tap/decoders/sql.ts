@@ -1,4 +1,6 @@
 /** Describes a SQL query without its values: by a name such as `SELECT orders`, and by a short text. Pure. */
+import { textAt } from './decoder.ts';
+import { memoize } from './memoize.ts';
 import { OMITTED, redactSql, type SqlDialect } from './sql-redaction.ts';
 
 /** Number of leading bytes of a query that are searched for the table name, which follows the column list. */
@@ -26,6 +28,7 @@ const LONG_COLUMN_LIST = /^(SELECT (?:DISTINCT )?)(?:(?! FROM ).){60,}?( FROM )/
 const VALUE_LIST = /\( ?(?:\?|\$\d+)(?: ?, ?(?:\?|\$\d+|NULL))+ ?\)/gi;
 const ROW_LIST = /\(\?, …\)(?: ?, ?\(\?, …\))+/g;
 const STATEMENT_LENGTH_MAX = 300;
+const CACHED_STATEMENTS_MAX = 300;
 
 export class Query {
   readonly name: string;
@@ -47,6 +50,12 @@ export class Query {
     if (this.#statement === undefined) this.#statement = statementOf(this.redacted);
     return this.#statement;
   }
+}
+
+/** Returns a reader of prepared statements. Many drivers prepare the same text again for each execution. */
+export function statementReader(dialect: SqlDialect): (bytes: Uint8Array, start: number, end: number) => Query {
+  const parse = memoize(CACHED_STATEMENTS_MAX, (text) => new Query(Buffer.from(text, 'latin1'), dialect));
+  return (bytes, start, end) => parse(textAt(bytes, start, Math.min(end, start + QUERY_BYTES_MAX)));
 }
 
 function statementOf(redacted: string): string | null {
