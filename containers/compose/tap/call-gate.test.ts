@@ -16,10 +16,12 @@ const LOGIN: ['caller' | 'callee', string][] = [
 /** A connection that has logged in. `settled` has the fate of each packet by its id. */
 function connect(login = LOGIN) {
   const [events, settled] = [[] as GateEvent[], new Map<number, string>()];
-  const gate = new CallGate(
-    { emit: (event) => events.push(event), settle: ({ id }, action) => settled.set(id, action), nowMs: () => 0 },
-    'salt',
-  );
+  const urgent: GateEvent[] = [];
+  const emit = (event: GateEvent, mayWait: boolean) => {
+    events.push(event);
+    if (!mayWait) urgent.push(event);
+  };
+  const gate = new CallGate({ emit, settle: ({ id }, action) => settled.set(id, action), nowMs: () => 0 }, 'salt');
   const sequences = { caller: 1, callee: 1 };
   let lastId = 0;
   const send = (from: 'caller' | 'callee', text: string, { flags = ACK, isRetransmitted = false } = {}) => {
@@ -38,6 +40,7 @@ function connect(login = LOGIN) {
   return {
     gate,
     events,
+    urgent,
     settled,
     send,
     query,
@@ -54,6 +57,18 @@ test('a read passes at once, and is reported with its end', () => {
     { type: 'call', call: { command: 'SELECT orders', role: 'read', response: 'prompt', callerPort: 40_000 } },
     { type: 'ended' },
   ]);
+});
+
+test('of a store’s events, only a write is reported at once; of a web server’s, all are', () => {
+  const store = connect();
+  store.query('SELECT id FROM orders');
+  store.send('callee', DONE);
+  store.query('DELETE FROM orders');
+  expect(store.urgent).toMatchObject([{ call: { command: 'DELETE orders' } }]);
+  const web = connect([]);
+  web.send('caller', 'GET /orders HTTP/1.1\r\n\r\n');
+  web.send('callee', 'HTTP/1.1 204 No Content\r\n\r\n');
+  expect(web.urgent.map(({ type }) => type)).toEqual(['call', 'ended']);
 });
 
 test('a write waits for its verdict, and neither a retransmission nor a FIN overtakes it', () => {

@@ -4,6 +4,8 @@ import { AGAIN, type Position } from './call-positions.ts';
 import { CallTrackers, type CallTracker } from './call-tracker.ts';
 import { textAt } from './decoders/decoder.ts';
 import { identityOf } from './decoders/http.ts';
+import { memoize } from './decoders/memoize.ts';
+import { protocolOf } from './decoders/protocols.ts';
 import { connectionKeyOf } from './faults-core.ts';
 import type { HeldPacket } from './packet-queue.ts';
 import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
@@ -14,7 +16,8 @@ export type Queued = Pick<HeldPacket, 'id' | 'isOutgoing' | 'bytes'>;
 /** `refuse` resets the packet's sender. `cut` also resets its receiver, and `close` ends the receiver's stream. */
 export type GateAction = 'pass' | 'refuse' | 'cut' | 'close';
 export type GatePorts = {
-  emit(event: GateEvent): void;
+  /** `mayWait`: no caller is held until the event arrives. */
+  emit(event: GateEvent, mayWait: boolean): void;
   settle(packet: Queued, action: GateAction): void;
   nowMs(): number;
 };
@@ -32,6 +35,10 @@ type Connection = {
 
 /** A longer request is identified by its beginning. */
 const REQUEST_CHARACTERS_MAX = 65_536;
+const CACHED_NAMES_MAX = 1_000;
+
+/** Other servers make calls of their own, and the panel must know by then that they are serving a request. */
+const isStore = ({ protocol }: CallTracker): boolean => protocolOf(protocol)?.isStore === true;
 
 /** Many clients send the body in a segment of its own. */
 function extend({ request }: Connection, { bytes, payloadStart, payloadEnd, payloadBytes, sequence }: Packet): void {
@@ -48,6 +55,7 @@ export class CallGate {
   /** By the id of the held call. */
   readonly #undecided = new Map<number, Connection>();
   readonly #packet = new Packet();
+  readonly #digestOf = memoize(CACHED_NAMES_MAX, (name) => hashOf(this.#salt, [name]));
   #lastId = 0;
 
   constructor(ports: GatePorts, salt: string) {
@@ -99,14 +107,15 @@ export class CallGate {
     if ((packet.flags & (RST | SYN)) !== 0) return 'pass';
     if (tracker.state === 'unserved') return 'refuse';
     if (packet.payloadBytes === 0 || tracker.state !== 'intact') return 'pass';
-    const position = tracker.readRequest(packet, this.#ports.nowMs());
+    const atMs = this.#ports.nowMs();
+    const position = tracker.readRequest(packet, atMs);
     if (position === null) return (extend(connection, packet), 'pass');
     const call = this.#describe(tracker, packet, position);
     connection.request =
       call.protocol === 'http' && call.write ? { id: call.id, text: '', next: packet.sequence } : undefined;
     extend(connection, packet);
     if (call.response !== 'none') connection.open.push(call.id);
-    this.#ports.emit({ type: 'call', call });
+    this.#ports.emit({ type: 'call', atMs, call }, isStore(tracker) && call.role !== 'write');
     if (call.role !== 'write') return 'pass';
     connection.held.push(queued);
     this.#undecided.set(call.id, connection);
@@ -125,10 +134,11 @@ export class CallGate {
     return 'close';
   }
 
-  #endCalls({ open, request }: Connection): void {
+  #endCalls({ open, request, tracker }: Connection): void {
     for (const id of open.splice(0)) {
       const identity = id === request?.id ? identityOf(request.text) : null;
-      this.#ports.emit({ type: 'ended', id, ...(identity && { hash: hashOf(this.#salt, identity) }) });
+      const hash = identity && { hash: hashOf(this.#salt, identity) };
+      this.#ports.emit({ type: 'ended', atMs: this.#ports.nowMs(), id, ...hash }, isStore(tracker));
     }
   }
 
@@ -144,7 +154,7 @@ export class CallGate {
       callerPort: packet.peerPort,
       port: packet.localPort,
       protocol,
-      name: hashOf(this.#salt, [position.role, position.name.replace(AGAIN, '')]),
+      name: this.#digestOf(position.role + position.name.replace(AGAIN, '')),
       command: commands[index] ?? null,
       role: position.role,
       response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',

@@ -11,7 +11,7 @@ import { CAPTURE_LAG_US, CaptureCorrections } from './capture-corrections.ts';
 import { Learner } from './learner.ts';
 import { PacketFaultInjector } from './packet-fault-injector.ts';
 import { PacketReader } from './packet-reader.ts';
-import { serveCommands, send } from './panel-channel.ts';
+import { send, sendSoon, serveCommands } from './panel-channel.ts';
 import { hasNetwork, readSockets, socketCounts } from './proc-net.ts';
 import { ownPorts, socketTable } from './socket-table.ts';
 import { SocketWatch } from './socket-watch.ts';
@@ -55,7 +55,9 @@ class ContainerTap {
     else if (command.type === 'apply') this.#injector.apply(command.fault);
     else if (command.type === 'heal') this.#injector.heal(command.id);
     else if (command.type === 'gate')
-      this.#injector.setGate(command.scope, command.salt, (event) => send({ type: 'gated', event }));
+      this.#injector.setGate(command.scope, command.salt, (event, mayWait) =>
+        (mayWait ? sendSoon : send)({ type: 'gated', event }),
+      );
     else if (command.type === 'verdict') this.#injector.decideCall(command.id, command.verdict);
     else if (command.type === 'requests') {
       this.#traffic.log.switch(command.isOn, command.salt);

@@ -1,8 +1,8 @@
 /** Injects network faults. The kernel queues matching packets, and this module delays, drops or releases them. */
-import type { GateEvent, GateScope, GateVerdict } from '../../shared/protocol/call-gate.ts';
+import type { GateScope, GateVerdict } from '../../shared/protocol/call-gate.ts';
 import { followsCalls } from '../../shared/protocol/message-effects.ts';
 import type { TapDirection, TapFault, TapFaultState, TapRuleCounts } from '../../shared/protocol/tap.ts';
-import { CallGate, type GateAction, type Queued } from './call-gate.ts';
+import { CallGate, type GateAction, type GatePorts, type Queued } from './call-gate.ts';
 import type { CaptureCorrections, QueuedPacket } from './capture-corrections.ts';
 import { Faults, type PacketDecision } from './faults-core.ts';
 import { RawSocket } from './libc.ts';
@@ -13,15 +13,18 @@ import { closeInPlaceOf, prefixOf, resetInPlaceOf, type ForgedSegment } from './
 
 /** Maximum number of packets that one hang fault holds back; further packets are dropped. */
 const HUNG_MAX = 2_000;
+/** From here on, a server's port may also be a caller's source port. */
+const FIRST_EPHEMERAL_PORT = 32_768;
 const SOCK_RAW = 3;
 /** A raw socket of this protocol sends whole IP packets, and receives nothing. */
 const IPPROTO_RAW = 255;
 
 /** The gate needs the same packets as a cut of every call. */
-const trafficOf = ({ except }: GateScope): QueuedTraffic => ({
+const trafficOf = ({ except, serverPorts = [] }: GateScope): QueuedTraffic => ({
   direction: 'in',
   peers: except,
   isInverted: true,
+  sparedPorts: serverPorts.filter((port) => port < FIRST_EPHEMERAL_PORT),
   effects: [{ kind: 'cut', share: 1 }],
 });
 
@@ -94,7 +97,7 @@ export class PacketFaultInjector {
   }
 
   /** Opens the gate for received calls, or closes it if `scope` is null. Throws if the kernel rejects its rules. */
-  setGate(scope: GateScope | null, salt: string, emit: (event: GateEvent) => void): void {
+  setGate(scope: GateScope | null, salt: string, emit: GatePorts['emit']): void {
     this.probe();
     this.#gate?.calls.close();
     const settle = (packet: Queued, action: GateAction): void => {
@@ -102,7 +105,7 @@ export class PacketFaultInjector {
       if (action === 'close') this.#send(closeInPlaceOf(packet.bytes));
       this.#queue?.setVerdict(packet.id, action === 'pass' ? action : 'refuse');
     };
-    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, nowMs: () => performance.now() }, salt) };
+    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, nowMs: kernelClockMs }, salt) };
     this.#setRules();
   }
 
@@ -209,6 +212,8 @@ export class PacketFaultInjector {
     this.#hung.set(fault, held);
   }
 }
+
+const kernelClockMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 
 let clockOriginMs = performance.timeOrigin;
 

@@ -4,8 +4,25 @@ import { messageOf } from '../../shared/protocol/errors.ts';
 import type { TapClockReading, TapClockRequest } from '../../shared/protocol/tap-clock.ts';
 import type { TapCommand, TapMessage, TapRuleCounts } from '../../shared/protocol/tap.ts';
 
+const BATCH_MS = 8;
+
+let unsent = '';
+const batchEnd = setTimeout(flush, BATCH_MS);
+
+function flush(sent?: () => void): void {
+  if (unsent !== '') process.stdout.write(unsent, sent);
+  unsent = '';
+}
+
 export function send(message: TapMessage | TapClockReading, sent?: () => void): void {
-  process.stdout.write(`${JSON.stringify(message)}\n`, sent);
+  unsent += `${JSON.stringify(message)}\n`;
+  flush(sent);
+}
+
+/** Shares a write with the next message. Each write wakes the container's shim, Docker and the panel. */
+export function sendSoon(message: TapMessage): void {
+  if (unsent === '') batchEnd.refresh();
+  unsent += `${JSON.stringify(message)}\n`;
 }
 
 /**
@@ -27,7 +44,8 @@ export function serveCommands(
       } catch (error) {
         refusal = messageOf(error);
       }
-      send({ type: 'done', command: command.command, refusal, ...(rules && { rules }) });
+      const respond = command.type === 'verdict' ? sendSoon : send;
+      respond({ type: 'done', command: command.command, refusal, ...(rules && { rules }) });
     })
     .once('close', () => {
       const exit = (): never => process.exit(0);

@@ -40,6 +40,7 @@ const HOOK = { input: 1, output: 3 } as const;
 const NETWORK_HEADER = 1;
 const TRANSPORT_HEADER = 2;
 const TCP_FLAGS_OFFSET = 13;
+const PEER_PORT_OFFSET = { input: 0, output: 2 } as const;
 const EQUAL = 0;
 const NOT_EQUAL = 1;
 const REGISTER = 1;
@@ -71,12 +72,15 @@ export type QueueRule = {
   andExcept?: readonly string[];
   /** Leaves out the resets that refuse a connection. The kernel drops those instead of queueing them. */
   sparesRefusals?: true;
+  /** Leaves out the packets from or to these ports of a peer. */
+  sparedPorts?: readonly number[];
 };
 
 /** Loopback addresses, each with those that are spared along with it: here, Docker's DNS server. */
 const LOOPBACKS = { '127.0.0.1': ['127.0.0.11'], '0:0:0:0:0:0:0:1': [] } as const;
 /** A rule holds at most 128 expressions. Packets of further exceptions reach the tap, which lets them pass. */
 const EXCEPTIONS_MAX = 100;
+const SPARED_PORTS_MAX = 16;
 
 /** Describes a tap's nf_tables table: its queue number, and the kernel features that its rules use. */
 export type RuleTable = {
@@ -87,7 +91,8 @@ export type RuleTable = {
   isOwned: boolean;
 };
 
-export type QueuedTraffic = Pick<TapFault, 'direction' | 'peers' | 'isInverted' | 'effects'>;
+export type QueuedTraffic = Pick<TapFault, 'direction' | 'peers' | 'isInverted' | 'effects'> &
+  Pick<QueueRule, 'sparedPorts'>;
 
 const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
 
@@ -95,12 +100,14 @@ const tableName = (queue: number): string => `${TABLE_PREFIX}-${queue}`;
  * Returns the rules that send a fault's packets to the tap's queue. The rules match by address only, and the tap then
  * decides on each packet. A hang holds back responses, so its rules match the reverse of the fault's `direction`.
  */
-export function rulesOf({ direction, peers, isInverted, effects }: QueuedTraffic): QueueRule[] {
+export function rulesOf({ direction, peers, isInverted, effects, sparedPorts }: QueuedTraffic): QueueRule[] {
   const [sent, returned] = direction === 'in' ? (['input', 'output'] as const) : (['output', 'input'] as const);
   const hooks = new Set(effects.map(({ kind }) => (kind === 'hang' ? returned : sent)));
   if (effects.some(followsCalls)) hooks.add(sent).add(returned);
   const matches = isInverted === true ? allExcept(peers) : peers.map((peer) => ({ peer }));
-  const rules: QueueRule[] = [...hooks].flatMap((hook) => matches.map((match) => ({ hook, ...match })));
+  const rules: QueueRule[] = [...hooks].flatMap((hook) =>
+    matches.map((match) => ({ hook, ...match, ...(sparedPorts && { sparedPorts }) })),
+  );
   if (hooks.has(returned) || !effects.some(({ kind }) => kind === 'refusal')) return rules;
   return [...rules, ...matches.map((match): QueueRule => ({ hook: returned, ...match, sparesRefusals: true }))];
 }
@@ -167,7 +174,12 @@ export function ruleBatch(
   const rule = (name: string, expressions: Uint8Array[]) =>
     command(version, MESSAGE.newRule, NLM_F_CREATE | NLM_F_APPEND, [inTable, text(2, name), nested(4, expressions)]);
   const queueing = (match: QueueRule) =>
-    rule(match.hook, [...addressMatch(version, match), ...(match.sparesRefusals ? isNoRefusal() : []), enqueue(table)]);
+    rule(match.hook, [
+      ...addressMatch(version, match),
+      ...portMatch(match),
+      ...(match.sparesRefusals ? isNoRefusal() : []),
+      enqueue(table),
+    ]);
   const refusing = (hook: Hook) => {
     const name = `${hook}-refuse`;
     return [chain(name, hook, REFUSING_PRIORITY), rule(name, [...markIs(REFUSED_MARK), reset()])];
@@ -233,6 +245,16 @@ function addressMatch(version: IpVersion, { hook, peer, andExcept }: QueueRule):
     ...[peer, ...(andExcept ?? [])].map((address) =>
       expression('cmp', [u32(1, REGISTER), u32(2, comparison), nested(3, [attribute(1, addressBytes(address))])]),
     ),
+  ];
+}
+
+function portMatch({ hook, sparedPorts = [] }: QueueRule): Uint8Array[] {
+  if (sparedPorts.length === 0) return [];
+  return [
+    expression('payload', [u32(1, REGISTER), u32(2, TRANSPORT_HEADER), u32(3, PEER_PORT_OFFSET[hook]), u32(4, 2)]),
+    ...sparedPorts
+      .slice(0, SPARED_PORTS_MAX)
+      .map((port) => expression('cmp', [u32(1, REGISTER), u32(2, NOT_EQUAL), nested(3, [u16(1, port)])])),
   ];
 }
 

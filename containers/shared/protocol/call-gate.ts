@@ -4,8 +4,12 @@
  */
 import type { TapProtocol, TapWrite } from './tap.ts';
 
-/** Calls from the addresses in `except` bypass the gate. It needs at least one address of each IP version in use. */
-export type GateScope = { except: readonly string[] };
+export type GateScope = {
+  /** Calls from these addresses bypass the gate. It needs at least one address of each IP version in use. */
+  except: readonly string[];
+  /** Where other containers listen. The container's own calls to these ports stay in the kernel, which is faster. */
+  serverPorts?: readonly number[];
+};
 
 export type GatedCall = {
   id: number;
@@ -27,9 +31,13 @@ export type GatedCall = {
 
 /**
  * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
- * the same idempotency key, or else the same content.
+ * the same idempotency key, or else the same content. A store's events arrive in batches, so only `atMs` orders those of
+ * different taps. It is on the monotonic clock of the containers' kernel.
  */
-export type GateEvent = { type: 'call'; call: GatedCall } | { type: 'ended'; id: number; hash?: string };
+export type GateEvent = { atMs: number } & (
+  | { type: 'call'; call: GatedCall }
+  | { type: 'ended'; id: number; hash?: string }
+);
 
 /**
  * `cut-before` resets the connection in place of the call. `cut-after` closes it in place of the response, as a proxy or a

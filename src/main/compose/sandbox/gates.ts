@@ -10,6 +10,8 @@ import type { Replication } from './replication.ts';
 
 export type SeenCall = {
   call: ExperimentCall;
+  /** On the taps' clock. A read may be reported after a later call to another container. */
+  atMs: number;
   /** The calling container, or null for this machine; and the called one. */
   caller: string | null;
   callee: string;
@@ -37,6 +39,8 @@ export class Gates {
   readonly #open = new Map<string, Open>();
   readonly #connections = new Map<string, number>();
   readonly #transactions = new OpenTransactions();
+  /** By container, when it last responded, on the taps' clock. */
+  readonly #respondedMs = new Map<string, number>();
   #activeMs = 0;
 
   constructor(session: ProjectSession, replication: Replication) {
@@ -46,13 +50,14 @@ export class Gates {
   /** Opens the gate of each container that has a new tap. Throws `fault-not-possible`. */
   async refresh(): Promise<void> {
     const { containers, taps } = this.#session;
+    const serverPorts = [...new Set(containers.flatMap(({ node }) => taps.listeningPorts(node) ?? []))];
     await Promise.all(
       containers.map(async ({ node, container }) => {
         const tap = await taps.tapOf(node)?.catch(() => undefined);
         if (tap === undefined || this.#gated.get(node) === tap) return;
         for (const [key, { seen }] of this.#open) if (seen.callee === node) this.#end(key);
         const except = [...container.addresses, ...taps.ignoredAddresses];
-        await tap.gate({ except }, (event) => this.#add(node, tap, event));
+        await tap.gate({ except, serverPorts }, (event) => this.#add(node, tap, event));
         this.#gated.set(node, tap);
       }),
     );
@@ -86,12 +91,15 @@ export class Gates {
   }
 
   #add(callee: string, tap: Tap, event: GateEvent): void {
-    if (event.type === 'ended') return this.#end(`${callee} ${event.id}`, event.hash);
+    if (event.type === 'ended') {
+      this.#respondedMs.set(callee, event.atMs);
+      return this.#end(`${callee} ${event.id}`, event.hash);
+    }
     const { id, peer, role, response } = event.call;
     const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    const seen = { ...this.#describe(callee, event.call), ended };
+    const seen = { ...this.#describe(callee, event.call, event.atMs), ended };
     if (this.replication.connects(seen.caller, callee)) return send('pass');
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
@@ -122,7 +130,7 @@ export class Gates {
     this.#open.delete(key);
   }
 
-  #describe(callee: string, gated: GatedCall): Omit<SeenCall, 'ended'> {
+  #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended'> {
     const { peer, callerPort, port, protocol, name, command, role, response, write } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));
@@ -131,7 +139,9 @@ export class Gates {
     const connection = this.#connections.get(key) ?? this.#connections.size;
     this.#connections.set(key, connection);
     const caller = source?.node ?? null;
-    const isServing = [...this.#open.values()].some(({ seen }) => seen.callee === caller);
+    // A write waits at the gate, so a request that has ended meanwhile has not waited for it.
+    const wasServing = role !== 'write' && atMs < (this.#respondedMs.get(caller ?? '') ?? 0);
+    const isServing = wasServing || [...this.#open.values()].some(({ seen }) => seen.callee === caller);
     const replicas = containers.filter(({ container }) => container.service === source?.container.service);
     const call = {
       from: caller === null ? HOST : serviceOf(caller),
@@ -146,6 +156,6 @@ export class Gates {
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };
-    return { call, caller, callee, callerPort, isEntry: caller === null && protocol === 'http' };
+    return { call, atMs, caller, callee, callerPort, isEntry: caller === null && protocol === 'http' };
   }
 }

@@ -32,11 +32,13 @@ export type Timing = {
   jobsMs: number;
   /** How far the replicas are behind under `lag`. */
   lagMs: number;
+  /** Whether nothing is left of these writes after these calls. */
+  areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
 };
 
-/** An outcome is read when no call has followed for this long. */
-const QUIET_MS = 50;
-const [POLL_MS, READ_MS] = [10, 200];
+/** An outcome is read when no call has followed for this long. If none is expected, it is enough that none is in flight. */
+const [QUIET_MS, IDLE_MS] = [50, 1];
+const [POLL_MS, READ_MS] = [5, 200];
 /** An application that never falls quiet is read after this long. */
 const BUSY_MS = 2_000;
 /** While the first write is held, the second waits for a lock if a store does not respond for this long. */
@@ -49,8 +51,7 @@ const HOLD_MS_MAX = 6_000;
 
 export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
   await bench.services.awaitRunning();
-  await untilQuiet(bench, 0);
-  await bench.stores.restore(bench.writes.stateOf(plan.write));
+  await restore(bench, bench.writes.stateOf(plan.write));
   const trial = new Trial(bench, plan, timing, await prepare(bench, plan));
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
@@ -59,6 +60,12 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
     bench.gates.decide = () => 'pass';
     trial.release();
   }
+}
+
+/** The sender of the previous request must have waited for its end. */
+export async function restore(bench: Bench, state: number): Promise<void> {
+  await untilQuiet(bench, 0, IDLE_MS);
+  await bench.stores.restore(state);
 }
 
 /** Sends the steps of the plan's fresh copies, and returns what they have changed. */
@@ -71,9 +78,9 @@ async function prepare(bench: Bench, plan: ExperimentPlan): Promise<RowChange[]>
   return changes;
 }
 
-export async function untilQuiet({ gates, signal }: Bench, minMs: number): Promise<void> {
+export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietMs = QUIET_MS): Promise<void> {
   const startMs = Date.now();
-  const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= QUIET_MS || ms >= minMs + BUSY_MS);
+  const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
 }
 
@@ -85,12 +92,13 @@ class Trial {
   /** The cookies and tokens in the responses' headers. */
   readonly #issued: string[] = [];
   readonly #startMs = Date.now();
-  readonly #calls: ExperimentCall[] = [];
+  readonly #seen: SeenCall[] = [];
   readonly #reached = Promise.withResolvers<SeenCall>();
   readonly #verdict = Promise.withResolvers<GateVerdict>();
   #occurrences = 0;
   #inFlight = 0;
   #isInForce: boolean;
+  #hasFailed = false;
   #writtenMs = 0;
 
   constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, prepared: readonly RowChange[]) {
@@ -104,7 +112,7 @@ class Trial {
     const isLate = seen.caller === null && this.#inFlight === 0;
     const { call } = seen;
     if (isLate) call.isJob = true;
-    this.#calls.push(call);
+    this.#seen.push(seen);
     if (isWrite(call) && !gates.background.has(callKey(call)) && !setting.keyStores.includes(call.to))
       this.#writtenMs = Date.now();
     const { action } = this.#plan;
@@ -137,7 +145,7 @@ class Trial {
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
       for (const [index, write] of sent.entries()) {
-        if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs);
+        if (index > 0) await untilQuiet(this.#bench, this.#timing.jobsMs, this.#quietMsAfter(sent.slice(0, index)));
         const response = this.#send(write);
         if (index === 0 && action?.type === 'kill') await this.#kill(response);
         if (action?.type === 'delay' || action?.type === 'replicas') await this.#delay(response);
@@ -146,10 +154,23 @@ class Trial {
     return this.#observe(responses);
   }
 
+  /** In the order in which they were made. `sinceMs` is on the taps' clock. */
+  #callsSince(sinceMs: number): ExperimentCall[] {
+    const later = this.#seen.filter(({ atMs }) => atMs > sinceMs);
+    return later.toSorted((a, b) => a.atMs - b.atMs).map(({ call }) => call);
+  }
+
+  /** A call that has failed may be retried at any time. */
+  #quietMsAfter(sent: number[], sinceMs = 0): number {
+    const isUnharmed = (this.#plan.action?.type ?? 'hold') === 'hold' && !this.#hasFailed;
+    return isUnharmed && this.#timing.areComplete?.(sent, this.#callsSince(sinceMs)) ? IDLE_MS : QUIET_MS;
+  }
+
   async #send(write: number): Promise<Response> {
     this.#inFlight += 1;
     const { response, headers } = await this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
     this.#issued.push(...credentialsIn(headers));
+    this.#hasFailed ||= !response.isAcknowledged;
     return response;
   }
 
@@ -192,7 +213,7 @@ class Trial {
     const first = this.#send(one);
     const held = await this.#untilReached(first);
     if (held === null) this.release();
-    const [heldMs, earlier] = [Date.now(), this.#calls.length];
+    const heldMs = Date.now();
     const second = this.#send(other);
     let endedMs = Infinity;
     second.then(() => (endedMs = Date.now())).catch(() => undefined);
@@ -201,12 +222,13 @@ class Trial {
       // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
       const awaitsJob = held?.call.isJob && this.#occurrences <= (action?.point.nth ?? 0) + 1;
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
-      const limitMs = isInStore ? LOCKED_MS : Date.now() >= endedMs + jobsMs ? QUIET_MS : STALLED_MS;
+      const hasEnded = Date.now() >= endedMs + jobsMs;
+      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter([other], held?.atMs) : STALLED_MS;
       return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
     };
     while (held !== null && !mayRelease()) await delay(POLL_MS, undefined, { signal });
     const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
-    const meanwhile = this.#calls.slice(earlier).filter(isOwn);
+    const meanwhile = this.#callsSince(held?.atMs ?? 0).filter(isOwn);
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
@@ -218,8 +240,8 @@ class Trial {
     const { stores, values, writes, signal } = this.#bench;
     const respondedMs = Date.now();
     for (;;) {
-      await untilQuiet(this.#bench, 0);
-      const count = this.#calls.length;
+      await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
+      const count = this.#seen.length;
       const changes = values.encode(await stores.changes(), { prepared: this.#prepared, issued: this.#issued });
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
@@ -229,14 +251,16 @@ class Trial {
         responses,
         isInForce: this.#isInForce && this.#plan.sent.every((write) => writes.isPrepared(write)),
         // Only the plain repeats need their reads, to say what precedes a write.
-        calls: this.#calls.filter((call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2)),
+        calls: this.#callsSince(0).filter(
+          (call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2),
+        ),
         changes,
         lateMs: Math.max(0, this.#writtenMs - respondedMs),
         waitedMs,
       };
       // A fault that has not met its call may still meet it in a job.
       const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
-      const isStale = this.#calls.slice(count).some((call) => !this.#bench.gates.background.has(callKey(call)));
+      const isStale = this.#seen.slice(count).some(({ call }) => !this.#bench.gates.background.has(callKey(call)));
       if (leftMs <= 0 && (!isStale || leftMs <= -BUSY_MS)) return draft;
       await delay(Math.max(POLL_MS, Math.min(leftMs, READ_MS)), undefined, { signal });
     }

@@ -141,9 +141,7 @@ class Progress {
   /** Returns the differences that the report shows now. */
   follow(event: RecordedEvent) {
     if (event.type === 'write-tested') this.#done += 1;
-    // A plain run may confirm a finding.
-    const isNews = event.type === 'experiment' ? event.action === undefined && event.sent.length === 1 : true;
-    if (!isNews) return [];
+    if (!this.#isNews(event)) return [];
     this.#report = this.#assessment.report(Date.now());
     const { writes = [], sandbox } = this.#report;
     const tested = writes.filter(({ reason }) => reason === undefined).length;
@@ -151,6 +149,13 @@ class Progress {
     queueMicrotask(() => this.#publish());
     const found = writes.flatMap(({ cells }) => cells.flatMap(({ weaknesses }) => weaknesses));
     return found.flatMap(({ differences }) => differences);
+  }
+
+  /** Of the experiments, only a learned write's plain run can confirm a finding. */
+  #isNews(event: RecordedEvent): boolean {
+    if (event.type !== 'experiment') return event.type !== 'write-derived';
+    const { action, write, sent } = event;
+    return !action && String(sent) === String(write) && this.#assessment.experiments?.parentOf(write) === write;
   }
 
   #publish(): void {

@@ -6,6 +6,7 @@ import type { Experiments, Recorded } from '#core/compose/resilience/experiments
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
+  areComplete,
   jobsEndMs,
   jobsMs,
   patienceMs,
@@ -76,7 +77,16 @@ export class Tester {
         { patienceMs: () => 0, jobsMs: 0, lagMs: 0 },
       );
     const lagMs = plan.action?.type === 'lag' ? lagMsOf(experiments.normalOf(plan.write)) : 0;
-    const experiment = await runExperiment(bench, plan, { patienceMs: patience, jobsMs: waitsMs, lagMs });
+    const experiment = await runExperiment(bench, plan, {
+      patienceMs: patience,
+      jobsMs: waitsMs,
+      lagMs,
+      areComplete: (sent, calls) =>
+        areComplete(
+          sent.map((one) => experiments.normalOf(one)),
+          calls,
+        ),
+    });
     const write = experiments.parentOf(plan.write);
     const isUsedUp = experiment.responses.some(
       ({ isAcknowledged }, index) => isAcknowledged && plan.sent[index] === plan.write,

@@ -8,7 +8,7 @@ import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
-import { untilQuiet } from './lab.ts';
+import { restore, untilQuiet } from './lab.ts';
 import { otherUsersOf, type OtherUser } from './other-users.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';
@@ -124,11 +124,10 @@ async function twoClients(context: Context, write: number, start: Start): Promis
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
     return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
-  await untilQuiet(bench, 0);
-  await bench.stores.restore(state);
+  await restore(bench, state);
   const [first, second] = [start.first ?? (await prepare()), await prepare()];
-  if (!first || !second) return null;
   await untilQuiet(bench, 0);
+  if (!first || !second) return null;
   const ready = await bench.stores.save();
   return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];
 }
@@ -150,8 +149,7 @@ async function lastItemOf(
   const changedPlaces = async (): Promise<number> =>
     new Set((await stores.changes()).map(placeOf).filter((place) => places.has(place))).size;
   const left = Math.min(...stocksOf(context, write).map(({ count }) => count));
-  await untilQuiet(bench, 0);
-  await stores.restore(writes.stateOf(write));
+  await restore(bench, writes.stateOf(write));
   const states: number[] = [];
   const repeatsMax = left === Infinity ? limit : left;
   let isLast = false;
@@ -163,6 +161,7 @@ async function lastItemOf(
     if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
     states.push(state);
   }
+  await untilQuiet(bench, 0);
   // A job in memory or in a broker outlasts a restore, and would become part of the next experiment.
   for (let waits = 0; waits <= states.length && bench.gates.quietMs < jobsMs(normal); waits += 1)
     await untilQuiet(bench, jobsMs(normal));

@@ -1,5 +1,5 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
-import type { Experiment } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { hasJobs, meetsJob } from './points.ts';
@@ -37,11 +37,22 @@ function lacksJobs(normalOf: (write: number) => NormalOutcome, { sent, responses
     .filter((_, index) => responses[index]?.isAcknowledged)
     .map(normalOf)
     .filter(hasJobs)
-    .flatMap((normal) => normal.calls.findLast((call) => call.isJob && isWrite(call)) ?? [])
-    .map(callKey);
-  return awaited.some(
-    (key) => calls.filter((call) => callKey(call) === key).length < awaited.filter((one) => one === key).length,
-  );
+    .flatMap((normal) => normal.calls.findLast((call) => call.isJob && isWrite(call)) ?? []);
+  return !includesAll(calls, awaited);
+}
+
+function includesAll(calls: readonly ExperimentCall[], awaited: readonly ExperimentCall[]): boolean {
+  const made = Map.groupBy(calls.filter(isWrite), callKey);
+  return [...Map.groupBy(awaited, callKey)].every(([key, { length }]) => (made.get(key)?.length ?? 0) >= length);
+}
+
+const endsWithResponse = (normal: NormalOutcome): boolean =>
+  normal.repeats.length > 1 && !hasJobs(normal) && normal.repeats.every(({ lateMs }) => lateMs === 0);
+
+/** Whether these writes are known to end with their responses, and have made each of their usual write calls. */
+export function areComplete(normals: readonly NormalOutcome[], calls: readonly ExperimentCall[]): boolean {
+  const usual = normals.flatMap((normal) => normal.calls.filter(isWrite));
+  return normals.length > 0 && normals.every(endsWithResponse) && includesAll(calls, usual);
 }
 
 /** On a busy machine a job outlasts its usual time, so a wait begins anew with each of its writes. */
