@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { call, inserted, Notes } from './experiments.testing.ts';
+import { areComplete } from './patience.ts';
+
+const [order, item] = [call('INSERT orders'), call('INSERT items')];
+const rows = [inserted('orders', { id: 1 })];
+const newNotes = () => new Notes([{ request: 'POST /orders', appended: [] }]);
+
+test('writes are complete once each has made all of its usual write calls', () => {
+  const normal = newNotes()
+    .learn(0, { rows, calls: [order, call('SELECT stock'), item] })
+    .experiments.normalOf(0);
+  expect(areComplete([normal], [order, item])).toBe(true);
+  expect(areComplete([normal], [order])).toBe(false);
+  expect(areComplete([normal, normal], [order, item, order])).toBe(false);
+  expect(areComplete([normal, normal], [order, order, item, item])).toBe(true);
+});
+
+test('a write with a job is never complete', () => {
+  const calls = [order, { ...item, isJob: true as const }];
+  expect(areComplete([newNotes().learn(0, { rows, calls }).experiments.normalOf(0)], calls)).toBe(false);
+});
+
+test('nor is one that has not been learned, or that has once written after its response', () => {
+  const notes = newNotes();
+  expect(areComplete([notes.experiments.normalOf(0)], [order])).toBe(false);
+  const plain = notes.learn(0, { rows, calls: [order] }).run({ write: 0, sent: [0] }, { rows, calls: [order] });
+  notes.record({ ...plain, lateMs: 3 });
+  expect(areComplete([notes.experiments.normalOf(0)], [order])).toBe(false);
+});
