@@ -102,11 +102,13 @@ const routes = {
     if (!isFixed) await put();
     return created(upload);
   },
-  // Correct in both: a name is taken in memory, where no restore frees it.
+  // Correct in both: a name is taken in memory, where no restore frees it. The size varies as if by chance,
+  // but not between the first repeats.
   async 'POST /folders'({ name }) {
     if (folders.has(name)) return [409];
     folders.add(name);
-    return created(await first(sql('insert into folders (name) values ($1) returning id', name)));
+    const bytes = 500 + (folders.size > 4 && folders.size < 9 ? folders.size : 0);
+    return created(await first(sql('insert into folders (name, bytes) values ($1, $2) returning id', name, bytes)));
   },
   // Correct in both: a session that is left without its first visit is no half of a write.
   async 'POST /basket'({ sku }) {

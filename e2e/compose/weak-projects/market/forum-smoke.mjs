@@ -20,7 +20,15 @@ await post(`/polls/${(await post('/polls', { question: 'Tea?' }, ada)).id}/votes
 await post('/me/wishes', { badgeId: (await post('/badges', { stock: 3 }, ada)).id }, ada);
 await post('/me/collect', {}, ada);
 
+// A cart in memory.
+await post('/me/tray', { dish: 'Soup' }, ada);
+await post('/me/lunch', {}, ada);
+
 // A sign-up that sets a cookie.
 await post('/join', { email: 'bob@example.org', name: 'Bob', password: 'correct-horse' });
 await post(`/meetups/${(await post('/meetups', { places: 8 })).id}/attend`);
 await send('PUT', '/me/handle', { handle: 'bobby' });
+
+// Two API keys from the seed data. The client still sends its cookie, which the application ignores.
+const key = (person) => ({ 'x-api-key': `00000000-0000-4000-8000-00000000000${person}` });
+await post(`/desks/${(await post('/desks', { room: 'Attic' }, key(1))).id}/take`, {}, key(2));

@@ -14,14 +14,24 @@ const signUp = ({ email, name, password }) =>
     ),
   );
 
-/** The token is a bearer token or a cookie. */
+/** The token is a bearer token, an API key or a cookie. */
 const asUser =
   (work) =>
-  async (body, id, { authorization, cookie = '' }) => {
-    const token = authorization?.slice('Bearer '.length) ?? /sid=([\w-]+)/.exec(cookie)?.[1];
+  async (body, id, { authorization, 'x-api-key': key, cookie = '' }) => {
+    const token = authorization?.slice('Bearer '.length) ?? key ?? /sid=([\w-]+)/.exec(cookie)?.[1];
     const login = await first(sql('select person_id from logins where token = $1', token));
     return login ? transaction((run) => work(run, login.person_id, id, body)) : [401];
   };
+
+const take = (table) =>
+  asUser(async (run, me, id) => {
+    const place = await first(run(`select person_id from ${table} where id = $1 ${lock}`, id));
+    if (place.person_id && place.person_id !== me) return [409];
+    await run(`update ${table} set person_id = $1 where id = $2`, me, id);
+    return [200];
+  });
+
+const trays = new Map();
 
 export const forumRoutes = {
   'POST /signup': async (body) => created(await signUp(body)),
@@ -53,11 +63,17 @@ export const forumRoutes = {
     return [200];
   }),
   'POST /shifts': (body) => add('insert into shifts (day) values ($1)', body.day),
-  'POST /shifts/*/take': asUser(async (run, me, id) => {
-    const shift = await first(run(`select person_id from shifts where id = $1 ${lock}`, id));
-    if (shift.person_id && shift.person_id !== me) return [409];
-    await run('update shifts set person_id = $1 where id = $2', me, id);
-    return [200];
+  'POST /shifts/*/take': take('shifts'),
+  'POST /desks': (body) => add('insert into desks (room) values ($1)', body.room),
+  'POST /desks/*/take': take('desks'),
+  'POST /me/tray': asUser((_run, me, _id, { dish }) => (trays.set(me, dish), [200])),
+  'POST /me/lunch': asUser(async (run, me) => {
+    const dish = trays.get(me);
+    if (!trays.delete(me)) return [422];
+    if (isFixed) await run('lock table lunches');
+    const { rowCount } = await run('select 1 from lunches');
+    await run('insert into lunches (person_id, dish, number) values ($1, $2, $3)', me, dish, 100 + rowCount);
+    return [201];
   }),
   'POST /badges': (body) => add('insert into badges (stock) values ($1)', body.stock),
   'POST /me/wishes': asUser(async (run, me, _, { badgeId }) => {

@@ -12,7 +12,9 @@ const WRITES = [
   'POST /tickets/*/claim',
   'POST /shifts/*/take',
   'POST /me/collect',
+  'POST /me/lunch',
   'POST /meetups/*/attend',
+  'POST /desks/*/take',
 ];
 const CHECKS = WRITES.toSpliced(4, 0, 'POST /tasks/*/done (2)').map((write) => `${write} pair`);
 

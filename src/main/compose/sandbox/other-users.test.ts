@@ -24,13 +24,15 @@ const logIn = (name: string, response: HttpResponse) => ({
 });
 const vote = (headers: Record<string, string>) => ({ target: '/polls/4/votes', body: {}, headers, response: ok() });
 
-function usersOf(exchanges: Parameters<typeof lastWriteOf>[0], own = '') {
+function groupsOf(exchanges: Parameters<typeof lastWriteOf>[0], own = '') {
   const { template } = lastWriteOf(exchanges);
   return otherUsersOf(template.history, template, ({ captured }) => captured.target === own);
 }
 
+const usersOf = (...smokeTest: Parameters<typeof groupsOf>) => groupsOf(...smokeTest)[0];
+
 function lineOf({ address, headers, body }: RequestSpec): string {
-  const credentials = Object.entries(headers).flatMap(([name, value]) => (/auth|cookie/i.test(name) ? value : []));
+  const credentials = Object.entries(headers).flatMap(([name, value]) => (/auth|cookie|key/i.test(name) ? value : []));
   return [address.replace('web:80', ''), ...credentials, atob(body ?? '')].join(' ').trim();
 }
 
@@ -89,14 +91,29 @@ test('only the earlier writes of the same user are repeated as their own', async
   ]);
 });
 
-test('another key of the smoke test takes the place of the write’s own', async () => {
-  const other = { target: '/polls', body: {}, headers: { authorization: 'Basic Ym9i' }, response: ok() };
-  const users = usersOf([other, vote({ authorization: 'Basic YWRh' })]);
-  expect(await linesOf(users?.[0]?.copies[0])).toEqual(['/polls/4/votes Basic Ym9i {}']);
+test.each([
+  ['authorization', 'Basic YWRh', 'Basic Ym9i'],
+  ['X-Api-Key', ADA, BOB],
+  ['cookie', `sid=${ADA}`, `sid=${BOB}`],
+])('another %s of the smoke test takes the place of the write’s own', async (name, own, other) => {
+  const poll = { target: '/polls', body: {}, headers: { [name]: other }, response: ok() };
+  const users = usersOf([poll, vote({ [name]: own })]);
+  expect(await linesOf(users?.[0]?.copies[0])).toEqual([`/polls/4/votes ${other} {}`]);
+  expect(groupsOf([vote({ [name]: own })])).toEqual([[]]);
+});
+
+test.each([
+  ['a token that no login has issued needs another user of its own', bearer(BOB), [1, 0]],
+  ['the application’s key beside the login’s token does not', { ...bearer(ADA), apikey: BOB }, [1]],
+  ['nor does a CSRF token', { 'x-csrf-token': BOB }, [1]],
+])('beside a session, %s', (_, headers, counts) => {
+  const groups = groupsOf([signUp('ada', ok({ access: ADA }, 'sid=1')), vote({ cookie: 'sid=1', ...headers })]);
+  expect(groups.map(({ length }) => length)).toEqual(counts);
 });
 
 test('a single user has no other, and an anonymous write has no user', () => {
   expect(usersOf([logIn('ada', ok({ access: ADA })), vote(bearer(ADA))])).toEqual([]);
   expect(usersOf([vote({ authorization: 'Basic YWRh' })])).toEqual([]);
-  expect(usersOf([signUp('ada'), vote({})])).toBeNull();
+  expect(groupsOf([signUp('ada'), vote({})])).toEqual([]);
+  expect(groupsOf([{ target: '/', response: ok({}, `sid=${ADA}`) }, vote({ cookie: `sid=${ADA}` })])).toEqual([]);
 });

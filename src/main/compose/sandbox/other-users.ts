@@ -6,8 +6,10 @@ import {
   headerOf,
   isSignUp,
   passwordsIn,
+  type Captured,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
+import { parseCookies } from '#core/compose/workload/redirect-page.ts';
 import { cookiesOf, valuesIn } from '#core/compose/workload/response-values.ts';
 import { chainOf, isLogin, plainStep, type Step } from '#core/compose/workload/write-steps.ts';
 import { freshCopyOf, textsOf, type FreshCopy, type History } from './fresh-copies.ts';
@@ -15,6 +17,8 @@ import { freshCopyOf, textsOf, type FreshCopy, type History } from './fresh-copi
 /** A shorter value may occur in a credential by chance. */
 const TOKEN_LENGTH_MIN = 12;
 const KNOWN_USERS_MAX = 2;
+/** These belong to a session. */
+const NO_KEY = /^cookie$|[cx]srf/i;
 
 /** How a user got their session. At least one of the two is set. */
 type Account = { signUp: Noted | undefined; login: Noted | undefined };
@@ -38,17 +42,18 @@ const nameIn = (login: Noted): string => nameFieldOf(plainStep(login)).map(plain
 const isLoginOf = (signUp: Noted, login: Noted): boolean =>
   textsOf(plainStep(signUp)).map(plainText).includes(nameIn(login));
 
+const hasIssued = ({ captured }: Noted, credentials: string): boolean =>
+  valuesIn(captured.response).some(({ value }) => value.length >= TOKEN_LENGTH_MIN && credentials.includes(value));
+
 /** Null unless a login or a sign-up of the smoke test has issued the request's credentials. */
 function accountOf(history: History, noted: Noted): Account | null {
   const all = [...history.keys()];
   const entries = all.slice(0, all.indexOf(noted)).filter((one) => entersPassword(one) || createsAccount(one));
   const sent = credentialsOf(noted.captured).join();
-  const hasIssued = ({ captured }: Noted): boolean =>
-    valuesIn(captured.response).some(({ value }) => value.length >= TOKEN_LENGTH_MIN && sent.includes(value));
   // A cookie may change with each response, or be older than the login.
   const mayHaveSession = (one: Noted): boolean =>
     headerOf(noted.captured, 'cookie') !== '' && (entersPassword(one) || cookiesOf(one.captured.response).length > 0);
-  const entry = entries.findLast(hasIssued) ?? entries.findLast(mayHaveSession);
+  const entry = entries.findLast((one) => hasIssued(one, sent)) ?? entries.findLast(mayHaveSession);
   if (entry === undefined) return null;
   return createsAccount(entry)
     ? { signUp: entry, login: entries.findLast((one) => entersPassword(one) && isLoginOf(entry, one)) }
@@ -102,14 +107,35 @@ function loggedInUsersOf(history: History, login: Noted, repeated: readonly Note
   });
 }
 
-/** The users who send a password or a key with each request. */
-function keyedUsersOf(history: History, write: Step): OtherUser[] {
-  const keys = new Set([...history.keys()].map(({ captured }) => headerOf(captured, 'authorization')));
-  for (const key of ['', headerOf(write.noted.captured, 'authorization')]) keys.delete(key);
-  return [...keys].slice(0, KNOWN_USERS_MAX).map((key) => {
+/**
+ * Returns a reader of the credentials that may name the write's user, and that no login of `account` renews: a password in
+ * `Authorization`, an API key, or a cookie from the seed data. It reads nothing if the write has none.
+ */
+function keyReader(history: History, { captured }: Noted, account: Account | null): (request: Captured) => string {
+  const headers = credentialsOf(captured).filter(([name]) => !NO_KEY.test(name));
+  // Beside a user's token, an API key names the application.
+  const authorization = headers.filter(([name]) => name.toLowerCase() === 'authorization');
+  const keys = (authorization.length > 0 ? authorization : headers).filter(
+    ([, value]) => ![account?.signUp, account?.login].some((entry) => entry && hasIssued(entry, value)),
+  );
+  if (keys.length > 0 || account !== null)
+    return (request) => keys.map(([name]) => headerOf(request, name.toLowerCase())).join('');
+  const anonymous = new Map(
+    [...history.keys()].flatMap((one) => (isLogin(one) ? [] : cookiesOf(one.captured.response))),
+  );
+  const names = [...parseCookies(headerOf(captured, 'cookie')).keys()].filter((name) => !anonymous.has(name));
+  return (request) => names.map((name) => parseCookies(headerOf(request, 'cookie')).get(name)).join('');
+}
+
+/** Each sends the write with the credentials of an earlier or later request that has another key. */
+function keyedUsersOf(history: History, write: Step, keyOf: (request: Captured) => string): OtherUser[] {
+  const others = new Map([...history.keys()].map(({ captured }) => [keyOf(captured), captured]));
+  for (const key of ['', keyOf(write.noted.captured)]) others.delete(key);
+  const credentials = new Map(credentialsOf(write.captured));
+  return [...others.values()].slice(0, KNOWN_USERS_MAX).map((other) => {
     const headers = write.captured.headers.map(([name, value]): [string, string] => [
       name,
-      name.toLowerCase() === 'authorization' ? key : value,
+      (credentials.has(name) && headerOf(other, name.toLowerCase())) || value,
     ]);
     return { copies: [freshCopyOf(history, [{ ...write, captured: { ...write.captured, headers } }])], isNew: false };
   });
@@ -117,17 +143,33 @@ function keyedUsersOf(history: History, write: Step): OtherUser[] {
 
 /**
  * First those who act on the smoke test's records. Then those who repeat the user's earlier writes for which `isOwn` holds,
- * such as the one that fills a cart. Null if no user has sent the write.
+ * such as the one that fills a cart.
  */
-export function otherUsersOf(history: History, write: Step, isOwn: (earlier: Noted) => boolean): OtherUser[] | null {
-  const account = accountOf(history, write.noted);
-  if (account === null) return headerOf(write.captured, 'authorization') === '' ? null : keyedUsersOf(history, write);
+function accountUsersOf(
+  history: History,
+  write: Noted,
+  account: Account,
+  isOwn: (earlier: Noted) => boolean,
+): OtherUser[] {
   const all = [...history.keys()];
   const own = all
-    .slice(0, all.indexOf(write.noted))
+    .slice(0, all.indexOf(write))
     .filter((one) => one.kind === 'write' && isOwn(one) && userOf(accountOf(history, one)) === userOf(account));
-  return [[write.noted], ...(own.length > 0 ? [[...own, write.noted]] : [])].flatMap((repeated) => [
+  return [[write], ...(own.length > 0 ? [[...own, write]] : [])].flatMap((repeated) => [
     ...newUserOf(history, account, repeated),
     ...(account.login ? loggedInUsersOf(history, account.login, repeated) : []),
   ]);
+}
+
+/**
+ * The other users for each way in which the write may name its own: a session, and a key. Only the application knows which
+ * of the two counts, so each needs a race.
+ */
+export function otherUsersOf(history: History, write: Step, isOwn: (earlier: Noted) => boolean): OtherUser[][] {
+  const account = accountOf(history, write.noted);
+  const keyOf = keyReader(history, write.noted, account);
+  return [
+    ...(account === null ? [] : [accountUsersOf(history, write.noted, account, isOwn)]),
+    ...(keyOf(write.noted.captured) === '' ? [] : [keyedUsersOf(history, write, keyOf)]),
+  ];
 }

@@ -10,6 +10,8 @@ import { Tester, type Context } from './tester.ts';
 import { raceClients, type Gap } from './two-clients.ts';
 import { onOtherRecords, onSameRecord, withOtherTexts } from './variants.ts';
 
+const COUNTER_REPEATS = 6;
+
 export class Procedure {
   readonly #context: Context;
   readonly #tester: Tester;
@@ -25,8 +27,7 @@ export class Procedure {
     await this.#forEach(async (write) => {
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
-      // Shows the counters among its new rows. `twice` needs it too.
-      if (!experiments.hasIdentity(write)) await this.#tester.refer({ write, sent: [write, write] });
+      if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
       await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
     });
@@ -39,6 +40,17 @@ export class Procedure {
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
     );
     await replicas.startAll();
+  }
+
+  /**
+   * Two requests in turn show the counters among a write's new rows. A value that varies by chance, such as a compressed
+   * size, looks like one if the first two repeats agreed on it.
+   */
+  async #learnCounters(write: number): Promise<void> {
+    const hasCounters = (): boolean => this.#context.experiments.normalOf(write).counters.size > 0;
+    await this.#tester.refer({ write, sent: [write, write] });
+    for (let repeats = 0; repeats < COUNTER_REPEATS && hasCounters(); repeats += 1)
+      await this.#tester.refer({ write, sent: [write] });
   }
 
   get #testable(): number[] {
@@ -90,14 +102,11 @@ export class Procedure {
   async #checkPairs(): Promise<void> {
     const { experiments, record } = this.#context;
     const { chosen, leftOut } = pairsOf(experiments, this.#testable);
-    const gaps: Record<Gap, string[]> = { refused: [], 'one-user': [] };
+    const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [] };
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
-      for (const gap of await raceClients(this.#context, write, (...pair) => this.#race(...pair)))
+      for (const gap of await this.#raceVariants(write))
         gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
-      for (const variant of onOtherRecords(this.#context, write)) await this.#race(write, variant);
-      const reworded = await withOtherTexts(this.#context, write);
-      if (reworded !== null) await this.#race(write, reworded);
       for (const [, other] of chosen.filter(([first]) => first === write)) {
         const variant = onSameRecord(this.#context, write, other);
         if (variant !== null) await this.#race(write, variant);
@@ -107,10 +116,20 @@ export class Procedure {
     for (const write of this.#testable) record({ type: 'write-tested', atMs: Date.now(), write, fault: 'pair' });
     const notes = [
       leftOut > 0 && message('resilience.write.pairs-left-out', { count: leftOut }),
-      gaps.refused.length > 0 && message('resilience.write.one-client', { request: gaps.refused.join(', ') }),
-      gaps['one-user'].length > 0 && message('resilience.write.one-user', { count: gaps['one-user'].length }),
+      ...Object.entries(gaps).map(
+        ([gap, names]) =>
+          names.length > 0 && message(`resilience.write.${gap}`, { request: names.join(', '), count: names.length }),
+      ),
     ];
     for (const note of notes) if (note) record({ type: 'note', atMs: Date.now(), note });
+  }
+
+  /** Races the write with others of its own kind. */
+  async #raceVariants(write: number): Promise<Set<Gap>> {
+    const gaps = await raceClients(this.#context, write, (...pair) => this.#race(...pair));
+    for (const variant of [...onOtherRecords(this.#context, write), await withOtherTexts(this.#context, write)])
+      if (variant !== null && !(await this.#race(write, variant))) gaps.add('one-client');
+    return gaps;
   }
 
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */

@@ -20,7 +20,7 @@ type Pair = [number, number];
 /** How another client sends the write. Without `copy`, it sends the same request. */
 type Client = { copy: FreshCopy | undefined; prepare(): Promise<ProjectRequest | undefined> };
 /** Where two clients begin. `isLast`: an earlier step refuses the next one. `first` takes the place of the first client. */
-type Start = { client: Client; state: number; isLast: boolean; first?: ProjectRequest | undefined };
+type Start = { client: Client; state: number; isLast: boolean; first?: ProjectRequest | FreshCopy | undefined };
 
 const rowsOf = (normal: NormalOutcome): NormalOutcome['effect'] =>
   normal.effect.filter(({ store }) => !normal.isQueue(store));
@@ -104,17 +104,17 @@ function siblingClientsOf(context: Context, write: number, cart: Client | null):
     .map((copies) => clientOf(context, write, ...copies));
 }
 
-/** A user's own steps are those of `cart`, and those that add the rows which the write changes, other than a stock. */
-function usersOf(context: Context, write: number, cart: Client | null): OtherUser[] | null {
+/** A user's own steps are those that fill a cart, and those that add the rows which the write changes, other than a stock. */
+function usersOf(context: Context, write: number, cart: Client | null): OtherUser[][] {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
   const changed = rowsOf(context.experiments.normalOf(write)).flatMap((change) =>
     change.op === 'insert' ? [] : { place: placeOf(change) },
   );
   const isOwn = (step: Noted): boolean =>
-    cart?.copy?.steps.includes(step) === true ||
+    [cart?.copy, writes.freshCopyOf(write)].some((copy) => copy?.steps.includes(step)) ||
     (addsTo(context, write, step, changed) && !addsTo(context, write, step, stocksOf(context, write)));
-  return template && !writes.freshCopyOf(write) ? otherUsersOf(template.history, template, isOwn) : null;
+  return template ? otherUsersOf(template.history, template, isOwn) : [];
 }
 
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
@@ -123,7 +123,7 @@ async function twoClients(context: Context, write: number, start: Start): Promis
   const { client, state, isLast } = start;
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
-    return [derive(context, write, copy, state, isLast), derive(context, write, copy, state)];
+    return [derive(context, write, start.first ?? copy, state, isLast), derive(context, write, copy, state)];
   await restore(bench, state);
   const [first, second] = [start.first ?? (await prepare()), await prepare()];
   await untilQuiet(bench, 0);
@@ -200,8 +200,11 @@ async function lastItemsOf(context: Context, write: number, cart: Client | null,
   ].filter((start) => start !== null);
 }
 
-/** What could not be tried: the application `refused` a kind of second client, or the smoke test has only `one-user`. */
-export type Gap = 'refused' | 'one-user';
+/**
+ * Why a race was left out: the application refused a kind of second client, the smoke test has only one user, or the write
+ * depends on files or memory.
+ */
+export type Gap = 'one-client' | 'one-user' | 'unrestored';
 
 /** Races the write with each kind of second client. `race` returns false unless both are valid. */
 export async function raceClients(
@@ -213,11 +216,12 @@ export async function raceClients(
   const cart = cartClientOf(context, write);
   const users = usersOf(context, write, cart);
   const clientsOf = (some: OtherUser[]): Client[] => some.map(({ copies }) => clientOf(context, write, ...copies));
+  const own = writes.freshCopyOf(write);
   const besideFirst = (client: Client): Start => ({
     client,
     state: writes.stateOf(write),
     isLast: false,
-    first: writes.learned[write]?.original?.request,
+    first: own ? (cart?.copy ?? own) : writes.learned[write]?.original?.request,
   });
   const racesAny = async (starts: Start[]): Promise<boolean> => {
     for (const start of starts) {
@@ -226,11 +230,12 @@ export async function raceClients(
     }
     return false;
   };
-  const lastItems = await lastItemsOf(context, write, cart, clientsOf((users ?? []).filter(({ isNew }) => isNew)));
+  const lastItems = await lastItemsOf(context, write, cart, clientsOf(users.flat().filter(({ isNew }) => isNew)));
   // Two equal checkouts lock the same cart, and so hide that two different ones take the same invoice number.
   const others = [...(cart ? [cart] : []), ...siblingClientsOf(context, write, cart)].map(besideFirst);
-  const gaps = new Set<Gap>(users?.length === 0 ? ['one-user'] : []);
-  for (const start of [...lastItems, ...others]) if (!(await racesAny([start]))) gaps.add('refused');
-  if (users?.length && !(await racesAny(clientsOf(users).map(besideFirst)))) gaps.add('refused');
+  const gaps = new Set<Gap>(own ? ['unrestored'] : []);
+  for (const start of [...lastItems, ...others]) if (!(await racesAny([start]))) gaps.add('one-client');
+  for (const some of users)
+    if (!(await racesAny(clientsOf(some).map(besideFirst)))) gaps.add(some.length > 0 ? 'one-client' : 'one-user');
   return gaps;
 }

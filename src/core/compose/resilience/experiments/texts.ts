@@ -360,6 +360,11 @@ const coverage: Texts = {
     '{count, plural, one {# écriture n’a pas été essayée} other {# écritures n’ont pas été essayées}} avec deux utilisateurs. Faites inscrire un utilisateur par le test, ou en connecter deux',
     '{count, plural, one {# escritura no se probó} other {# escrituras no se probaron}} con dos usuarios. Haga que la prueba registre un usuario, o inicie sesión con dos',
   ],
+  'resilience.write.unrestored': [
+    'not raced with other texts or records, because of state in files or memory: {request}',
+    'pas d’essai avec d’autres textes ou enregistrements, à cause d’un état dans des fichiers ou en mémoire : {request}',
+    'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
+  ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',
     '{request} n’a pas été envoyée en même temps que {other}, car une étape antérieure de l’une a été refusée',
