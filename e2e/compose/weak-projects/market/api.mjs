@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { created, first, isFixed, onReplica, sql, transaction } from './database.mjs';
 import { forumRoutes } from './forum.mjs';
 import { officeRoutes } from './office.mjs';
+import { shelfRoutes } from './shelf.mjs';
 
 const [folders, baskets] = [new Set(), new Map()];
 const retryOnce = (work) => work().catch(work);
@@ -51,6 +52,7 @@ const admit = (table, id, person) =>
 const routes = {
   ...forumRoutes,
   ...officeRoutes,
+  ...shelfRoutes,
   'POST /orders': ({ sku }) =>
     atomically(async (run) => {
       const order = await first(run('insert into orders default values returning id'));

@@ -6,7 +6,8 @@ let cookie = '';
 
 export async function send(method, path, body = {}, more = {}) {
   const headers = { 'content-type': 'application/json', ...(cookie && { cookie }), ...more };
-  const response = await fetch(`http://${address}${path}`, { method, headers, body: JSON.stringify(body) });
+  const content = method !== 'GET' && { body: JSON.stringify(body) };
+  const response = await fetch(`http://${address}${path}`, { method, headers, ...content });
   if (!response.ok) throw new Error(`${method} ${path}: ${response.status}`);
   cookie = response.headers.get('set-cookie') ?? cookie;
   return response.status === 204 ? null : response.json();

@@ -22,7 +22,7 @@ services:
     depends_on: { db: { condition: service_healthy } }
   files:
     <<: *node
-    entrypoint: ['/usr/local/bin/node', '-e', 'http.createServer((_, response) => response.end()).listen(8000)']
+    entrypoint: ['/usr/local/bin/node', '/market/files.mjs']
   db: &db
     image: ${ORRERY_IMAGE:-node:24-slim}
     entrypoint: ['/bin/sh', '/market/db.sh']

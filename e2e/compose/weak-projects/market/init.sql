@@ -55,3 +55,4 @@ create table desks (id serial primary key, room text, person_id int);
 create table shifts (id serial primary key, day text, person_id int);
 create table badges (id serial primary key, stock int);
 create table wishes (id serial primary key, person_id int, badge_id int);
+create table books (id serial primary key, title text, price int default 10);

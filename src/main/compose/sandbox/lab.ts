@@ -4,6 +4,7 @@ import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
   Experiment,
   ExperimentCall,
@@ -52,7 +53,9 @@ const HOLD_MS_MAX = 6_000;
 export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
   await bench.services.awaitRunning();
   await restore(bench, bench.writes.stateOf(plan.write));
-  const trial = new Trial(bench, plan, timing, await prepare(bench, plan));
+  const prepared = await prepare(bench, plan);
+  const reads = plan.action?.type.startsWith('read') ? await bench.writes.readBefore(plan.write) : null;
+  const trial = new Trial(bench, plan, timing, { prepared, reads });
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
     return await trial.run();
@@ -84,11 +87,14 @@ export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietM
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
 }
 
+/** What the steps of fresh copies have changed, and what the reads responded, if the action has any. */
+type Before = { prepared: readonly RowChange[]; reads: readonly Read[] | null };
+
 class Trial {
   readonly #bench: Bench;
   readonly #plan: ExperimentPlan;
   readonly #timing: Timing;
-  readonly #prepared: readonly RowChange[];
+  readonly #before: Before;
   /** The cookies and tokens in the responses' headers. */
   readonly #issued: string[] = [];
   readonly #startMs = Date.now();
@@ -101,8 +107,8 @@ class Trial {
   #hasFailed = false;
   #writtenMs = 0;
 
-  constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, prepared: readonly RowChange[]) {
-    [this.#bench, this.#plan, this.#timing, this.#prepared] = [bench, plan, timing, prepared];
+  constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, before: Before) {
+    [this.#bench, this.#plan, this.#timing, this.#before] = [bench, plan, timing, before];
     this.#isInForce = plan.action === undefined;
   }
 
@@ -121,7 +127,7 @@ class Trial {
     if (action.type === 'cut-always') return this.#cutAgain(call, action.point.nth);
     if (this.#occurrences !== action.point.nth + 1) return 'pass';
     this.#reached.resolve(seen);
-    if (action.type === 'lag') return ((this.#isInForce = true), 'pass');
+    if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
     if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
     if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
     this.#isInForce = true;
@@ -141,7 +147,9 @@ class Trial {
   async run(): Promise<Experiment> {
     const { sent, action } = this.#plan;
     const responses: Response[] = [];
-    if (action?.type === 'hold') responses.push(...(await this.#sendAtOnce()));
+    const [one = 0, other = 0] = sent;
+    if (action?.type === 'hold') responses.push(...(await this.#during(one, () => this.#send(other))));
+    else if (action?.type === 'read-during') responses.push((await this.#during(one, () => this.#read()))[0]);
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
       for (const [index, write] of sent.entries()) {
@@ -174,6 +182,12 @@ class Trial {
     return response;
   }
 
+  async #read(): Promise<Read[]> {
+    const reads = await this.#bench.writes.read(this.#plan.write);
+    await untilQuiet(this.#bench, 0);
+    return reads;
+  }
+
   /** Null if the write and its jobs end without that call. */
   #untilReached(response: Promise<unknown>): Promise<SeenCall | null> {
     const missed = response.then(() => untilQuiet(this.#bench, 2 * this.#timing.jobsMs)).then(() => null);
@@ -204,17 +218,15 @@ class Trial {
     });
   }
 
-  async #sendAtOnce(): Promise<Response[]> {
+  /** Holds the write at the action's call until `work` has ended, or waits for it. */
+  async #during<Result>(write: number, work: () => Promise<Result>): Promise<[Response, Result]> {
     const { gates, setting, signal } = this.#bench;
-    const {
-      sent: [one = 0, other = 0],
-      action,
-    } = this.#plan;
-    const first = this.#send(one);
+    const { sent, action } = this.#plan;
+    const first = this.#send(write);
     const held = await this.#untilReached(first);
     if (held === null) this.release();
     const heldMs = Date.now();
-    const second = this.#send(other);
+    const second = work();
     let endedMs = Infinity;
     second.then(() => (endedMs = Date.now())).catch(() => undefined);
     const mayRelease = (): boolean => {
@@ -223,7 +235,7 @@ class Trial {
       const awaitsJob = held?.call.isJob && this.#occurrences <= (action?.point.nth ?? 0) + 1;
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const hasEnded = Date.now() >= endedMs + jobsMs;
-      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter([other], held?.atMs) : STALLED_MS;
+      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : STALLED_MS;
       return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
     };
     while (held !== null && !mayRelease()) await delay(POLL_MS, undefined, { signal });
@@ -238,11 +250,13 @@ class Trial {
 
   async #observe(responses: Response[]): Promise<Experiment> {
     const { stores, values, writes, signal } = this.#bench;
+    const { prepared, reads } = this.#before;
     const respondedMs = Date.now();
     for (;;) {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
+      const shown = reads && values.encode(shownChanges(reads, await this.#read()));
       const count = this.#seen.length;
-      const changes = values.encode(await stores.changes(), { prepared: this.#prepared, issued: this.#issued });
+      const changes = values.encode(await stores.changes(), { prepared, issued: this.#issued });
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
         ...this.#plan,
@@ -255,6 +269,7 @@ class Trial {
           (call) => isWrite(call) || (!this.#plan.action && this.#plan.sent.length < 2),
         ),
         changes,
+        ...(shown && { shown }),
         lateMs: Math.max(0, this.#writtenMs - respondedMs),
         waitedMs,
       };

@@ -19,6 +19,8 @@ import type { Journey, Step } from './journey.ts';
 const WRITES_MAX = 500;
 /** How many earlier writes are searched for the source of an id. */
 const SUPPLIERS_MAX = 30;
+/** Each read is sent a dozen times for a write that may clear a cache. */
+const READS_MAX = 6;
 
 export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
   label: string;
@@ -30,6 +32,8 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> &
   template: (ChainStep & { history: History }) | null;
   /** What to send if the request cannot be repeated as it is, in the order in which to try them. */
   freshCopies(): IterableIterator<FreshCopy, void>;
+  /** The reads that may show its change. */
+  reads(): ProjectRequest[];
   hasIdentity: boolean;
   /** The patterns of `--write` that name it. */
   patterns: string[];
@@ -99,6 +103,19 @@ function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
   return new Map(entries.toSorted(([a], [b]) => a.captured.startUs - b.captured.startUs));
 }
 
+/** The nearest first, and those after the write before the earlier ones. A read that fills a cache stores something too. */
+function readsAround(history: History, write: Noted): ProjectRequest[] {
+  const all = [...history.keys()];
+  const nearest = [...all.slice(all.indexOf(write)), ...all.slice(0, all.indexOf(write)).toReversed()].filter(
+    (one) => one !== write && kindOf(one.captured) === 'read',
+  );
+  const distinct = Map.groupBy(nearest, ({ captured: { node, target, body } }) => `${node} ${target} ${body}`);
+  return [...distinct.values()]
+    .flatMap(([one]) => (one && addressOf(one) !== null ? one.captured : []))
+    .slice(0, READS_MAX)
+    .map(requestOf);
+}
+
 /** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
 export function writesOf(
   { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
@@ -137,6 +154,7 @@ export function writesOf(
           original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
           template,
           freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
+          reads: () => (noted ? readsAround(whole, noted) : []),
           patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
           hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
           reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,

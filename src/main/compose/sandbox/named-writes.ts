@@ -22,7 +22,8 @@ export async function namedWrites(
 ): Promise<LearnedWrite[]> {
   const { nodes } = await client.call('cluster.picture', undefined);
   const writes: LearnedWrite[] = [];
-  for (const { spec, target, label } of readRequestsOf(requests, nodes).filter((one) => isWrite(one.spec))) {
+  const named = readRequestsOf(requests, nodes);
+  for (const { spec, target, label } of named.filter((one) => isWrite(one.spec))) {
     const number = writes.length + 1;
     const request = new ProjectRequest(withMark(spec, markOf('zqsand', number)), target, nodes);
     const { response, ...step } = await journey.run(JSON.stringify(request.spec), () =>
@@ -40,6 +41,7 @@ export async function namedWrites(
         const prepare = async (mark: string) => ({ request: new ProjectRequest(withMark(spec, mark), target, nodes) });
         if (isMarked(spec)) yield { state: step.state, steps: [], prepare };
       },
+      reads: () => named.filter((one) => !isWrite(one.spec)),
       patterns,
       hasIdentity: Object.keys(spec.headers).some((name) => /idempotency/i.test(name)),
       reason: reason ? message(`resilience.write.untested.${reason}`, { status: response?.status ?? 'none' }) : null,

@@ -1,8 +1,16 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
-import { cutsOf, delaysOf, holdsOf, killsOf, repeatedCutOf } from '#core/compose/resilience/experiments/points.ts';
+import {
+  cutsOf,
+  delaysOf,
+  holdsOf,
+  killsOf,
+  readHoldsOf,
+  repeatedCutOf,
+} from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
+import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
@@ -105,6 +113,7 @@ export class Procedure {
     const gaps: Record<Gap, string[]> = { 'one-client': [], 'one-user': [], unrestored: [] };
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
+      await this.#raceReads(write);
       for (const gap of await this.#raceVariants(write))
         gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
       for (const [, other] of chosen.filter(([first]) => first === write)) {
@@ -122,6 +131,15 @@ export class Procedure {
       ),
     ];
     for (const note of notes) if (note) record({ type: 'note', atMs: Date.now(), note });
+  }
+
+  async #raceReads(write: number): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const holds = readHoldsOf(experiments.normalOf(write));
+    if (!holds[0] || !bench.writes.learned[write]?.reads().length) return;
+    const reference: ExperimentPlan = { write, sent: [write], action: { ...holds[0], type: 'read-around' } };
+    if (readsShowing(await this.#tester.refer(reference)).length === 0) return;
+    for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
   }
 
   /** Races the write with others of its own kind. */

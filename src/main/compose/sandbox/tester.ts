@@ -197,9 +197,24 @@ export class Tester {
     return true;
   }
 
+  /** A second run of a race's references shows what differs in them by chance, such as a time or a cache that has expired. */
+  async #repeatReferences(plan: ExperimentPlan): Promise<void> {
+    const { experiments, bench } = this.#context;
+    const { action } = plan;
+    if (action?.type === 'read-during') await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
+    if (action?.type !== 'hold') return;
+    const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
+    await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
+      signal: bench.signal,
+    });
+    for (const order of new Set(references.map(({ sent }) => sent.join())))
+      if (references.filter(({ sent }) => sent.join() === order).length < 2)
+        await this.refer({ write: plan.write, sent: order.split(',').map(Number) });
+  }
+
   /** Returns whether the outcome was wrong. A new kind of wrong outcome is repeated, and followed by a plain run. */
   async test(plan: ExperimentPlan): Promise<boolean> {
-    const { experiments, bench } = this.#context;
+    const { experiments } = this.#context;
     const write = experiments.parentOf(plan.write);
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
@@ -211,16 +226,8 @@ export class Tester {
     }
     const canConfirm = plan.action?.type !== 'hold' || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
-    if (plan.action?.type === 'hold') {
-      const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
-      await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
-        signal: bench.signal,
-      });
-      for (const order of new Set(references.map(({ sent }) => sent.join())))
-        if (references.filter(({ sent }) => sent.join() === order).length < 2)
-          await this.refer({ write: plan.write, sent: order.split(',').map(Number) });
-      if (experiments.causesOf(suspect).length === 0) return false;
-    }
+    await this.#repeatReferences(plan);
+    if (experiments.causesOf(suspect).length === 0) return false;
     // A surplus ends the wait early, so it says nothing about how late the jobs may be.
     await this.#run(plan, experiments.judge(suspect).kind !== 'repeated-write');
     await this.#run({ write, sent: [write] }, true);

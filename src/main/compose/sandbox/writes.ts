@@ -1,5 +1,7 @@
 /** The writes that experiments send, each with the state from which it starts. */
 import { setTimeout as delay } from 'node:timers/promises';
+import { HOST } from '#core/compose/resilience/edge.ts';
+import type { Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
 import { markOf } from '#core/compose/resilience/recording/reading.ts';
 import { compareResponse, type HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
@@ -23,6 +25,8 @@ type Entry = {
   alsoNormal?: HttpResponse[] | undefined;
   /** How long the jobs of the copy's steps take. */
   settleMs?: number;
+  /** What its reads responded before it. Taken once, because a cache may outlast a restore. */
+  readBefore?: Read[];
 };
 
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
@@ -121,6 +125,23 @@ export class Writes {
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
     const { status, headers } = response;
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
+  }
+
+  /** Sends the reads that may show the write's change. Each is sent twice, since a page may show a message only once. */
+  async read(write: number): Promise<Read[]> {
+    const reads: Read[] = [];
+    for (const request of this.learned[write]?.reads() ?? []) {
+      await this.#fetch(request);
+      const name = request.label.replace(/ [^/]*/, ' ');
+      reads.push({ service: request.target.service ?? HOST, name, response: await this.#fetch(request) });
+    }
+    return reads;
+  }
+
+  /** Fills the caches, and returns the responses from the first time that it did so. */
+  async readBefore(write: number): Promise<Read[]> {
+    const [entry, reads] = [this.#entries[write], await this.read(write)];
+    return entry ? (entry.readBefore ??= reads) : reads;
   }
 
   /** Null if no response arrives. */

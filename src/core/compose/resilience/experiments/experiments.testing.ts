@@ -44,6 +44,7 @@ export const call = (command: string, more: Partial<ExperimentCall> = {}): Exper
 
 export type Seen = {
   rows: RowChange[];
+  shown?: RowChange[];
   statuses?: number[];
   calls?: ExperimentCall[];
   isInForce?: boolean;
@@ -69,7 +70,7 @@ export class Notes {
 
   run(
     plan: ExperimentPlan,
-    { rows, statuses = plan.sent.map(() => 200), calls = [], isInForce = true, ...circumstances }: Seen,
+    { rows, shown, statuses = plan.sent.map(() => 200), calls = [], isInForce = true, ...circumstances }: Seen,
   ): Recorded {
     const atMs = this.events.length * 1_000;
     const event: Recorded = {
@@ -82,6 +83,7 @@ export class Notes {
       isInForce,
       calls,
       changes: this.values.encode(rows, circumstances),
+      ...(shown && { shown: this.values.encode(shown) }),
       lateMs: 0,
       waitedMs: 100,
     };

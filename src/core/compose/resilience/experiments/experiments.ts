@@ -9,6 +9,7 @@ import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
+import { judgeReads } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
@@ -49,7 +50,7 @@ export class Experiments {
       );
     else if (event.type === 'experiment') {
       this.#all.set(event.write, [...this.from(event.write), event]);
-      if (event.action === undefined)
+      if (event.action === undefined || event.action.type === 'read-around')
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
       this.#noteJobTables(event);
     }
@@ -118,6 +119,7 @@ export class Experiments {
   faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (action.type === 'hold') return first === second ? 'twice' : 'pair';
+    if (action.type.startsWith('read')) return action.type === 'read-during' ? 'pair' : null;
     return action.type === 'kill' ? 'kill' : action.type.startsWith('cut') ? 'cut' : 'twice';
   }
 
@@ -132,22 +134,35 @@ export class Experiments {
   }
 
   judge(experiment: Experiment): Judgement {
-    const { write, sent, action } = experiment;
+    const { write } = experiment;
     this.#noteJobTables(experiment);
     const known = this.#judgements.get(this.parentOf(write)) ?? new WeakMap<Experiment, Judgement>();
-    const judgeOne = action?.type === 'lag' ? judgeLag : action?.type === 'replicas' ? judgeReplicas : judgeSingle;
-    const judgement =
-      known.get(experiment) ??
-      (action?.type === 'hold'
-        ? judgeRace(
-            [...new Set(sent)].map((one) => this.normalOf(one)),
-            this.referencesOf(experiment),
-            experiment,
-            this.isLast(write),
-          )
-        : judgeOne(this.normalOf(write), experiment));
+    const judgement = known.get(experiment) ?? this.#judgeAnew(experiment);
     this.#judgements.set(this.parentOf(write), known.set(experiment, judgement));
     return judgement;
+  }
+
+  #judgeAnew(experiment: Experiment): Judgement {
+    const { write, sent, action } = experiment;
+    const normal = this.normalOf(write);
+    switch (action?.type) {
+      case 'hold': {
+        const normals = [...new Set(sent)].map((one) => this.normalOf(one));
+        return judgeRace(normals, this.referencesOf(experiment), experiment, this.isLast(write));
+      }
+      case 'lag':
+        return judgeLag(normal, experiment);
+      case 'replicas':
+        return judgeReplicas(normal, experiment);
+      case 'read-during':
+      case 'read-around':
+        return judgeReads(
+          this.from(write).filter((one) => one.action?.type === 'read-around'),
+          experiment,
+        );
+      default:
+        return judgeSingle(normal, experiment);
+    }
   }
 
   /** Empty if the outcome is right, or the fault was not in force. */

@@ -116,6 +116,8 @@ export function patienceMs(
   const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
   if (experiment.action?.type === 'hold')
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
+  // Some applications clear a cache once more after a delay.
+  if (experiment.action?.type === 'read-during') return kind === null ? 0 : settledMs + SUSPICION_MS;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');

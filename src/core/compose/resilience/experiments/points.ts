@@ -183,6 +183,19 @@ export function delaysOf(normal: NormalOutcome): Action[] {
 }
 
 /**
+ * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,
+ * its last commit is tried, which confirms that fix.
+ */
+export function readHoldsOf(normal: NormalOutcome): Action[] {
+  const isCache = ({ last: { to } }: Unit): boolean => normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
+  const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (isCache(unit) || matters(normal, unit)));
+  const commits = units.filter((unit) => !isCache(unit) && isTried(unit.last));
+  const late = commits.filter((unit) => [units[units.indexOf(unit) - 1]].some((one) => one && isCache(one)));
+  const chosen = late.length === 0 && units.some(isCache) ? commits.slice(-1) : late;
+  return chosen.map((unit) => at(normal, 'read-during', unit.last));
+}
+
+/**
  * A restart takes seconds, so each service is killed at most three times: between the first two parts of the request's
  * outcome, before its job's first write, and before the job's last call, which usually acknowledges it.
  */

@@ -9,6 +9,7 @@ import { planKey, type Experiments, type Recorded } from './experiments.ts';
 import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { meetsOutcome } from './points.ts';
+import { readsShowing } from './stale-reads.ts';
 import {
   familyOf,
   isSameSighting,
@@ -50,9 +51,11 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
       const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
       return cellOf(experiments, { write, fault, own, runMs }) ?? [];
     });
+    const reads = distinct(experiments.from(write).flatMap(readsShowing));
     return {
       request,
       changes: normal.repeats.length > 1 ? changesOf(normal) : appended,
+      ...(reads.length > 0 && { reads }),
       cells,
       ...(reason && { reason }),
     };

@@ -7,7 +7,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
 /** The experiments that show a defect of their own kind, whichever tables it damages. */
-export const TRIGGERS = ['delay', 'lag', 'replicas'] as const;
+export const TRIGGERS = ['delay', 'lag', 'replicas', 'read-during'] as const;
 
 /** What tells one defect from another. */
 export type Cause = {
@@ -51,6 +51,8 @@ export type WriteRow = {
   request: string;
   /** The tables and calls that are compared, such as `db: orders`. */
   changes: string[];
+  /** The reads that show its change, if it may use a cache. */
+  reads?: string[];
   cells: WriteCell[];
   /** Why it was not tested. */
   reason?: ResilienceMessage;

@@ -67,11 +67,23 @@ const plan = z.object({
   /**
    * `hold` keeps the first write's call waiting while the second write runs, and `delay` while the workers run. `kill`
    * kills the caller while its call waits. `replicas` keeps a job's call waiting while the other replicas run. Under
-   * `lag` replication is delayed, and the call is a read from a replica.
+   * `lag` replication is delayed, and the call is a read from a replica. `read-during` keeps the call waiting while the
+   * smoke test's reads run. `read-around` is its reference, with reads only before and after the write.
    */
   action: z
     .object({
-      type: z.enum(['cut-before', 'cut-after', 'cut-always', 'kill', 'hold', 'delay', 'replicas', 'lag']),
+      type: z.enum([
+        'cut-before',
+        'cut-after',
+        'cut-always',
+        'kill',
+        'hold',
+        'delay',
+        'replicas',
+        'lag',
+        'read-during',
+        'read-around',
+      ]),
       point,
     })
     .exactOptional(),
@@ -87,6 +99,8 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   calls: z.array(call),
   changes: z.array(change),
+  /** For an action with reads, how their last responses differ from those before the write. */
+  shown: z.array(change).exactOptional(),
   /** How long after the last response the stores last changed, and how long they were watched. */
   lateMs: number,
   waitedMs: number,

@@ -11,6 +11,7 @@ import { legacyTexts } from './legacy-texts.ts';
 import { preflightTexts } from '../facts/preflight-texts.ts';
 import { outsideTexts } from './outside-texts.ts';
 import { repairTexts } from './repair-texts.ts';
+import { cacheTexts } from './cache-texts.ts';
 import { replicaTexts } from './replica-texts.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
@@ -25,6 +26,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...legacyTexts,
   ...repairTexts,
   ...replicaTexts,
+  ...cacheTexts,
   ...findingTexts,
   ...outsideTexts,
   /** Shows an error message as it is, without translation. */

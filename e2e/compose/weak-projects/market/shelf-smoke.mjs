@@ -1,0 +1,8 @@
+// An ordinary smoke test of the routes in shelf.mjs.
+import { send } from './client.mjs';
+
+const { id } = await send('POST', '/books', { title: 'Emma' });
+await send('GET', '/books');
+await send('PUT', `/books/${id}`, { price: 12 });
+await send('GET', `/books/${id}`);
+await send('PUT', `/books/${id}/title`, { title: 'Persuasion' });

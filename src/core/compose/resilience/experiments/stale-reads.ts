@@ -1,0 +1,67 @@
+/** The experiments with reads during a write, which can put the old value back into a cache. Pure. */
+import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
+import { parseJson } from '../../workload/json-text.ts';
+import type { Experiment } from '../recording/experiment-events.ts';
+import type { HttpResponse } from '../recording/response-classifier.ts';
+import { differencesOf } from './differences.ts';
+import { placeOf } from './encode.ts';
+import type { Judgement } from './judge.ts';
+
+/** The recording keeps each field that changes. */
+const FIELDS_MAX = 1_000;
+const DEPTH_MAX = 8;
+const [INDEX, STATUS] = ['(read)', '(status)'];
+
+export type Read = { service: string; name: string; response: HttpResponse | null };
+
+function fieldsOf(value: unknown, path: string[]): [string, Cell][] {
+  if (typeof value !== 'object' || value === null || path.length >= DEPTH_MAX)
+    return [[path.join('.') || 'body', typeof value === 'object' ? JSON.stringify(value) : (value as Cell)]];
+  return Object.entries(value).flatMap(([name, one]) => fieldsOf(one, [...path, name]));
+}
+
+/** The fields of a page are its texts, numbered. */
+function rowOf({ response }: Read, index: number): Row {
+  const body = response?.body ?? '';
+  const content = parseJson(body) ?? { text: body.split(/<[^<>]*>|\n/).flatMap((text) => text.trim() || []) };
+  const fields = Object.fromEntries(fieldsOf(content, []).slice(0, FIELDS_MAX));
+  return { ...fields, [INDEX]: index, [STATUS]: String(response?.status) };
+}
+
+/** Each response as a row, so that it is recorded and compared as a store's rows are. */
+export const shownChanges = (before: readonly Read[], after: readonly Read[]): RowChange[] =>
+  after.map((read, index) => ({
+    store: read.service,
+    table: read.name,
+    key: [INDEX],
+    before: rowOf(before[index] ?? read, index),
+    after: rowOf(read, index),
+  }));
+
+/**
+ * A field is stale if it still has its value from before the write, although it has another in each of the `references`, whose
+ * reads came only before and after the write. So a cache that is never cleared passes, and so does a clock or a counter.
+ */
+export function judgeReads(references: readonly Experiment[], experiment: Experiment): Judgement {
+  const { responses, shown = [] } = experiment;
+  const [first = [], ...others] = references.map((reference) => {
+    const expected = reference.shown ?? [];
+    const statusIn = (some: typeof shown, key: number) => some.find((one) => one.key === key)?.cells[STATUS]?.to;
+    // An error lacks the new fields too.
+    const answered = shown.filter(({ key }) => [undefined, statusIn(expected, key)].includes(statusIn(shown, key)));
+    const keys = new Set(answered.map(({ key }) => key));
+    const compared = expected.filter(({ key }) => keys.has(key));
+    return differencesOf(compared, answered).filter(({ type }) => type === 'missing');
+  });
+  const differences = first.filter((one) =>
+    others.every((stale) => stale.some((other) => placeOf(other) === placeOf(one) && other.column === one.column)),
+  );
+  const isStale = differences.length > 0 && responses.every(({ isAcknowledged }) => isAcknowledged);
+  return { kind: isStale ? 'race' : null, differences: isStale ? differences : [], remarks: [] };
+}
+
+/** The reads that respond differently after an acknowledged write. */
+export const readsShowing = ({ responses, shown = [] }: Experiment): string[] =>
+  responses.every(({ isAcknowledged }) => isAcknowledged)
+    ? shown.filter(({ cells }) => Object.keys(cells).length > 0).map(placeOf)
+    : [];
