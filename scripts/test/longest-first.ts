@@ -42,6 +42,8 @@ const LONGEST: Record<string, string[]> = {
     'real-apps-wordpress',
     'market-defects',
     'market-fixed',
+    'studio',
+    'office',
     'library',
     'harbour',
     'real-apps-celery',

@@ -71,6 +71,15 @@ test('of a storeâ€™s events, only a write is reported at once; of a web serverâ€
   expect(web.urgent.map(({ type }) => type)).toEqual(['call', 'ended']);
 });
 
+test('the ids in the response to an HTTP write are reported, unless the request has them too', () => {
+  const { send, events, decide } = connect([]);
+  send('caller', 'POST /charges HTTP/1.1\r\nContent-Length: 23\r\n\r\n{"order":"order-00042"}');
+  decide('pass');
+  send('callee', 'HTTP/1.1 200 OK\r\nContent-Length: 37\r\n\r\n');
+  send('callee', '{"id":"ch_1","orderId":"order-00042"}');
+  expect(events.at(-1)).toMatchObject({ type: 'issued', ids: ['ch_1'] });
+});
+
 test('a write waits for its verdict, and neither a retransmission nor a FIN overtakes it', () => {
   const { settled, send, query, calls, decide } = connect();
   const insert = 'INSERT INTO orders VALUES (1)';

@@ -30,11 +30,15 @@ type Connection = {
   held: Queued[];
   cutsResponse: boolean;
   /** The HTTP write that is being received, and the sequence number of its next byte. */
-  request?: { id: number; text: string; next: number } | undefined;
+  request?: { id: number; text: string; next: number; hasIssued?: boolean } | undefined;
 };
 
 /** A longer request is identified by its beginning. */
 const REQUEST_CHARACTERS_MAX = 65_536;
+const ID_FIELD = /"\w{0,40}id"\s*:\s*"?([\w.:-]{1,100})/gi;
+const IDS_MAX = 5;
+/** An id that the request has too is only echoed. A shorter one may occur there by chance. */
+const ECHO_LENGTH_MIN = 8;
 const CACHED_NAMES_MAX = 1_000;
 
 /** Other servers make calls of their own, and the panel must know by then that they are serving a request. */
@@ -127,11 +131,23 @@ export class CallGate {
     // This includes the FIN that takes a response's place.
     if (packet.payloadBytes === 0) return 'pass';
     if (tracker.state !== 'intact') return 'refuse';
+    this.#readIds(connection, packet);
     if (tracker.readResponse(packet) === null) return 'pass';
     this.#endCalls(connection);
     if (!connection.cutsResponse) return 'pass';
     tracker.state = 'broken';
     return 'close';
+  }
+
+  /** Reports the ids from the first segment that has any. */
+  #readIds({ request }: Connection, { bytes, payloadStart, payloadEnd }: Packet): void {
+    if (request === undefined || request.hasIssued) return;
+    const ids = [...textAt(bytes, payloadStart, payloadEnd).matchAll(ID_FIELD)]
+      .map(([, id = '']) => id)
+      .filter((id) => id.length < ECHO_LENGTH_MIN || !request.text.includes(id))
+      .slice(0, IDS_MAX);
+    request.hasIssued = ids.length > 0;
+    if (request.hasIssued) this.#ports.emit({ type: 'issued', atMs: this.#ports.nowMs(), id: request.id, ids }, false);
   }
 
   #endCalls({ open, request, tracker }: Connection): void {

@@ -32,11 +32,12 @@ export type GatedCall = {
 /**
  * A call has `ended` when its response begins, or its connection closes. `hash` is salted, and equal for HTTP writes with
  * the same idempotency key, or else the same content. A store's events arrive in batches, so only `atMs` orders those of
- * different taps. It is on the monotonic clock of the containers' kernel.
+ * different taps. It is on the monotonic clock of the containers' kernel. `issued` has the ids in the response to an HTTP write.
  */
 export type GateEvent = { atMs: number } & (
   | { type: 'call'; call: GatedCall }
   | { type: 'ended'; id: number; hash?: string }
+  | { type: 'issued'; id: number; ids: string[] }
 );
 
 /**

@@ -7,6 +7,7 @@ import { created, first, isFixed, onReplica, sql, transaction } from './database
 import { forumRoutes } from './forum.mjs';
 import { officeRoutes } from './office.mjs';
 import { shelfRoutes } from './shelf.mjs';
+import { studioRoutes } from './studio.mjs';
 
 const [folders, baskets] = [new Set(), new Map()];
 const retryOnce = (work) => work().catch(work);
@@ -53,6 +54,7 @@ const routes = {
   ...forumRoutes,
   ...officeRoutes,
   ...shelfRoutes,
+  ...studioRoutes,
   'POST /orders': ({ sku }) =>
     atomically(async (run) => {
       const order = await first(run('insert into orders default values returning id'));

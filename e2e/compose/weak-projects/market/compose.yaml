@@ -43,3 +43,9 @@ services:
     <<: *db
     environment: { POSTGRES_USER: market, POSTGRES_PASSWORD: test, PRIMARY: db }
     depends_on: { db: { condition: service_healthy } }
+  redis:
+    <<: *db
+    profiles: [studio]
+    entrypoint: ['/usr/bin/redis-server', '--protected-mode', 'no', '--save', '']
+    environment: {}
+    healthcheck: { disable: true }

@@ -1,13 +1,16 @@
-// Keeps what is put in memory, so no restore reaches it. It serves as the file store and as the cache.
+// Keeps what is put in memory, so no restore reaches it. It serves as the file store, the cache and the payment service.
+import { randomUUID } from 'node:crypto';
 import http from 'node:http';
-import { text } from 'node:stream/consumers';
+import { json, text } from 'node:stream/consumers';
 
 const files = new Map();
 
 http
   .createServer(async (request, response) => {
-    if (request.method === 'PUT') files.set(request.url, await text(request));
-    if (request.method === 'DELETE') files.delete(request.url);
-    response.end(request.method === 'GET' ? files.get(request.url) : '');
+    const { method, url } = request;
+    if (method === 'POST') return response.end(JSON.stringify({ id: randomUUID(), ...(await json(request)) }));
+    if (method === 'PUT') files.set(url, await text(request));
+    if (method === 'DELETE') files.delete(url);
+    return response.end(method === 'GET' ? files.get(url) : '');
   })
   .listen(8000);

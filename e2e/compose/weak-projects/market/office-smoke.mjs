@@ -27,4 +27,3 @@ await post(`/teams/${team.id}/admins`, { name: 'Ada' });
 await send('DELETE', `/admins/${(await post(`/teams/${team.id}/admins`, { name: 'Bob' })).id}`);
 await post(`/tickets/${(await post('/tickets', { title: 'Broken lamp' })).id}/claim`, { userId: user.id });
 await import('./forum-smoke.mjs');
-await import('./shelf-smoke.mjs');

@@ -18,7 +18,7 @@ const ID_NAME = /(?:id|number|slug|key|code|ref|reference|handle|pk|name|^body)\
 const UNRELATED_HEADER = /^(?:cookie|host|origin|referer|user-agent|if-none-match|content-.*|accept.*)$/i;
 const QUERY_PAIR = /[?&]([^&=]+)=([^&]*)/g;
 const SEGMENT = /(?<=([^/]*))\/([^/]+)/g;
-const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
+export const NUMBER_FIELD = /\b(\w+)"?\s*:\s*(\d+)(?=\s*[,})])/g;
 
 const inUrl = (value: string): string => encodeURIComponent(value.toWellFormed());
 const inJson = (value: string): string => toByteString(JSON.stringify(value).slice(1, -1));

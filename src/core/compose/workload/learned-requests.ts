@@ -27,6 +27,7 @@ import {
   type Header,
   type RequestSpec,
 } from '../../shared/input/request-spec.ts';
+import { credentialsIn, valuesIn } from './response-values.ts';
 import { fromByteString } from './shell-words.ts';
 
 /** A request as the container `node` received it. It holds secrets, and must stay in memory. */
@@ -47,6 +48,7 @@ const LOGIN_PATH =
 const SIGN_UP =
   /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
 const PASSWORD = /passw(?:or)?d|^pwd$/i;
+const TOKEN = /^[\w+/=.|-]{16,}$/;
 const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */
 const FIELDS_TRIED = 3;
@@ -72,11 +74,29 @@ const leadsToLogin = (location: string): boolean => isLoginPath(URL.parse(locati
 export const passwordsIn = (exchange: Captured): BodyField[] =>
   fieldsIn(exchange).filter(({ name, value }) => PASSWORD.test(name) && value !== '');
 
+const namesOf = (exchange: Captured): string[] => [pathOf(exchange), ...operationsOf(exchange)];
+const changesPassword = (exchange: Captured): boolean =>
+  namesOf(exchange).some((name) => PASSWORD.test(name)) ||
+  passwordsIn(exchange).some(({ name }) => /old|current/i.test(name));
+
+/**
+ * Whether it only resembles a login: it redeems a token, resets a password, or is confirmed by one. A login exchanges a password
+ * for a cookie or a token. Outside a sandbox these must not be repeated either, because they could lock a user out.
+ */
+export function isCredentialWrite(exchange: Captured): boolean {
+  const { response } = exchange;
+  if (kindOf(exchange) !== 'login' || hasFailed(exchange)) return false;
+  if (passwordsIn(exchange).length === 0) return true;
+  if (namesOf(exchange).some(isLoginPath)) return false;
+  const hasToken = valuesIn(response).some(({ path, value }) => path[0] === 'body' && TOKEN.test(value));
+  const beginsSession = hasToken || credentialsIn(response.headers).length > 0;
+  return changesPassword(exchange) || methodOf(exchange) !== 'POST' || !beginsSession;
+}
+
 /** A request with a password is a login or a change of that password, unless it shows that it creates an account. */
 export function isSignUp(exchange: Captured): boolean {
-  const [names, passwords] = [[pathOf(exchange), ...operationsOf(exchange)], passwordsIn(exchange)];
-  const isChange = names.some((name) => PASSWORD.test(name)) || passwords.some(({ name }) => /old|current/i.test(name));
-  if (passwords.length === 0 || methodOf(exchange) !== 'POST' || isChange) return false;
+  const [names, passwords] = [namesOf(exchange), passwordsIn(exchange)];
+  if (passwords.length === 0 || methodOf(exchange) !== 'POST' || changesPassword(exchange)) return false;
   const isNew = exchange.status === 201 || (passwords.length > 1 && markableOf(fieldsIn(exchange)).length > 0);
   return (
     names.some((name) => SIGN_UP.test(name)) ||
@@ -93,6 +113,12 @@ export const hasRecipient = (exchange: Captured): boolean =>
 export const hasSignedRecipient = ({ body }: Captured): boolean =>
   signedFieldsIn(body).some(({ value }) => withoutRecipients(value) !== value);
 
+/** A form's success is a redirect. */
+function hasFailed(exchange: Captured): boolean {
+  const { status, response } = exchange;
+  return status >= (isReadRequest(exchange) && status !== 304 ? 300 : 400) || shapeOf(response.body ?? '').isError;
+}
+
 export function kindOf(exchange: Captured): LearnedKind | LeftOut {
   const { method, target, status, contentType, location } = exchange;
   const path = pathOf(exchange);
@@ -107,9 +133,7 @@ export function kindOf(exchange: Captured): LearnedKind | LeftOut {
     if (isLogin || passwordsIn(exchange).length > 0) return 'login';
     if (leadsToLogin(location)) return 'unsuccessful';
   }
-  // A form's success is a redirect.
-  if (status >= (isRead && status !== 304 ? 300 : 400) || shapeOf(exchange.response.body ?? '').isError)
-    return 'unsuccessful';
+  if (hasFailed(exchange)) return 'unsuccessful';
   return target.length > REQUEST_LIMITS.addressLength ? 'excess' : isRead ? 'read' : 'write';
 }
 

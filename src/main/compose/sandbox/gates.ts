@@ -5,6 +5,7 @@ import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts'
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ProjectSession } from '../project/project-session.ts';
 import type { Tap } from '../tap/tap.ts';
+import { withDelay, type Link } from './delays.ts';
 import { OpenTransactions } from './open-transactions.ts';
 import type { Replication } from './replication.ts';
 
@@ -20,6 +21,8 @@ export type SeenCall = {
   isEntry: boolean;
   /** Resolves when its response begins. */
   ended: Promise<void>;
+  /** The ids in the response to an HTTP write. */
+  issued: string[];
 };
 /** The verdict matters only for a write. */
 export type Decide = (seen: SeenCall) => GateVerdict | Promise<GateVerdict>;
@@ -28,6 +31,7 @@ type Open = { seen: SeenCall; sinceMs: number; isHeld: boolean; isAwaited: boole
 
 /** A call that has had no response for this long is taken for a stream. */
 const STREAM_MS = 5_000;
+const ISSUING_MAX = 100;
 
 export class Gates {
   decide: Decide = () => 'pass';
@@ -41,6 +45,8 @@ export class Gates {
   readonly #transactions = new OpenTransactions();
   /** By container, when it last responded, on the taps' clock. */
   readonly #respondedMs = new Map<string, number>();
+  /** The latest HTTP writes. The body of a response may follow after its call has ended. */
+  readonly #issuing = new Map<string, SeenCall>();
   #activeMs = 0;
 
   constructor(session: ProjectSession, replication: Replication) {
@@ -86,11 +92,18 @@ export class Gates {
     };
   }
 
+  /** Runs `work` while the calls of these containers to those others arrive late. */
+  delay<Result>(callers: string[], peers: string[], delayMs: number, work: () => Promise<Result>): Promise<Result> {
+    const links = callers.map((node): Link => ({ node, direction: 'out', peers }));
+    return withDelay(this.#session, links, delayMs, work);
+  }
+
   get #awaited(): Open[] {
     return [...this.#open.values()].filter(({ isHeld, isAwaited }) => isAwaited && !isHeld);
   }
 
   #add(callee: string, tap: Tap, event: GateEvent): void {
+    if (event.type === 'issued') return void this.#issuing.get(`${callee} ${event.id}`)?.issued.push(...event.ids);
     if (event.type === 'ended') {
       this.#respondedMs.set(callee, event.atMs);
       return this.#end(`${callee} ${event.id}`, event.hash);
@@ -99,7 +112,9 @@ export class Gates {
     const send = (verdict: GateVerdict): void => (role === 'write' ? tap.decide(id, verdict) : undefined);
     if (this.#session.taps.ignoredAddresses.has(peer)) return send('pass');
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
-    const seen = { ...this.#describe(callee, event.call, event.atMs), ended };
+    const seen = { ...this.#describe(callee, event.call, event.atMs), ended, issued: [] };
+    if (event.call.protocol === 'http' && role === 'write') this.#issuing.set(`${callee} ${id}`, seen);
+    if (this.#issuing.size > ISSUING_MAX) this.#issuing.delete(this.#issuing.keys().next().value ?? '');
     if (this.replication.connects(seen.caller, callee)) return send('pass');
     const isBackground = this.background.has(callKey(seen.call));
     const isActivity = this.#transactions.add(seen.call, isBackground) || !isBackground;
@@ -130,7 +145,7 @@ export class Gates {
     this.#open.delete(key);
   }
 
-  #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended'> {
+  #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended' | 'issued'> {
     const { peer, callerPort, port, protocol, name, command, role, response, write } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));

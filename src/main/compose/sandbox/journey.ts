@@ -15,6 +15,7 @@ export type Step = {
   /** As the gate names it, such as `POST web:8000/orders/*`. */
   name: string;
   state: number;
+  stateAfter?: number;
   /** Null until the response has been captured, and for good if the request could not be read. */
   captured: Captured | null;
   appended: string[];
@@ -129,6 +130,7 @@ export class Journey {
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     step.keptColumns = keptColumnsIn(changes);
     this.#state = await this.#stores.save();
+    step.stateAfter = this.#state;
     this.#onChange();
   }
 }

@@ -49,6 +49,8 @@ const STALLED_MS = 2_000;
 /** Some clients retry without end. */
 const CUTS_MAX = 12;
 const HOLD_MS_MAX = 6_000;
+/** Longer than two requests that are sent together are apart, and shorter than a usual timeout. */
+const IN_STEP_MS = 100;
 
 export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: Timing): Promise<Experiment> {
   await bench.services.awaitRunning();
@@ -98,6 +100,7 @@ class Trial {
   /** The cookies and tokens in the responses' headers. */
   readonly #issued: string[] = [];
   readonly #startMs = Date.now();
+  readonly #respondedMs: number[] = [];
   readonly #seen: SeenCall[] = [];
   readonly #reached = Promise.withResolvers<SeenCall>();
   readonly #verdict = Promise.withResolvers<GateVerdict>();
@@ -148,7 +151,8 @@ class Trial {
     const { sent, action } = this.#plan;
     const responses: Response[] = [];
     const [one = 0, other = 0] = sent;
-    if (action?.type === 'hold') responses.push(...(await this.#during(one, () => this.#send(other))));
+    if (action?.isAtOnce) responses.push(...(await this.#sendInStep(one, other, action.point.from)));
+    else if (action?.type === 'hold') responses.push(...(await this.#during(one, () => this.#send(other))));
     else if (action?.type === 'read-during') responses.push((await this.#during(one, () => this.#read()))[0]);
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
@@ -177,6 +181,7 @@ class Trial {
   async #send(write: number): Promise<Response> {
     this.#inFlight += 1;
     const { response, headers } = await this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
+    this.#respondedMs.push(Date.now());
     this.#issued.push(...credentialsIn(headers));
     this.#hasFailed ||= !response.isAcknowledged;
     return response;
@@ -218,17 +223,34 @@ class Trial {
     });
   }
 
+  /** The delay keeps both in step. Served in turn, their responses would be at least that far apart. */
+  #sendInStep(one: number, other: number, caller: string): Promise<Response[]> {
+    const { gates, services, setting } = this.#bench;
+    const [callers, stores] = [services.nodesOf(caller), setting.keyStores.flatMap((name) => services.nodesOf(name))];
+    return gates.delay(callers, stores, IN_STEP_MS, async () => {
+      const responses = await this.#during(one, () => this.#send(other));
+      const [firstMs = 0, secondMs = Infinity] = this.#respondedMs;
+      this.#isInForce ||= callers.length > 0 && !this.#hasFailed && secondMs - firstMs < IN_STEP_MS;
+      return responses;
+    });
+  }
+
   /** Holds the write at the action's call until `work` has ended, or waits for it. */
   async #during<Result>(write: number, work: () => Promise<Result>): Promise<[Response, Result]> {
     const { gates, setting, signal } = this.#bench;
     const { sent, action } = this.#plan;
     const first = this.#send(write);
+    const early = action?.isAtOnce ? work() : null;
+    early?.catch(() => undefined);
     const held = await this.#untilReached(first);
     if (held === null) this.release();
     const heldMs = Date.now();
-    const second = work();
+    const second = early ?? work();
     let endedMs = Infinity;
-    second.then(() => (endedMs = Date.now())).catch(() => undefined);
+    // Of two that are sent together, either may be the one that is held.
+    Promise.race([second, ...(early ? [first] : [])])
+      .then(() => (endedMs = Date.now()))
+      .catch(() => undefined);
     const mayRelease = (): boolean => {
       const { ms, isInStore } = gates.stallIn(setting.stores);
       // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
@@ -256,7 +278,9 @@ class Trial {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
       const shown = reads && values.encode(shownChanges(reads, await this.#read()));
       const count = this.#seen.length;
-      const changes = values.encode(await stores.changes(), { prepared, issued: this.#issued });
+      const rows = await stores.changes();
+      const changes = values.encode(rows, { prepared, issued: this.#issued });
+      for (const { call, issued } of this.#seen) Object.assign(call, values.receiptIn(rows, issued));
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
         ...this.#plan,

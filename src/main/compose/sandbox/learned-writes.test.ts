@@ -31,6 +31,18 @@ test('a login has no row, and a write that was not captured says so', () => {
   expect(rowsOf(steps)).toEqual([expect.stringMatching(/^POST web:80\/upload: it could not be captured/)]);
 });
 
+test.each([
+  ['POST /password/reset', '{"token":"a","password":"x"}', '{"token":"0123456789abcdef"}', 1],
+  ['POST /accounts/7/close', '{"password":"x"}', '{}', 1],
+  ['POST /auth/refresh', '{"token":"a"}', '{"token":"0123456789abcdef"}', 1],
+  ['POST /index.php', '{"password":"x"}', '{"token":"0123456789abcdef"}', 0],
+  ['POST /login', '{"password":"x"}', '{}', 0],
+])('%s with %s, which responds with %s, has %d rows', (line, body, response, count) => {
+  const one = step(line, ['users'], [], body);
+  Object.assign(one.captured?.response ?? {}, { body: response });
+  expect(rowsOf([one])).toHaveLength(count);
+});
+
 test('a GET that stores is tested only if it is named, and naming leaves the others out', () => {
   const [steps, read] = [[step('POST /save')], step('GET /unsubscribe', [], [], '')];
   expect(rowsOf(steps, [], read)).toEqual(['POST web:80/save', expect.stringContaining('name it with --write')]);

@@ -5,7 +5,7 @@ import type { HttpResponse } from '#core/compose/resilience/recording/response-c
 import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
-import { kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
+import { isCredentialWrite, kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
@@ -21,6 +21,7 @@ const WRITES_MAX = 500;
 const SUPPLIERS_MAX = 30;
 /** Each read is sent a dozen times for a write that may clear a cache. */
 const READS_MAX = 6;
+const LATER_STATES_MAX = 3;
 
 export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
   label: string;
@@ -35,6 +36,8 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> &
   /** The reads that may show its change. */
   reads(): ProjectRequest[];
   hasIdentity: boolean;
+  /** The states after the next writes that change one of its tables. */
+  laterStates?: number[];
   /** The patterns of `--write` that name it. */
   patterns: string[];
   /** Why it is not tested. */
@@ -62,6 +65,8 @@ function withOtherFlags(response: HttpResponse, keptColumns: readonly string[]):
   return record === undefined || kept.size === 0 ? [] : [{ ...response, body: JSON.stringify(record, flip) }];
 }
 
+const isWrite = ({ captured, changed }: Step): boolean =>
+  captured !== null && (kindOf(captured) === 'write' || (changed.length > 0 && isCredentialWrite(captured)));
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
 
 /** One form may create a page and edit it. The two differ in whether they add a row to its table. */
@@ -90,7 +95,7 @@ function labelled(steps: readonly Step[]): { step: Step; label: string; shown: s
 
 /** The writes so far. */
 export const seenIn = ({ steps }: Journey): SeenWrite[] =>
-  labelled(steps.filter(({ captured }) => captured && kindOf(captured) === 'write')).flatMap(({ step, shown }) =>
+  labelled(steps.filter(isWrite)).flatMap(({ step, shown }) =>
     shown === null ? [] : { label: shown, changed: step.changed },
   );
 
@@ -116,6 +121,12 @@ function readsAround(history: History, write: Noted): ProjectRequest[] {
     .map(requestOf);
 }
 
+const laterStatesOf = (steps: readonly Step[], step: Step): number[] =>
+  steps
+    .slice(steps.indexOf(step) + 1)
+    .flatMap(({ changed, stateAfter }) => (changed.some((one) => step.changed.includes(one)) && stateAfter) || [])
+    .slice(0, LATER_STATES_MAX);
+
 /** `patterns` narrow the choice, and alone allow the GETs that store something, whose labels are `storingReads`. */
 export function writesOf(
   { steps, reads }: Pick<Journey, 'steps' | 'reads'>,
@@ -123,7 +134,7 @@ export function writesOf(
   storingReads: readonly string[],
 ): LearnedWrite[] {
   const all = labelled([
-    ...steps.filter(({ captured }) => captured === null || kindOf(captured) === 'write'),
+    ...steps.filter((step) => step.captured === null || isWrite(step)),
     ...[...reads.values()].filter(({ captured }) => storingReads.includes(addressIn(captured) ?? '')),
   ]);
   const history = all.flatMap(({ step: { captured }, label }): Noted | [] =>
@@ -138,27 +149,27 @@ export function writesOf(
   };
   return all
     .filter(({ shown }) => shown !== null)
-    .map(
-      ({ step: { captured, state, appended, appendedBefore = [], keptColumns = [] }, shown }, index): LearnedWrite => {
-        const position = history.findIndex((one) => one.captured === captured);
-        const noted = addressIn(captured) === null ? undefined : history[position];
-        const reason = noted ? reasonOf(noted, index) : 'unread';
-        const suppliers = history.slice(0, position).slice(-SUPPLIERS_MAX);
-        const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
-        return {
-          label: shown ?? '',
-          state,
-          appended,
-          appendedBefore,
-          alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],
-          original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
-          template,
-          freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
-          reads: () => (noted ? readsAround(whole, noted) : []),
-          patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
-          hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
-          reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
-        };
-      },
-    );
+    .map(({ step, shown }, index): LearnedWrite => {
+      const { captured, state, appended, appendedBefore = [], keptColumns = [] } = step;
+      const position = history.findIndex((one) => one.captured === captured);
+      const noted = addressIn(captured) === null ? undefined : history[position];
+      const reason = noted ? reasonOf(noted, index) : 'unread';
+      const suppliers = history.slice(0, position).slice(-SUPPLIERS_MAX);
+      const template = noted ? { ...templateOf(noted, suppliers, () => true), noted, history: whole } : null;
+      return {
+        label: shown ?? '',
+        state,
+        appended,
+        appendedBefore,
+        alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],
+        original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
+        template,
+        freshCopies: () => (template ? freshCopiesOf(whole, template) : [].values()),
+        reads: () => (noted ? readsAround(whole, noted) : []),
+        patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
+        hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
+        laterStates: laterStatesOf(steps, step),
+        reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
+      };
+    });
 }

@@ -4,6 +4,7 @@ import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments
 import {
   cutsOf,
   delaysOf,
+  holdsAtOnceOf,
   holdsOf,
   killsOf,
   readHoldsOf,
@@ -16,7 +17,7 @@ import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/record
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import { raceClients, type Gap } from './two-clients.ts';
-import { onOtherRecords, onSameRecord, withOtherTexts } from './variants.ts';
+import { afterLaterWrites, onOtherRecords, onSameRecord, withOtherTexts, withRecordsSwapped } from './variants.ts';
 
 const COUNTER_REPEATS = 6;
 
@@ -100,11 +101,17 @@ export class Procedure {
     const { experiments, bench } = this.#context;
     for (const action of lagsOf(experiments.normalOf(write), bench.gates.replication.sets, bench.gates.background))
       await this.#tester.test({ write, sent: [write], action });
-    if (experiments.hasIdentity(write)) await this.#tester.test({ write, sent: [write, write] });
+    if (experiments.hasIdentity(write)) await this.#deliverAgain(write);
     // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
     await this.#race(write, write);
+  }
+
+  async #deliverAgain(write: number): Promise<void> {
+    if (await this.#tester.test({ write, sent: [write, write] })) return;
+    for (const late of afterLaterWrites(this.#context, write))
+      if (await this.#tester.test({ write: late, sent: [late] })) return;
   }
 
   async #checkPairs(): Promise<void> {
@@ -145,7 +152,8 @@ export class Procedure {
   /** Races the write with others of its own kind. */
   async #raceVariants(write: number): Promise<Set<Gap>> {
     const gaps = await raceClients(this.#context, write, (...pair) => this.#race(...pair));
-    for (const variant of [...onOtherRecords(this.#context, write), await withOtherTexts(this.#context, write)])
+    const variants = [...withRecordsSwapped(this.#context, write), ...onOtherRecords(this.#context, write)];
+    for (const variant of [...variants, await withOtherTexts(this.#context, write)])
       if (variant !== null && !(await this.#race(write, variant))) gaps.add('one-client');
     return gaps;
   }
@@ -164,9 +172,11 @@ export class Procedure {
       [write, other],
       [other, write],
     ];
-    for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2))
-      for (const action of holdsOf(experiments.normalOf(first), experiments.normalOf(second)))
+    for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
+      const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
+      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals)])
         if ((await this.#tester.test({ write, sent: [first, second], action })) && write !== other) return true;
+    }
     return true;
   }
 }

@@ -121,15 +121,16 @@ function usersOf(context: Context, write: number, cart: Client | null): OtherUse
 async function twoClients(context: Context, write: number, start: Start): Promise<Pair | null> {
   const { bench } = context;
   const { client, state, isLast } = start;
+  const last = isLast ? { isLast } : {};
   const { copy, prepare } = client;
   if (copy && bench.writes.freshCopyOf(write))
-    return [derive(context, write, start.first ?? copy, state, isLast), derive(context, write, copy, state)];
+    return [derive(context, write, start.first ?? copy, state, last), derive(context, write, copy, state)];
   await restore(bench, state);
   const [first, second] = [start.first ?? (await prepare()), await prepare()];
   await untilQuiet(bench, 0);
   if (!first || !second) return null;
   const ready = await bench.stores.save();
-  return [derive(context, write, first, ready, isLast), derive(context, write, second, ready)];
+  return [derive(context, write, first, ready, last), derive(context, write, second, ready)];
 }
 
 /**

@@ -1,6 +1,8 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, and other texts. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, and other texts. */
+import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
+import { swappedRecords } from '#core/compose/workload/swapped-records.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
@@ -12,10 +14,10 @@ export function derive(
   parent: number,
   sent: ProjectRequest | FreshCopy,
   state: number,
-  isLast = false,
+  start: Pick<EventOf<'write-derived'>, 'isLast' | 'isLate'> = {},
 ): number {
   const write = bench.writes.derive(parent, sent, state);
-  record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...(isLast && { isLast }) });
+  record({ type: 'write-derived', atMs: Date.now(), write, of: parent, ...start });
   return write;
 }
 
@@ -50,6 +52,24 @@ export function onOtherRecords(context: Context, write: number): number[] {
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
     return captured ? derive(context, write, requestOf(captured), writes.stateOf(write)) : [];
   });
+}
+
+/** Returns a webhook from the states after later writes to its tables. A PUT may overwrite those, even if it is signed. */
+export function afterLaterWrites(context: Context, write: number): number[] {
+  const { original, laterStates = [] } = context.bench.writes.learned[write] ?? {};
+  if (original?.request.spec.method !== 'POST' || context.bench.writes.freshCopyOf(write)) return [];
+  return laterStates.map((state) => derive(context, write, original.request, state, { isLate: true }));
+}
+
+/** A smoke test moves one folder into another. Returns the write that moves the second into the first. */
+export function withRecordsSwapped(context: Context, write: number): number[] {
+  const { writes } = context.bench;
+  const { template } = writes.learned[write] ?? {};
+  if (!template || writes.freshCopyOf(write)) return [];
+  const steps = [...template.history.keys()];
+  return swappedRecords(template.noted.captured, steps.slice(0, steps.indexOf(template.noted))).map((captured) =>
+    derive(context, write, requestOf(captured), writes.stateOf(write)),
+  );
 }
 
 /**

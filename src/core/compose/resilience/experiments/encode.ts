@@ -77,6 +77,18 @@ export class Values {
     });
   }
 
+  /** The first of the ids from a call's response that one of the rows has received. */
+  receiptIn(rows: readonly RowChange[], ids: readonly string[]): { receipt?: number } {
+    const stored = ids.find((id) =>
+      rows.some(({ after }) =>
+        Object.values(after ?? {})
+          .map(String)
+          .includes(id),
+      ),
+    );
+    return stored === undefined ? {} : { receipt: this.#idOf(stored) };
+  }
+
   #cellsOf(before: Row | null, after: Row, newIds: ReadonlySet<string>): Change['cells'] {
     const columns = Object.keys({ ...before, ...after });
     const changed = columns.filter((name) => before === null || (before[name] ?? null) !== (after[name] ?? null));

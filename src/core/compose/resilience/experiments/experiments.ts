@@ -5,7 +5,7 @@ import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
-import { judgeRace, judgeSingle, type Judgement } from './judge.ts';
+import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
@@ -18,7 +18,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
 
 export class Experiments {
   readonly setting: Setting;
@@ -95,6 +95,11 @@ export class Experiments {
     return this.#derived.get(write)?.isLast === true;
   }
 
+  /** Whether it is delivered again after later writes. */
+  isLate(write: number): boolean {
+    return this.#derived.get(write)?.isLate === true;
+  }
+
   /** The learned writes that an experiment sends, each once, in the order of their learning. */
   writesIn({ sent }: ExperimentPlan): number[] {
     return [...new Set(sent.map((write) => this.parentOf(write)))].toSorted((a, b) => a - b);
@@ -117,6 +122,7 @@ export class Experiments {
 
   /** Null for an experiment that only shows what is normal. */
   faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
+    if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (action.type === 'hold') return first === second ? 'twice' : 'pair';
     if (action.type.startsWith('read')) return action.type === 'read-during' ? 'pair' : null;
@@ -161,7 +167,7 @@ export class Experiments {
           experiment,
         );
       default:
-        return judgeSingle(normal, experiment);
+        return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
     }
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
-import { cutsOf, delaysOf, holdsOf, killsOf } from './points.ts';
+import { cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf } from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const CUT = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
@@ -143,6 +143,20 @@ describe('a call to a service that cannot be read', () => {
     expect(kindUnderCut(normal({ write: 'idempotent' }), twice({ write: 'idempotent' }))).toBeNull();
   });
 
+  test('must not be served alone if the write stores a new id from it, unless that is undone or has a key', () => {
+    const creating =
+      (more = {}) =>
+      () =>
+        normal({ receipt: (ticks += 1), ...more })();
+    const failed = (...calls: ReturnType<typeof charge>[]) => ({ rows: [], calls, statuses: [503] });
+    expect(kindUnderCut(creating(), failed(charge()))).toBe('partial-write');
+    expect(kindUnderCut(creating(), failed(charge({ isUnserved: true })))).toBeNull();
+    expect(kindUnderCut(creating(), failed(charge(), call('POST /refunds', { to: 'pay' })))).toBeNull();
+    expect(kindUnderCut(creating({ write: 'idempotent' }), failed(charge()))).toBeNull();
+    // A lookup gives the same id each time.
+    expect(kindUnderCut(normal({ receipt: 7 }), failed(charge()))).toBeNull();
+  });
+
   test('may be repeated with a generated key in its body, but not with a new one', () => {
     const generated = () => normal({ hash: `key ${(ticks += 1)}` })();
     expect(kindUnderCut(generated, twice())).toBeNull();
@@ -150,6 +164,25 @@ describe('a call to a service that cannot be read', () => {
       'repeated-write',
     );
   });
+});
+
+test('a webhook that comes again after a later write must change none of its own columns', () => {
+  const plan = { id: 1, state: 'cancelled', attempts: 2 };
+  const kindOf = (...rows: RowChange[]) => {
+    const notes = new Notes(WRITES).learn(0, { rows: [updated('plans', plan, { state: 'active' })] });
+    notes.record({ type: 'write-derived', atMs: 0, write: 9, of: 0, isLate: true });
+    return notes.experiments.judge(notes.run({ write: 9, sent: [9] }, { rows })).kind;
+  };
+  expect(kindOf(updated('plans', plan, { state: 'active' }))).toBe('repeated-write');
+  expect([kindOf(), kindOf(updated('plans', plan, { attempts: 3 }))]).toEqual([null, null]);
+});
+
+test('two requests are also sent together if a key is written before their first hold', () => {
+  const holdsAfter = (...calls: ReturnType<typeof call>[]) =>
+    holdsAtOnceOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
+  const [lock, insert] = [call('SET', { to: 'redis', connection: 1 }), call('INSERT orders')];
+  expect(holdsAfter(lock, insert)).toMatchObject([{ isAtOnce: true, point: { command: 'INSERT orders' } }]);
+  expect(holdsAfter(insert, lock)).toEqual([]);
 });
 
 describe('two requests at once', () => {

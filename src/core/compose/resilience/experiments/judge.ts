@@ -1,5 +1,5 @@
 /** Decides whether the outcome of one experiment is among the right ones. Pure. */
-import type { Change, Experiment } from '../recording/experiment-events.ts';
+import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
@@ -94,6 +94,21 @@ function split(all: Difference[], counts: (difference: Difference) => boolean): 
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
 
+/**
+ * Whether an unreadable service has created something, such as a charge, and was not asked to undo it. A call creates
+ * something if the write stores a new id from each of its responses. With an idempotency key, a retry finds that again.
+ */
+export function leavesOrphan({ counted, repeats, calls: usual }: NormalOutcome, { calls }: Experiment): boolean {
+  const usualKeys = new Set(usual.map(callKey));
+  return counted.some((call) => {
+    const isSame = (other: ExperimentCall): boolean => callKey(other) === callKey(call) && !other.isUnserved;
+    const [first, second] = repeats.map((repeat) => repeat.calls.find(isSame)?.receipt);
+    const creates = call.write === 'once' && first !== undefined && second !== undefined && first !== second;
+    const isUndone = calls.some((other) => other.to === call.to && isWrite(other) && !usualKeys.has(callKey(other)));
+    return creates && calls.some(isSame) && !isUndone;
+  });
+}
+
 /** Judges one request, with or without a fault. If it is delivered again, the outcome must still be that of one. */
 export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judgement {
   const [model = experiment] = normal.repeats.slice(0, 2).toReversed();
@@ -144,9 +159,20 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
+  if (kept.length === 0 && leavesOrphan(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
   return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
+}
+
+/** Judges a request that has already taken effect, and is delivered again after later writes. It must not undo them. */
+export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judgement {
+  const scope = scopeOf(normal.effect);
+  const judged = split(
+    differencesOf([], normal.compared(changes)),
+    (difference) => isIn(scope, difference) && !normal.isQueue(difference.store) && !isJobRow(normal, difference),
+  );
+  return { kind: judged.differences.length > 0 ? 'repeated-write' : null, ...judged };
 }
 
 /**

@@ -160,6 +160,18 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
 }
 
 /**
+ * A hold keeps the second request out if it comes after a lock in a key store, or blocks the one connection that both use to
+ * reach that store. Then both must get there together.
+ */
+export function holdsAtOnceOf(normal: NormalOutcome, other = normal): Action[] {
+  const [first] = holdsOf(normal, other);
+  const index = normal.calls.findIndex((call) => first && pointKey(call) === pointKey(first.point));
+  const guards = normal.calls.slice(other === normal ? 0 : index, index + 1);
+  const isGuarded = guards.some((call) => isWrite(call) && !call.isJob && normal.setting.keyStores.includes(call.to));
+  return first && isGuarded ? [{ ...first, isAtOnce: true }] : [];
+}
+
+/**
  * The writes that a job could overtake: a commit, if the request writes elsewhere while that transaction is open, and what
  * the request stores after it has handed work over.
  */

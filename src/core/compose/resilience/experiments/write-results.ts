@@ -6,7 +6,7 @@ import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording
 import { columnOf } from './differences.ts';
 import { placeOf, sharedRowsOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
-import { isSurplus } from './judge.ts';
+import { isSurplus, leavesOrphan } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { meetsOutcome } from './points.ts';
 import { readsShowing } from './stale-reads.ts';
@@ -51,11 +51,14 @@ export function writeRowsOf(experiments: Experiments, runMs: number): WriteRow[]
       const own = (checks.get(`${write} ${fault}`) ?? []).map(({ one }) => one);
       return cellOf(experiments, { write, fault, own, runMs }) ?? [];
     });
-    const reads = distinct(experiments.from(write).flatMap(readsShowing));
+    const changes = normal.repeats.length > 1 ? changesOf(normal) : appended;
+    const raced = (checks.get(`${write} null`) ?? [])
+      .flatMap(({ one }) => [...readsShowing(one), ...(one.sent.length > 1 ? one.changes.map(placeOf) : [])])
+      .filter((place) => !changes.includes(place));
     return {
       request,
-      changes: normal.repeats.length > 1 ? changesOf(normal) : appended,
-      ...(reads.length > 0 && { reads }),
+      changes,
+      ...(raced.length > 0 && { raced: distinct(raced) }),
       cells,
       ...(reason && { reason }),
     };
@@ -147,9 +150,9 @@ const requestsOf = (experiments: Experiments, { sent }: Experiment): string[] =>
 const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to}`;
 
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
-  if (action === undefined) return message('resilience.write.when.again');
+  if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  return message(`resilience.write.when.${action.type}`, {
+  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),
@@ -229,7 +232,10 @@ function remedyOf(
   const normal = experiments.normalOf(write);
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') {
+    if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
     if (requests.length > 1) return 'pair';
+    // Neither saw the other's row, which no constraint prevents.
+    if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
     if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
       return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
     // Two prepared clients, of which only one fits. No unique constraint limits a count.
@@ -237,10 +243,11 @@ function remedyOf(
     return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
   }
   if (kind === 'repeated-write' && isInJob) return 'step';
-  if (kind === 'repeated-write') return sent.length > 1 && action?.type !== 'hold' ? 'delivery' : 'retry';
+  if (kind === 'repeated-write') return !action || (sent.length > 1 && action.type !== 'hold') ? 'delivery' : 'retry';
   if (isInJob)
     return normal.calls.some(({ from, isJob }) => !isJob && from === action?.point.from) ? 'afterwards' : 'job';
   if (kind === 'false-success') return 'error';
+  if (normal.compared(experiment.changes).length === 0 && leavesOrphan(normal, experiment)) return 'pending';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
     ? 'outbox'

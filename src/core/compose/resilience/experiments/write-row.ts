@@ -51,8 +51,8 @@ export type WriteRow = {
   request: string;
   /** The tables and calls that are compared, such as `db: orders`. */
   changes: string[];
-  /** The reads that show its change, if it may use a cache. */
-  reads?: string[];
+  /** What only its races compare: the reads that show its change, and the tables that a second request changes. */
+  raced?: string[];
   cells: WriteCell[];
   /** Why it was not tested. */
   reason?: ResilienceMessage;

@@ -207,8 +207,13 @@ export const recordedEvent = z.discriminatedUnion('type', [
   /** The experiments of a sandbox begin. They have an `ended` of their own, after which a run under traffic may follow. */
   event('sandbox', sandboxFields),
   event('experiment', experimentFields),
-  /** A further write, or a further state, made of a learned write with the ids of other records. */
-  event('write-derived', { write: z.number(), of: z.number(), isLast: z.literal(true).exactOptional() }),
+  /** A further write, or a further state, made of a learned write with the ids of other records. `isLate`: it has already taken effect. */
+  event('write-derived', {
+    write: z.number(),
+    of: z.number(),
+    isLast: z.literal(true).exactOptional(),
+    isLate: z.literal(true).exactOptional(),
+  }),
   /** The write's experiments without a fault are void: they ran with replicas that may each have run its job. */
   event('write-relearned', { write: z.number() }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),

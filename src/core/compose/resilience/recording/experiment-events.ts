@@ -47,6 +47,8 @@ const call = z.object({
   replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
   hash: text.exactOptional(),
+  /** A value from its response that the write has stored, such as the id of a charge. */
+  receipt: number.exactOptional(),
   /** A message or a mail. Its response, if it has one, is not cut, because the sender could only send it again. */
   isOneWay: flag,
   /** No request was waiting for its caller. */
@@ -85,6 +87,8 @@ const plan = z.object({
         'read-around',
       ]),
       point,
+      /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
+      isAtOnce: flag,
     })
     .exactOptional(),
 });

@@ -9,9 +9,13 @@ import type { ResilienceReport } from './report.ts';
 export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']; weaknesses: readonly Cause[] }[] };
 
 /** Null if the cell shows the fix. A fix that drops a table from the outcome looks like a write that always loses it. */
-function whyNotFixed({ changes, reads = [] }: WriteRow, cell: WriteCell, { places }: Cause): ResilienceMessage | null {
+function whyNotFixed(
+  { changes, raced = [] }: WriteRow,
+  cell: WriteCell,
+  { kind, places }: Cause,
+): ResilienceMessage | null {
   if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
-  const gone = places.filter((place) => ![...changes, ...reads].includes(place));
+  const gone = places.filter((place) => ![...changes, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }
 

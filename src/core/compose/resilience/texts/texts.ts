@@ -13,6 +13,7 @@ import { outsideTexts } from './outside-texts.ts';
 import { repairTexts } from './repair-texts.ts';
 import { cacheTexts } from './cache-texts.ts';
 import { replicaTexts } from './replica-texts.ts';
+import { writeRemedies } from './write-remedies.ts';
 import { trafficTexts } from './traffic-texts.ts';
 
 export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
@@ -27,6 +28,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...repairTexts,
   ...replicaTexts,
   ...cacheTexts,
+  ...writeRemedies,
   ...findingTexts,
   ...outsideTexts,
   /** Shows an error message as it is, without translation. */

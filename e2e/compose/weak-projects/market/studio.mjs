@@ -1,0 +1,75 @@
+// Defects that need swapped records, a password, a token, Redis, another service or a later write. FIXED has their twins.
+import { Redis } from 'ioredis';
+import { add, created, first, isFixed, lock, sql, transaction } from './database.mjs';
+
+// One connection for all requests, as is usual. A command that is resent would be a defect of its own.
+const redis = new Redis({ host: 'redis', lazyConnect: true, maxRetriesPerRequest: 0 }).on('error', () => undefined);
+const ask = (path, body) =>
+  fetch(`http://files:8000/${path}`, { method: 'POST', body: JSON.stringify(body) }).then((one) => one.json());
+
+async function takeLock(key) {
+  if (isFixed) return (await redis.set(key, 1, 'EX', 30, 'NX')) !== null;
+  return !(await redis.exists(key)) && (await redis.set(key, 1, 'EX', 30)) !== null;
+}
+
+export const studioRoutes = {
+  'POST /dancers': (body) => add('insert into dancers (name) values ($1)', body.name),
+  'POST /offers': ({ from, to }) =>
+    transaction(async (run) => {
+      await run(`select 1 from dancers where id in ($1, $2) order by id ${lock}`, from, to);
+      if (!(await run('insert into offers values ($1, $2) on conflict do nothing', from, to)).rowCount) return [409];
+      if (await first(run('select 1 from offers where giver = $1 and taker = $2', to, from)))
+        await run('insert into couples values ($1)', Math.min(from, to));
+      return [201];
+    }),
+  'PUT /dancers/*/teacher': ({ teacher }, id) =>
+    transaction(async (run) => {
+      const { rows } = await run(`select * from dancers where id in ($1, $2) order by id ${lock}`, id, teacher);
+      if (rows.some((one) => one.id === teacher && one.teacher === Number(id))) return [422];
+      await run('update dancers set teacher = $1 where id = $2', teacher, id);
+      return [200];
+    }),
+  async 'POST /dancers/*/leave'(_, id) {
+    const leave = async (run) => {
+      await run('update dancers set has_left = true where id = $1', id);
+      await run('delete from offers where giver = $1', id);
+    };
+    return (await (isFixed ? transaction(leave) : leave(sql)), [200]);
+  },
+  'POST /vouchers': () => add('insert into vouchers default values'),
+  'POST /auth/refresh': ({ token }) =>
+    transaction(async (run) => {
+      if (!(await first(run(`select 1 from vouchers where token = $1 ${lock}`, token)))) return [401];
+      await run('delete from vouchers where token = $1', token);
+      return created(await first(run('insert into vouchers default values returning token')));
+    }),
+  async 'POST /lessons'({ amount }) {
+    const pending = isFixed && (await first(sql("insert into lessons (state) values ('pending') returning id")));
+    const { id } = await ask('charges', { amount });
+    if (!pending) return add("insert into lessons (state, charge) values ('paid', $1)", id);
+    return add("update lessons set state = 'paid', charge = $1 where id = $2", id, pending.id);
+  },
+  // Correct in both: its POST only asks, although the response has an id too.
+  'POST /quotes': async ({ amount }) => add('insert into quotes values ($1)', (await ask('tax', { amount })).amount),
+  async 'POST /applause'() {
+    if (isFixed) await redis.incr('applause');
+    else await redis.set('applause', Number(await redis.get('applause')) + 1);
+    return [200];
+  },
+  async 'POST /payouts'({ month }) {
+    if (!(await takeLock('payout'))) return [409];
+    try {
+      const isPaid = await first(sql('select 1 from payouts where month = $1', month));
+      return isPaid ? [409] : await add('insert into payouts values ($1)', month);
+    } finally {
+      await redis.del('payout').catch(console.error);
+    }
+  },
+  'POST /plan/events': ({ id, state }) =>
+    transaction(async (run) => {
+      const isNew =
+        !isFixed || (await run('insert into deliveries values ($1) on conflict do nothing', id)).rowCount > 0;
+      if (isNew) await run('update plans set state = $1', state);
+      return [200];
+    }),
+};

@@ -1,0 +1,91 @@
+/** The advice for each cause that a sandbox finds. */
+import type { Text } from '../../../shared/texts.ts';
+import type { ResilienceMessage } from '../message.ts';
+
+export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
+  'resilience.write.fix.error': [
+    'Check the result of each write and of the COMMIT, and fail the request if one has failed.',
+    'Vérifiez le résultat de chaque écriture et du COMMIT, et faites échouer la requête si l’un a échoué.',
+    'Compruebe el resultado de cada escritura y del COMMIT, y haga fallar la petición si alguno falló.',
+  ],
+  'resilience.write.fix.transaction': [
+    'Make all of these changes in one transaction, and fail the request if it fails.',
+    'Faites toutes ces modifications dans une seule transaction, et faites échouer la requête si elle échoue.',
+    'Haga todos estos cambios en una sola transacción, y haga fallar la petición si esta falla.',
+  ],
+  'resilience.write.fix.outbox': [
+    'No transaction spans two services. Store the pending step with the row (an outbox), and retry it until it succeeds.',
+    'Aucune transaction ne couvre deux services. Enregistrez l’étape restante avec la ligne (une outbox), et réessayez-la jusqu’à ce qu’elle réussisse.',
+    'Ninguna transacción abarca dos servicios. Guarde el paso pendiente con la fila (un outbox) y reinténtelo hasta que tenga éxito.',
+  ],
+  'resilience.write.fix.atomic': [
+    'Both requests read the key before either writes it. Use one atomic command, such as INCRBY or SET with NX, or a Lua script.',
+    'Les deux requêtes lisent la clé avant que l’une ne l’écrive. Utilisez une seule commande atomique, comme INCRBY ou SET avec NX, ou un script Lua.',
+    'Ambas peticiones leen la clave antes de que ninguna la escriba. Use un único comando atómico, como INCRBY o SET con NX, o un script Lua.',
+  ],
+  'resilience.write.fix.pending': [
+    'The other service has acted, and nothing records that, so a retry acts again. Commit a pending row before the call, and send its id as the Idempotency-Key.',
+    'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',
+    'El otro servicio ha actuado y nada lo registra, así que un reintento actúa de nuevo. Confirme una fila pendiente antes de la llamada, y envíe su id como Idempotency-Key.',
+  ],
+  'resilience.write.fix.job': [
+    'Keep the job in a durable queue until its changes are committed, and retry it after an error.',
+    'Gardez la tâche dans une file durable jusqu’à la validation de ses modifications, et réessayez-la après une erreur.',
+    'Mantenga el trabajo en una cola duradera hasta confirmar sus cambios, y reinténtelo tras un error.',
+  ],
+  'resilience.write.fix.commit': [
+    'The job can start before the transaction has committed, and then misses its rows. Enqueue it after the COMMIT, or in the transaction itself.',
+    'La tâche peut démarrer avant la validation de la transaction, et ne trouve alors pas ses lignes. Mettez-la en file après le COMMIT, ou dans la transaction elle-même.',
+    'El trabajo puede empezar antes de que se confirme la transacción, y entonces no encuentra sus filas. Encólelo tras el COMMIT, o en la propia transacción.',
+  ],
+  'resilience.write.fix.retry': [
+    'A call whose response is lost may have succeeded. Create a unique key before the first attempt, and reuse it in every retry.',
+    'Un appel dont la réponse est perdue peut avoir réussi. Créez une clé unique avant la première tentative, et réutilisez-la à chaque reprise.',
+    'Una llamada cuya respuesta se pierde puede haber tenido éxito. Cree una clave única antes del primer intento y reutilícela en cada reintento.',
+  ],
+  'resilience.write.fix.step': [
+    'A job or a call that is retried does its work again. Record each step under a unique key, and skip the steps that are recorded.',
+    'Une tâche ou un appel réessayé refait son travail. Enregistrez chaque étape sous une clé unique, et sautez les étapes enregistrées.',
+    'Un trabajo o una llamada que se reintenta repite su labor. Registre cada paso con una clave única y omita los pasos registrados.',
+  ],
+  'resilience.write.fix.limit': [
+    'Only an earlier step checks the limit. Check it again in this write’s transaction, under a lock.',
+    'Seule une étape antérieure vérifie la limite. Vérifiez-la de nouveau dans la transaction de cette écriture, sous un verrou.',
+    'Solo un paso anterior comprueba el límite. Compruébelo de nuevo en la transacción de esta escritura, con un bloqueo.',
+  ],
+  'resilience.write.fix.afterwards': [
+    'The service does this after its response, and loses it on an error. Do it in the request’s transaction, or store it there as a job that is retried.',
+    'Le service fait cela après sa réponse, et le perd en cas d’erreur. Faites-le dans la transaction de la requête, ou enregistrez-le là comme une tâche qui est réessayée.',
+    'El servicio hace esto tras su respuesta, y lo pierde si hay un error. Hágalo en la transacción de la petición, o guárdelo en ella como un trabajo que se reintenta.',
+  ],
+  'resilience.write.fix.delivery': [
+    'Store the request’s id under a unique constraint, in the transaction of its changes, and ignore an id that is known.',
+    'Enregistrez l’identifiant de la requête sous une contrainte d’unicité, dans la transaction de ses modifications, et ignorez un identifiant connu.',
+    'Guarde el id de la petición con una restricción de unicidad, en la transacción de sus cambios, e ignore un id conocido.',
+  ],
+  'resilience.write.fix.count': [
+    'Both requests count before either adds its row. Before counting, lock the row to which the limit belongs (SELECT … FOR UPDATE), or keep a counter there and raise it only while it is below the limit.',
+    'Les deux requêtes comptent avant que l’une n’ajoute sa ligne. Avant de compter, verrouillez la ligne à laquelle la limite appartient (SELECT … FOR UPDATE), ou tenez-y un compteur et ne l’augmentez que sous la limite.',
+    'Ambas peticiones cuentan antes de que una añada su fila. Antes de contar, bloquee la fila a la que pertenece el límite (SELECT … FOR UPDATE), o lleve allí un contador y auméntelo solo mientras esté por debajo del límite.',
+  ],
+  'resilience.write.fix.duplicate': [
+    'Both requests pass the check before either writes. Add a unique constraint, or make the write conditional on what was checked.',
+    'Les deux requêtes passent la vérification avant que l’une n’écrive. Ajoutez une contrainte d’unicité, ou conditionnez l’écriture à ce qui a été vérifié.',
+    'Ambas peticiones pasan la comprobación antes de que una escriba. Añada una restricción de unicidad, o condicione la escritura a lo comprobado.',
+  ],
+  'resilience.write.fix.update': [
+    'Both requests read before either writes. Lock the row while reading it (SELECT … FOR UPDATE), or put the condition into the write and check how many rows it changed.',
+    'Les deux requêtes lisent avant que l’une n’écrive. Verrouillez la ligne à la lecture (SELECT … FOR UPDATE), ou mettez la condition dans l’écriture et vérifiez le nombre de lignes modifiées.',
+    'Ambas peticiones leen antes de que una escriba. Bloquee la fila al leerla (SELECT … FOR UPDATE), o ponga la condición en la escritura y compruebe cuántas filas cambió.',
+  ],
+  'resilience.write.fix.apart': [
+    'Each request changes another row, so neither waits for the other. First lock a row that they share, such as their parent (SELECT … FOR UPDATE), or add a unique constraint.',
+    'Chaque requête modifie une autre ligne, donc aucune n’attend l’autre. Verrouillez d’abord une ligne commune, comme leur parent (SELECT … FOR UPDATE), ou ajoutez une contrainte d’unicité.',
+    'Cada petición cambia una fila distinta, así que ninguna espera a la otra. Bloquee primero una fila común, como la principal (SELECT … FOR UPDATE), o añada una restricción de unicidad.',
+  ],
+  'resilience.write.fix.pair': [
+    'The first request acts on what it read before the other changed it. Lock that row in both (SELECT … FOR UPDATE), or make the write conditional on it.',
+    'La première requête agit d’après ce qu’elle a lu avant que l’autre ne le modifie. Verrouillez cette ligne dans les deux (SELECT … FOR UPDATE), ou conditionnez l’écriture à son état.',
+    'La primera petición actúa según lo que leyó antes de que la otra lo cambiara. Bloquee esa fila en ambas (SELECT … FOR UPDATE), o condicione la escritura a ella.',
+  ],
+};

@@ -1,0 +1,45 @@
+/** The cases that a smoke test does not contain, such as swapped records and a read during a write, each beside its twin. */
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+/** The check that finds each defect, and a part of its advice. */
+const DEFECTS = {
+  'POST /offers pair': 'Each request changes another row',
+  'PUT /dancers/*/teacher pair': 'Each request changes another row',
+  'POST /dancers/*/leave cut': 'Make all of these changes in one transaction',
+  'POST /auth/refresh twice': 'Both requests pass the check',
+  'POST /lessons cut': 'The other service has acted',
+  'POST /applause twice': 'Both requests read the key',
+  'POST /payouts twice': 'Both requests read the key',
+  'POST /plan/events twice': 'Store the request’s id',
+  'POST /books pair': 'A read has put the old value back',
+  'PUT /books/* pair': 'A read has put the old value back',
+};
+const requestOf = (check: string): string => check.replace(/ \w+$/, '');
+const WRITES = [...Object.keys(DEFECTS).map(requestOf), 'POST /quotes', 'PUT /books/*/title'];
+const OPTIONS = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...WRITES.flatMap((one) => ['--write', one])];
+
+test(
+  'finds each defect, and confirms each fix',
+  { tags: ['slow', 'postgres', 'redis'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const studio = openMarket('studio-smoke.mjs');
+    vi.stubEnv('COMPOSE_PROFILES', 'studio');
+    const report = await studio.test(...OPTIONS);
+    expect(checksIn(report, 'weak')).toEqual(Object.keys(DEFECTS));
+    for (const [check, advice] of Object.entries(DEFECTS))
+      expect(report.findings, check).toContainEqual(
+        expect.objectContaining({
+          writes: [requestOf(check).replace(' ', ' api:8000')],
+          fix: expect.stringContaining(advice),
+        }),
+      );
+
+    vi.stubEnv('FIXED', '1');
+    const retest = await studio.test(...OPTIONS);
+    // The twins clear their cache after the commit, and that call can be lost.
+    expect(checksIn(retest, 'weak')).toEqual(['POST /books cut', 'PUT /books/* cut']);
+    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length]);
+  },
+);
