@@ -105,3 +105,15 @@ test('pings are cut if there is no other call, and some pass', () => {
   expect(count('PING before')).toBeGreaterThan(5);
   expect(count('PING before')).toBeLessThan(20);
 });
+
+test('a response that shows only on a new connection is cut, although the caller takes seconds to reconnect', () => {
+  const [turns, publish] = [new CutTurns(), at('write', 'publish')];
+  const cuts: string[] = [];
+  for (let nowMs = 0; nowMs < 15_000;) {
+    const isNew = cuts.length > 0;
+    const side = turns.cutsBefore(publish, nowMs) ? 'before' : isNew && turns.cutsAfter(publish, 21, nowMs);
+    if (side) cuts.push(side);
+    nowMs += side ? 5_000 : 200;
+  }
+  expect(cuts.slice(0, 2)).toEqual(['before', 'whole']);
+});

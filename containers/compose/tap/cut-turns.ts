@@ -39,9 +39,11 @@ const CUTS_PER_SETUP = 3;
 const TURNS_MAX = 2_000;
 
 /** One side of a write. `round` is that of its latest cut, and `passes` counts the calls since then. */
-type WriteTurn = { side: Stage; round: number; passes: number; seenMs: number };
+type WriteTurn = { side: Stage; round: number; passes: number; seenMs: number; isAnswered?: true };
 /** A position's cuts in its latest rotation. The rotation waits for it if `isAwaited`. */
 type SweepTurn = { rotation: number; left: number; cuts: number; seenMs: number; isAwaited: boolean };
+
+const newTurn = (side: Stage): WriteTurn => ({ side, round: -1, passes: PASSES_MIN, seenMs: 0 });
 
 export class CutTurns {
   readonly #writes = new Map<string, WriteTurn>();
@@ -67,17 +69,28 @@ export class CutTurns {
     this.#advance(nowMs);
     this.#hasCalls ||= position.role !== 'login' && position.role !== 'setup';
     const isTurn = position.role === 'write' && this.#takeWriteTurn(position.name, 'before');
-    return isTurn || (position.isCutAfter !== true && this.#takeSweepTurn(position) !== null);
+    const maySweep = position.isCutAfter !== true && !this.#awaitsFirstResponse(position);
+    return isTurn || (maySweep && this.#takeSweepTurn(position) !== null);
   }
 
   cutsAfter(position: Position, responseBytes: number, nowMs: number): ResponseCut | null {
     this.#advance(nowMs);
     if (position.role !== 'write') return position.isCutAfter === true ? this.#takeSweepTurn(position) : null;
+    remember(this.#writes, `before ${position.name}`, newTurn('before')).isAnswered = true;
     // The response's size tells a poll that took a job from one that found none.
     if (!this.#takeWriteTurn(`${position.name} ${Math.round(Math.log2(responseBytes))}`, 'after')) return null;
     this.#quietUntilMs = this.#nowMs + RETRY_MS;
     // A caller may take half a response for a success, so the first rounds drop all of it.
     return this.#round % SETTLE_MS.length === SETTLE_MS.length - 1 ? 'halfway' : 'whole';
+  }
+
+  /**
+   * A response may be recognized only on a new connection, as the confirm of an AMQP message is. So a write that has shown
+   * none passes once after its cut, or a sweep would keep it from ever being cut on that side.
+   */
+  #awaitsFirstResponse({ name, role }: Position): boolean {
+    const turn = role === 'write' ? this.#writes.get(`before ${name}`) : undefined;
+    return turn !== undefined && !turn.isAnswered && turn.passes === 1;
   }
 
   #advance(realMs: number): void {
@@ -118,7 +131,7 @@ export class CutTurns {
   }
 
   #takeWriteTurn(name: string, side: 'before' | 'after'): boolean {
-    const turn = remember(this.#writes, `${side} ${name}`, { side, round: -1, passes: PASSES_MIN, seenMs: 0 });
+    const turn = remember(this.#writes, `${side} ${name}`, newTurn(side));
     turn.seenMs = this.#nowMs;
     const isInStage = this.#stage === 'after' ? side === 'after' : side === 'before' || !this.#isUnfinished;
     if (!isInStage || this.#nowMs < this.#quietUntilMs || !this.#isDue(turn)) {
