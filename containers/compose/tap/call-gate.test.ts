@@ -80,6 +80,14 @@ test('the ids in the response to an HTTP write are reported, unless the request 
   expect(events.at(-1)).toMatchObject({ type: 'issued', ids: ['ch_1'] });
 });
 
+test('a body that has waited behind its header is released first, so that the server reads both at once', () => {
+  const { send, settled, decide } = connect([]);
+  const header = send('caller', 'POST /charges HTTP/1.1\r\nContent-Length: 2\r\n\r\n');
+  const body = send('caller', '{}');
+  decide('pass');
+  expect([...settled.keys()].slice(-2)).toEqual([body, header]);
+});
+
 test('a write waits for its verdict, and neither a retransmission nor a FIN overtakes it', () => {
   const { settled, send, query, calls, decide } = connect();
   const insert = 'INSERT INTO orders VALUES (1)';

@@ -89,6 +89,10 @@ export class CallGate {
     this.#undecided.delete(id);
     connection.cutsResponse ||= verdict === 'cut-after';
     if (verdict === 'cut-before') connection.tracker.state = 'unserved';
+    // The kernel then delivers the header and its body together, as it would have without the gate. A server that responds
+    // to the header alone, and closes with the body unread, would reset its own response.
+    if (verdict !== 'cut-before' && connection.request?.id === id)
+      while (later[0] && this.#continues(connection, later[0])) this.add(later.shift() as Queued);
     this.#ports.settle(first, verdict === 'cut-before' ? 'cut' : 'pass');
     if (verdict === 'cut-before') this.#endCalls(connection);
     for (const packet of later) this.add(packet);
@@ -97,6 +101,12 @@ export class CallGate {
   /** Lets every held call pass. */
   close(): void {
     for (const id of this.#undecided.keys()) this.decide(id, 'pass');
+  }
+
+  #continues({ request }: Connection, { bytes, isOutgoing }: Queued): boolean {
+    const packet = this.#packet;
+    packet.read(bytes, 0, bytes.length, isOutgoing, false);
+    return packet.sequence === request?.next && packet.payloadBytes > 0 && (packet.flags & (FIN | RST)) === 0;
   }
 
   #connectionOf(packet: Packet): Connection {
