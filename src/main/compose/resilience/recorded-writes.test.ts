@@ -29,6 +29,16 @@ const EXPECTED: Record<string, string[]> = {
   'reorder-deadlock-new': [],
   'invoice-number-new': [],
   'stale-cache-new': [],
+  'planted-flask-old': [
+    'POST /login/magic twice: race',
+    'POST /tasks/*/blockers pair: race',
+    'POST /parcels cut: partial-write',
+    'POST /posts pair: race',
+    'POST /hooks/* cut: false-success',
+    'POST /hooks/* twice: race',
+    'POST /hooks/* #opened twice: repeated-write',
+  ],
+  'planted-flask-new': [],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -51,6 +61,7 @@ test.each([
   ['double-booking-old', /When: +the first waits before INSERT bookings, after SELECT bookings/],
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
+  ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],
 ])('the report of %s leads to its fix', (name, text) => {
   expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);
 });

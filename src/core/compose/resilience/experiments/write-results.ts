@@ -246,7 +246,8 @@ function remedyOf(
   if (kind === 'repeated-write') return !action || (sent.length > 1 && action.type !== 'hold') ? 'delivery' : 'retry';
   if (isInJob)
     return normal.calls.some(({ from, isJob }) => !isJob && from === action?.point.from) ? 'afterwards' : 'job';
-  if (kind === 'false-success') return 'error';
+  // The failed delivery was remembered, so the next one was ignored.
+  if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
   if (normal.compared(experiment.changes).length === 0 && leavesOrphan(normal, experiment)) return 'pending';
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
