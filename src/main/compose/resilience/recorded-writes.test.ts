@@ -28,6 +28,7 @@ const EXPECTED: Record<string, string[]> = {
   'dequeued-forever-new': [],
   'reorder-deadlock-new': [],
   'invoice-number-new': [],
+  'stale-cache-old': ['PUT /products/* pair: race'],
   'stale-cache-new': [],
   'planted-flask-old': [
     'POST /login/magic twice: race',
