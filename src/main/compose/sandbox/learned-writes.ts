@@ -21,6 +21,8 @@ const WRITES_MAX = 500;
 const SUPPLIERS_MAX = 30;
 /** Each read is sent a dozen times for a write that may clear a cache. */
 const READS_MAX = 6;
+/** A slower read may be a long poll. */
+const READ_US_MAX = 5_000_000;
 const LATER_STATES_MAX = 3;
 
 export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
@@ -112,7 +114,8 @@ function historyOf(steps: readonly Step[], writes: readonly Noted[]): History {
 function readsAround(history: History, write: Noted): ProjectRequest[] {
   const all = [...history.keys()];
   const nearest = [...all.slice(all.indexOf(write)), ...all.slice(0, all.indexOf(write)).toReversed()].filter(
-    (one) => one !== write && kindOf(one.captured) === 'read',
+    ({ captured }) =>
+      captured !== write.captured && kindOf(captured) === 'read' && captured.endUs - captured.startUs < READ_US_MAX,
   );
   const distinct = Map.groupBy(nearest, ({ captured: { node, target, body } }) => `${node} ${target} ${body}`);
   return [...distinct.values()]
