@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { GateEvent } from '../../shared/protocol/call-gate.ts';
 import { CallGate } from './call-gate.ts';
 import { ACK, FIN, SYN } from './packet.ts';
@@ -21,7 +21,11 @@ function connect(login = LOGIN) {
     events.push(event);
     if (!mayWait) urgent.push(event);
   };
-  const gate = new CallGate({ emit, settle: ({ id }, action) => settled.set(id, action), nowMs: () => 0 }, 'salt');
+  const sendPrefix = vi.fn<(packet: unknown, breakAt: number) => void>();
+  const gate = new CallGate(
+    { emit, settle: ({ id }, action) => settled.set(id, action), sendPrefix, nowMs: () => 0 },
+    'salt',
+  );
   const sequences = { caller: 1, callee: 1 };
   let lastId = 0;
   const send = (from: 'caller' | 'callee', text: string, { flags = ACK, isRetransmitted = false } = {}) => {
@@ -41,6 +45,7 @@ function connect(login = LOGIN) {
     gate,
     events,
     urgent,
+    sendPrefix,
     settled,
     send,
     query,
@@ -86,6 +91,25 @@ test('a body that has waited behind its header is released first, so that the se
   const body = send('caller', '{}');
   decide('pass');
   expect([...settled.keys()].slice(-2)).toEqual([body, header]);
+});
+
+test('a request that is held on a reused connection trickles in, so that the server keeps the connection open', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { gate, send, settled, sendPrefix, decide } = connect([]);
+  const request = 'POST /orders HTTP/1.1\r\nContent-Length: 0\r\n\r\n';
+  const hold = () => (send('caller', request), vi.advanceTimersByTime(2_000));
+  hold();
+  decide('pass');
+  send('callee', 'HTTP/1.1 204 No Content\r\n\r\n');
+  expect(sendPrefix).not.toHaveBeenCalled();
+  hold();
+  const sequence = 1 + request.length;
+  gate.add({ id: 99, isOutgoing: false, bytes: packetBytes({ ...ENDS, text: 'PO', sequence }) });
+  expect(settled.get(99)).toBe('pass');
+  decide('pass');
+  vi.advanceTimersByTime(2_000);
+  expect(sendPrefix.mock.calls.map(([, breakAt]) => breakAt - sequence)).toEqual([1, 2]);
 });
 
 test('a write waits for its verdict, and neither a retransmission nor a FIN overtakes it', () => {

@@ -18,7 +18,10 @@ export type GateAction = 'pass' | 'refuse' | 'cut' | 'close';
 export type GatePorts = {
   /** `mayWait`: no caller is held until the event arrives. */
   emit(event: GateEvent, mayWait: boolean): void;
-  settle(packet: Queued, action: GateAction): void;
+  /** `prefixEnd`: the receiver has the packet's bytes before this sequence number, and accepts a reset only there. */
+  settle(packet: Queued, action: GateAction, prefixEnd?: number): void;
+  /** Delivers a copy of the held packet's bytes before the sequence number `breakAt`. The copy comes back through the gate. */
+  sendPrefix(packet: Queued, breakAt: number): void;
   nowMs(): number;
 };
 
@@ -29,6 +32,10 @@ type Connection = {
   /** The packet of the call that awaits its verdict, and what the caller has sent since, in order. */
   held: Queued[];
   cutsResponse: boolean;
+  /** Whether it has had a response, or is older than the gate. */
+  isReused: boolean;
+  /** Where the latest prefix of the held request ends. */
+  prefixEnd?: number | undefined;
   /** The HTTP write that is being received, and the sequence number of its next byte. */
   request?: { id: number; text: string; next: number; hasIssued?: boolean } | undefined;
 };
@@ -39,6 +46,9 @@ const ID_FIELD = /"\w{0,40}id"\s*:\s*"?([\w.:-]{1,100})/gi;
 const IDS_MAX = 5;
 /** An id that the request has too is only echoed. A shorter one may occur there by chance. */
 const ECHO_LENGTH_MIN = 8;
+const TRICKLE_MS = 1_000;
+/** Less than the shortest HTTP request. */
+const TRICKLED_BYTES_MAX = 15;
 const CACHED_NAMES_MAX = 1_000;
 
 /** Other servers make calls of their own, and the panel must know by then that they are serving a request. */
@@ -75,6 +85,8 @@ export class CallGate {
     const connection = this.#connectionOf(packet);
     const closes = (packet.flags & (FIN | RST)) !== 0;
     const hasContent = packet.payloadBytes > 0 || closes;
+    if (!isOutgoing && connection.prefixEnd === (packet.sequence + packet.payloadBytes) >>> 0 && !closes)
+      return this.#ports.settle(queued, 'pass');
     // This includes retransmissions, which would otherwise overtake the held packet.
     if (!isOutgoing && hasContent && connection.held.length > 0) return void connection.held.push(queued);
     const action = isOutgoing ? this.#addResponse(connection, packet) : this.#addRequest(connection, packet, queued);
@@ -93,7 +105,8 @@ export class CallGate {
     // to the header alone, and closes with the body unread, would reset its own response.
     if (verdict !== 'cut-before' && connection.request?.id === id)
       while (later[0] && this.#continues(connection, later[0])) this.add(later.shift() as Queued);
-    this.#ports.settle(first, verdict === 'cut-before' ? 'cut' : 'pass');
+    this.#ports.settle(first, verdict === 'cut-before' ? 'cut' : 'pass', connection.prefixEnd);
+    connection.prefixEnd = undefined;
     if (verdict === 'cut-before') this.#endCalls(connection);
     for (const packet of later) this.add(packet);
   }
@@ -111,7 +124,8 @@ export class CallGate {
 
   #connectionOf(packet: Packet): Connection {
     const tracker = this.#trackers.of(packet, connectionKeyOf(packet), !packet.isOutgoing, this.#ports.nowMs());
-    const connection = this.#connections.get(tracker) ?? { tracker, open: [], held: [], cutsResponse: false };
+    const isReused = tracker.openedAtMs === -Infinity;
+    const connection = this.#connections.get(tracker) ?? { tracker, open: [], held: [], cutsResponse: false, isReused };
     this.#connections.set(tracker, connection);
     return connection;
   }
@@ -133,7 +147,21 @@ export class CallGate {
     if (call.role !== 'write') return 'pass';
     connection.held.push(queued);
     this.#undecided.set(call.id, connection);
+    if (call.protocol === 'http' && connection.isReused) this.#trickle(call.id, queued, packet);
     return 'hold';
+  }
+
+  /** A server closes an idle connection after as little as 2 s, so it gets one byte of a held request each second. */
+  #trickle(id: number, queued: Queued, { sequence, payloadBytes }: Packet): void {
+    const sendAfterPause = (count: number): void =>
+      void setTimeout(() => {
+        const connection = this.#undecided.get(id);
+        if (connection === undefined || count >= payloadBytes || count > TRICKLED_BYTES_MAX) return;
+        connection.prefixEnd = (sequence + count) >>> 0;
+        this.#ports.sendPrefix(queued, connection.prefixEnd);
+        sendAfterPause(count + 1);
+      }, TRICKLE_MS).unref();
+    sendAfterPause(1);
   }
 
   #addResponse(connection: Connection, packet: Packet): GateAction {
@@ -144,6 +172,7 @@ export class CallGate {
     this.#readIds(connection, packet);
     if (tracker.readResponse(packet) === null) return 'pass';
     this.#endCalls(connection);
+    connection.isReused = true;
     if (!connection.cutsResponse) return 'pass';
     tracker.state = 'broken';
     return 'close';

@@ -100,12 +100,13 @@ export class PacketFaultInjector {
   setGate(scope: GateScope | null, salt: string, emit: GatePorts['emit']): void {
     this.probe();
     this.#gate?.calls.close();
-    const settle = (packet: Queued, action: GateAction): void => {
-      if (action === 'cut') this.#send(resetInPlaceOf(packet.bytes));
+    const settle = (packet: Queued, action: GateAction, prefixEnd?: number): void => {
+      if (action === 'cut') this.#send(resetInPlaceOf(packet.bytes, prefixEnd));
       if (action === 'close') this.#send(closeInPlaceOf(packet.bytes));
       this.#queue?.setVerdict(packet.id, action === 'pass' ? action : 'refuse');
     };
-    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, nowMs: kernelClockMs }, salt) };
+    const sendPrefix = ({ bytes }: Queued, breakAt: number): void => this.#send(prefixOf(bytes, breakAt));
+    this.#gate = scope && { scope, calls: new CallGate({ emit, settle, sendPrefix, nowMs: kernelClockMs }, salt) };
     this.#setRules();
   }
 
