@@ -39,6 +39,7 @@ test('a double payment is found on a copy, and fixed @docker @postgres @resilien
     await page.getByRole('group', { name: 'Faults' }).getByRole('button', { name: 'All or none' }).click();
     for (const fault of ['Cut', 'Twice']) await page.getByRole('checkbox', { name: fault }).check();
     await press('Run the test');
+    await expect(page.getByRole('region', { name: 'Partial write' })).toBeVisible();
     await expect(page.getByRole('heading', { name: /^2 weak spots; 2 of 2 writes tested on a copy/ })).toBeVisible();
     await expect(rowOf('order').getByRole('button')).toContainText(['Weak spot', 'Passed']);
     await rowOf('pay').getByRole('button', { name: 'Weak spot' }).click();
