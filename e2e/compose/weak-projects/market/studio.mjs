@@ -1,4 +1,4 @@
-// Defects that need swapped records, a password, a token, Redis, another service or a later write. FIXED has their twins.
+// Defects that need swapped records, a password, a token, Redis, a job, another service or a later write. FIXED has their twins.
 import { Redis } from 'ioredis';
 import { add, created, first, isFixed, lock, sql, transaction } from './database.mjs';
 
@@ -10,6 +10,11 @@ const ask = (path, body) =>
 async function takeLock(key) {
   if (isFixed) return (await redis.set(key, 1, 'EX', 30, 'NX')) !== null;
   return !(await redis.exists(key)) && (await redis.set(key, 1, 'EX', 30)) !== null;
+}
+
+async function transcode(id) {
+  const { title } = await first(sql('select * from clips where id = $1', id));
+  await sql('update clips set seconds = 90, title = coalesce($1, title) where id = $2', isFixed ? null : title, id);
 }
 
 export const studioRoutes = {
@@ -64,6 +69,18 @@ export const studioRoutes = {
     } finally {
       await redis.del('payout').catch(console.error);
     }
+  },
+  async 'POST /clips'({ title }) {
+    const response = await add('insert into clips (title) values ($1)', title);
+    setTimeout(() => transcode(response[1].id).catch(() => transcode(response[1].id).catch(console.error)), 50);
+    return response;
+  },
+  'PATCH /clips/*': ({ title }, id) => add('update clips set title = $1 where id = $2', title, id),
+  'GET /tickets': async () => [200, { count: Number(await redis.get('tickets')) }],
+  async 'POST /tickets/reserve'() {
+    if (isFixed) await redis.multi().incr('tickets').expire('tickets', 3600).exec();
+    else await redis.setex('tickets', 3600, Number(await redis.get('tickets')) + 1);
+    return [200];
   },
   'POST /plan/events': ({ id, state }) =>
     transaction(async (run) => {

@@ -2,30 +2,19 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
-import type { Values } from '#core/compose/resilience/experiments/encode.ts';
-import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
+import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { asChangesOf, shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
+  Change,
   Experiment,
   ExperimentCall,
   ExperimentPlan,
 } from '#core/compose/resilience/recording/experiment-events.ts';
 import { credentialsIn } from '#core/compose/workload/response-values.ts';
-import type { Gates, SeenCall } from './gates.ts';
-import type { Services } from './services.ts';
-import type { TrackedStores } from './tracked-stores.ts';
-import type { Writes } from './writes.ts';
+import { BUSY_MS, IDLE_MS, POLL_MS, QUIET_MS, restore, untilQuiet, type Bench } from './bench.ts';
+import type { SeenCall } from './gates.ts';
 
 type Response = Experiment['responses'][number];
-export type Bench = {
-  stores: TrackedStores;
-  gates: Gates;
-  services: Services;
-  values: Values;
-  setting: Pick<Setting, 'stores' | 'keyStores'>;
-  signal: AbortSignal;
-  writes: Writes;
-};
 export type Timing = {
   /** How long after the last response to wait for further changes, given the outcome so far. */
   patienceMs(draft: Experiment): number;
@@ -37,11 +26,7 @@ export type Timing = {
   areComplete?(sent: number[], calls: ExperimentCall[]): boolean;
 };
 
-/** An outcome is read when no call has followed for this long. If none is expected, it is enough that none is in flight. */
-const [QUIET_MS, IDLE_MS] = [50, 1];
-const [POLL_MS, READ_MS] = [5, 200];
-/** An application that never falls quiet is read after this long. */
-const BUSY_MS = 2_000;
+const READ_MS = 200;
 /** While the first write is held, the second waits for a lock if a store does not respond for this long. */
 const LOCKED_MS = 200;
 /** It is not being served if nothing happens for this long. */
@@ -56,7 +41,8 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   await bench.services.awaitRunning();
   await restore(bench, bench.writes.stateOf(plan.write));
   const prepared = await prepare(bench, plan);
-  const reads = plan.action?.type.startsWith('read') ? await bench.writes.readBefore(plan.write) : null;
+  const hasReads = plan.action?.type.startsWith('read') || bench.writes.hiddenStoreOf(plan.write) !== undefined;
+  const reads = hasReads ? await bench.writes.readBefore(plan.write) : null;
   const trial = new Trial(bench, plan, timing, { prepared, reads });
   bench.gates.decide = (seen) => trial.decide(seen);
   try {
@@ -65,12 +51,6 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
     bench.gates.decide = () => 'pass';
     trial.release();
   }
-}
-
-/** The sender of the previous request must have waited for its end. */
-export async function restore(bench: Bench, state: number): Promise<void> {
-  await untilQuiet(bench, 0, IDLE_MS);
-  await bench.stores.restore(state);
 }
 
 /** Sends the steps of the plan's fresh copies, and returns what they have changed. */
@@ -83,13 +63,7 @@ async function prepare(bench: Bench, plan: ExperimentPlan): Promise<RowChange[]>
   return changes;
 }
 
-export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietMs = QUIET_MS): Promise<void> {
-  const startMs = Date.now();
-  const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
-  while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
-}
-
-/** What the steps of fresh copies have changed, and what the reads responded, if the action has any. */
+/** What the steps of fresh copies have changed, and what the reads responded, if the experiment has any. */
 type Before = { prepared: readonly RowChange[]; reads: readonly Read[] | null };
 
 class Trial {
@@ -109,6 +83,9 @@ class Trial {
   #isInForce: boolean;
   #hasFailed = false;
   #writtenMs = 0;
+  /** The calls of the reads that show the outcome are no part of it. */
+  #isObserving = false;
+  #interim: RowChange[] | undefined;
 
   constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, before: Before) {
     [this.#bench, this.#plan, this.#timing, this.#before] = [bench, plan, timing, before];
@@ -117,7 +94,7 @@ class Trial {
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
     const { gates, setting, services } = this.#bench;
-    if (seen.isEntry && !services.isOnHost) return 'pass';
+    if (this.#isObserving || (seen.isEntry && !services.isOnHost)) return 'pass';
     const isLate = seen.caller === null && this.#inFlight === 0;
     const { call } = seen;
     if (isLate) call.isJob = true;
@@ -153,7 +130,7 @@ class Trial {
     const [one = 0, other = 0] = sent;
     if (action?.isAtOnce) responses.push(...(await this.#sendInStep(one, other, action.point.from)));
     else if (action?.type === 'hold') responses.push(...(await this.#during(one, () => this.#send(other))));
-    else if (action?.type === 'read-during') responses.push((await this.#during(one, () => this.#read()))[0]);
+    else if (action?.type === 'read-during') responses.push(await this.#sendBesideReads(one));
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
       for (const [index, write] of sent.entries()) {
@@ -191,6 +168,13 @@ class Trial {
     const reads = await this.#bench.writes.read(this.#plan.write);
     await untilQuiet(this.#bench, 0);
     return reads;
+  }
+
+  /** A write that fails leaves nothing by which a read could be stale. */
+  async #sendBesideReads(write: number): Promise<Response> {
+    const [response] = await this.#during(write, () => this.#read());
+    this.#isInForce &&= response.isAcknowledged;
+    return response;
   }
 
   /** Null if the write and its jobs end without that call. */
@@ -237,7 +221,7 @@ class Trial {
 
   /** Holds the write at the action's call until `work` has ended, or waits for it. */
   async #during<Result>(write: number, work: () => Promise<Result>): Promise<[Response, Result]> {
-    const { gates, setting, signal } = this.#bench;
+    const { gates, setting, signal, stores } = this.#bench;
     const { sent, action } = this.#plan;
     const first = this.#send(write);
     const early = action?.isAtOnce ? work() : null;
@@ -266,20 +250,32 @@ class Trial {
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
+    if (action?.isFollowUp && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
     this.release();
     return Promise.all([first, second]);
   }
 
+  /** How the reads respond now, compared with before the write. Null if the experiment has none. */
+  async #shown(): Promise<Change[] | null> {
+    const { reads } = this.#before;
+    if (reads === null) return null;
+    this.#isObserving = true;
+    const after = await this.#read().finally(() => (this.#isObserving = false));
+    return this.#bench.values.encode(shownChanges(reads, after));
+  }
+
   async #observe(responses: Response[]): Promise<Experiment> {
     const { stores, values, writes, signal } = this.#bench;
-    const { prepared, reads } = this.#before;
+    const { prepared } = this.#before;
+    const hidden = writes.hiddenStoreOf(this.#plan.write);
     const respondedMs = Date.now();
     for (;;) {
       await untilQuiet(this.#bench, 0, this.#quietMsAfter(this.#plan.sent));
-      const shown = reads && values.encode(shownChanges(reads, await this.#read()));
+      const shown = await this.#shown();
       const count = this.#seen.length;
       const rows = await stores.changes();
-      const changes = values.encode(rows, { prepared, issued: this.#issued });
+      const readBack = shown && hidden !== undefined ? asChangesOf(hidden, shown) : [];
+      const changes = [...values.encode(rows, { prepared, issued: this.#issued }), ...readBack];
       for (const { call, issued } of this.#seen) Object.assign(call, values.receiptIn(rows, issued));
       const waitedMs = Date.now() - respondedMs;
       const draft: Experiment = {
@@ -294,6 +290,7 @@ class Trial {
         ),
         changes,
         ...(shown && { shown }),
+        ...(this.#interim && { interim: values.encode(this.#interim, { prepared }) }),
         lateMs: Math.max(0, this.#writtenMs - respondedMs),
         waitedMs,
       };

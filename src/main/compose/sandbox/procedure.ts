@@ -1,5 +1,6 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
+import { followUpHoldsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cutsOf,
@@ -17,9 +18,18 @@ import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/record
 import { ReplicaCheck } from './replica-check.ts';
 import { Tester, type Context } from './tester.ts';
 import { raceClients, type Gap } from './two-clients.ts';
-import { afterLaterWrites, onOtherRecords, onSameRecord, withOtherTexts, withRecordsSwapped } from './variants.ts';
+import {
+  afterLaterWrites,
+  asFollowUp,
+  onOtherRecords,
+  onSameRecord,
+  withOtherTexts,
+  withRecordsSwapped,
+} from './variants.ts';
 
 const COUNTER_REPEATS = 6;
+/** How many later writes are sent during the jobs of one write. */
+const FOLLOW_UPS_MAX = 4;
 
 export class Procedure {
   readonly #context: Context;
@@ -121,6 +131,7 @@ export class Procedure {
     await this.#forEach(async (write) => {
       this.#onCheck(write, 'pair');
       await this.#raceReads(write);
+      await this.#raceJobs(write);
       for (const gap of await this.#raceVariants(write))
         gaps[gap].push(experiments.setting.writes[write]?.request ?? '');
       for (const [, other] of chosen.filter(([first]) => first === write)) {
@@ -147,6 +158,21 @@ export class Procedure {
     const reference: ExperimentPlan = { write, sent: [write], action: { ...holds[0], type: 'read-around' } };
     if (readsShowing(await this.#tester.refer(reference)).length === 0) return;
     for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
+  }
+
+  /** Edits or deletes the write's new record while its job waits. */
+  async #raceJobs(write: number): Promise<void> {
+    const { experiments } = this.#context;
+    let tried = 0;
+    for (const later of this.#testable.filter((one) => one > write)) {
+      const holds = followUpHoldsOf(experiments.normalOf(write), experiments.normalOf(later));
+      const followUp = holds.length > 0 && tried < FOLLOW_UPS_MAX ? asFollowUp(this.#context, write, later) : null;
+      if (followUp === null) continue;
+      const plan = { write, sent: [write, followUp] };
+      if (!(await this.#tester.refer(plan)).responses.every(({ isAcknowledged }) => isAcknowledged)) continue;
+      tried += 1;
+      for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
+    }
   }
 
   /** Races the write with others of its own kind. */

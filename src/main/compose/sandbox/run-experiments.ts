@@ -13,8 +13,8 @@ import type { ResilienceReport } from '#core/compose/resilience/result/report.ts
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
+import type { Bench } from './bench.ts';
 import type { Gates } from './gates.ts';
-import type { Bench } from './lab.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
 import type { Services } from './services.ts';

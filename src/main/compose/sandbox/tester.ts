@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
-import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
   areComplete,
@@ -12,6 +11,7 @@ import {
   patienceMs,
   POLL_PERIOD_MS,
   referenceMs,
+  secondRepeatMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
@@ -21,8 +21,9 @@ import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilienc
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Bench } from './bench.ts';
 import type { FreshCopy } from './fresh-copies.ts';
-import { runExperiment, type Bench } from './lab.ts';
+import { runExperiment } from './lab.ts';
 
 /** The recording keeps every changed row of every experiment. */
 const ROWS_MAX = 5_000;
@@ -122,19 +123,22 @@ export class Tester {
       bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
       return this.learn(write, true);
     }
-    const second = await this.#try(plain, (draft) =>
-      unservedIn(alone, draft).some(({ to, isJob }) => isJob && (hasJobs(alone) || !alone.isQueue(to)))
-        ? first.lateMs + POLL_PERIOD_MS
-        : 0,
-    );
+    const second = await this.#try(plain, (draft) => secondRepeatMs(alone, draft));
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
+    const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
+    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, isDrained);
     for (const experiment of [first, idle, second]) this.#keep(experiment);
-    const normal = experiments.normalOf(write);
     const names = listOf(second.changes.map(placeOf)) || 'none';
     return (
       rejection(second) ??
       (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
     );
+  }
+
+  /** A key that expires may be a cart, or only a rate limit. Returns whether the smoke test's reads now decide that. */
+  #readBack(write: number, { calls, setting }: NormalOutcome): boolean {
+    const store = calls.find((call) => isWrite(call) && setting.keyStores.includes(call.to))?.to;
+    return store !== undefined && this.#context.bench.writes.readBack(write, store);
   }
 
   /**
@@ -191,7 +195,7 @@ export class Tester {
   /** An outcome that equals one order of two writes needs no other. Returns false if a needed one cannot be prepared. */
   async #referToOrders(race: Experiment): Promise<boolean> {
     const { kind, remarks } = this.#context.experiments.judge(race);
-    if (!race.isInForce || (kind === null && remarks.length === 0)) return true;
+    if (!race.isInForce || race.action?.isFollowUp || (kind === null && remarks.length === 0)) return true;
     for (const sent of [race.sent, race.sent.toReversed()])
       if (!(await this.referOnce({ write: race.write, sent })).isInForce) return false;
     return true;

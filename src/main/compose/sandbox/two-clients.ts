@@ -7,8 +7,8 @@ import { ITEMS_MAX, limitsOf } from '#core/compose/resilience/experiments/limits
 import { jobsMs } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
 import type { ProjectRequest } from '../resilience/project-request.ts';
+import { restore, untilQuiet } from './bench.ts';
 import { ownCartsOf, siblingsOf, type FreshCopy } from './fresh-copies.ts';
-import { restore, untilQuiet } from './lab.ts';
 import { otherUsersOf, type OtherUser } from './other-users.ts';
 import type { Context } from './tester.ts';
 import { derive } from './variants.ts';

@@ -1,4 +1,4 @@
-/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, and other texts. */
+/** Derives the cases that a smoke test does not contain: two writes on one record, one on two records, swapped records, other texts, and an edit during a job. */
 import type { EventOf } from '#core/compose/resilience/recording/events.ts';
 import { fillTemplate } from '#core/compose/workload/carried-values.ts';
 import type { Noted } from '#core/compose/workload/learned-requests.ts';
@@ -7,12 +7,13 @@ import type { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopyOf, textsOf, type FreshCopy } from './fresh-copies.ts';
 import { requestOf } from './learned-writes.ts';
 import type { Context } from './tester.ts';
+import type { FollowUp } from './writes.ts';
 
 /** Adds a write that is judged as `parent` is. Returns its number. */
 export function derive(
   { bench, record }: Context,
   parent: number,
-  sent: ProjectRequest | FreshCopy,
+  sent: ProjectRequest | FreshCopy | FollowUp,
   state: number,
   start: Pick<EventOf<'write-derived'>, 'isLast' | 'isLate'> = {},
 ): number {
@@ -52,6 +53,19 @@ export function onOtherRecords(context: Context, write: number): number[] {
     const captured = other && fillTemplate(template, (one) => (one === source ? other : one).captured.response);
     return captured ? derive(context, write, requestOf(captured), writes.stateOf(write)) : [];
   });
+}
+
+/** Returns `later` for the record that `write` creates in each experiment; null unless the smoke test sends it to such a record. */
+export function asFollowUp(context: Context, write: number, later: number): number | null {
+  const { writes } = context.bench;
+  const [own, template] = [write, later].map((one) => writes.learned[one]?.template);
+  const isOwn = (source: Noted): boolean => source.label === own?.noted.label;
+  if (!template?.carried.some(({ source }) => isOwn(source)) || writes.freshCopyOf(write)?.steps.length) return null;
+  const requestAfter: FollowUp['requestAfter'] = (response) => {
+    const captured = fillTemplate(template, (source) => (isOwn(source) ? response : source.captured.response));
+    return captured ? requestOf(captured) : undefined;
+  };
+  return derive(context, later, { of: write, requestAfter }, writes.stateOf(write));
 }
 
 /** Returns a webhook from the states after later writes to its tables. A PUT may overwrite those, even if it is signed. */

@@ -16,17 +16,22 @@ const [THROTTLED_ATTEMPTS, THROTTLED_MS] = [30, 3_000];
 /** The original's response, and those of the first two repeats, which have no fault. */
 const SUCCESSES_MAX = 3;
 
+export type FollowUp = { of: number; requestAfter(response: HttpResponse): ProjectRequest | undefined };
 type Entry = {
   state: number;
   request: ProjectRequest | undefined;
   /** Each experiment prepares one of these, and sends it in place of `request`. */
   copy?: FreshCopy;
+  /** Or it is made from the response that another write gets in the same experiment. */
+  followUp?: FollowUp;
   successes: HttpResponse[];
   alsoNormal?: HttpResponse[] | undefined;
   /** How long the jobs of the copy's steps take. */
   settleMs?: number;
   /** What its reads responded before it. Taken once, because a cache may outlast a restore. */
   readBefore?: Read[];
+  /** The store whose changes only its reads show. */
+  hiddenStore?: string | undefined;
 };
 
 const holds = ({ body, headers }: HttpResponse, text: string): boolean =>
@@ -41,6 +46,8 @@ export class Writes {
   #serial = 0;
   /** The requests of the present experiment, where they differ from the original ones. */
   #prepared = new Map<number, ProjectRequest | undefined>();
+  /** The latest response to each write. */
+  readonly #responses = new Map<number, Promise<HttpResponse | null>>();
 
   constructor(options: Pick<ResilienceOptions, 'client' | 'signal' | 'expected'>, learned: readonly LearnedWrite[]) {
     [this.#options, this.learned] = [options, learned];
@@ -71,11 +78,22 @@ export class Writes {
     Object.assign(this.#entries[write] ?? {}, { copy, state: copy.state, successes });
   }
 
+  hiddenStoreOf(write: number): string | undefined {
+    return this.#entries[write]?.hiddenStore;
+  }
+
+  /** From now on, the responses of its reads stand for its changes in `store`. False if they already do, or it has none. */
+  readBack(write: number, store: string): boolean {
+    if (this.hiddenStoreOf(write) !== undefined || !this.learned[write]?.reads().length) return false;
+    Object.assign(this.#entries[write] ?? {}, { hiddenStore: store });
+    return true;
+  }
+
   /** Adds a write that succeeds as `parent` does. Returns its number. */
-  derive(parent: number, sent: ProjectRequest | FreshCopy, state: number): number {
-    const how = sent instanceof ProjectRequest ? { request: sent } : { request: undefined, copy: sent };
-    const { successes = [], alsoNormal } = this.#entries[parent] ?? {};
-    return this.#entries.push({ ...how, state, successes, alsoNormal }) - 1;
+  derive(parent: number, sent: ProjectRequest | FreshCopy | FollowUp, state: number): number {
+    const how = sent instanceof ProjectRequest ? { request: sent } : 'of' in sent ? { followUp: sent } : { copy: sent };
+    const { successes = [], alsoNormal, hiddenStore } = this.#entries[parent] ?? {};
+    return this.#entries.push({ request: undefined, ...how, state, successes, alsoNormal, hiddenStore }) - 1;
   }
 
   prepare(copy: FreshCopy): Promise<Prepared | null> {
@@ -113,9 +131,11 @@ export class Writes {
   /** `request` is sent in place of the write's own. */
   async send(
     write: number,
-    request = this.#prepared.has(write) ? this.#prepared.get(write) : this.#entries[write]?.request,
+    request?: ProjectRequest,
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
-    const response = request && (await this.#fetch(request));
+    const pending = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one ? this.#fetch(one) : null));
+    this.#responses.set(write, pending);
+    const response = await pending;
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
     const { successes = [], alsoNormal = [] } = this.#entries[write] ?? {};
     const [original = response] = successes;
@@ -125,6 +145,13 @@ export class Writes {
     if (isAcknowledged && successes.length < SUCCESSES_MAX) successes.push(response);
     const { status, headers } = response;
     return { response: { status, isAcknowledged, ...(result === 'unusual' && { isUnusual: true }) }, headers };
+  }
+
+  async #requestOf(write: number): Promise<ProjectRequest | undefined> {
+    const { request, followUp } = this.#entries[write] ?? {};
+    if (followUp === undefined) return this.#prepared.has(write) ? this.#prepared.get(write) : request;
+    const response = await this.#responses.get(followUp.of);
+    return response ? followUp.requestAfter(response) : undefined;
   }
 
   /** Sends the reads that may show the write's change. Each is sent twice, since a page may show a message only once. */

@@ -45,6 +45,7 @@ export const call = (command: string, more: Partial<ExperimentCall> = {}): Exper
 export type Seen = {
   rows: RowChange[];
   shown?: RowChange[];
+  interim?: RowChange[];
   statuses?: number[];
   calls?: ExperimentCall[];
   isInForce?: boolean;
@@ -70,7 +71,7 @@ export class Notes {
 
   run(
     plan: ExperimentPlan,
-    { rows, shown, statuses = plan.sent.map(() => 200), calls = [], isInForce = true, ...circumstances }: Seen,
+    { rows, shown, interim, statuses = plan.sent.map(() => 200), calls = [], isInForce = true, ...circumstances }: Seen,
   ): Recorded {
     const atMs = this.events.length * 1_000;
     const event: Recorded = {
@@ -84,6 +85,7 @@ export class Notes {
       calls,
       changes: this.values.encode(rows, circumstances),
       ...(shown && { shown: this.values.encode(shown) }),
+      ...(interim && { interim: this.values.encode(interim) }),
       lateMs: 0,
       waitedMs: 100,
     };

@@ -5,9 +5,10 @@ import { LogIndex } from '../logs/log-index.ts';
 import type { ResilienceMessage } from '../message.ts';
 import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
+import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
-import { meetsJob } from './points.ts';
+import { actionName, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeReads } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
@@ -18,7 +19,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${actionName(action)} ${pointKey(action.point)}` : ''}`;
 
 export class Experiments {
   readonly setting: Setting;
@@ -151,7 +152,12 @@ export class Experiments {
   #judgeAnew(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
     const normal = this.normalOf(write);
-    switch (action?.type) {
+    switch (action && actionName(action)) {
+      case 'follow-up': {
+        const references = this.like({ write, sent }).filter(({ isInForce }) => isInForce);
+        return judgeFollowUp([normal, this.normalOf(sent[1] ?? write)], references, experiment);
+      }
+      case 'at-once':
       case 'hold': {
         const normals = [...new Set(sent)].map((one) => this.normalOf(one));
         return judgeRace(normals, this.referencesOf(experiment), experiment, this.isLast(write));
@@ -175,7 +181,7 @@ export class Experiments {
   causesOf(experiment: Experiment): Cause[] {
     const { kind: wrong, differences, logs: logged } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
-    const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
+    const trigger = TRIGGERS.find((name) => experiment.action && name === actionName(experiment.action));
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const { writes, logs = [] } = this.setting;
     const isShared = (place: string): boolean =>

@@ -193,6 +193,20 @@ test.each([
   expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
 });
 
+test.each([
+  ['does without that queue', [], 'fine'],
+  ['uses it under another name', [call('EVAL', { to: 'redis', from: 'worker', isJob: true })], 'unclear'],
+])('a missed cut of a worker’s call to a queue, if the write %s', (_, more, state) => {
+  const [order, receipt] = [call('INSERT orders'), call('INSERT receipts', { from: 'worker', isJob: true })];
+  const poll = call('EVALSHA', { to: 'redis', from: 'worker', isJob: true });
+  const rows = [inserted('orders', { id: 1 }), inserted('receipts', { id: 1 })];
+  const notes = new Notes(WRITES).learn(0, { rows, calls: [order, receipt, poll] });
+  notes.run(cut(order), { rows: [], statuses: [500] });
+  notes.run(cut(poll), { rows, calls: [order, receipt, ...more], isInForce: false });
+  notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
+  expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
+});
+
 test('a request that keeps half of its rows after a cut, and after losing a race, is one finding', () => {
   const [team, user] = [(id: number) => inserted('teams', { id }), inserted('users', { id: 9 })];
   const normal = { rows: [team(1), user], calls: [call('INSERT teams'), call('INSERT users')] };

@@ -152,9 +152,22 @@ describe('a call to a service that cannot be read', () => {
     expect(kindUnderCut(creating(), failed(charge()))).toBe('partial-write');
     expect(kindUnderCut(creating(), failed(charge({ isUnserved: true })))).toBeNull();
     expect(kindUnderCut(creating(), failed(charge(), call('POST /refunds', { to: 'pay' })))).toBeNull();
+    const lostRefund = call('POST /refunds', { to: 'pay', isUnserved: true });
+    expect(kindUnderCut(creating(), failed(charge(), lostRefund))).toBe('partial-write');
     expect(kindUnderCut(creating({ write: 'idempotent' }), failed(charge()))).toBeNull();
     // A lookup gives the same id each time.
     expect(kindUnderCut(normal({ receipt: 7 }), failed(charge()))).toBeNull();
+  });
+
+  test.each([
+    ['a mail', 'partial-write', call('message', { to: 'mail', write: 'once', isOneWay: true }), inserted],
+    ['the deletion of a row’s file', 'partial-write', call('DELETE /*', { to: 's3', write: 'idempotent' }), deleted],
+    ['a purge for a new row', null, call('DELETE /*', { to: 'cache', write: 'idempotent' }), inserted],
+    ['an upload', null, call('PUT /*', { to: 's3', write: 'idempotent' }), inserted],
+  ])('is served alone, as %s: %s', (_, kind, served, change) => {
+    const usual = () => ({ rows: [change('photos', { id: 1 })], calls: [served, call('COMMIT')] });
+    expect(kindUnderCut(usual, { rows: [], calls: [served], statuses: [503] })).toBe(kind);
+    expect(kindUnderCut(usual, { rows: [], calls: [{ ...served, isUnserved: true }], statuses: [503] })).toBeNull();
   });
 
   test('may be repeated with a generated key in its body, but not with a new one', () => {

@@ -1,8 +1,9 @@
 /** Decides whether the outcome of one experiment is among the right ones. Pure. */
-import type { Change, Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
+import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
 
@@ -59,7 +60,7 @@ export function unservedIn({ calls }: NormalOutcome, experiment: Experiment): Us
 }
 
 /** The tables, and the columns of existing rows, that are the business of these changes. */
-const scopeOf = (changes: readonly Change[]): Set<string> =>
+export const scopeOf = (changes: readonly Change[]): Set<string> =>
   new Set(
     changes.flatMap((change) =>
       change.op === 'update' ? Object.keys(change.cells).map((column) => columnOf(change, column)) : placeOf(change),
@@ -87,26 +88,11 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
   placeOf(difference) === `${call?.to}: ${call?.command}` &&
   difference.seen === difference.expected + 1;
 
-const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
+export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
   difference.op === 'insert' && jobTables.has(placeOf(difference));
 
-function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
+export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
-}
-
-/**
- * Whether an unreadable service has created something, such as a charge, and was not asked to undo it. A call creates
- * something if the write stores a new id from each of its responses. With an idempotency key, a retry finds that again.
- */
-export function leavesOrphan({ counted, repeats, calls: usual }: NormalOutcome, { calls }: Experiment): boolean {
-  const usualKeys = new Set(usual.map(callKey));
-  return counted.some((call) => {
-    const isSame = (other: ExperimentCall): boolean => callKey(other) === callKey(call) && !other.isUnserved;
-    const [first, second] = repeats.map((repeat) => repeat.calls.find(isSame)?.receipt);
-    const creates = call.write === 'once' && first !== undefined && second !== undefined && first !== second;
-    const isUndone = calls.some((other) => other.to === call.to && isWrite(other) && !usualKeys.has(callKey(other)));
-    return creates && calls.some(isSame) && !isUndone;
-  });
 }
 
 /** Judges one request, with or without a fault. If it is delivered again, the outcome must still be that of one. */
@@ -159,7 +145,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
-  if (kept.length === 0 && leavesOrphan(normal, experiment)) return { kind: 'partial-write', differences, remarks };
+  if (kept.length === 0 && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
   return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };

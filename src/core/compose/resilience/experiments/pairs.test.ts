@@ -1,8 +1,19 @@
 import { expect, test } from 'vitest';
-import { at, call, inserted, Notes } from './experiments.testing.ts';
-import { unpreparedPairsOf } from './pairs.ts';
+import { at, call, deleted, inserted, Notes } from './experiments.testing.ts';
+import { pairsOf, unpreparedPairsOf } from './pairs.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
+
+test.each([
+  ['each looks at the table of the other', 'SELECT categories', 'SELECT products', [[0, 1]]],
+  ['one would have removed the row of the other', 'SELECT categories', 'DELETE products', [[0, 1]]],
+  ['only one looks, and so always comes first', 'SELECT categories', 'SELECT users', []],
+])('writes to different tables, of which %s', (_, first, second, chosen) => {
+  const { experiments } = new Notes(WRITES)
+    .learn(0, { rows: [inserted('products', { id: 1 })], calls: [call(first), call('INSERT products')] })
+    .learn(1, { rows: [deleted('categories', { id: 1 })], calls: [call(second), call('DELETE categories')] });
+  expect(pairsOf(experiments, [0, 1]).chosen).toEqual(chosen);
+});
 
 test('a pair whose order cannot be prepared is named, unless it has run from the state of its other write', () => {
   const rows = [inserted('orders', { id: 1 })];

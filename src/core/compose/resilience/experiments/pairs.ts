@@ -1,13 +1,17 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { placeOf, rewrittenRowsIn } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
+import { tableOf } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
 const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];
 
 const sharedBy = (a: Set<string>, b: Set<string>): number => [...a].filter((name) => b.has(name)).length;
 
-/** The earlier write comes first. Pairs that change the same rows are tried before those that only share a table. */
+/**
+ * Two writes can race if they change one table, or if each looks at a table that the other changes. The earlier write comes
+ * first. Pairs that change the same rows are tried before the others.
+ */
 export function pairsOf(
   experiments: Experiments,
   writes: readonly number[],
@@ -15,17 +19,18 @@ export function pairsOf(
   const footprints = writes.map((write) => {
     const normal = experiments.normalOf(write);
     const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
-    return { write, tables: new Set(changes.map(placeOf)), rows: rewrittenRowsIn(changes) };
+    const used = new Set(normal.calls.map((call) => placeOf({ store: call.to, table: tableOf(call) })));
+    return { write, used, tables: new Set(changes.map(placeOf)), rows: rewrittenRowsIn(changes) };
   });
   const pairs = footprints
     .flatMap((a, index) =>
       footprints.slice(index + 1).map((b) => ({
         pair: [a.write, b.write] as [number, number],
         rows: sharedBy(a.rows, b.rows),
-        tables: sharedBy(a.tables, b.tables),
+        canRace: sharedBy(a.tables, b.tables) > 0 || (sharedBy(a.used, b.tables) > 0 && sharedBy(b.used, a.tables) > 0),
       })),
     )
-    .filter(({ tables }) => tables > 0)
+    .filter(({ canRace }) => canRace)
     .toSorted((a, b) => b.rows - a.rows || a.pair[1] - a.pair[0] - (b.pair[1] - b.pair[0]));
   const chosen = pairs.slice(0, Math.max(PAIRS_MIN, PAIRS_PER_WRITE * writes.length)).map(({ pair }) => pair);
   return { chosen, leftOut: pairs.length - chosen.length };

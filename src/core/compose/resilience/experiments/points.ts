@@ -14,7 +14,7 @@ const LOOP_ITEMS_MAX = 2;
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
 const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
-const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
+export const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
 function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
@@ -27,7 +27,7 @@ function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Actio
   return { type, point };
 }
 
-const isFaulted = ({ action }: ExperimentPlan, call: UsualCall): boolean =>
+const isFaulted = ({ action }: Pick<ExperimentPlan, 'action'>, call: UsualCall): boolean =>
   action !== undefined && pointKey(call) === pointKey(action.point);
 
 const isTried = ({ nth }: UsualCall): boolean => nth < LOOP_ITEMS_MAX;
@@ -68,6 +68,10 @@ export function cutsOf(normal: NormalOutcome): Action[] {
     ];
   });
 }
+
+/** Tells the three kinds of hold apart. */
+export const actionName = ({ type, isAtOnce, isFollowUp }: Action): string =>
+  isAtOnce ? 'at-once' : isFollowUp ? 'follow-up' : type;
 
 /** How often the call that meets the experiment's fault occurs in it, or else in `calls`. */
 export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>
@@ -114,7 +118,7 @@ export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
 
 /** Whether the experiment's fault meets a call of a job. */
-export const meetsJob = (normal: NormalOutcome, plan: ExperimentPlan): boolean =>
+export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'action'>): boolean =>
   normal.calls.some((call) => call.isJob && isFaulted(plan, call));
 
 /**

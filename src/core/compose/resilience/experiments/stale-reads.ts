@@ -1,7 +1,7 @@
-/** The experiments with reads during a write, which can put the old value back into a cache. Pure. */
+/** What the smoke test's reads show of a write, and whether one during it has put the old value back into a cache. Pure. */
 import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
 import { parseJson } from '../../workload/json-text.ts';
-import type { Experiment } from '../recording/experiment-events.ts';
+import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { HttpResponse } from '../recording/response-classifier.ts';
 import { differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
@@ -38,6 +38,12 @@ export const shownChanges = (before: readonly Read[], after: readonly Read[]): R
     after: rowOf(read, index),
   }));
 
+const differs = ({ cells }: Change): boolean => Object.keys(cells).length > 0;
+
+/** Lets the responses stand for the keys of `store` that expire. */
+export const asChangesOf = (store: string, shown: readonly Change[]): Change[] =>
+  shown.filter(differs).map((change) => ({ ...change, store }));
+
 /**
  * A field is stale if it still has its value from before the write, although it has another in each of the `references`, whose
  * reads came only before and after the write. So a cache that is never cleared passes, and so does a clock or a counter.
@@ -62,6 +68,4 @@ export function judgeReads(references: readonly Experiment[], experiment: Experi
 
 /** The reads that respond differently after an acknowledged write. */
 export const readsShowing = ({ responses, shown = [] }: Experiment): string[] =>
-  responses.every(({ isAcknowledged }) => isAcknowledged)
-    ? shown.filter(({ cells }) => Object.keys(cells).length > 0).map(placeOf)
-    : [];
+  responses.every(({ isAcknowledged }) => isAcknowledged) ? shown.filter(differs).map(placeOf) : [];

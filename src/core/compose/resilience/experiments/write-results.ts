@@ -6,9 +6,10 @@ import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording
 import { columnOf } from './differences.ts';
 import { placeOf, sharedRowsOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
-import { isSurplus, leavesOrphan } from './judge.ts';
+import { isSurplus } from './judge.ts';
+import { lastingCallIn } from './lasting-calls.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { meetsOutcome } from './points.ts';
+import { actionName, meetsOutcome } from './points.ts';
 import { readsShowing } from './stale-reads.ts';
 import {
   familyOf,
@@ -94,6 +95,18 @@ export function checkOf(experiments: Experiments, plan: ExperimentPlan): string 
 type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
+/** Whether the write had its normal outcome without the queue that was to be cut. A slow poll can fall into both repeats. */
+function doesWithoutQueue(experiments: Experiments, experiment: Experiment): boolean {
+  const { write, action, calls, responses } = experiment;
+  const queue = action?.point.to ?? '';
+  return (
+    experiments.normalOf(write).isQueue(queue) &&
+    responses.every(({ isAcknowledged }) => isAcknowledged) &&
+    !calls.some(({ to }) => to === queue) &&
+    experiments.judge(experiment).kind === null
+  );
+}
+
 function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): WriteCell | null {
   const wrong = own.filter((one) => experiments.causesOf(one).length > 0);
   const sightings = wrong
@@ -118,15 +131,17 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
   }
   const plans = [...Map.groupBy(own, planKey).values()];
-  const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
+  const unmet = plans.filter((same) => !same.some(({ isInForce }) => isInForce));
   const normal = experiments.normalOf(write);
   if (plans.length === 0) return cell('none', message(`resilience.write.none.${fault}`));
   if (unmet.length === plans.length)
     return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
-  const missed = unmet.flatMap((one) =>
-    one.action && one.action.type !== 'hold' && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
-  );
+  const missed = unmet
+    .filter((same) => !same.some((one) => doesWithoutQueue(experiments, one)))
+    .flatMap(([one]) =>
+      one?.action && one.action.type !== 'hold' && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
+    );
   if (missed.length > 0) return cell('unclear', message('resilience.write.missed', { names: listOf(missed) }));
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
   const details = {
@@ -152,7 +167,7 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
+  return message(`resilience.write.when.${actionName(action)}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),
@@ -248,7 +263,9 @@ function remedyOf(
     return normal.calls.some(({ from, isJob }) => !isJob && from === action?.point.from) ? 'afterwards' : 'job';
   // The failed delivery was remembered, so the next one was ignored.
   if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
-  if (normal.compared(experiment.changes).length === 0 && leavesOrphan(normal, experiment)) return 'pending';
+  const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
+  if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
+    return lasting === 'created' ? 'pending' : lasting;
   const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
   return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
     ? 'outbox'

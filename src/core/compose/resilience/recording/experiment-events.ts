@@ -89,6 +89,8 @@ const plan = z.object({
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
       isAtOnce: flag,
+      /** For `hold`: the call is a job's, and the second write concerns the record that the first has created. */
+      isFollowUp: flag,
     })
     .exactOptional(),
 });
@@ -103,7 +105,9 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   calls: z.array(call),
   changes: z.array(change),
-  /** For an action with reads, how their last responses differ from those before the write. */
+  /** The changes when a follow-up had responded, and the job was still held. */
+  interim: z.array(change).exactOptional(),
+  /** For an experiment with reads, how their last responses differ from those before the write. */
   shown: z.array(change).exactOptional(),
   /** How long after the last response the stores last changed, and how long they were watched. */
   lateMs: number,

@@ -12,6 +12,7 @@ import { preflightTexts } from '../facts/preflight-texts.ts';
 import { outsideTexts } from './outside-texts.ts';
 import { repairTexts } from './repair-texts.ts';
 import { cacheTexts } from './cache-texts.ts';
+import { followUpTexts } from './follow-up-texts.ts';
 import { replicaTexts } from './replica-texts.ts';
 import { writeRemedies } from './write-remedies.ts';
 import { trafficTexts } from './traffic-texts.ts';
@@ -28,6 +29,7 @@ export const resilienceTexts: Record<ResilienceMessage['text'], Text> = {
   ...repairTexts,
   ...replicaTexts,
   ...cacheTexts,
+  ...followUpTexts,
   ...writeRemedies,
   ...findingTexts,
   ...outsideTexts,

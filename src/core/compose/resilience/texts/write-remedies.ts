@@ -23,6 +23,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Les deux requêtes lisent la clé avant que l’une ne l’écrive. Utilisez une seule commande atomique, comme INCRBY ou SET avec NX, ou un script Lua.',
     'Ambas peticiones leen la clave antes de que ninguna la escriba. Use un único comando atómico, como INCRBY o SET con NX, o un script Lua.',
   ],
+  'resilience.write.fix.final': [
+    'A mail or a deletion cannot be rolled back. Store it as a pending step in the transaction (an outbox), and carry it out after the COMMIT.',
+    'Un courriel ou une suppression ne s’annule pas. Enregistrez cette étape en attente dans la transaction (une outbox), et exécutez-la après le COMMIT.',
+    'Un correo o un borrado no se puede revertir. Guárdelo como paso pendiente en la transacción (un outbox), y ejecútelo tras el COMMIT.',
+  ],
   'resilience.write.fix.pending': [
     'The other service has acted, and nothing records that, so a retry acts again. Commit a pending row before the call, and send its id as the Idempotency-Key.',
     'L’autre service a agi sans que rien ne l’enregistre, et une nouvelle tentative agit de nouveau. Validez une ligne en attente avant l’appel, et envoyez son id comme Idempotency-Key.',

@@ -1,0 +1,52 @@
+/** The experiments that edit or delete a new record while the job of its creation is running. Pure. */
+import type { Change, Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
+import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { isJobRow, scopeOf, split, type Judgement } from './judge.ts';
+import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { holdsOf, meetsJob, tableOf } from './points.ts';
+
+type Action = NonNullable<ExperimentPlan['action']>;
+
+/** Where the write's job waits for `later`. Empty unless that changes or deletes a row in a table to which the write adds one. */
+export function followUpHoldsOf(normal: NormalOutcome, later: NormalOutcome): Action[] {
+  const created = new Set(normal.effect.flatMap((change) => (change.op === 'insert' ? placeOf(change) : [])));
+  if (!later.effect.some((change) => change.op !== 'insert' && created.has(placeOf(change)))) return [];
+  return holdsOf(normal, later)
+    .filter((action) => meetsJob(normal, { action }))
+    .map((action) => ({ ...action, isFollowUp: true }));
+}
+
+/**
+ * `references` sent the follow-up after the job had ended. A job that starts after it may rightly do something else, so only
+ * what was as in the references when the follow-up responded, and no longer is, counts: a column that the follow-up changes, or
+ * a row for the record that it has deleted.
+ */
+export function judgeFollowUp(
+  [normal, later]: readonly [NormalOutcome, NormalOutcome],
+  references: readonly Experiment[],
+  { changes, interim, responses }: Experiment,
+): Judgement {
+  const volatile = new Set(volatileColumns(references.map((one) => one.changes)));
+  const compared = (some: Change[]): Change[] => later.compared(normal.compared(some, volatile));
+  const expected = compared(references[0]?.changes ?? changes);
+  const early = differencesOf(expected, compared(interim ?? changes));
+  const scope = scopeOf(later.effect);
+  const deleted = later.effect.filter(({ op }) => op === 'delete');
+  const isGone = deleted.some(
+    ({ table }) =>
+      !expected.some((change) => change.table === table) &&
+      normal.calls.some((call) => isWrite(call) && !call.isJob && tableOf(call) === table),
+  );
+  const isUndone = (difference: Difference): boolean =>
+    difference.column === undefined
+      ? isGone && difference.type === 'extra' && deleted.map(placeOf).includes(placeOf(difference))
+      : scope.has(columnOf(difference, difference.column));
+  const wasRight = (difference: Difference): boolean =>
+    !early.some((one) => placeOf(one) === placeOf(difference) && [undefined, difference.column].includes(one.column));
+  const judged = split(
+    responses.every(({ isAcknowledged }) => isAcknowledged) ? differencesOf(expected, compared(changes)) : [],
+    (one) => isUndone(one) && wasRight(one) && !normal.isQueue(one.store) && !isJobRow(normal, one),
+  );
+  return { kind: judged.differences.length > 0 ? 'race' : null, ...judged };
+}

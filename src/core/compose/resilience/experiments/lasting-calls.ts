@@ -1,0 +1,27 @@
+/** Decides which calls to unreadable services must not be served by a request that stores nothing. Pure. */
+import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
+
+/**
+ * - `created`: the write stores a new id from each of its responses, as from a charge. With an idempotency key, a retry finds that again.
+ * - `final`: a mail, or the deletion of something whose row the write deletes too.
+ */
+type Lasting = 'created' | 'final';
+
+/** Null for a call that may only ask a question, or leave a file to which nothing refers. */
+function effectOf({ repeats, effect }: NormalOutcome, call: ExperimentCall): Lasting | null {
+  const isMail = call.isOneWay && call.command === 'message';
+  if (isMail || (call.command?.startsWith('DELETE /') && effect.some(({ op }) => op === 'delete'))) return 'final';
+  const [first, second] = repeats.map(({ calls }) => calls.find((one) => callKey(one) === callKey(call))?.receipt);
+  return call.write === 'once' && first !== undefined && second !== undefined && first !== second ? 'created' : null;
+}
+
+/** What a served call has left behind. An unusual write that the same service has served is taken to undo it. */
+export function lastingCallIn(normal: NormalOutcome, { calls }: Experiment): Lasting | undefined {
+  const usual = new Set(normal.calls.map(callKey));
+  const served = calls.filter((call) => isWrite(call) && !call.isUnserved);
+  return normal.counted
+    .filter((call) => served.some((one) => callKey(one) === callKey(call)))
+    .filter(({ to }) => served.every((one) => one.to !== to || usual.has(callKey(one))))
+    .flatMap((call) => effectOf(normal, call) ?? [])[0];
+}

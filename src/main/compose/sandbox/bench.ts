@@ -1,0 +1,36 @@
+/** What a sandbox's experiments work with, and how they wait for the application to fall quiet. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Values } from '#core/compose/resilience/experiments/encode.ts';
+import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import type { Gates } from './gates.ts';
+import type { Services } from './services.ts';
+import type { TrackedStores } from './tracked-stores.ts';
+import type { Writes } from './writes.ts';
+
+export type Bench = {
+  stores: TrackedStores;
+  gates: Gates;
+  services: Services;
+  values: Values;
+  setting: Pick<Setting, 'stores' | 'keyStores'>;
+  signal: AbortSignal;
+  writes: Writes;
+};
+
+/** An outcome is read when no call has followed for this long. If none is expected, it is enough that none is in flight. */
+export const [QUIET_MS, IDLE_MS] = [50, 1];
+export const POLL_MS = 5;
+/** An application that never falls quiet is read after this long. */
+export const BUSY_MS = 2_000;
+
+export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietMs = QUIET_MS): Promise<void> {
+  const startMs = Date.now();
+  const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
+  while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
+}
+
+/** The sender of the previous request must have waited for its end. */
+export async function restore(bench: Bench, state: number): Promise<void> {
+  await untilQuiet(bench, 0, IDLE_MS);
+  await bench.stores.restore(state);
+}
