@@ -9,7 +9,7 @@ import { protocolOf } from './decoders/protocols.ts';
 import { connectionKeyOf } from './faults-core.ts';
 import type { HeldPacket } from './packet-queue.ts';
 import { FIN, Packet, RST, SYN, TCP } from './packet.ts';
-import { hashOf, writeOf } from './writes.ts';
+import { hashOf, readsToo, writeOf } from './writes.ts';
 
 /** A packet in the kernel's queue, with a copy of its bytes. */
 export type Queued = Pick<HeldPacket, 'id' | 'isOutgoing' | 'bytes'>;
@@ -203,6 +203,7 @@ export class CallGate {
     // A segment may hold several commands, as in `BEGIN; INSERT …`.
     const index = writes.some(Boolean) ? writes.findIndex(Boolean) : commands.length - 1;
     const write = writes[index];
+    const mayRead = protocol === 'postgres' && position.role === 'write' && decoded?.queries?.some(readsToo) === true;
     return {
       id: (this.#lastId += 1),
       peer: packet.addressText(packet.peer),
@@ -214,6 +215,7 @@ export class CallGate {
       role: position.role,
       response: isAwaiting ? (position.isBlocking ? 'blocking' : 'prompt') : 'none',
       ...(write && { write }),
+      ...(mayRead && { readsToo: true }),
     };
   }
 }

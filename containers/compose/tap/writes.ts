@@ -75,6 +75,9 @@ function changesWhenRepeated(statement: string): boolean {
   return !isGuarded && ACCUMULATION.test(statement.replaceAll(QUALIFIER, ''));
 }
 
+export const readsToo = (query: { redacted: string } | null): boolean =>
+  /\b(?:SELECT|CALL)\b/i.test(query?.redacted ?? '');
+
 const HASH_CHARACTERS = 12;
 
 /** The audit's marks. */

@@ -27,6 +27,8 @@ export type GatedCall = {
   /** `blocking`: the response may take arbitrarily long, as from an empty queue. */
   response: 'prompt' | 'blocking' | 'none';
   write?: TapWrite;
+  /** A write to PostgreSQL that may depend on other rows, because it has a subquery or calls a function. */
+  readsToo?: true;
 };
 
 /**

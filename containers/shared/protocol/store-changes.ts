@@ -24,6 +24,7 @@ export type TrackingAction =
   /** If the server's own login is no administrator's, the first of `logins` that is one takes its place. */
   | { type: 'start'; data: 'disposable'; logins: Login[] }
   | { type: 'changes' }
+  | { type: 'pause'; ms: number }
   | { type: 'save' | 'restore'; state: number };
 
 export type TrackingRequest = {

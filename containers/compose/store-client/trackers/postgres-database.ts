@@ -10,6 +10,8 @@ import {
   FINGERPRINT,
   inTransaction,
   LOG,
+  NOW_MS,
+  PAUSE,
   RELATIONS,
   SAVED,
   SEQUENCES,
@@ -106,6 +108,10 @@ export class PostgresDatabase {
     route.arrive();
     await this.#vacuum(query);
     return this.tablesAt(state).flatMap(([id, name]) => (this.#tables.has(id) ? [] : name));
+  }
+
+  async pause(query: Query, ms: number): Promise<void> {
+    if (this.#hasLog) await query(`SELECT setval('${PAUSE}', ${NOW_MS} + ${ms})`);
   }
 
   tablesAt(state: number): [id: string, name: string][] {

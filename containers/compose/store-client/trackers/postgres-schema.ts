@@ -1,12 +1,15 @@
 /**
  * The change log in a PostgreSQL database, and the catalog of its tables. Triggers log each removed row with the count -1
- * and each added row with +1. Sums need no order, so the log has no sequence that `lastval` could see, and no unique
+ * and each added row with +1. Sums need no order, so the log draws from no sequence that `lastval` could see, and no unique
  * index on which two transactions could conflict.
  */
 import pg from 'pg';
 import { TRACKING_NAMESPACE } from '../../../shared/protocol/store-changes.ts';
 
 export const [LOG, SAVED] = [`${TRACKING_NAMESPACE}.log`, `${TRACKING_NAMESPACE}.saved`];
+/** Holds the time until which a statement that has written a row does not end. Every snapshot sees a sequence's present value. */
+export const PAUSE = `${TRACKING_NAMESPACE}.pause`;
+export const NOW_MS = '(extract(epoch FROM clock_timestamp()) * 1000)::int8';
 
 /** With these, the text of a row is the same in every session, and can be read back without loss. */
 export const TEXT_SETTINGS = [
@@ -24,11 +27,13 @@ export const CREATE_LOG = `
   CREATE TABLE ${LOG} (relation oid, image text COLLATE "C", count int, place tid);
   CREATE TABLE ${SAVED} (state int, relation oid, image text COLLATE "C", count int);
   CREATE INDEX ON ${SAVED} (state);
+  CREATE SEQUENCE ${PAUSE};
   ALTER TABLE ${LOG} REPLICA IDENTITY FULL;
   ALTER TABLE ${SAVED} REPLICA IDENTITY FULL;
   CREATE FUNCTION ${TRACKING_NAMESPACE}.record() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
   SET search_path = pg_catalog ${TEXT_SETTINGS.join(' ')} AS $$ BEGIN
     IF current_setting('${TRACKING_NAMESPACE}.restoring', true) = 'on' THEN RETURN NULL; END IF;
+    WHILE (SELECT last_value FROM ${PAUSE}) > ${NOW_MS} LOOP PERFORM pg_sleep(0.005); END LOOP;
     IF TG_OP = 'TRUNCATE' THEN
       EXECUTE format('INSERT INTO ${LOG} SELECT %s, (t.*)::text, -1 FROM ONLY %s t', TG_RELID, TG_RELID::regclass);
     END IF;

@@ -118,6 +118,10 @@ class PostgresTracker implements Tracker {
     if (lost.length > 0) throw schemaChanged([...new Set(lost)]);
   }
 
+  async pause(ms: number): Promise<void> {
+    await this.#each((database, query) => database.pause(query, ms));
+  }
+
   async #each<Result>(work: (database: PostgresDatabase, query: Query) => Promise<Result>) {
     const { server, home } = this.#target;
     const results = new Map<PostgresDatabase, Result>();

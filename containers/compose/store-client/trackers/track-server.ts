@@ -43,6 +43,7 @@ async function perform(system: TrackedSystem, request: TrackingRequest): Promise
   const { target, tracker, states } = entry;
   target.server = { ...server, login: target.server.login };
   if (action.type === 'changes') return tracker.changes();
+  if (action.type === 'pause') return (await tracker.pause?.(action.ms), []);
   if (action.type === 'restore' && !states.has(action.state)) throw refusal(`state ${action.state} was not saved`);
   // A save is repeated if its response was lost.
   if (action.type === 'restore' || !states.has(action.state)) await tracker[action.type](action.state);

@@ -34,6 +34,7 @@ export type Tracker = {
   changes(): Promise<TableChange[]>;
   save(state: number): Promise<void>;
   restore(state: number): Promise<void>;
+  pause?(ms: number): Promise<void>;
 };
 
 export type TrackedSystem = {

@@ -63,6 +63,7 @@ create table vouchers (token uuid primary key default gen_random_uuid());
 create table lessons (id serial primary key, state text, charge text);
 create table quotes (amount int);
 create table clips (id serial primary key, title text, seconds int);
+create table genres (name text, slug text unique);
 create table payouts (month text);
 create table plans (id serial primary key, state text);
 insert into plans (state) values ('trial');

@@ -13,6 +13,7 @@ await post('/quotes', { amount: 1900 });
 await post('/applause');
 await post('/payouts', { month: 'May' });
 await send('PATCH', `/clips/${(await post('/clips', { title: 'Waltz' })).id}`, { title: 'Tango' });
+await post('/genres', { name: 'Swing' });
 await post('/tickets/reserve');
 await send('GET', '/tickets');
 await post('/plan/events', { id: 'evt_9f8e7d6c5b4a', state: 'active' });

@@ -76,6 +76,12 @@ export const studioRoutes = {
     return response;
   },
   'PATCH /clips/*': ({ title }, id) => add('update clips set title = $1 where id = $2', title, id),
+  'POST /genres': ({ name }) =>
+    add(
+      'insert into genres select $1::text, $2 where not exists (select from genres where name = $1) on conflict do nothing',
+      name,
+      isFixed ? name : null,
+    ),
   'GET /tickets': async () => [200, { count: Number(await redis.get('tickets')) }],
   async 'POST /tickets/reserve'() {
     if (isFixed) await redis.multi().incr('tickets').expire('tickets', 3600).exec();

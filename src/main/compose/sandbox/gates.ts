@@ -146,7 +146,7 @@ export class Gates {
   }
 
   #describe(callee: string, gated: GatedCall, atMs: number): Omit<SeenCall, 'ended' | 'issued'> {
-    const { peer, callerPort, port, protocol, name, command, role, response, write } = gated;
+    const { peer, callerPort, port, protocol, name, command, role, response, write, readsToo } = gated;
     const { containers } = this.#session;
     const source = containers.find(({ container }) => container.addresses.includes(peer));
     const serviceOf = (node: string): string => this.#session.find(node)?.service || node;
@@ -168,6 +168,7 @@ export class Gates {
       connection,
       ...(source && replicas.length > 1 && { replica: replicas.indexOf(source) }),
       ...(write && { write }),
+      ...(readsToo && { readsToo }),
       ...((response === 'none' || protocol === 'smtp') && { isOneWay: true as const }),
       ...(caller !== null && !isServing && { isJob: true as const }),
     };

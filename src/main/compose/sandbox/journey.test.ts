@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
+import { updated } from '#core/compose/resilience/experiments/experiments.testing.ts';
 import type { Gates, SeenCall } from './gates.ts';
 import { Journey } from './journey.ts';
+import { writesOf } from './learned-writes.ts';
 import { capturedOf } from './smoke-test.testing.ts';
 import type { TrackedStores } from './tracked-stores.ts';
 
@@ -20,4 +22,28 @@ test('keeps the page that preceded each write, and no static file', async () => 
     'second token',
     'third token',
   ]);
+});
+
+test.each([
+  ['another state', { state: 'paid' }, { state: 'cancelled' }, 2],
+  ['a number that falls', { balance: 15 }, { balance: 5 }, 2],
+  ['the same state', { state: 'paid' }, { state: 'paid', balance: 12 }, 1],
+  ['another title', { title: 'A lamp' }, { title: 'A rug' }, 1],
+])('a second write to one route, with %s', async (_, first, second, count) => {
+  const row = { id: 1, state: 'open', balance: 10, title: '' };
+  const seen = [first, second].flatMap((columns) => [[], [updated('orders', row, columns)]]);
+  const stores = { changes: async () => seen.shift(), save: async () => 0 } as unknown as TrackedStores;
+  const gates = { quietMs: Infinity } as Gates;
+  const journey = new Journey(stores, gates, 0, () => undefined);
+  for (const id of [1, 2]) {
+    await gates.decide({ isEntry: true, call: { role: 'write' }, ended: Promise.resolve() } as unknown as SeenCall);
+    const captured = capturedOf({
+      target: `/orders/${id}`,
+      body: {},
+      response: { status: 200, headers: {}, body: '' },
+    });
+    Object.assign(journey.steps.at(-1) ?? {}, { captured });
+  }
+  await journey.end();
+  expect(writesOf(journey, [], [])).toHaveLength(count);
 });

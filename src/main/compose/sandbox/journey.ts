@@ -20,6 +20,8 @@ export type Step = {
   captured: Captured | null;
   appended: string[];
   changed: string[];
+  /** The states that it gave to existing rows, and the numbers that it lowered. */
+  transitions?: string[];
   /** The columns that it left as they were, in the rows that it updated. */
   keptColumns?: string[];
   /** The tables to which rows were added between the previous step and this one. */
@@ -38,6 +40,17 @@ const READS_MAX = 500;
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
+
+const STATE = /^(?:[a-z_]{1,20}|[A-Z_]{1,20})$/;
+
+const transitionsIn = (changes: RowChange[]): string[] =>
+  changes.flatMap(({ table, before, after }) =>
+    Object.entries((before && after) ?? {}).flatMap(([name, to]) => {
+      const from = before?.[name];
+      if (typeof from === 'number' && typeof to === 'number') return to < from ? `${table}.${name} lowered` : [];
+      return to !== from && to !== null && STATE.test(String(to)) ? `${table}.${name} ${to}` : [];
+    }),
+  );
 
 function keptColumnsIn(changes: RowChange[]): string[] {
   const cells = changes.flatMap(({ before, after }) =>
@@ -128,7 +141,7 @@ export class Journey {
       ({ before, after }) => (after ?? before)?.['expires'] !== true,
     );
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
-    step.keptColumns = keptColumnsIn(changes);
+    [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
     this.#state = await this.#stores.save();
     step.stateAfter = this.#state;
     this.#onChange();

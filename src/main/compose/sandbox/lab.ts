@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { isRace } from '#core/compose/resilience/experiments/points.ts';
 import { asChangesOf, shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
   Change,
@@ -105,6 +106,7 @@ class Trial {
     if (action === undefined || callKey(call) !== callKey(action.point)) return 'pass';
     this.#occurrences += 1;
     if (action.type === 'cut-always') return this.#cutAgain(call, action.point.nth);
+    if (this.#areBothHeld) return this.#verdict.promise;
     if (this.#occurrences !== action.point.nth + 1) return 'pass';
     this.#reached.resolve(seen);
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
@@ -112,6 +114,10 @@ class Trial {
     if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
     this.#isInForce = true;
     return action.type;
+  }
+
+  get #areBothHeld(): boolean {
+    return this.#plan.action?.type === 'overlap' && this.#occurrences > 1;
   }
 
   #cutAgain(call: ExperimentCall, nth: number): GateVerdict {
@@ -129,7 +135,7 @@ class Trial {
     const responses: Response[] = [];
     const [one = 0, other = 0] = sent;
     if (action?.isAtOnce) responses.push(...(await this.#sendInStep(one, other, action.point.from)));
-    else if (action?.type === 'hold') responses.push(...(await this.#during(one, () => this.#send(other))));
+    else if (isRace(this.#plan)) responses.push(...(await this.#during(one, () => this.#send(other))));
     else if (action?.type === 'read-during') responses.push(await this.#sendBesideReads(one));
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else
@@ -151,7 +157,7 @@ class Trial {
 
   /** A call that has failed may be retried at any time. */
   #quietMsAfter(sent: number[], sinceMs = 0): number {
-    const isUnharmed = (this.#plan.action?.type ?? 'hold') === 'hold' && !this.#hasFailed;
+    const isUnharmed = (!this.#plan.action || isRace(this.#plan)) && !this.#hasFailed;
     return isUnharmed && this.#timing.areComplete?.(sent, this.#callsSince(sinceMs)) ? IDLE_MS : QUIET_MS;
   }
 
@@ -244,15 +250,24 @@ class Trial {
       const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : STALLED_MS;
       return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
     };
-    while (held !== null && !mayRelease()) await delay(POLL_MS, undefined, { signal });
+    while (held !== null && !this.#areBothHeld && !mayRelease()) await delay(POLL_MS, undefined, { signal });
     const isOwn = (call: ExperimentCall): boolean => !gates.background.has(callKey(call)) && call.role !== 'setup';
     const meanwhile = this.#callsSince(held?.atMs ?? 0).filter(isOwn);
     this.#isInForce =
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
-    if (action?.isFollowUp && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
+    if (this.#areBothHeld) await this.#overlap();
+    if (action?.type === 'follow-up' && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
     this.release();
     return Promise.all([first, second]);
+  }
+
+  /** Lets both held statements execute, and neither commit until they have done so, or wait for a lock. */
+  async #overlap(): Promise<void> {
+    const { stores, signal } = this.#bench;
+    await stores.pause(HOLD_MS_MAX);
+    this.release();
+    await delay(LOCKED_MS, undefined, { signal }).finally(() => stores.pause(0));
   }
 
   /** How the reads respond now, compared with before the write. Null if the experiment has none. */

@@ -26,6 +26,15 @@ test('equal writes have one row, unless one creates what the other edits', () =>
   ]);
 });
 
+test('a word that the label masks tells two writes apart, and an id does not', () => {
+  const rowsAt = (...paths: string[]) => rowsOf(paths.map((path) => step(`POST ${path}`, ['accounts'])));
+  expect(rowsAt('/accounts/deposit', '/accounts/withdraw')).toEqual([
+    'POST web:80/accounts/*',
+    'POST web:80/accounts/* (2)',
+  ]);
+  expect(rowsAt('/accounts/7', '/accounts/f3a9c1')).toHaveLength(1);
+});
+
 test('a login has no row, and a write that was not captured says so', () => {
   const steps = [step('POST /login', [], [], '{"password":"x"}'), { ...step('POST /upload'), captured: null }];
   expect(rowsOf(steps)).toEqual([expect.stringMatching(/^POST web:80\/upload: it could not be captured/)]);

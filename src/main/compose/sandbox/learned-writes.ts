@@ -5,7 +5,13 @@ import type { HttpResponse } from '#core/compose/resilience/recording/response-c
 import { templateOf } from '#core/compose/workload/carried-values.ts';
 import { hasOwnIdentity } from '#core/compose/workload/delivery-identity.ts';
 import { parseJson } from '#core/compose/workload/json-text.ts';
-import { isCredentialWrite, kindOf, type Captured, type Noted } from '#core/compose/workload/learned-requests.ts';
+import {
+  isCredentialWrite,
+  kindOf,
+  pathOf,
+  type Captured,
+  type Noted,
+} from '#core/compose/workload/learned-requests.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
@@ -71,8 +77,17 @@ const isWrite = ({ captured, changed }: Step): boolean =>
   captured !== null && (kindOf(captured) === 'write' || (changed.length > 0 && isCredentialWrite(captured)));
 const addressIn = (captured: Captured | null): string | null => captured && addressOf({ kind: 'write', captured });
 
-/** One form may create a page and edit it. The two differ in whether they add a row to its table. */
+/** A label masks what may be a name or a secret, as in `/accounts/deposit`. */
+const wordsOf = ({ captured }: Step): string =>
+  String(captured && pathOf(captured).match(/(?<=\/)[a-z][a-zA-Z_-]*(?=\/|$)/g));
+
+/**
+ * One form may create a page and edit it. The two differ in whether they add a row to its table. One route may pay an order
+ * and cancel it, which differ in their transitions.
+ */
 const standsFor = (first: Step, other: Step): boolean =>
+  wordsOf(first) === wordsOf(other) &&
+  (other.transitions ?? []).every((one) => first.transitions?.includes(one)) &&
   other.changed.every(
     (place) => first.changed.includes(place) && first.appended.includes(place) === other.appended.includes(place),
   );

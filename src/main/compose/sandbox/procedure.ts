@@ -1,5 +1,6 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
+import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
@@ -8,11 +9,13 @@ import {
   holdsAtOnceOf,
   holdsOf,
   killsOf,
+  overlapsOf,
   readHoldsOf,
   repeatedCutOf,
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
+import { failingInRaces } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
@@ -54,6 +57,8 @@ export class Procedure {
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments))
       record({ type: 'note', atMs: Date.now(), note: message('resilience.write.unprepared', names) });
+    const request = failingInRaces(experiments).join(', ');
+    if (request) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.failing', { request }) });
     const canKill = (service: string): boolean => bench.services.nodesOf(service).length > 0;
     await this.#forEach((write) =>
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
@@ -160,19 +165,33 @@ export class Procedure {
     for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
   }
 
-  /** Edits or deletes the write's new record while its job waits. */
+  /** Edits or deletes the write's record while its job waits. */
   async #raceJobs(write: number): Promise<void> {
     const { experiments } = this.#context;
     let tried = 0;
     for (const later of this.#testable.filter((one) => one > write)) {
       const holds = followUpHoldsOf(experiments.normalOf(write), experiments.normalOf(later));
-      const followUp = holds.length > 0 && tried < FOLLOW_UPS_MAX ? asFollowUp(this.#context, write, later) : null;
+      if (holds.length === 0 || tried === FOLLOW_UPS_MAX) continue;
+      const followUp = asFollowUp(this.#context, write, later) ?? (await this.#asNextStep(write, later));
       if (followUp === null) continue;
       const plan = { write, sent: [write, followUp] };
       if (!(await this.#tester.refer(plan)).responses.every(({ isAcknowledged }) => isAcknowledged)) continue;
       tried += 1;
       for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
     }
+  }
+
+  /** `later`, if it changes a row of the write, and is refused before it. Otherwise the two are an ordinary pair, or none. */
+  async #asNextStep(write: number, later: number): Promise<number | null> {
+    const [own, other] = [write, later].map((one) => this.#context.experiments.normalOf(one).effect);
+    if (sharedRowsOf(own ?? [], other ?? []) === 0) return null;
+    return (await this.#isValidBefore(write, later)) ? null : later;
+  }
+
+  async #isValidBefore(write: number, one: number): Promise<boolean> {
+    const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
+    const hasEffect = one === write || this.#context.experiments.normalOf(one).compared(changes).length > 0;
+    return responses[0]?.isAcknowledged === true && hasEffect;
   }
 
   /** Races the write with others of its own kind. */
@@ -187,11 +206,7 @@ export class Procedure {
   /** Runs two writes at once, from the state before the first. Returns false unless both are valid in that state. */
   async #race(write: number, other: number): Promise<boolean> {
     const { experiments } = this.#context;
-    for (const one of [other, write]) {
-      const { responses, changes } = await this.#tester.referOnce({ write, sent: [one] });
-      if (!responses[0]?.isAcknowledged || (one !== write && experiments.normalOf(one).compared(changes).length === 0))
-        return false;
-    }
+    for (const one of [other, write]) if (!(await this.#isValidBefore(write, one))) return false;
     if (!(await this.#tester.referOnce({ write, sent: [other, write] })).isInForce) return false;
     const isSymmetric = experiments.parentOf(write) === experiments.parentOf(other);
     const orders: [number, number][] = [
@@ -200,7 +215,7 @@ export class Procedure {
     ];
     for (const [first, second] of orders.slice(0, isSymmetric ? 1 : 2)) {
       const normals = [experiments.normalOf(first), experiments.normalOf(second)] as const;
-      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals)])
+      for (const action of [...holdsOf(...normals), ...holdsAtOnceOf(...normals), ...overlapsOf(...normals)])
         if ((await this.#tester.test({ write, sent: [first, second], action })) && write !== other) return true;
     }
     return true;

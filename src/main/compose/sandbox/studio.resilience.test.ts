@@ -12,12 +12,17 @@ const DEFECTS = {
   'POST /lessons cut': 'The other service has acted',
   'POST /applause twice': 'Both requests read the key',
   'POST /payouts twice': 'Both requests read the key',
+  'POST /clips cut': 'The service does this after its response',
+  'POST /clips pair': 'The job acts on a record that has changed',
+  'PATCH /clips/* pair': 'The job acts on a record that has changed',
+  'POST /genres twice': 'A single statement does not see',
+  'POST /tickets/reserve twice': 'Both requests read the key',
   'POST /plan/events twice': 'Store the request’s id',
   'POST /books pair': 'A read has put the old value back',
   'PUT /books/* pair': 'A read has put the old value back',
 };
 const requestOf = (check: string): string => check.replace(/ \w+$/, '');
-const WRITES = [...Object.keys(DEFECTS).map(requestOf), 'POST /quotes', 'PUT /books/*/title'];
+const WRITES = [...new Set(Object.keys(DEFECTS).map(requestOf)), 'POST /quotes', 'PUT /books/*/title'];
 const OPTIONS = ['--faults', 'cut,twice,pair', '--arrival-timeout', '1s', ...WRITES.flatMap((one) => ['--write', one])];
 
 test(
@@ -31,15 +36,15 @@ test(
     for (const [check, advice] of Object.entries(DEFECTS))
       expect(report.findings, check).toContainEqual(
         expect.objectContaining({
-          writes: [requestOf(check).replace(' ', ' api:8000')],
+          writes: expect.arrayContaining([requestOf(check).replace(' ', ' api:8000')]),
           fix: expect.stringContaining(advice),
         }),
       );
 
     vi.stubEnv('FIXED', '1');
     const retest = await studio.test(...OPTIONS);
-    // The twins clear their cache after the commit, and that call can be lost.
-    expect(checksIn(retest, 'weak')).toEqual(['POST /books cut', 'PUT /books/* cut']);
-    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length]);
+    // The twins start a job or clear their cache after the commit, and that can be lost.
+    expect(checksIn(retest, 'weak')).toEqual(['POST /clips cut', 'POST /books cut', 'PUT /books/* cut']);
+    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length - 1]);
   },
 );

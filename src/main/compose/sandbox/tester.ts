@@ -14,7 +14,7 @@ import {
   secondRepeatMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import { hasJobs, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
@@ -195,7 +195,7 @@ export class Tester {
   /** An outcome that equals one order of two writes needs no other. Returns false if a needed one cannot be prepared. */
   async #referToOrders(race: Experiment): Promise<boolean> {
     const { kind, remarks } = this.#context.experiments.judge(race);
-    if (!race.isInForce || race.action?.isFollowUp || (kind === null && remarks.length === 0)) return true;
+    if (!race.isInForce || race.action?.type === 'follow-up' || (kind === null && remarks.length === 0)) return true;
     for (const sent of [race.sent, race.sent.toReversed()])
       if (!(await this.referOnce({ write: race.write, sent })).isInForce) return false;
     return true;
@@ -206,7 +206,7 @@ export class Tester {
     const { experiments, bench } = this.#context;
     const { action } = plan;
     if (action?.type === 'read-during') await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
-    if (action?.type !== 'hold') return;
+    if (!isRace(plan)) return;
     const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
     await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {
       signal: bench.signal,
@@ -228,7 +228,7 @@ export class Tester {
       await this.#recover(write);
       suspect = await this.#run(plan, false);
     }
-    const canConfirm = plan.action?.type !== 'hold' || (await this.#referToOrders(suspect));
+    const canConfirm = !isRace(plan) || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     await this.#repeatReferences(plan);
     if (experiments.causesOf(suspect).length === 0) return false;
@@ -270,7 +270,7 @@ export class Tester {
         slowestRecoveryMs: this.#slowestRecoveryMs,
       };
       lastMs = draft.isInForce ? patienceMs(normal, draft, judgement, circumstances) : 0;
-      return Math.max(lastMs, plan.action?.type === 'hold' ? this.#jobsMs(plan) : 0);
+      return Math.max(lastMs, isRace(plan) ? this.#jobsMs(plan) : 0);
     };
     const experiment = this.#keep(await this.#try(plan, patience, this.#jobsMs(plan)));
     if (lastMs > jobsEndMs(normal, experiment)) this.#timedOut.add(tracesOf(experiment));

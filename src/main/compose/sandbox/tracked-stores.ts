@@ -18,6 +18,8 @@ export type TrackedStores = {
   restore(state: number): Promise<void>;
   /** The net committed changes since the last save or restore. */
   changes(): Promise<RowChange[]>;
+  /** Keeps each statement that writes to PostgreSQL from ending, for this long or until the next call. */
+  pause(ms: number): Promise<void>;
   /** Leaves the triggers and change logs in the stores. */
   close(): Promise<void>;
 };
@@ -92,6 +94,7 @@ export async function trackStores(project: ReadableProject, login: Login): Promi
     },
     restore: (state) => inTurn({ type: 'restore', state }).then(() => undefined),
     changes: () => inTurn({ type: 'changes' }),
+    pause: (ms) => inTurn({ type: 'pause', ms }).then(() => undefined),
     close: () => directory.close(),
   };
 }

@@ -149,6 +149,18 @@ test('the application sees the same counts, ids and permissions, and no new conf
   }
 });
 
+test('during a pause, two statements both pass their check before either commits', async () => {
+  const { app, tracked, database } = await setUp();
+  const clients = [await connect(database), await connect(database)];
+  await tracked.pause(600_000);
+  const insert = 'INSERT INTO billing.orders (user_id) SELECT 1 WHERE NOT EXISTS (SELECT FROM billing.orders)';
+  const results = Promise.all(clients.map((client) => client.query(insert)));
+  const waiting = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'`;
+  await expect.poll(async () => (await app.query(waiting)).rowCount).toBe(2);
+  await tracked.pause(0);
+  expect((await results).map(({ rowCount }) => rowCount)).toEqual([1, 1]);
+});
+
 test('a user who does not own the tables is refused', async () => {
   await expect(setUp(['clerk'])).rejects.toThrow("give an administrator's login");
 });

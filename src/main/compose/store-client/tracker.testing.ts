@@ -6,7 +6,7 @@ import type { Login } from '#protocol/store-client.ts';
 import type { ReadableSystem } from '#protocol/store-reading.ts';
 import type { TrackedStores } from '../sandbox/tracked-stores.ts';
 
-export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes'>;
+export type Tracked = Pick<TrackedStores, 'save' | 'restore' | 'changes' | 'pause'>;
 
 /** The first login is the accepted one. Like the panel, it repeats a call that has `failed`. */
 export async function track(
@@ -27,6 +27,7 @@ export async function track(
     save: () => send({ type: 'save', state: (lastState += 1) }).then(() => lastState),
     restore: (state) => send({ type: 'restore', state }).then(() => undefined),
     changes: () => send({ type: 'changes' }),
+    pause: (ms) => send({ type: 'pause', ms }).then(() => undefined),
   };
 }
 

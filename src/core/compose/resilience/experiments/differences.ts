@@ -89,7 +89,22 @@ function compareInserts(table: Table, expected: Change[], seen: Change[]): Diffe
     paired.add(wanted).add(found);
     return own;
   });
-  return [...counts, ...values];
+  const named = new Set(values.map(({ column }) => column));
+  const repeated = counts.length > 0 ? [] : repeatedValuesIn(table, expected, seen);
+  return [...counts, ...values, ...repeated.filter(({ column }) => !named.has(column))];
+}
+
+/** In a young table a position or a number equals the new ids, and matches as those do. It must still differ from row to row. */
+function repeatedValuesIn(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  return Object.keys(expected[0]?.cells ?? {}).flatMap((column): Difference | [] => {
+    const [wanted = [], found = []] = [expected, seen].map((rows) => rows.flatMap(({ cells }) => cells[column] ?? []));
+    const repeat = found.findLast(({ to }, index) => found.findIndex((one) => one.to === to) < index);
+    const lost = wanted.findLast(({ to }) => found.every((one) => one.to !== to));
+    const hasFewer = new Set(found.map(({ to }) => to)).size < new Set(wanted.map(({ to }) => to)).size;
+    return repeat && lost && hasFewer
+      ? { ...table, type: 'value', op: 'insert', column, expected: lost, seen: repeat }
+      : [];
+  });
 }
 
 /** The columns in which repeats of one experiment differ, such as times and random values. */

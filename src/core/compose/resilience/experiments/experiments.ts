@@ -8,7 +8,7 @@ import { placeOf } from './encode.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
-import { actionName, meetsJob } from './points.ts';
+import { isRace, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
 import { judgeReads } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
@@ -19,7 +19,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${actionName(action)} ${pointKey(action.point)}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
 
 export class Experiments {
   readonly setting: Setting;
@@ -125,7 +125,7 @@ export class Experiments {
   faultOf({ write, sent: [first, second], action }: ExperimentPlan): WriteFault | null {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
-    if (action.type === 'hold') return first === second ? 'twice' : 'pair';
+    if (isRace({ action })) return first === second ? 'twice' : 'pair';
     if (action.type.startsWith('read')) return action.type === 'read-during' ? 'pair' : null;
     return action.type === 'kill' ? 'kill' : action.type.startsWith('cut') ? 'cut' : 'twice';
   }
@@ -152,12 +152,12 @@ export class Experiments {
   #judgeAnew(experiment: Experiment): Judgement {
     const { write, sent, action } = experiment;
     const normal = this.normalOf(write);
-    switch (action && actionName(action)) {
+    switch (action?.type) {
       case 'follow-up': {
         const references = this.like({ write, sent }).filter(({ isInForce }) => isInForce);
         return judgeFollowUp([normal, this.normalOf(sent[1] ?? write)], references, experiment);
       }
-      case 'at-once':
+      case 'overlap':
       case 'hold': {
         const normals = [...new Set(sent)].map((one) => this.normalOf(one));
         return judgeRace(normals, this.referencesOf(experiment), experiment, this.isLast(write));
@@ -181,7 +181,7 @@ export class Experiments {
   causesOf(experiment: Experiment): Cause[] {
     const { kind: wrong, differences, logs: logged } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
-    const trigger = TRIGGERS.find((name) => experiment.action && name === actionName(experiment.action));
+    const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const { writes, logs = [] } = this.setting;
     const isShared = (place: string): boolean =>

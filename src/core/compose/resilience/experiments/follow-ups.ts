@@ -1,4 +1,4 @@
-/** The experiments that edit or delete a new record while the job of its creation is running. Pure. */
+/** The experiments that edit or delete a record while the job of an earlier write to it is running. Pure. */
 import type { Change, Experiment, ExperimentPlan } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
@@ -8,13 +8,13 @@ import { holdsOf, meetsJob, tableOf } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 
-/** Where the write's job waits for `later`. Empty unless that changes or deletes a row in a table to which the write adds one. */
+/** Where the write's job waits for `later`. Empty unless that changes or deletes a row in a table that the write changes. */
 export function followUpHoldsOf(normal: NormalOutcome, later: NormalOutcome): Action[] {
-  const created = new Set(normal.effect.flatMap((change) => (change.op === 'insert' ? placeOf(change) : [])));
-  if (!later.effect.some((change) => change.op !== 'insert' && created.has(placeOf(change)))) return [];
+  const changed = new Set(normal.effect.flatMap((change) => (normal.isQueue(change.store) ? [] : placeOf(change))));
+  if (!later.effect.some((change) => change.op !== 'insert' && changed.has(placeOf(change)))) return [];
   return holdsOf(normal, later)
     .filter((action) => meetsJob(normal, { action }))
-    .map((action) => ({ ...action, isFollowUp: true }));
+    .map((action) => ({ ...action, type: 'follow-up' }));
 }
 
 /**
@@ -35,7 +35,7 @@ export function judgeFollowUp(
   const deleted = later.effect.filter(({ op }) => op === 'delete');
   const isGone = deleted.some(
     ({ table }) =>
-      !expected.some((change) => change.table === table) &&
+      expected.every((change) => change.table !== table || change.op === 'delete') &&
       normal.calls.some((call) => isWrite(call) && !call.isJob && tableOf(call) === table),
   );
   const isUndone = (difference: Difference): boolean =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { at, call, deleted, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
-import { cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf } from './points.ts';
+import { failingInRaces } from './write-results.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const CUT = { write: 0, sent: [0], action: at('cut-before', call('INSERT items')) };
@@ -190,14 +190,6 @@ test('a webhook that comes again after a later write must change none of its own
   expect([kindOf(), kindOf(updated('plans', plan, { attempts: 3 }))]).toEqual([null, null]);
 });
 
-test('two requests are also sent together if a key is written before their first hold', () => {
-  const holdsAfter = (...calls: ReturnType<typeof call>[]) =>
-    holdsAtOnceOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
-  const [lock, insert] = [call('SET', { to: 'redis', connection: 1 }), call('INSERT orders')];
-  expect(holdsAfter(lock, insert)).toMatchObject([{ isAtOnce: true, point: { command: 'INSERT orders' } }]);
-  expect(holdsAfter(insert, lock)).toEqual([]);
-});
-
 describe('two requests at once', () => {
   function kindAtOnce(alone: RowChange[], inTurn: Seen, atOnce: Seen) {
     const notes = new Notes(WRITES).learn(0, { rows: alone });
@@ -225,11 +217,29 @@ describe('two requests at once', () => {
     expect([2, 1].map((to) => kindAtOnce([member(1), count(1)], both(2), both(to)))).toEqual([null, 'race']);
   });
 
+  test('must not take the same position, even if positions equal the new ids', () => {
+    const cards = (...positions: number[]) =>
+      positions.map((position, at) => inserted('cards', { id: at + 1, position }));
+    const kindOf = (...positions: number[]) =>
+      kindAtOnce(cards(1), { rows: cards(1, 2) }, { rows: cards(...positions) });
+    expect([kindOf(1, 1), kindOf(2, 1)]).toEqual(['race', null]);
+  });
+
   test('may end as one does if the other fails in a deadlock, and as none if both fail', () => {
     const inTurn = { rows: [stock(8)] };
     expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)], statuses: [200, 500] })).toBeNull();
     expect(kindAtOnce([stock(9)], inTurn, { rows: [], statuses: [500, 500] })).toBeNull();
     expect(kindAtOnce([stock(9)], inTurn, { rows: [stock(9)] })).toBe('race');
+  });
+
+  test('are named if one gets a server error that no order gives', () => {
+    const namedAfter = (inTurn: number, atOnce: number) => {
+      const notes = new Notes(WRITES).learn(0, { rows: [member(1)] });
+      notes.run({ write: 0, sent: [0, 0] }, { rows: [member(1)], statuses: [201, inTurn] });
+      notes.run(HOLD, { rows: [member(1)], statuses: [atOnce, 201] });
+      return failingInRaces(notes.experiments);
+    };
+    expect([namedAfter(409, 500), namedAfter(409, 409), namedAfter(500, 500)]).toEqual([['POST /a'], [], []]);
   });
 
   test('have no race if one times out during the hold, and repeats its call', () => {
@@ -261,80 +271,6 @@ describe('two requests at once', () => {
     const orders = [{ rows: [entry] }, { rows: [list] }, { rows: [list] }, { rows: [list], statuses: [204, 404] }];
     expect([[list], [list, entry]].map((rows) => kindOfPair(orders, { rows }))).toEqual([null, 'race']);
   });
-});
-
-test('the faults are tried where they can make a difference', () => {
-  const calls = [
-    call('UPDATE tokens'),
-    ...['BEGIN', 'INSERT orders', 'INSERT items'].map((command) => call(command)),
-    call('INSERT jobs', { connection: 1 }),
-    call('COMMIT'),
-    call('INSERT receipts', { from: 'worker', isJob: true, connection: 2 }),
-  ];
-  const seen = () => ({
-    rows: [updated('tokens', { id: 1, used: 0 }, { used: (ticks += 1) }), order(1), inserted('receipts', { id: 1 })],
-    calls,
-  });
-  const normal = new Notes(WRITES).learn(0, seen(), seen()).experiments.normalOf(0);
-  const named = (actions: ReturnType<typeof cutsOf>) => actions.map(({ type, point }) => `${type} ${point.command}`);
-  expect(named(cutsOf(normal)).filter((name) => name.startsWith('cut-after'))).toEqual(
-    ['UPDATE tokens', 'INSERT jobs', 'COMMIT', 'INSERT receipts'].map((command) => `cut-after ${command}`),
-  );
-  expect(cutsOf(normal).filter(({ type }) => type === 'cut-before')).toHaveLength(6);
-  expect(named(holdsOf(normal))).toEqual(['hold INSERT jobs', 'hold INSERT orders', 'hold INSERT receipts']);
-  expect(named(delaysOf(normal))).toEqual(['delay COMMIT']);
-  expect(named(killsOf(normal, () => true))).toEqual(['kill COMMIT', 'kill INSERT receipts']);
-});
-
-describe('the holds of a write that numbers an issue, checks its milestone, and then tells a feed', () => {
-  const commands = ['BEGIN', 'UPDATE numbers', 'SELECT milestones', 'INSERT issues', 'COMMIT', 'INSERT feed'];
-  const issue = {
-    rows: [inserted('issues', { id: 1 }), inserted('feed', { id: 1 })],
-    calls: commands.map((one) => call(one)),
-  };
-  const holdsBeside = (command: string, row: RowChange) => {
-    const { experiments } = new Notes(WRITES).learn(0, issue).learn(1, { rows: [row], calls: [call(command)] });
-    return holdsOf(experiments.normalOf(0), experiments.normalOf(1)).map(({ point }) => point.command);
-  };
-
-  test('follow the read that the other write can outdate', () => {
-    expect(holdsBeside('DELETE milestones', deleted('milestones', { id: 1 }))).toEqual([
-      'UPDATE numbers',
-      'INSERT issues',
-      'COMMIT',
-      'INSERT feed',
-    ]);
-  });
-
-  test('leave out the feed if the other write only adds to it too', () => {
-    expect(holdsBeside('INSERT feed', inserted('feed', { id: 2 }))).toEqual(['UPDATE numbers']);
-  });
-});
-
-test.each([
-  [
-    ['UPDATE tasks', 'SELECT tasks'],
-    ['UPDATE tasks', 'COMMIT'],
-  ],
-  [
-    ['INSERT lines', 'UPDATE orders'],
-    ['INSERT lines', 'COMMIT'],
-  ],
-  [['INSERT orders', 'INSERT lines'], ['INSERT orders']],
-])('beside its own kind, a transaction of %j is held at %j', (commands, holds) => {
-  const calls = ['BEGIN', ...commands, 'COMMIT'].map((one) => call(one));
-  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
-  expect(holdsOf(normal).map(({ point }) => point.command)).toEqual(holds);
-});
-
-test('of several writes in a row to a cache, only the first is cut', () => {
-  const calls = [call('INSERT orders'), ...['DEL', 'SADD', 'EXPIRE'].map((command) => call(command, { to: 'redis' }))];
-  const normal = new Notes(WRITES).learn(0, { rows: [inserted('orders', { id: 1 })], calls }).experiments.normalOf(0);
-  expect(cutsOf(normal).map(({ type, point }) => `${type} ${point.command}`)).toEqual([
-    'cut-before INSERT orders',
-    'cut-after INSERT orders',
-    'cut-before DEL',
-  ]);
 });
 
 describe('two carts with a coupon that an earlier step allows once', () => {

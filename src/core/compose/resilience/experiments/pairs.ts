@@ -1,7 +1,7 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { placeOf, rewrittenRowsIn } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
-import { tableOf } from './points.ts';
+import { isRace, tableOf } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
 const [PAIRS_PER_WRITE, PAIRS_MIN] = [2, 20];
@@ -42,7 +42,7 @@ export function unpreparedPairsOf(experiments: Experiments): { request: string; 
   const nameOf = (write: number): string => experiments.setting.writes[experiments.parentOf(write)]?.request ?? '';
   return [...Map.groupBy(experiments.all, (one) => String(pairOf(one))).values()].flatMap((tried) => {
     const unprepared = tried.find(({ action, isInForce }) => action === undefined && !isInForce);
-    if (unprepared === undefined || tried.some(({ action }) => action?.type === 'hold')) return [];
+    if (unprepared === undefined || tried.some(isRace)) return [];
     const [first = 0, second = first] = pairOf(unprepared);
     return experiments.untested.has(first) ? [] : { request: nameOf(first), other: nameOf(second) };
   });

@@ -2,7 +2,7 @@
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { unservedIn, type Judgement } from './judge.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { hasJobs, meetsJob } from './points.ts';
+import { hasJobs, isRace, meetsJob } from './points.ts';
 
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
@@ -127,7 +127,7 @@ export function patienceMs(
   const longMs = arrivalMs ?? ARRIVAL_MS;
   const settledMs = Math.max(SETTLE_MS, jobsEndMs(normal, experiment));
   const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
-  if (experiment.action?.type === 'hold')
+  if (isRace(experiment))
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   // Some applications clear a cache once more after a delay.
   if (experiment.action?.type === 'read-during') return kind === null ? 0 : settledMs + SUSPICION_MS;

@@ -69,9 +69,9 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
-/** Tells the three kinds of hold apart. */
-export const actionName = ({ type, isAtOnce, isFollowUp }: Action): string =>
-  isAtOnce ? 'at-once' : isFollowUp ? 'follow-up' : type;
+/** Whether a second write is sent while the first is under way. */
+export const isRace = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
+  action?.type === 'hold' || action?.type === 'overlap' || action?.type === 'follow-up';
 
 /** How often the call that meets the experiment's fault occurs in it, or else in `calls`. */
 export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>
@@ -125,8 +125,9 @@ export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'acti
  * Where the write waits while `other` runs: before each unit's first write, and before a later one if the transaction has
  * just read a table that `other` changes and it has not written itself. A later unit that only adds rows, of which `other`
  * takes no notice, ends the same whenever it runs. It also waits before a commit, so that neither sees the other's rows in
- * what follows its first write, unless a row that two different writes both change makes them take turns. If they share several
- * rows, it waits with the first one locked, which shows a deadlock.
+ * what follows its first write, unless a row that two different writes both change makes them take turns. Beside its own kind
+ * it does so after any read, because a lock around the check may end before the commit. If they share several rows, it waits
+ * with the first one locked, which shows a deadlock.
  */
 export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
   const changed = new Set(other.effect.map(({ table }) => table));
@@ -144,24 +145,32 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
       .some((table) => changed.has(table) && !earlier.some((one) => tableOf(one) === table));
   const sharedRows = other === normal ? 0 : sharedRowsOf(normal.effect, other.effect);
   const delayed = new Set(delaysOf(normal).map(({ point }) => pointKey(point)));
-  const looksAfterWriting = ({ calls: [first], last }: Unit): boolean =>
-    endsTransaction(last) &&
-    normal.calls
-      .slice(normal.calls.indexOf(first ?? last) + 1, normal.calls.indexOf(last))
-      .filter((call) => call.connection === last.connection && call.role !== 'setup' && !isInsert(call))
-      .some((call) => other === normal || changed.has(tableOf(call)));
+  const looksBeforeCommit = ({ calls, last }: Unit): boolean => {
+    const [first] = calls;
+    const own = normal.calls.slice(0, normal.calls.indexOf(last)).filter((one) => one.connection === last.connection);
+    const start = other === normal ? own.findLastIndex(({ role }) => role === 'begin') : own.indexOf(first ?? last);
+    const looks = (call: UsualCall): boolean =>
+      call.role !== 'setup' && call !== first && !isInsert(call) && (other === normal || changed.has(tableOf(call)));
+    return endsTransaction(last) && (own.slice(start + 1).some(looks) || calls.some(({ readsToo }) => readsToo));
+  };
   return unitsOf(normal)
     .filter((unit) => matters(normal, unit) && !normal.isQueue(unit.last.to))
     .filter((unit, index) => index === 0 || !isIndependent(unit))
     .flatMap((unit) => {
       const { calls, last } = unit;
-      const waitsAtEnd = sharedRows === 0 && looksAfterWriting(unit) && !delayed.has(pointKey(last));
+      const waitsAtEnd = sharedRows === 0 && looksBeforeCommit(unit) && !delayed.has(pointKey(last));
       const later = calls.find((call, index) => !endsTransaction(call) && followsRead(call, calls.slice(0, index)));
       const secondLock = sharedRows > 1 && calls.filter((call) => !isInsert(call) && changed.has(tableOf(call)))[1];
       return calls.filter((call) => [calls[0], later, secondLock, waitsAtEnd && last].includes(call) && isTried(call));
     })
     .map((call) => at(normal, 'hold', call));
 }
+
+/** A statement that checks and commits by itself leaves no call at which to wait, so two of them have to run at once. */
+export const overlapsOf = (normal: NormalOutcome, other = normal): Action[] =>
+  unitsOf(normal)
+    .filter((unit) => other === normal && unit.last.readsToo && unit.last.nth === 0 && matters(normal, unit))
+    .map(({ last }) => at(normal, 'overlap', last));
 
 /**
  * A hold keeps the second request out if it comes after a lock in a key store, or blocks the one connection that both use to

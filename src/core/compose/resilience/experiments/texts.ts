@@ -100,6 +100,11 @@ const findings: Texts = {
     'les deux partent ensemble, leurs appels à Redis sont retardés, et l’une attend avant {command}',
     'ambas se envían juntas, sus llamadas a Redis se retrasan, y una espera antes de {command}',
   ]),
+  'resilience.write.when.overlap': [
+    'both execute {command} before either has committed it',
+    'les deux exécutent {command} avant que l’une ne l’ait validé',
+    'ambas ejecutan {command} antes de que ninguna lo confirme',
+  ],
   'resilience.write.when.delay': after([
     'its job runs while {command} is delayed',
     'sa tâche s’exécute pendant que {command} est retardé',
@@ -299,6 +304,11 @@ const coverage: Texts = {
     'not raced with other texts or records, because of state in files or memory: {request}',
     'pas d’essai avec d’autres textes ou enregistrements, à cause d’un état dans des fichiers ou en mémoire : {request}',
     'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
+  ],
+  'resilience.write.failing': [
+    'a server error beside a simultaneous request, with no damage to the data: {request}',
+    'une erreur du serveur avec une requête simultanée, sans dommage pour les données : {request}',
+    'un error del servidor junto a una petición simultánea, sin daño a los datos: {request}',
   ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',

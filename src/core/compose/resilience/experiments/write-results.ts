@@ -6,10 +6,10 @@ import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording
 import { columnOf } from './differences.ts';
 import { placeOf, sharedRowsOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
-import { isSurplus } from './judge.ts';
+import { isSurplus, unservedIn } from './judge.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { actionName, meetsOutcome } from './points.ts';
+import { isRace, meetsOutcome } from './points.ts';
 import { readsShowing } from './stale-reads.ts';
 import {
   familyOf,
@@ -82,8 +82,20 @@ export function isConfirmed(experiments: Experiments, experiment: Recorded): boo
   );
 }
 
+const isServerError = (response?: Experiment['responses'][number]): boolean => (response?.status ?? 0) >= 500;
 const serverErrorsIn = ({ responses }: Experiment): string[] =>
-  responses.flatMap(({ status }) => ((status ?? 0) >= 500 ? String(status) : []));
+  responses.filter(isServerError).map(({ status }) => String(status));
+
+/** The requests that failed cleanly in a race, with a server error that they did not get in turn. */
+export const failingInRaces = (experiments: Experiments): string[] =>
+  distinct(
+    experiments.all
+      .filter((one) => isRace(one) && serverErrorsIn(one).length > 0 && experiments.judge(one).kind === null)
+      .filter((one) => experiments.referencesOf(one).every((reference) => serverErrorsIn(reference).length === 0))
+      .flatMap((one) =>
+        requestsOf(experiments, { ...one, sent: one.sent.filter((_, index) => isServerError(one.responses[index])) }),
+      ),
+  );
 
 /** Equal for the experiments of which one wrong outcome stands for all. A cut of another connection meets other code. */
 export function checkOf(experiments: Experiments, plan: ExperimentPlan): string {
@@ -139,16 +151,14 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
   const missed = unmet
     .filter((same) => !same.some((one) => doesWithoutQueue(experiments, one)))
-    .flatMap(([one]) =>
-      one?.action && one.action.type !== 'hold' && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
-    );
+    .flatMap(([one]) => (one?.action && !isRace(one) && meetsOutcome(normal, one) ? commandOf(one.action.point) : []));
   if (missed.length > 0) return cell('unclear', message('resilience.write.missed', { names: listOf(missed) }));
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
   const details = {
     unmet: String(unmet.length || ''),
     remarks: listOf(remarks.map((one) => (one.column === undefined ? placeOf(one) : columnOf(one, one.column)))),
     unsteady: listOf([...normal.unsteady]),
-    errors: listOf(own.flatMap((one) => (one.action?.type === 'hold' ? serverErrorsIn(one) : []))),
+    errors: listOf(own.flatMap((one) => (isRace(one) ? serverErrorsIn(one) : []))),
   };
   return cell(
     'fine',
@@ -167,7 +177,7 @@ const commandOf = ({ command, to }: Point): string => command ?? `a call to ${to
 function whenOf({ action, sent }: Experiment): ResilienceMessage {
   if (action === undefined) return message(`resilience.write.when.${sent.length > 1 ? 'again' : 'late'}`);
   const { from, previous } = action.point;
-  return message(`resilience.write.when.${actionName(action)}`, {
+  return message(`resilience.write.when.${action.isAtOnce ? 'at-once' : action.type}`, {
     edge: edgeText(action.point),
     service: from,
     command: commandOf(action.point),
@@ -199,7 +209,7 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     time: formatRoundedMs(waitedMs),
   });
   const failed = experiment.sent.filter((_, index) => !responses[index]?.isAcknowledged);
-  const keepsHalf = action?.type === 'hold' && failed.length === 1 && all.every(isSurplus);
+  const keepsHalf = isRace(experiment) && failed.length === 1 && all.every(isSurplus);
   const [loser] = keepsHalf ? requestsOf(experiments, { ...experiment, sent: failed }) : [];
   const remedy =
     variant === 'limit'
@@ -247,6 +257,7 @@ function remedyOf(
   const normal = experiments.normalOf(write);
   if (trigger) return trigger === 'delay' ? 'commit' : trigger;
   if (kind === 'race') {
+    if (action?.type === 'overlap') return action.type;
     if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
     if (requests.length > 1) return 'pair';
     // Neither saw the other's row, which no constraint prevents.
@@ -258,9 +269,11 @@ function remedyOf(
     return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
   }
   if (kind === 'repeated-write' && isInJob) return 'step';
-  if (kind === 'repeated-write') return !action || (sent.length > 1 && action.type !== 'hold') ? 'delivery' : 'retry';
-  if (isInJob)
-    return normal.calls.some(({ from, isJob }) => !isJob && from === action?.point.from) ? 'afterwards' : 'job';
+  if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
+  const isEntry = (service?: string): boolean => normal.calls.some(({ from, isJob }) => !isJob && from === service);
+  if (isInJob) return isEntry(action?.point.from) ? 'afterwards' : 'job';
+  const unserved = unservedIn(normal, experiment);
+  if (unserved.length > 0 && unserved.every(({ from, isJob }) => isJob && isEntry(from))) return 'afterwards';
   // The failed delivery was remembered, so the next one was ignored.
   if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
   const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);

@@ -46,6 +46,7 @@ const call = z.object({
   /** Which replica made it, if its service has several. */
   replica: number.exactOptional(),
   write: z.enum(['once', 'idempotent']).exactOptional(),
+  readsToo: flag,
   hash: text.exactOptional(),
   /** A value from its response that the write has stored, such as the id of a charge. */
   receipt: number.exactOptional(),
@@ -70,7 +71,8 @@ const plan = z.object({
    * `hold` keeps the first write's call waiting while the second write runs, and `delay` while the workers run. `kill`
    * kills the caller while its call waits. `replicas` keeps a job's call waiting while the other replicas run. Under
    * `lag` replication is delayed, and the call is a read from a replica. `read-during` keeps the call waiting while the
-   * smoke test's reads run. `read-around` is its reference, with reads only before and after the write.
+   * smoke test's reads run. `read-around` is its reference, with reads only before and after the write. Under `overlap` both writes
+   * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
    */
   action: z
     .object({
@@ -80,6 +82,8 @@ const plan = z.object({
         'cut-always',
         'kill',
         'hold',
+        'overlap',
+        'follow-up',
         'delay',
         'replicas',
         'lag',
@@ -89,8 +93,6 @@ const plan = z.object({
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
       isAtOnce: flag,
-      /** For `hold`: the call is a job's, and the second write concerns the record that the first has created. */
-      isFollowUp: flag,
     })
     .exactOptional(),
 });

@@ -23,6 +23,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Les deux requêtes lisent la clé avant que l’une ne l’écrive. Utilisez une seule commande atomique, comme INCRBY ou SET avec NX, ou un script Lua.',
     'Ambas peticiones leen la clave antes de que ninguna la escriba. Use un único comando atómico, como INCRBY o SET con NX, o un script Lua.',
   ],
+  'resilience.write.fix.overlap': [
+    'A single statement does not see what another has yet to commit. Add a constraint, or lock a row that both share in an earlier statement of one transaction (SELECT … FOR UPDATE).',
+    'Une instruction ne voit pas ce qu’une autre n’a pas encore validé. Ajoutez une contrainte, ou verrouillez une ligne commune dans une instruction précédente de la même transaction (SELECT … FOR UPDATE).',
+    'Una sentencia no ve lo que otra aún no ha confirmado. Añada una restricción, o bloquee una fila común en una sentencia anterior de la misma transacción (SELECT … FOR UPDATE).',
+  ],
   'resilience.write.fix.final': [
     'A mail or a deletion cannot be rolled back. Store it as a pending step in the transaction (an outbox), and carry it out after the COMMIT.',
     'Un courriel ou une suppression ne s’annule pas. Enregistrez cette étape en attente dans la transaction (une outbox), et exécutez-la après le COMMIT.',
@@ -74,9 +79,9 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'Ambas peticiones cuentan antes de que una añada su fila. Antes de contar, bloquee la fila a la que pertenece el límite (SELECT … FOR UPDATE), o lleve allí un contador y auméntelo solo mientras esté por debajo del límite.',
   ],
   'resilience.write.fix.duplicate': [
-    'Both requests pass the check before either writes. Add a unique constraint, or make the write conditional on what was checked.',
-    'Les deux requêtes passent la vérification avant que l’une n’écrive. Ajoutez une contrainte d’unicité, ou conditionnez l’écriture à ce qui a été vérifié.',
-    'Ambas peticiones pasan la comprobación antes de que una escriba. Añada una restricción de unicidad, o condicione la escritura a lo comprobado.',
+    'Both requests pass the check before either writes. Add a unique constraint, or take a lock before the check and keep it until the COMMIT.',
+    'Les deux requêtes passent la vérification avant que l’une n’écrive. Ajoutez une contrainte d’unicité, ou prenez un verrou avant la vérification et gardez-le jusqu’au COMMIT.',
+    'Ambas peticiones pasan la comprobación antes de que una escriba. Añada una restricción de unicidad, o tome un bloqueo antes de la comprobación y manténgalo hasta el COMMIT.',
   ],
   'resilience.write.fix.update': [
     'Both requests read before either writes. Lock the row while reading it (SELECT … FOR UPDATE), or put the condition into the write and check how many rows it changed.',

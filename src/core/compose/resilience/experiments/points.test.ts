@@ -1,0 +1,105 @@
+import { describe, expect, test } from 'vitest';
+import type { RowChange } from '#protocol/store-changes.ts';
+import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
+import { cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf, overlapsOf } from './points.ts';
+
+const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
+const order = (id: number) => inserted('orders', { id });
+let ticks = 0;
+
+test('two requests are also sent together if a key is written before their first hold', () => {
+  const holdsAfter = (...calls: ReturnType<typeof call>[]) =>
+    holdsAtOnceOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
+  const [lock, insert] = [call('SET', { to: 'redis', connection: 1 }), call('INSERT orders')];
+  expect(holdsAfter(lock, insert)).toMatchObject([{ isAtOnce: true, point: { command: 'INSERT orders' } }]);
+  expect(holdsAfter(insert, lock)).toEqual([]);
+});
+
+test('the faults are tried where they can make a difference', () => {
+  const calls = [
+    call('UPDATE tokens'),
+    ...['BEGIN', 'INSERT orders', 'INSERT items'].map((command) => call(command)),
+    call('INSERT jobs', { connection: 1 }),
+    call('COMMIT'),
+    call('INSERT receipts', { from: 'worker', isJob: true, connection: 2 }),
+  ];
+  const seen = () => ({
+    rows: [updated('tokens', { id: 1, used: 0 }, { used: (ticks += 1) }), order(1), inserted('receipts', { id: 1 })],
+    calls,
+  });
+  const normal = new Notes(WRITES).learn(0, seen(), seen()).experiments.normalOf(0);
+  const named = (actions: ReturnType<typeof cutsOf>) => actions.map(({ type, point }) => `${type} ${point.command}`);
+  expect(named(cutsOf(normal)).filter((name) => name.startsWith('cut-after'))).toEqual(
+    ['UPDATE tokens', 'INSERT jobs', 'COMMIT', 'INSERT receipts'].map((command) => `cut-after ${command}`),
+  );
+  expect(cutsOf(normal).filter(({ type }) => type === 'cut-before')).toHaveLength(6);
+  expect(named(holdsOf(normal))).toEqual(['hold INSERT jobs', 'hold INSERT orders', 'hold INSERT receipts']);
+  expect(named(delaysOf(normal))).toEqual(['delay COMMIT']);
+  expect(named(killsOf(normal, () => true))).toEqual(['kill COMMIT', 'kill INSERT receipts']);
+});
+
+describe('the holds of a write that numbers an issue, checks its milestone, and then tells a feed', () => {
+  const commands = ['BEGIN', 'UPDATE numbers', 'SELECT milestones', 'INSERT issues', 'COMMIT', 'INSERT feed'];
+  const issue = {
+    rows: [inserted('issues', { id: 1 }), inserted('feed', { id: 1 })],
+    calls: commands.map((one) => call(one)),
+  };
+  const holdsBeside = (command: string, row: RowChange) => {
+    const { experiments } = new Notes(WRITES).learn(0, issue).learn(1, { rows: [row], calls: [call(command)] });
+    return holdsOf(experiments.normalOf(0), experiments.normalOf(1)).map(({ point }) => point.command);
+  };
+
+  test('follow the read that the other write can outdate', () => {
+    expect(holdsBeside('DELETE milestones', deleted('milestones', { id: 1 }))).toEqual([
+      'UPDATE numbers',
+      'INSERT issues',
+      'COMMIT',
+      'INSERT feed',
+    ]);
+  });
+
+  test('leave out the feed if the other write only adds to it too', () => {
+    expect(holdsBeside('INSERT feed', inserted('feed', { id: 2 }))).toEqual(['UPDATE numbers']);
+  });
+});
+
+test.each([
+  [
+    ['UPDATE tasks', 'SELECT tasks'],
+    ['UPDATE tasks', 'COMMIT'],
+  ],
+  [
+    ['INSERT lines', 'UPDATE orders'],
+    ['INSERT lines', 'COMMIT'],
+  ],
+  [
+    ['SELECT rooms', 'INSERT rooms'],
+    ['INSERT rooms', 'COMMIT'],
+  ],
+  [['INSERT orders', 'INSERT lines'], ['INSERT orders']],
+])('beside its own kind, a transaction of %j is held at %j', (commands, holds) => {
+  const calls = ['BEGIN', ...commands, 'COMMIT'].map((one) => call(one));
+  const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+  expect(holdsOf(normal).map(({ point }) => point.command)).toEqual(holds);
+});
+
+test('a statement with a subquery is held before its commit, or run beside its twin if it commits by itself', () => {
+  const actionsOf = (...calls: ReturnType<typeof call>[]) => {
+    const normal = new Notes(WRITES).learn(0, { rows: [order(1)], calls }).experiments.normalOf(0);
+    return [...holdsOf(normal), ...overlapsOf(normal)].map(({ type, point }) => `${type} ${point.command}`).slice(1);
+  };
+  const insert = call('INSERT orders', { readsToo: true });
+  expect(actionsOf(call('BEGIN'), insert, call('COMMIT'))).toEqual(['hold COMMIT']);
+  expect(actionsOf(insert)).toEqual(['overlap INSERT orders']);
+  expect(actionsOf(call('INSERT orders'))).toEqual([]);
+});
+
+test('of several writes in a row to a cache, only the first is cut', () => {
+  const calls = [call('INSERT orders'), ...['DEL', 'SADD', 'EXPIRE'].map((command) => call(command, { to: 'redis' }))];
+  const normal = new Notes(WRITES).learn(0, { rows: [inserted('orders', { id: 1 })], calls }).experiments.normalOf(0);
+  expect(cutsOf(normal).map(({ type, point }) => `${type} ${point.command}`)).toEqual([
+    'cut-before INSERT orders',
+    'cut-after INSERT orders',
+    'cut-before DEL',
+  ]);
+});
