@@ -306,9 +306,9 @@ const coverage: Texts = {
     'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
   ],
   'resilience.write.failing': [
-    'a server error beside a simultaneous request, with no damage to the data: {request}',
-    'une erreur du serveur avec une requête simultanée, sans dommage pour les données : {request}',
-    'un error del servidor junto a una petición simultánea, sin daño a los datos: {request}',
+    'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
+    'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',
+    'un error del servidor junto a una petición simultánea, que no es un punto débil si los datos quedan bien: {request}',
   ],
   'resilience.write.unprepared': [
     '{request} was not raced against {other}, because an earlier step of one of them was refused',
