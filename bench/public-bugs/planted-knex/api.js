@@ -82,6 +82,21 @@ route('delete', '/photos/:id', async (trx, _, id) => {
   return { deleted: await trx('photos').where({ id }).del() };
 });
 
+route('post', '/notes', (trx, { text }) => add(trx, 'notes', { text }));
+route('patch', '/notes/:id', async (trx, { text }, id) => {
+  const note = await find(trx, 'notes', id);
+  return note && !note.deleted_at
+    ? {
+        saved: await trx('notes')
+          .where({ id })
+          .update({ ...note, text }),
+      }
+    : 404;
+});
+route('delete', '/notes/:id', async (trx, _, id) =>
+  (await trx('notes').where({ id, deleted_at: null }).update({ deleted_at: trx.fn.now() })) ? {} : 404,
+);
+
 const cartOf = async (user) =>
   isFixed ? carts.hgetall(`cart:${user}`) : JSON.parse((await carts.get(`cart:${user}`)) ?? '{}');
 app.get('/carts/:user', async ({ params }, response) => response.json(await cartOf(params.user)));
@@ -111,6 +126,7 @@ void start(
     'products (id serial primary key, name text, category int)',
     'bookings (id serial primary key, email text)',
     'refunds (id serial primary key, email text)',
+    'notes (id serial primary key, text text, deleted_at timestamptz)',
     'photos (id serial primary key, name text, key uuid)',
   ].map((table) => `create table if not exists ${table}`),
 );

@@ -6,7 +6,9 @@ import { recordingsIn, reportOf } from './recordings.testing.ts';
 // Celery acknowledges a task before it runs, so both variants lose it with their worker.
 const EARLY_ACK = ['POST /assessments cut: lost-work', 'POST /assessments kill: lost-work'];
 
-/** The weak spots and inconclusive checks of each recording. */
+const racedInPair = (request: string): string => `${request} pair: race`;
+
+/** The weak spots, inconclusive checks and untested writes of each recording. */
 const EXPECTED: Record<string, string[]> = {
   'double-booking-old': ['POST /bookings twice: race'],
   'double-booking-new': [],
@@ -40,6 +42,25 @@ const EXPECTED: Record<string, string[]> = {
     'POST /hooks/* #opened twice: repeated-write',
   ],
   'planted-flask-new': [],
+  'planted-knex-old': [
+    ...['POST /videos', 'PATCH /videos/*', 'POST /documents', 'DELETE /documents/*'].map(racedInPair),
+    ...['POST /invoices/*/lines', 'POST /invoices/*/finalize', 'POST /products'].map(racedInPair),
+    ...['DELETE /categories/*', 'PATCH /notes/*', 'DELETE /notes/*', 'POST /carts/ada/items'].map(racedInPair),
+    'POST /carts/ada/items twice: race',
+    'POST /bookings cut: partial-write',
+    'POST /refunds cut: partial-write',
+    // Its job has no id and no second attempt.
+    'POST /refunds cut: repeated-write',
+    'POST /refunds cut: lost-work',
+    'DELETE /photos/* cut: partial-write',
+    'POST /search: not tested',
+  ],
+  'planted-knex-new': ['POST /search: not tested'],
+  'wrong-fixes-old': [
+    ...['tags', 'cards', 'rooms', 'payouts'].map((name) => `POST /${name} twice: race`),
+    ...['POST /courses/*/enrol', 'POST /posts/*/publish', 'POST /posts/*/*'].map(racedInPair),
+  ],
+  'wrong-fixes-new': [],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -47,7 +68,10 @@ const EXPECTED: Record<string, string[]> = {
 
 test.each(recordingsIn('writes'))('%s', (name) => {
   const { writes = [] } = reportOf(`writes/${name}`);
-  expect(new Set(writes.map(({ reason }) => reason ?? 'tested'))).toEqual(new Set(['tested']));
+  expect(writes).not.toEqual([]);
+  const untested = writes.flatMap(({ request, reason }) =>
+    reason ? `${request.replace('api:8000', '')}: not tested` : [],
+  );
   const results = writes.flatMap(({ request, cells }) =>
     cells.flatMap(({ fault, state, weaknesses }) =>
       (state === 'unclear' ? ['inconclusive'] : weaknesses.map(({ kind }) => kind)).map(
@@ -55,13 +79,15 @@ test.each(recordingsIn('writes'))('%s', (name) => {
       ),
     ),
   );
-  expect(new Set(results)).toEqual(new Set(EXPECTED[name]));
+  expect(new Set([...results, ...untested])).toEqual(new Set(EXPECTED[name]));
 });
 
 test.each([
   ['double-booking-old', /When: +the first waits before INSERT bookings, after SELECT bookings/],
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
+  ['planted-knex-old', /Fix: +A mail or a deletion cannot be rolled back/],
+  ['wrong-fixes-old', /both execute INSERT tags before either has committed it\.\n +Fix: +A single statement/],
   ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],
 ])('the report of %s leads to its fix', (name, text) => {
   expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);

@@ -4,6 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RowChange } from '#protocol/store-changes.ts';
+import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
@@ -24,6 +25,8 @@ export type Step = {
   transitions?: string[];
   /** The columns that it left as they were, in the rows that it updated. */
   keptColumns?: string[];
+  /** The columns in which one value has replaced another, since the previous step. */
+  rewritten?: string[];
   /** The tables to which rows were added between the previous step and this one. */
   appendedBefore?: string[];
 };
@@ -40,6 +43,14 @@ const READS_MAX = 500;
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
+
+const rewrittenIn = (changes: RowChange[]): string[] =>
+  changes.flatMap((change) =>
+    Object.entries(change.before ?? {}).flatMap(([name, from]) => {
+      const to = change.after?.[name] ?? null;
+      return from !== null && to !== null && to !== from ? columnOf(change, name) : [];
+    }),
+  );
 
 const STATE = /^(?:[a-z_]{1,20}|[A-Z_]{1,20})$/;
 
@@ -128,8 +139,9 @@ export class Journey {
   }
 
   async #stateNow(name: string): Promise<Step> {
-    const appendedBefore = appendedIn(await this.#stores.changes());
-    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [], appendedBefore };
+    const changes = await this.#stores.changes();
+    const before = { appendedBefore: appendedIn(changes), rewritten: rewrittenIn(changes) };
+    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [], ...before };
   }
 
   async #finish(step: Step, response: Promise<unknown>): Promise<void> {
@@ -142,6 +154,7 @@ export class Journey {
     );
     [step.changed, step.appended] = [placesIn(changes), appendedIn(changes)];
     [step.keptColumns, step.transitions] = [keptColumnsIn(changes), transitionsIn(changes)];
+    step.rewritten = [...new Set([...(step.rewritten ?? []), ...rewrittenIn(changes)])];
     this.#state = await this.#stores.save();
     step.stateAfter = this.#state;
     this.#onChange();

@@ -32,6 +32,8 @@ const READ_US_MAX = 5_000_000;
 const LATER_STATES_MAX = 3;
 
 export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
+  /** The columns in which any step has replaced one value with another. */
+  rewritten?: string[];
   label: string;
   /** The request as it was sent, and its response then. Null if it cannot be sent again. */
   original: { request: ProjectRequest; response: HttpResponse } | null;
@@ -160,6 +162,7 @@ export function writesOf(
   );
   const whole = historyOf([...steps, ...reads.values()], history);
   const responses = [...steps, ...reads.values()].flatMap(({ captured }) => captured ?? []);
+  const rewritten = [...new Set(steps.flatMap((step) => step.rewritten ?? []))];
   const reasonOf = (noted: Noted, index: number): string | false => {
     if (patterns.some((pattern) => isNamed(pattern, noted))) return false;
     if (patterns.length > 0) return 'excluded';
@@ -179,6 +182,7 @@ export function writesOf(
         state,
         appended,
         appendedBefore,
+        rewritten,
         alsoNormal: captured ? withOtherFlags(captured.response, keptColumns) : [],
         original: noted ? { request: requestOf(noted.captured), response: noted.captured.response } : null,
         template,

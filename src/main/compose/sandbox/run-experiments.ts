@@ -104,6 +104,7 @@ async function settingOf(
     ignored: [...ignoredDestinations],
     // After the first write, such rows may be those of its jobs.
     logs: writes[0]?.appendedBefore ?? [],
+    rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
     background: [...recurring.values()].filter(isWrite).map(({ from, to, port, name }) => ({ from, to, port, name })),
     writes: writes.map(({ label, appended, hasIdentity }) => ({
       request: label,

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import type { Experiments, Recorded } from '#core/compose/resilience/experiments/experiments.ts';
+import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import {
   areComplete,
@@ -11,7 +12,6 @@ import {
   patienceMs,
   POLL_PERIOD_MS,
   referenceMs,
-  secondRepeatMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs, isRace } from '#core/compose/resilience/experiments/points.ts';
@@ -123,7 +123,11 @@ export class Tester {
       bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
       return this.learn(write, true);
     }
-    const second = await this.#try(plain, (draft) => secondRepeatMs(alone, draft));
+    const second = await this.#try(plain, (draft) =>
+      unservedIn(alone, draft).some(({ to, isJob }) => isJob && (hasJobs(alone) || !alone.isQueue(to)))
+        ? first.lateMs + POLL_PERIOD_MS
+        : 0,
+    );
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, isDrained);

@@ -15,6 +15,9 @@ export type Difference = { type: 'missing' | 'extra' | 'value'; store: string; t
 /** Pairing new rows takes quadratic time. Beyond this number, only their counts are compared. */
 const PAIRED_ROWS_MAX = 200;
 
+/** The `masked` of a value of which only the presence is compared. No value has this number. */
+export const STAMP = -1;
+
 export const columnOf = (change: Pick<Change, 'store' | 'table'>, column: string): string =>
   `${placeOf(change)}.${column}`;
 
@@ -99,7 +102,7 @@ function repeatedValuesIn(table: Table, expected: Change[], seen: Change[]): Dif
   return Object.keys(expected[0]?.cells ?? {}).flatMap((column): Difference | [] => {
     const [wanted = [], found = []] = [expected, seen].map((rows) => rows.flatMap(({ cells }) => cells[column] ?? []));
     const repeat = found.findLast(({ to }, index) => found.findIndex((one) => one.to === to) < index);
-    const lost = wanted.findLast(({ to }) => found.every((one) => one.to !== to));
+    const lost = wanted.findLast(({ to, masked }) => masked !== STAMP && found.every((one) => one.to !== to));
     const hasFewer = new Set(found.map(({ to }) => to)).size < new Set(wanted.map(({ to }) => to)).size;
     return repeat && lost && hasFewer
       ? { ...table, type: 'value', op: 'insert', column, expected: lost, seen: repeat }

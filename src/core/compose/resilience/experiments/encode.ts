@@ -101,6 +101,7 @@ export class Values {
         const cell = {
           ...(before !== null && { from: this.#idOf(from) }),
           to: this.#idOf(to),
+          ...(before !== null && from === null && { wasNull: true as const }),
           ...(masked !== null && { masked: this.#idOf(masked) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
           ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),

@@ -27,7 +27,7 @@ export function judgeFollowUp(
   references: readonly Experiment[],
   { changes, interim, responses }: Experiment,
 ): Judgement {
-  const volatile = new Set(volatileColumns(references.map((one) => one.changes)));
+  const volatile = new Set(volatileColumns(references.map((one) => later.compared(normal.compared(one.changes)))));
   const compared = (some: Change[]): Change[] => later.compared(normal.compared(some, volatile));
   const expected = compared(references[0]?.changes ?? changes);
   const early = differencesOf(expected, compared(interim ?? changes));

@@ -193,18 +193,18 @@ test.each([
   expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
 });
 
-test.each([
-  ['does without that queue', [], 'fine'],
-  ['uses it under another name', [call('EVAL', { to: 'redis', from: 'worker', isJob: true })], 'unclear'],
-])('a missed cut of a worker’s call to a queue, if the write %s', (_, more, state) => {
+test('a slow poll that falls into both repeats is no usual call, unless the write feeds that queue', () => {
   const [order, receipt] = [call('INSERT orders'), call('INSERT receipts', { from: 'worker', isJob: true })];
   const poll = call('EVALSHA', { to: 'redis', from: 'worker', isJob: true });
-  const rows = [inserted('orders', { id: 1 }), inserted('receipts', { id: 1 })];
-  const notes = new Notes(WRITES).learn(0, { rows, calls: [order, receipt, poll] });
-  notes.run(cut(order), { rows: [], statuses: [500] });
-  notes.run(cut(poll), { rows, calls: [order, receipt, ...more], isInForce: false });
-  notes.record({ type: 'write-tested', atMs: 0, write: 0, fault: 'cut' });
-  expect(writeRowsOf(notes.experiments, 0)[0]?.cells).toMatchObject([{ fault: 'cut', state }]);
+  const isUsual = (calls: (typeof order)[], ...rows: Seen['rows']) =>
+    new Notes(WRITES)
+      .learn(0, { rows: [inserted('receipts', { id: 1 }), ...rows], calls: [order, ...calls, receipt, poll] })
+      .experiments.normalOf(0)
+      .calls.some(({ command }) => command === 'EVALSHA');
+  expect(isUsual([])).toBe(false);
+  expect(isUsual([call('EVAL', { to: 'redis' })])).toBe(true);
+  expect(isUsual([call('LPUSH', { to: 'redis', from: 'relay', isJob: true, write: 'once' })])).toBe(true);
+  expect(isUsual([], inserted('redis.jobs', { key: 'jobs:1' }))).toBe(true);
 });
 
 test('a request that keeps half of its rows after a cut, and after losing a race, is one finding', () => {

@@ -4,7 +4,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
-import { callKey, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
+import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { messageInDoubt, occurrencesOf } from './points.ts';
 
 export type Judgement = {
@@ -145,8 +145,10 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
-  if (kept.length === 0 && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
-  if (kept.length === 0 || isHonest) return { kind: null, differences: [], remarks };
+  // A stamp may be the first use of a token, which any request leaves.
+  const isClean = kept.every(isOnlyStamped);
+  if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
+  if (isClean || isHonest) return { kind: null, differences: [], remarks };
   const isLogged = kept.every((change) => change.op === 'insert' && normal.setting.logs?.includes(placeOf(change)));
   return { kind: 'partial-write', differences, remarks, ...(isLogged && { logs: [...new Set(kept.map(placeOf))] }) };
 }
@@ -173,7 +175,9 @@ export function judgeRace(
   isLast = false,
 ): Judgement {
   const orders = [...Map.groupBy(references, ({ sent }) => sent.join()).values()];
-  const volatile = new Set(orders.flatMap((same) => volatileColumns(same.map(({ changes }) => changes))));
+  const volatile = new Set(
+    orders.flatMap((same) => volatileColumns(same.map((one) => outcomeOf(normals, one).changes))),
+  );
   const outcomeIn = (one: Experiment): Outcome => outcomeOf(normals, one, volatile);
   const scope = scopeOf(references.flatMap((reference) => outcomeIn(reference).changes));
   const acknowledgedIn = ({ sent, responses }: Experiment): number[] =>

@@ -1,13 +1,16 @@
 /** What a write changes and calls without a fault, learned from its plain repeats. Pure. */
 import { destinationFilter } from '../audit/destinations.ts';
 import type { EventOf } from '../recording/events.ts';
-import type { Change, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
-import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
+import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
+import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 
 export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
+
+export const isOnlyStamped = ({ op, cells }: Change): boolean =>
+  op === 'update' && Object.values(cells).every(({ masked }) => masked === STAMP);
 
 export const callKey = ({ from, to, port, name }: Pick<Point, 'from' | 'to' | 'port' | 'name'>): string =>
   `${from} ${to} ${port} ${name}`;
@@ -42,6 +45,8 @@ export class NormalOutcome {
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
   readonly #leftOut: Set<string>;
   readonly #volatile: Set<string>;
+  /** The columns that it fills with a value that varies, such as `deleted_at`, each with its empty value. A time of last use is none. */
+  readonly #stamps: Map<string, number | undefined>;
   readonly #background: Set<string>;
   readonly #queues: Set<string>;
   readonly #isIgnored: ReturnType<typeof destinationFilter>;
@@ -65,6 +70,15 @@ export class NormalOutcome {
       ...volatileColumns([one, two]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
     ]);
+    const filled = two.flatMap((change) =>
+      Object.entries(change.cells).flatMap(([name, { from, wasNull }]) =>
+        wasNull ? [[columnOf(change, name), from] as const] : [],
+      ),
+    );
+    this.#stamps = new Map(
+      filled.filter(([column]) => this.#volatile.has(column) && !setting.rewritten?.includes(column)),
+    );
+    for (const column of this.#stamps.keys()) this.#volatile.delete(column);
     this.effect = this.compared(two);
     const doubled = differencesOf(this.effect, this.compared(inTurn?.changes ?? two));
     const grown = new Set(doubled.filter(({ column }) => column === undefined).map(placeOf));
@@ -78,9 +92,15 @@ export class NormalOutcome {
     const places = new Set(this.effect.map(placeOf));
     this.touched = new Set(two.flatMap((change) => (places.has(placeOf(change)) ? [] : change.table)));
     const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
-    this.calls = numbered(second?.calls ?? []).filter(
+    const calls = numbered(second?.calls ?? []).filter(
       (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
     );
+    // A slow poll can fall into both repeats, so a queue counts only if the write gives it something.
+    const fed = new Set([
+      ...two.map(({ store }) => store),
+      ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
+    ]);
+    this.calls = calls.filter(({ to }) => !this.isQueue(to) || fed.has(to));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
 
@@ -102,6 +122,11 @@ export class NormalOutcome {
     });
   }
 
+  /** Of a stamp, only its presence is compared. */
+  #masked(column: string, cell: ChangedCell): ChangedCell {
+    return this.#stamps.has(column) && cell.to !== this.#stamps.get(column) ? { ...cell, masked: STAMP } : cell;
+  }
+
   /** Leaves out the background, and what varies by itself. */
   compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
     return changes.flatMap((change) => {
@@ -116,7 +141,8 @@ export class NormalOutcome {
           ![this.#volatile, volatile].some((columns) => columns.has(columnOf(change, column))) &&
           !this.#background.has(backgroundKey(change, column)),
       );
-      return op === 'update' && cells.length === 0 ? [] : { ...change, cells: Object.fromEntries(cells) };
+      const masked = cells.map(([column, cell]) => [column, this.#masked(columnOf(change, column), cell)] as const);
+      return op === 'update' && cells.length === 0 ? [] : { ...change, cells: Object.fromEntries(masked) };
     });
   }
 }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { call, inserted, Notes } from './experiments.testing.ts';
-import { areComplete, POLL_PERIOD_MS, secondRepeatMs } from './patience.ts';
+import { areComplete } from './patience.ts';
 
 const [order, item] = [call('INSERT orders'), call('INSERT items')];
 const rows = [inserted('orders', { id: 1 })];
@@ -14,20 +14,6 @@ test('writes are complete once each has made all of its usual write calls', () =
   expect(areComplete([normal], [order])).toBe(false);
   expect(areComplete([normal, normal], [order, item, order])).toBe(false);
   expect(areComplete([normal, normal], [order, order, item, item])).toBe(true);
-});
-
-test('the second repeat waits for a worker’s call to a queue only if the write has fed that queue', () => {
-  const [job, poll] = [
-    { ...item, isJob: true as const },
-    call('EVALSHA', { to: 'redis', from: 'worker', isJob: true }),
-  ];
-  const waitMs = (...request: (typeof order)[]) => {
-    const notes = newNotes();
-    const first = notes.run({ write: 0, sent: [0] }, { rows, calls: [...request, job, poll] });
-    return secondRepeatMs(notes.experiments.normalOf(0), { ...first, calls: [...request, job] });
-  };
-  expect(waitMs(order, call('LPUSH', { to: 'redis' }))).toBe(POLL_PERIOD_MS);
-  expect(waitMs(order)).toBeLessThan(POLL_PERIOD_MS);
 });
 
 test('a write with a job is never complete', () => {

@@ -68,19 +68,6 @@ export function referenceMs(normalOf: (write: number) => NormalOutcome, experime
   return usualMs + (lacksJobs(normalOf, experiment) ? progressMs(experiment, usualMs) + SUSPICION_MS : 0);
 }
 
-/**
- * The second repeat waits for the jobs of the first, which `alone` describes. A queue to which the write gives nothing may only have
- * been polled meanwhile, and waiting for the next poll would make that a usual call.
- */
-export function secondRepeatMs(alone: NormalOutcome, experiment: Experiment): number {
-  const isFed = (queue: string): boolean =>
-    alone.effect.some(({ store }) => store === queue) || alone.calls.some(({ to, isJob }) => to === queue && !isJob);
-  const waits = unservedIn(alone, experiment)
-    .filter(({ to, isJob }) => isJob && (hasJobs(alone) || !alone.isQueue(to)))
-    .map(({ to }) => (alone.isQueue(to) && !isFed(to) ? experiment.lateMs + SETTLE_MS : alone.lateMs + POLL_PERIOD_MS));
-  return Math.max(0, ...waits);
-}
-
 /** Whether a job calls a service that cannot be read, and to which something else has handed work. */
 const usesBroker = ({ calls, setting }: NormalOutcome): boolean =>
   calls.some(

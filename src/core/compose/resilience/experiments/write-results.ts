@@ -107,18 +107,6 @@ export function checkOf(experiments: Experiments, plan: ExperimentPlan): string 
 type Sighting = { one: Recorded; cause: Cause };
 type Check = { write: number; fault: WriteFault; own: Recorded[]; runMs: number };
 
-/** Whether the write had its normal outcome without the queue that was to be cut. A slow poll can fall into both repeats. */
-function doesWithoutQueue(experiments: Experiments, experiment: Experiment): boolean {
-  const { write, action, calls, responses } = experiment;
-  const queue = action?.point.to ?? '';
-  return (
-    experiments.normalOf(write).isQueue(queue) &&
-    responses.every(({ isAcknowledged }) => isAcknowledged) &&
-    !calls.some(({ to }) => to === queue) &&
-    experiments.judge(experiment).kind === null
-  );
-}
-
 function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): WriteCell | null {
   const wrong = own.filter((one) => experiments.causesOf(one).length > 0);
   const sightings = wrong
@@ -143,15 +131,15 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
   }
   const plans = [...Map.groupBy(own, planKey).values()];
-  const unmet = plans.filter((same) => !same.some(({ isInForce }) => isInForce));
+  const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
   const normal = experiments.normalOf(write);
   if (plans.length === 0) return cell('none', message(`resilience.write.none.${fault}`));
   if (unmet.length === plans.length)
     return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
-  const missed = unmet
-    .filter((same) => !same.some((one) => doesWithoutQueue(experiments, one)))
-    .flatMap(([one]) => (one?.action && !isRace(one) && meetsOutcome(normal, one) ? commandOf(one.action.point) : []));
+  const missed = unmet.flatMap((one) =>
+    one.action && !isRace(one) && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
+  );
   if (missed.length > 0) return cell('unclear', message('resilience.write.missed', { names: listOf(missed) }));
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));
   const details = {
@@ -273,7 +261,7 @@ function remedyOf(
   const isEntry = (service?: string): boolean => normal.calls.some(({ from, isJob }) => !isJob && from === service);
   if (isInJob) return isEntry(action?.point.from) ? 'afterwards' : 'job';
   const unserved = unservedIn(normal, experiment);
-  if (unserved.length > 0 && unserved.every(({ from, isJob }) => isJob && isEntry(from))) return 'afterwards';
+  if (unserved.every((call) => call.isJob) && isEntry(unserved[0]?.from)) return 'afterwards';
   // The failed delivery was remembered, so the next one was ignored.
   if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
   const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);

@@ -19,6 +19,8 @@ const cell = z.object({
   masked: number.exactOptional(),
   /** How far a number has moved. */
   by: number.exactOptional(),
+  /** The column of an existing row had no value. */
+  wasNull: flag,
   /** A boolean or a single word, as a state would be. */
   isLabel: flag,
 });
@@ -128,6 +130,8 @@ export const sandboxFields = {
   ignored: z.array(text),
   /** The tables to which reads add rows. */
   logs: z.array(text).exactOptional(),
+  /** The columns in which the smoke test has replaced one value with another. */
+  rewritten: z.array(text).exactOptional(),
   /** The write calls that are made without any request. */
   background: z.array(z.object(callName)),
   writes: z.array(

@@ -1,0 +1,42 @@
+/** Columns such as `deleted_at`, whose value varies while its presence is a part of the outcome. */
+import { expect, test } from 'vitest';
+import { at, call, inserted, Notes, updated, type Seen } from './experiments.testing.ts';
+
+const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
+const CUT = { write: 0, sent: [0], action: at('cut-before', call('UPDATE invites')) };
+const INVITE = { id: 1, role: 'guest', used_at: null };
+
+let ticks = 0;
+const used = (more = {}) => updated('invites', INVITE, { used_at: `12:00:${(ticks += 1)}`, ...more });
+const member = inserted('members', { id: 40 });
+
+function kindUnderCut(seen: Seen, rewritten: string[] = []) {
+  const notes = new Notes(WRITES, { rewritten }).learn(0, { rows: [member, used()] }, { rows: [member, used()] });
+  return notes.experiments.judge(notes.run(CUT, seen)).kind;
+}
+
+test('a stamp must be there, with any value', () => {
+  expect(kindUnderCut({ rows: [member, used()] })).toBeNull();
+  expect(kindUnderCut({ rows: [member] })).toBe('lost-work');
+  expect(kindUnderCut({ rows: [member], statuses: [500] })).toBe('partial-write');
+});
+
+test('a time of last use may be lost, and may be all that a failed request leaves', () => {
+  expect(kindUnderCut({ rows: [member] }, ['db: invites.used_at'])).toBeNull();
+  expect(kindUnderCut({ rows: [used()], statuses: [500] })).toBeNull();
+});
+
+test('an edit must not take a stamp away, also after the references were repeated', () => {
+  const edit = updated('invites', INVITE, { role: 'admin' });
+  const notes = new Notes(WRITES).learn(0, { rows: [used()] }, { rows: [used()] }).learn(1, { rows: [edit] });
+  for (const sent of [
+    [0, 1],
+    [1, 0],
+    [0, 1],
+    [1, 0],
+  ])
+    notes.run({ write: 0, sent }, { rows: [used({ role: 'admin' })] });
+  const plan = { write: 0, sent: [1, 0], action: at('hold', call('UPDATE invites')) };
+  const kindOf = (row: typeof edit) => notes.experiments.judge(notes.run(plan, { rows: [row] })).kind;
+  expect([kindOf(edit), kindOf(used({ role: 'admin' }))]).toEqual(['race', null]);
+});
