@@ -122,9 +122,11 @@ export class NormalOutcome {
     });
   }
 
-  /** Of a stamp, only its presence is compared. */
-  #masked(column: string, cell: ChangedCell): ChangedCell {
-    return this.#stamps.has(column) && cell.to !== this.#stamps.get(column) ? { ...cell, masked: STAMP } : cell;
+  /** Of a stamp, only its presence is compared, so renewing it is no change. */
+  #stamped(change: Change, [name, cell]: [string, ChangedCell]): [string, ChangedCell][] {
+    const empty = this.#stamps.get(columnOf(change, name));
+    if (empty === undefined || cell.to === empty) return [[name, cell]];
+    return (cell.from ?? empty) === empty ? [[name, { ...cell, masked: STAMP }]] : [];
   }
 
   /** Leaves out the background, and what varies by itself. */
@@ -141,8 +143,8 @@ export class NormalOutcome {
           ![this.#volatile, volatile].some((columns) => columns.has(columnOf(change, column))) &&
           !this.#background.has(backgroundKey(change, column)),
       );
-      const masked = cells.map(([column, cell]) => [column, this.#masked(columnOf(change, column), cell)] as const);
-      return op === 'update' && cells.length === 0 ? [] : { ...change, cells: Object.fromEntries(masked) };
+      const left = cells.flatMap((entry) => this.#stamped(change, entry));
+      return op === 'update' && left.length === 0 ? [] : { ...change, cells: Object.fromEntries(left) };
     });
   }
 }

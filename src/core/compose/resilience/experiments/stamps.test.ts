@@ -26,6 +26,15 @@ test('a time of last use may be lost, and may be all that a failed request leave
   expect(kindUnderCut({ rows: [used()], statuses: [500] })).toBeNull();
 });
 
+test('a late webhook may renew its stamp', () => {
+  const notes = new Notes(WRITES).learn(0, { rows: [used()] }, { rows: [used()] });
+  notes.record({ type: 'write-derived', atMs: 0, write: 9, of: 0, isLate: true });
+  const kindOf = (row: ReturnType<typeof used>) =>
+    notes.experiments.judge(notes.run({ write: 9, sent: [9] }, { rows: [row] })).kind;
+  expect(kindOf(updated('invites', { ...INVITE, used_at: '11:00:00' }, { used_at: '13:00:00' }))).toBeNull();
+  expect(kindOf(used())).toBe('repeated-write');
+});
+
 test('an edit must not take a stamp away, also after the references were repeated', () => {
   const edit = updated('invites', INVITE, { role: 'admin' });
   const notes = new Notes(WRITES).learn(0, { rows: [used()] }, { rows: [used()] }).learn(1, { rows: [edit] });
