@@ -91,17 +91,24 @@ const PATH_SEGMENT = /[^/]+/g;
 const TOPIC_SEGMENT = /[^.:/]+/g;
 
 /** Replaces each variable or sensitive segment of a path, topic or channel with `*`. */
-export function subject(text: string, separator: '.' | '/' | ':'): string {
+export const subject = (text: string, separator: '.' | '/' | ':'): string => mask(text, separator).slice(0, NAME_MAX);
+
+/** The words of a long path that its `subject` lacks, or shows only in part. */
+export const cutOffWords = (path: string): string[] =>
+  [...mask(path, '/').matchAll(PATH_SEGMENT)].flatMap(({ 0: word, index }) =>
+    word !== '*' && index + word.length > NAME_MAX ? word : [],
+  );
+
+function mask(text: string, separator: '.' | '/' | ':'): string {
   // A NATS reply subject, which is unique to a client or request.
   if (/^_INBOX\b/.test(text)) return '_INBOX';
   let previous = '';
   const withoutEmails = text.includes('@') || text.includes('%40') ? text.replaceAll(EMAIL, '*') : text;
-  const masked = withoutEmails.replaceAll(separator === '/' ? PATH_SEGMENT : TOPIC_SEGMENT, (segment) => {
+  return withoutEmails.replaceAll(separator === '/' ? PATH_SEGMENT : TOPIC_SEGMENT, (segment) => {
     const isVisible = isSafeToShow(segment, previous);
     previous = segment;
     return isVisible ? segment : '*';
   });
-  return masked.slice(0, NAME_MAX);
 }
 
 function isSafeToShow(segment: string, previous: string): boolean {

@@ -1,5 +1,6 @@
 /** The requests of one capture, by label. It holds their headers and bodies, so it must stay in memory. */
 import { createHash } from 'node:crypto';
+import { cutOffWords } from '#containers/compose/tap/decoders/names.ts';
 import type { TapUnreadable } from '#protocol/tap.ts';
 import {
   isAuthenticated,
@@ -31,6 +32,7 @@ import {
   identityOf,
   labelWrites,
   plainLabelOf,
+  type ActionRequest,
   type AddressedWrite,
 } from '#core/compose/workload/write-action.ts';
 import { actionIn, matchesWrite } from '#core/compose/workload/write-pattern.ts';
@@ -103,7 +105,7 @@ export class Notebook {
     if (kind === 'static' || kind === 'stream' || kind === 'excess') return void (this.#leftOut[kind] += 1);
     const address = addressOf({ kind, captured });
     if (address === null) return void (this.#leftOut.excess += 1);
-    const addressed = { address, action: actionOf(captured) };
+    const addressed = addressedOf(address, captured);
     const label = plainLabelOf(addressed);
     const noted: Noted = { label, kind: kind === 'read' && this.#stored.has(label) ? 'write' : kind, captured };
     this.#addressed.set(noted, addressed);
@@ -317,6 +319,12 @@ export function addressOf({ kind, captured }: Omit<Noted, 'label'>): string | nu
   } catch {
     return null;
   }
+}
+
+/** Two long paths may differ only where their address ends. */
+export function addressedOf(address: string, request: ActionRequest): AddressedWrite {
+  const { names, fields } = actionOf(request);
+  return { address, action: { names, fields: [...cutOffWords(request.target.replace(/[?;].*/, '')), ...fields] } };
 }
 
 /** A pattern may name the path as it was sent or as it is shown, and an action by its name or, in GraphQL, its hash. */

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { isRace } from '#core/compose/resilience/experiments/points.ts';
+import { isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { asChangesOf, shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
   Change,
@@ -14,6 +14,7 @@ import type {
 import { credentialsIn } from '#core/compose/workload/response-values.ts';
 import { BUSY_MS, IDLE_MS, POLL_MS, QUIET_MS, restore, untilQuiet, type Bench } from './bench.ts';
 import type { SeenCall } from './gates.ts';
+import { Hold } from './hold.ts';
 
 type Response = Experiment['responses'][number];
 export type Timing = {
@@ -77,9 +78,8 @@ class Trial {
   readonly #startMs = Date.now();
   readonly #respondedMs: number[] = [];
   readonly #seen: SeenCall[] = [];
-  readonly #reached = Promise.withResolvers<SeenCall>();
-  readonly #verdict = Promise.withResolvers<GateVerdict>();
-  #occurrences = 0;
+  readonly #hold: Hold;
+  readonly #job: Hold;
   #inFlight = 0;
   #isInForce: boolean;
   #hasFailed = false;
@@ -91,6 +91,7 @@ class Trial {
   constructor(bench: Bench, plan: ExperimentPlan, timing: Timing, before: Before) {
     [this.#bench, this.#plan, this.#timing, this.#before] = [bench, plan, timing, before];
     this.#isInForce = plan.action === undefined;
+    [this.#hold, this.#job] = [new Hold(plan.action?.point), new Hold(plan.action?.job)];
   }
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
@@ -103,31 +104,29 @@ class Trial {
     if (isWrite(call) && !gates.background.has(callKey(call)) && !setting.keyStores.includes(call.to))
       this.#writtenMs = Date.now();
     const { action } = this.#plan;
-    if (action === undefined || callKey(call) !== callKey(action.point)) return 'pass';
-    this.#occurrences += 1;
-    if (action.type === 'cut-always') return this.#cutAgain(call, action.point.nth);
-    if (this.#areBothHeld) return this.#verdict.promise;
-    if (this.#occurrences !== action.point.nth + 1) return 'pass';
-    this.#reached.resolve(seen);
+    if (action?.job && this.#job.later < 0) return this.#job.count(seen) ? this.#job.verdict : 'pass';
+    if (action === undefined || !this.#hold.count(seen)) return 'pass';
+    if (action.type === 'cut-always') return this.#cutAgain(call);
+    if (this.#hold.later > 0) return this.#areBothHeld ? this.#hold.verdict : 'pass';
     if (action.type === 'lag' || action.type === 'read-around') return ((this.#isInForce = true), 'pass');
     if (action.type === 'cut-before' || action.type === 'kill') call.isUnserved = true;
-    if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#verdict.promise;
+    if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
     return action.type;
   }
 
   get #areBothHeld(): boolean {
-    return this.#plan.action?.type === 'overlap' && this.#occurrences > 1;
+    return this.#plan.action?.type === 'overlap' && this.#hold.later > 0;
   }
 
-  #cutAgain(call: ExperimentCall, nth: number): GateVerdict {
-    if (this.#occurrences <= nth || this.#occurrences > nth + CUTS_MAX || this.#inFlight === 0) return 'pass';
+  #cutAgain(call: ExperimentCall): GateVerdict {
+    if (this.#hold.later >= CUTS_MAX || this.#inFlight === 0) return 'pass';
     [call.isUnserved, this.#isInForce] = [true, true];
     return 'cut-before';
   }
 
   release(): void {
-    this.#verdict.resolve('pass');
+    for (const hold of [this.#hold, this.#job]) hold.release();
   }
 
   async run(): Promise<Experiment> {
@@ -135,6 +134,7 @@ class Trial {
     const responses: Response[] = [];
     const [one = 0, other = 0] = sent;
     if (action?.isAtOnce) responses.push(...(await this.#sendInStep(one, other, action.point.from)));
+    else if (action?.job) responses.push(...(await this.#sendOverJob(one, other)));
     else if (isRace(this.#plan)) responses.push(...(await this.#during(one, () => this.#send(other))));
     else if (action?.type === 'read-during') responses.push(await this.#sendBesideReads(one));
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
@@ -184,10 +184,10 @@ class Trial {
   }
 
   /** Null if the write and its jobs end without that call. */
-  #untilReached(response: Promise<unknown>): Promise<SeenCall | null> {
+  #untilReached(response: Promise<unknown>, hold = this.#hold): Promise<SeenCall | null> {
     const missed = response.then(() => untilQuiet(this.#bench, 2 * this.#timing.jobsMs)).then(() => null);
     missed.catch(() => undefined);
-    return Promise.race([this.#reached.promise, missed]);
+    return Promise.race([hold.reached, missed]);
   }
 
   async #kill(response: Promise<Response>): Promise<void> {
@@ -195,7 +195,7 @@ class Trial {
     if (!node) return this.release();
     await this.#bench.services.kill(node);
     this.#isInForce = true;
-    this.#verdict.resolve('cut-before');
+    this.#hold.release('cut-before');
     await this.#bench.services.awaitRunning();
   }
 
@@ -225,6 +225,22 @@ class Trial {
     });
   }
 
+  /** Lets the job of `one` end while `other` is held, or earlier if that waits for the job's lock. */
+  async #sendOverJob(one: number, other: number): Promise<Response[]> {
+    const { gates, setting, signal } = this.#bench;
+    const first = this.#send(one);
+    await this.#untilReached(first, this.#job);
+    const unblock = async (): Promise<void> => {
+      for (; !this.#job.isReleased; await delay(POLL_MS, undefined, { signal })) {
+        const { ms, isInStore } = gates.stallIn(setting.stores);
+        if (ms >= (isInStore ? LOCKED_MS : STALLED_MS)) this.#job.release();
+      }
+    };
+    const endJob = (): Promise<void> => (this.#job.release(), untilQuiet(this.#bench, this.#timing.jobsMs));
+    const [response, [second]] = await Promise.all([first, this.#during(other, endJob), unblock()]);
+    return [response, second];
+  }
+
   /** Holds the write at the action's call until `work` has ended, or waits for it. */
   async #during<Result>(write: number, work: () => Promise<Result>): Promise<[Response, Result]> {
     const { gates, setting, signal, stores } = this.#bench;
@@ -244,7 +260,7 @@ class Trial {
     const mayRelease = (): boolean => {
       const { ms, isInStore } = gates.stallIn(setting.stores);
       // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
-      const awaitsJob = held?.call.isJob && this.#occurrences <= (action?.point.nth ?? 0) + 1;
+      const awaitsJob = held?.call.isJob && this.#hold.later === 0;
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const hasEnded = Date.now() >= endedMs + jobsMs;
       const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : STALLED_MS;
@@ -257,7 +273,7 @@ class Trial {
       held !== null &&
       (endedMs < Infinity || meanwhile.some(({ to }) => to === held.call.to || setting.stores.includes(to)));
     if (this.#areBothHeld) await this.#overlap();
-    if (action?.type === 'follow-up' && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
+    if (isFollowUp(this.#plan) && held !== null && endedMs < Infinity) this.#interim = await stores.changes();
     this.release();
     return Promise.all([first, second]);
   }

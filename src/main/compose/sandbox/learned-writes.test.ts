@@ -35,6 +35,14 @@ test('a word that the label masks tells two writes apart, and an id does not', (
   expect(rowsAt('/accounts/7', '/accounts/f3a9c1')).toHaveLength(1);
 });
 
+test('two long paths that differ only at their end can be chosen one by one', () => {
+  const article = '/content-manager/collection-types/api::article.article/7/actions';
+  const steps = ['publish', 'unpublish'].map((word) => step(`POST ${article}/${word}`, ['articles']));
+  const [publish = '', unpublish] = rowsOf(steps);
+  expect([publish, unpublish].map((label) => label?.split(' ').at(-1))).toEqual(['#publish', '#unpublish']);
+  expect(rowsOf(steps, [publish])).toEqual([publish, `${unpublish}: not chosen`]);
+});
+
 test('a login has no row, and a write that was not captured says so', () => {
   const steps = [step('POST /login', [], [], '{"password":"x"}'), { ...step('POST /upload'), captured: null }];
   expect(rowsOf(steps)).toEqual([expect.stringMatching(/^POST web:80\/upload: it could not be captured/)]);

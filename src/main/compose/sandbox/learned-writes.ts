@@ -13,10 +13,10 @@ import {
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
-import { actionOf, labelWrites } from '#core/compose/workload/write-action.ts';
+import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
 import { bodyOf, repeatableHeaders, type Header } from '#core/shared/input/request-spec.ts';
-import { addressOf, isNamed } from '../resilience/learning-notebook.ts';
+import { addressedOf, addressOf, isNamed } from '../resilience/learning-notebook.ts';
 import { ProjectRequest } from '../resilience/project-request.ts';
 import { freshCopiesOf, type FreshCopy, type History } from './fresh-copies.ts';
 import type { Journey, Step } from './journey.ts';
@@ -97,10 +97,9 @@ const standsFor = (first: Step, other: Step): boolean =>
 /** `shown` is null for a step that an earlier one with the same label stands for. */
 function labelled(steps: readonly Step[]): { step: Step; label: string; shown: string | null }[] {
   const labels = labelWrites(
-    steps.map(({ name, captured }) => ({
-      address: addressIn(captured) ?? name,
-      action: actionOf(captured ?? { target: '', headers: [], body: '' }),
-    })),
+    steps.map(({ name, captured }) =>
+      addressedOf(addressIn(captured) ?? name, captured ?? { target: '', headers: [], body: '' }),
+    ),
   );
   const kept = new Map<string, Step[]>();
   return steps.map((step, index) => {

@@ -1,7 +1,8 @@
 /** The order of a sandbox's experiments. The quick faults come first, so that most findings come early. */
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
-import { followUpHoldsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cutsOf,
@@ -15,6 +16,7 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
+import { strayCallsIn } from '#core/compose/resilience/experiments/stray-calls.ts';
 import { failingInRaces } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -47,6 +49,7 @@ export class Procedure {
     const { experiments, record, bench } = this.#context;
     const replicas = new ReplicaCheck(this.#context, this.#tester);
     await this.#forEach(async (write) => {
+      this.#learnBackground();
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
@@ -64,6 +67,19 @@ export class Procedure {
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
     );
     await replicas.startAll();
+  }
+
+  #learnBackground(): void {
+    const { experiments, bench, record } = this.#context;
+    const calls = strayCallsIn(experiments).map(({ from, to, port, name, command }) => ({
+      from,
+      to,
+      port,
+      name,
+      command,
+    }));
+    for (const call of calls) bench.gates.background.add(callKey(call));
+    if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });
   }
 
   /**
@@ -170,7 +186,8 @@ export class Procedure {
     const { experiments } = this.#context;
     let tried = 0;
     for (const later of this.#testable.filter((one) => one > write)) {
-      const holds = followUpHoldsOf(experiments.normalOf(write), experiments.normalOf(later));
+      const normals = [experiments.normalOf(write), experiments.normalOf(later)] as const;
+      const holds = followUpHoldsOf(...normals);
       if (holds.length === 0 || tried === FOLLOW_UPS_MAX) continue;
       const followUp = asFollowUp(this.#context, write, later) ?? (await this.#asNextStep(write, later));
       if (followUp === null) continue;
@@ -178,6 +195,7 @@ export class Procedure {
       if (!(await this.#tester.refer(plan)).responses.every(({ isAcknowledged }) => isAcknowledged)) continue;
       tried += 1;
       for (const action of holds) if (await this.#tester.test({ ...plan, action })) break;
+      for (const action of staleEditsOf(...normals)) await this.#tester.test({ ...plan, action });
     }
   }
 

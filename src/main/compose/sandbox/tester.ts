@@ -14,7 +14,7 @@ import {
   referenceMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { hasJobs, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
@@ -199,7 +199,7 @@ export class Tester {
   /** An outcome that equals one order of two writes needs no other. Returns false if a needed one cannot be prepared. */
   async #referToOrders(race: Experiment): Promise<boolean> {
     const { kind, remarks } = this.#context.experiments.judge(race);
-    if (!race.isInForce || race.action?.type === 'follow-up' || (kind === null && remarks.length === 0)) return true;
+    if (!race.isInForce || isFollowUp(race) || (kind === null && remarks.length === 0)) return true;
     for (const sent of [race.sent, race.sent.toReversed()])
       if (!(await this.referOnce({ write: race.write, sent })).isInForce) return false;
     return true;

@@ -13,10 +13,12 @@ export type Difference = { type: 'missing' | 'extra' | 'value'; store: string; t
 );
 
 /** Pairing new rows takes quadratic time. Beyond this number, only their counts are compared. */
-const PAIRED_ROWS_MAX = 200;
+export const PAIRED_ROWS_MAX = 200;
 
 /** The `masked` of a value of which only the presence is compared. No value has this number. */
 export const STAMP = -1;
+/** The `key` of a row in whose place the write could have taken another, such as a free seat. */
+export const ANY_ROW = -1;
 
 export const columnOf = (change: Pick<Change, 'store' | 'table'>, column: string): string =>
   `${placeOf(change)}.${column}`;
@@ -57,10 +59,16 @@ function compareDeletes(table: Table, expected: Change[], seen: Change[]): Diffe
 }
 
 function compareUpdates(table: Table, expected: Change[], seen: Change[]): Difference[] {
-  const [wanted, found] = [expected, seen].map((rows) => new Map(rows.map(({ key, cells }) => [key, cells])));
-  return [...new Set([...expected, ...seen].map(({ key }) => key))].flatMap((key) =>
-    compareCells(table, 'update', wanted?.get(key) ?? {}, found?.get(key) ?? {}),
-  );
+  const [wanted, found] = [expected, seen].map((rows) => Map.groupBy(rows, ({ key }) => key));
+  return [...new Set([...expected, ...seen].map(({ key }) => key))].flatMap((key) => {
+    const [own, others] = [wanted?.get(key) ?? [], found?.get(key) ?? []];
+    const { values, paired } = pairRows(table, 'update', own, others);
+    return [
+      ...values,
+      ...own.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', row.cells, {}))),
+      ...others.flatMap((row) => (paired.has(row) ? [] : compareCells(table, 'update', {}, row.cells))),
+    ];
+  });
 }
 
 function compareCells(
@@ -77,13 +85,16 @@ function compareCells(
   });
 }
 
-/** New rows have no identity across experiments, so each is paired with the most similar one. */
-function compareInserts(table: Table, expected: Change[], seen: Change[]): Difference[] {
-  const counts = compareCounts(table, 'insert', expected.length, seen.length);
-  if (Math.max(expected.length, seen.length) > PAIRED_ROWS_MAX) return counts;
+/** Pairs each row with the most similar one. `values` are the differences that remain. */
+function pairRows(
+  table: Table,
+  op: 'insert' | 'update',
+  expected: Change[],
+  seen: Change[],
+): { values: Difference[]; paired: Set<Change> } {
   const pairs = expected
     .flatMap((wanted) =>
-      seen.map((found) => ({ wanted, found, values: compareCells(table, 'insert', wanted.cells, found.cells) })),
+      seen.map((found) => ({ wanted, found, values: compareCells(table, op, wanted.cells, found.cells) })),
     )
     .toSorted((a, b) => a.values.length - b.values.length);
   const paired = new Set<Change>();
@@ -92,6 +103,14 @@ function compareInserts(table: Table, expected: Change[], seen: Change[]): Diffe
     paired.add(wanted).add(found);
     return own;
   });
+  return { values, paired };
+}
+
+/** New rows have no identity across experiments. */
+function compareInserts(table: Table, expected: Change[], seen: Change[]): Difference[] {
+  const counts = compareCounts(table, 'insert', expected.length, seen.length);
+  if (Math.max(expected.length, seen.length) > PAIRED_ROWS_MAX) return counts;
+  const { values } = pairRows(table, 'insert', expected, seen);
   const named = new Set(values.map(({ column }) => column));
   const repeated = counts.length > 0 ? [] : repeatedValuesIn(table, expected, seen);
   return [...counts, ...values, ...repeated.filter(({ column }) => !named.has(column))];

@@ -15,14 +15,11 @@ import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
 
-/** A table to which this many writes append is a log, a feed or a history. */
-const SHARED_BY_MIN = 3;
-
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
   `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
 
 export class Experiments {
-  readonly setting: Setting;
+  setting: Setting;
   readonly logs = new LogIndex();
   /** By write, why it is not tested. */
   readonly untested = new Map<number, ResilienceMessage>();
@@ -44,6 +41,7 @@ export class Experiments {
     else if (event.type === 'write-untested') this.untested.set(event.write, event.reason);
     else if (event.type === 'write-derived') this.#derived.set(event.write, event);
     else if (event.type === 'write-tested') this.#tested.add(`${event.write} ${event.fault}`);
+    else if (event.type === 'background') this.#addBackground(event.calls);
     else if (event.type === 'write-relearned')
       this.#all.set(
         event.write,
@@ -55,6 +53,11 @@ export class Experiments {
         for (const cache of [this.#normals, this.#judgements]) cache.delete(this.parentOf(event.write));
       this.#noteJobTables(event);
     }
+  }
+
+  #addBackground(calls: Setting['background']): void {
+    this.setting = { ...this.setting, background: [...this.setting.background, ...calls] };
+    for (const cache of [this.#normals, this.#judgements]) cache.clear();
   }
 
   /** A worker that polls slowly may show itself only in another write's experiment. */
@@ -153,6 +156,7 @@ export class Experiments {
     const { write, sent, action } = experiment;
     const normal = this.normalOf(write);
     switch (action?.type) {
+      case 'stale-edit':
       case 'follow-up': {
         const references = this.like({ write, sent }).filter(({ isInForce }) => isInForce);
         return judgeFollowUp([normal, this.normalOf(sent[1] ?? write)], references, experiment);
@@ -183,14 +187,11 @@ export class Experiments {
     if (wrong === null || !experiment.isInForce) return [];
     const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
-    const { writes, logs = [] } = this.setting;
-    const isShared = (place: string): boolean =>
-      logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
     const normal = this.normalOf(experiment.write);
     const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      one.op === 'insert' && compared.size > 1 && isShared(nameOf(one)) ? 'shared' : 'own',
+      one.op === 'insert' && compared.size > 1 && normal.isShared(nameOf(one)) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);

@@ -3,7 +3,7 @@ import type { Change, Experiment, ExperimentPlan } from '../recording/experiment
 import { columnOf, differencesOf, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { isJobRow, scopeOf, split, type Judgement } from './judge.ts';
-import { isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { holdsOf, meetsJob, tableOf } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
@@ -17,15 +17,27 @@ export function followUpHoldsOf(normal: NormalOutcome, later: NormalOutcome): Ac
     .map((action) => ({ ...action, type: 'follow-up' }));
 }
 
+/** Where `later` waits after it has read a row that it updates, while the write's job changes that table. */
+export function staleEditsOf(normal: NormalOutcome, later: NormalOutcome): Action[] {
+  const edited = new Set(later.effect.flatMap(({ op, table }) => (op === 'update' ? table : [])));
+  const isEdited = (call: UsualCall): boolean => edited.has(tableOf(call));
+  const [job] = followUpHoldsOf(normal, later);
+  const isContested =
+    normal.calls.some((call) => call.isJob && isWrite(call) && isEdited(call)) &&
+    later.calls.some((call) => !call.isJob && call.role === 'read' && isEdited(call));
+  const holds = job && isContested ? holdsOf(later, normal).filter((action) => !meetsJob(later, { action })) : [];
+  return holds.slice(0, 1).map(({ point }) => ({ type: 'stale-edit', point, ...(job && { job: job.point }) }));
+}
+
 /**
  * `references` sent the follow-up after the job had ended. A job that starts after it may rightly do something else, so only
  * what was as in the references when the follow-up responded, and no longer is, counts: a column that the follow-up changes, or
- * a row for the record that it has deleted.
+ * a row for the record that it has deleted. If the job ended first, the other columns count.
  */
 export function judgeFollowUp(
   [normal, later]: readonly [NormalOutcome, NormalOutcome],
   references: readonly Experiment[],
-  { changes, interim, responses }: Experiment,
+  { changes, interim, responses, action }: Experiment,
 ): Judgement {
   const volatile = new Set(volatileColumns(references.map((one) => later.compared(normal.compared(one.changes)))));
   const compared = (some: Change[]): Change[] => later.compared(normal.compared(some, volatile));
@@ -41,7 +53,7 @@ export function judgeFollowUp(
   const isUndone = (difference: Difference): boolean =>
     difference.column === undefined
       ? isGone && difference.type === 'extra' && deleted.map(placeOf).includes(placeOf(difference))
-      : scope.has(columnOf(difference, difference.column));
+      : scope.has(columnOf(difference, difference.column)) === (action?.type === 'follow-up');
   const wasRight = (difference: Difference): boolean =>
     !early.some((one) => placeOf(one) === placeOf(difference) && [undefined, difference.column].includes(one.column));
   const judged = split(

@@ -91,6 +91,16 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
 export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
   difference.op === 'insert' && jobTables.has(placeOf(difference));
 
+/** A debounce lets simultaneous requests share one job. The history of all jobs is then shorter, and only their results can be wrong. */
+const isMerged = (normal: NormalOutcome, difference: Difference): boolean =>
+  difference.op === 'insert' &&
+  difference.type === 'missing' &&
+  difference.seen !== 0 &&
+  normal.isShared(placeOf(difference)) &&
+  ['INSERT', 'UPDATE'].every((verb) =>
+    normal.calls.some(({ isJob, command }) => isJob && command === `${verb} ${difference.table}`),
+  );
+
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };
 }
@@ -119,7 +129,9 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
       ['delay', 'lag'].includes(experiment.action?.type ?? '')
     );
   });
-  const surplus = differences.filter((difference) => isSurplus(difference) || isCounter(difference));
+  // A retry may also take a second free row.
+  const isOnlyMore = differences.every(({ type }) => type === 'extra');
+  const surplus = differences.filter((difference) => isOnlyMore || isSurplus(difference) || isCounter(difference));
   if (surplus.length > 0) return { kind: 'repeated-write', differences: surplus, remarks };
   if (differences.length === 0) return { kind: null, differences: [], remarks };
   // A session that begins with the request is no part of what the request was sent for.
@@ -201,7 +213,10 @@ export function judgeRace(
         compare(outcomeIn(reference), seen),
         (difference) =>
           isIn(scope, difference) &&
-          !normals.some((normal) => normal.isQueue(difference.store) || isJobRow(normal, difference)),
+          !normals.some(
+            (normal) =>
+              normal.isQueue(difference.store) || isJobRow(normal, difference) || isMerged(normal, difference),
+          ),
       ),
     }))
     .toSorted((a, b) => Number(b.isPossible) - Number(a.isPossible) || a.differences.length - b.differences.length);

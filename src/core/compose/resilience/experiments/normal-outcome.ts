@@ -4,10 +4,13 @@ import type { EventOf } from '../recording/events.ts';
 import type { Change, ChangedCell, Experiment, ExperimentCall, Point } from '../recording/experiment-events.ts';
 import { columnOf, differencesOf, STAMP, volatileColumns, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
+import { Interchangeable } from './interchangeable.ts';
 
 export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
+
+const SHARED_BY_MIN = 3;
 
 export const isOnlyStamped = ({ op, cells }: Change): boolean =>
   op === 'update' && Object.values(cells).every(({ masked }) => masked === STAMP);
@@ -24,6 +27,14 @@ function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
     return { ...call, nth };
   });
 }
+
+/** The tables to which the background adds rows at its own pace, and for which the write has no call of its own. */
+const flushedTablesIn = ({ background }: Setting, calls: readonly ExperimentCall[]): string[] =>
+  background.flatMap(({ to, command }) => {
+    const table = /^INSERT (.+)/i.exec(command ?? '')?.[1];
+    const isOwn = calls.some((call) => isWrite(call) && call.to === to && call.command?.endsWith(` ${table}`));
+    return table === undefined || isOwn ? [] : placeOf({ store: to, table });
+  });
 
 export class NormalOutcome {
   readonly setting: Setting;
@@ -45,6 +56,7 @@ export class NormalOutcome {
   /** Beside the unsteady tables, the lists in which a job waits in one repeat and has left in the other. */
   readonly #leftOut: Set<string>;
   readonly #volatile: Set<string>;
+  readonly #interchangeable: Interchangeable;
   /** The columns that it fills with a value that varies, such as `deleted_at`, each with its empty value. A time of last use is none. */
   readonly #stamps: Map<string, number | undefined>;
   readonly #background: Set<string>;
@@ -60,12 +72,24 @@ export class NormalOutcome {
     const jobs = repeats.flatMap(({ calls }) => calls.filter((call) => call.isJob && isWrite(call)));
     this.#queues = new Set([...background, ...jobs].map(({ to }) => to).filter((to) => setting.keyStores.includes(to)));
     this.#background = new Set(idle.flatMap(({ changes }) => changes.flatMap(backgroundKeys)));
-    const [one = [], two = []] = [first, second].map((repeat) => repeat?.changes ?? []);
+    this.#interchangeable = new Interchangeable(repeats.map(({ changes }) => changes));
+    const [one = [], two = one, ...more] = repeats.map(({ changes }) => this.#interchangeable.unnamed(changes));
+    const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
+    const calls = numbered(second?.calls ?? []).filter(
+      (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
+    );
+    // A slow poll can fall into both repeats, so a queue counts only if the write gives it something.
+    const fed = new Set([
+      ...two.map(({ store }) => store),
+      ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
+    ]);
+    this.calls = calls.filter(({ to }) => !this.isQueue(to) || fed.has(to));
+    const flushed = flushedTablesIn(setting, this.calls).filter((place) => two.some((row) => placeOf(row) === place));
     const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
-    this.unsteady = new Set(counts.filter(({ store }) => !this.isQueue(store)).map(placeOf));
-    this.#leftOut = new Set(counts.map(placeOf));
+    this.unsteady = new Set([...counts.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...flushed]);
+    this.#leftOut = new Set([...counts.map(placeOf), ...flushed]);
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
-    const later = repeats.slice(2).flatMap(({ changes }) => differencesOf(one, changes).filter(isOtherText));
+    const later = more.flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
     this.#volatile = new Set([
       ...volatileColumns([one, two]),
       ...later.map((cell) => columnOf(cell, cell.column ?? '')),
@@ -91,22 +115,18 @@ export class NormalOutcome {
     );
     const places = new Set(this.effect.map(placeOf));
     this.touched = new Set(two.flatMap((change) => (places.has(placeOf(change)) ? [] : change.table)));
-    const [polls, earlier] = [new Set(background.map(callKey)), new Set(numbered(first?.calls ?? []).map(pointKey))];
-    const calls = numbered(second?.calls ?? []).filter(
-      (call) => !isWrite(call) || (!polls.has(callKey(call)) && earlier.has(pointKey(call))),
-    );
-    // A slow poll can fall into both repeats, so a queue counts only if the write gives it something.
-    const fed = new Set([
-      ...two.map(({ store }) => store),
-      ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
-    ]);
-    this.calls = calls.filter(({ to }) => !this.isQueue(to) || fed.has(to));
     this.lateMs = Math.max(first?.lateMs ?? 0, second?.lateMs ?? 0);
   }
 
   /** Whether the store holds keys that workers poll. Their bookkeeping differs whenever a job is retried. */
   isQueue(store: string): boolean {
     return this.#queues.has(store);
+  }
+
+  /** Whether reads or many kinds of write append to the table, as to a log, a feed or a history. */
+  isShared(place: string): boolean {
+    const { writes, logs = [] } = this.setting;
+    return logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
   }
 
   /** Whether the service is neither a store that is read, nor passes the write on to one. */
@@ -131,7 +151,7 @@ export class NormalOutcome {
 
   /** Leaves out the background, and what varies by itself. */
   compared(changes: readonly Change[], volatile: ReadonlySet<string> = new Set()): Change[] {
-    return changes.flatMap((change) => {
+    return this.#interchangeable.unnamed(changes).flatMap((change) => {
       const { store, table, op } = change;
       const isLeftOut =
         this.#leftOut.has(placeOf(change)) || this.#isIgnored(placeOf(change), { store, name: table, kind: 'table' });

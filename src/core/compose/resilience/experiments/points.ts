@@ -69,9 +69,13 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
+/** Whether a later write is sent while the job of the first is under way. */
+export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
+  action?.type === 'follow-up' || action?.type === 'stale-edit';
+
 /** Whether a second write is sent while the first is under way. */
-export const isRace = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
-  action?.type === 'hold' || action?.type === 'overlap' || action?.type === 'follow-up';
+export const isRace = (plan: Pick<ExperimentPlan, 'action'>): boolean =>
+  plan.action?.type === 'hold' || plan.action?.type === 'overlap' || isFollowUp(plan);
 
 /** How often the call that meets the experiment's fault occurs in it, or else in `calls`. */
 export const occurrencesOf = (experiment: Experiment, calls: readonly ExperimentCall[] = experiment.calls): number =>

@@ -122,6 +122,21 @@ test.each([
   expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests)).toEqual(expected);
 });
 
+test.each([
+  ['a statement', (table: string) => `INSERT ${table}`, [[REQUESTS[0]], [REQUESTS[1]]]],
+  ['a commit', () => 'COMMIT', [REQUESTS.slice(0, 2)]],
+])('two writes that ignore the failure of %s have one cause only if it is the commit', (_, commandOf, expected) => {
+  const notes = new Notes(REQUESTS.slice(0, 2).map((request) => ({ request, appended: [] })));
+  for (const [write, table] of ['issues', 'comments'].entries()) {
+    const rows = [inserted(table, { id: 1 })];
+    const cut = { write, sent: [write], action: at('cut-before', call(commandOf(table))) };
+    notes.learn(write, { rows }).run(cut, { rows: [] });
+    notes.run(cut, { rows: [] });
+    notes.run({ write, sent: [write] }, { rows });
+  }
+  expect(findingsOf(replay(notes.events)).map(({ writes }) => writes?.requests)).toEqual(expected);
+});
+
 test('the brief form of a finding still names every write', () => {
   const [seen] = findingsOf(reportOf({ losesFeed: true })).flatMap((one) => findingRows(one, { isBrief: true }));
   expect(seen?.texts).toEqual([expect.stringContaining(REQUESTS[0] ?? ''), `Also: ${REQUESTS[1]}.`]);
@@ -131,7 +146,11 @@ test('a lost new row and a lost change in one table are two findings', () => {
   const notes = new Notes(REQUESTS.slice(0, 2).map((request) => ({ request, appended: [] })));
   const changes = [inserted('issues', { id: 2 }), updated('issues', { id: 1, title: 'a b' }, { title: 'c d' })];
   for (const [write, change] of changes.entries()) {
-    const cut = { write, sent: [write], action: at('cut-before', call('COMMIT')) };
+    const cut = {
+      write,
+      sent: [write],
+      action: at('cut-before', call(write === 0 ? 'INSERT issues' : 'UPDATE issues')),
+    };
     notes.learn(write, { rows: [change] }).run(cut, { rows: [] });
     notes.run(cut, { rows: [] });
     notes.run({ write, sent: [write] }, { rows: [change] });

@@ -216,6 +216,8 @@ export const recordedEvent = z.discriminatedUnion('type', [
   }),
   /** The write's experiments without a fault are void: they ran with replicas that may each have run its job. */
   event('write-relearned', { write: z.number() }),
+  /** More calls that are made without any request. */
+  event('background', { calls: sandboxFields.background }),
   event('write-tested', { write: z.number(), fault: z.enum(WRITE_FAULTS) }),
   event('write-untested', { write: z.number(), reason: note }),
   event('callers', {

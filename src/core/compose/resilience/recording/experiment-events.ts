@@ -75,6 +75,7 @@ const plan = z.object({
    * `lag` replication is delayed, and the call is a read from a replica. `read-during` keeps the call waiting while the
    * smoke test's reads run. `read-around` is its reference, with reads only before and after the write. Under `overlap` both writes
    * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
+   * `stale-edit` keeps that later write's call waiting while the job ends.
    */
   action: z
     .object({
@@ -86,6 +87,7 @@ const plan = z.object({
         'hold',
         'overlap',
         'follow-up',
+        'stale-edit',
         'delay',
         'replicas',
         'lag',
@@ -95,6 +97,8 @@ const plan = z.object({
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
       isAtOnce: flag,
+      /** For `stale-edit`: where the job waits until the later write has read its record. */
+      job: point.exactOptional(),
     })
     .exactOptional(),
 });
@@ -109,7 +113,7 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   calls: z.array(call),
   changes: z.array(change),
-  /** The changes when a follow-up had responded, and the job was still held. */
+  /** The changes when the one of a job and its follow-up had ended, and the other was still held. */
   interim: z.array(change).exactOptional(),
   /** For an experiment with reads, how their last responses differ from those before the write. */
   shown: z.array(change).exactOptional(),
@@ -132,8 +136,8 @@ export const sandboxFields = {
   logs: z.array(text).exactOptional(),
   /** The columns in which the smoke test has replaced one value with another. */
   rewritten: z.array(text).exactOptional(),
-  /** The write calls that are made without any request. */
-  background: z.array(z.object(callName)),
+  /** The write calls that are made without any request. Only those that were found later have a `command`. */
+  background: z.array(z.object({ ...callName, command: text.nullable().exactOptional() })),
   writes: z.array(
     z.object({
       request: text,

@@ -28,8 +28,14 @@ const isResent = ({ kind, when }: Sighting): boolean =>
   when.text === 'resilience.write.when.cut-after' &&
   !endsTransaction({ command: String(when.values?.['command']) });
 
+/** A write that notices a failed statement, and not a failed commit, has that from the code that runs all transactions. */
+const ignoresCommit = ({ kind, when }: Sighting): boolean =>
+  kind === 'false-success' &&
+  when.text === 'resilience.write.when.cut-before' &&
+  endsTransaction({ command: String(when.values?.['command']) });
+
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
-  isResent(a) && isResent(b) && edgeText(a.edge) === edgeText(b.edge);
+  [isResent, ignoresCommit].some((has) => has(a) && has(b)) && edgeText(a.edge) === edgeText(b.edge);
 
 /** Two writes that lose a new row and a changed one of the same table run different code. */
 const operationsOf = ({ differences }: Sighting): string =>

@@ -1,4 +1,4 @@
-/** What a report says about a job that undoes a later request. */
+/** What a report says about a job and a later request, of which one undoes the other. */
 import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 
@@ -17,5 +17,20 @@ export const followUpTexts: Record<ResilienceMessage['text'], Text> = {
     'The job acts on a record that has changed since it read it. Let it write only its own columns, or lock the row and read it again in the transaction that writes.',
     'La tâche agit sur un enregistrement qui a changé depuis sa lecture. Faites-lui écrire ses seules colonnes, ou verrouiller et relire la ligne dans la transaction qui écrit.',
     'El trabajo actúa sobre un registro que cambió desde que lo leyó. Haga que escriba solo sus columnas, o que bloquee y relea la fila en la transacción que escribe.',
+  ],
+  'resilience.write.seen.stale-edit': [
+    '{other} undoes the change of {places} that the job of {request} has just made',
+    '{other} annule la modification de {places} que la tâche de {request} vient de faire',
+    '{other} deshace el cambio en {places} que el trabajo de {request} acaba de hacer',
+  ],
+  'resilience.write.when.stale-edit': [
+    'the job ends while the request waits before {command}{previous, select, none {} other {, after {previous}}}',
+    'la tâche se termine pendant que la requête attend avant {command}{previous, select, none {} other {, après {previous}}}',
+    'el trabajo termina mientras la petición espera antes de {command}{previous, select, none {} other {, tras {previous}}}',
+  ],
+  'resilience.write.fix.stale-edit': [
+    'The request saves values that it read before the job changed them. Let it write only the columns that it edits, or lock the row when it reads it.',
+    'La requête enregistre des valeurs lues avant que la tâche les modifie. Faites-lui écrire les seules colonnes qu’elle modifie, ou verrouiller la ligne à sa lecture.',
+    'La petición guarda valores que leyó antes de que el trabajo los cambiara. Haga que escriba solo las columnas que edita, o que bloquee la fila al leerla.',
   ],
 };
