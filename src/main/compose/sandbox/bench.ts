@@ -1,7 +1,8 @@
 /** What a sandbox's experiments work with, and how they wait for the application to fall quiet. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
-import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Gates } from './gates.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -27,6 +28,20 @@ export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietM
   const startMs = Date.now();
   const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
+}
+
+/** Learns the calls that the idle project makes at least once in a period. Returns the writes among them that are new. */
+export async function watchBackground(gates: Gates, periodMs: number, signal: AbortSignal): Promise<ExperimentCall[]> {
+  const calls: ExperimentCall[] = [];
+  gates.decide = ({ call }) => (calls.push(call), 'pass');
+  // The last write's jobs run in the first period. Only what both have is background.
+  await delay(periodMs, undefined, { signal });
+  const early = new Set(calls.splice(0).map(callKey));
+  await delay(periodMs, undefined, { signal });
+  gates.decide = () => 'pass';
+  const recurring = [...Map.groupBy(calls, callKey)].filter(([key]) => early.has(key) && !gates.background.has(key));
+  for (const [key] of recurring) gates.background.add(key);
+  return recurring.flatMap(([, same]) => same.slice(0, 1)).filter(isWrite);
 }
 
 /** The sender of the previous request must have waited for its end. */

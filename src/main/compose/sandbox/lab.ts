@@ -236,7 +236,11 @@ class Trial {
         if (ms >= (isInStore ? LOCKED_MS : STALLED_MS)) this.#job.release();
       }
     };
-    const endJob = (): Promise<void> => (this.#job.release(), untilQuiet(this.#bench, this.#timing.jobsMs));
+    const endJob = async (): Promise<void> => {
+      this.#job.release();
+      do await delay(POLL_MS, undefined, { signal });
+      while (gates.stallIn(setting.stores).ms < Math.min(this.#timing.jobsMs, STALLED_MS / 2));
+    };
     const [response, [second]] = await Promise.all([first, this.#during(other, endJob), unblock()]);
     return [response, second];
   }

@@ -2,7 +2,6 @@
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
-import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cutsOf,
@@ -16,7 +15,6 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
-import { strayCallsIn } from '#core/compose/resilience/experiments/stray-calls.ts';
 import { failingInRaces } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -49,7 +47,6 @@ export class Procedure {
     const { experiments, record, bench } = this.#context;
     const replicas = new ReplicaCheck(this.#context, this.#tester);
     await this.#forEach(async (write) => {
-      this.#learnBackground();
       const reason = await replicas.learn(write);
       if (reason !== null) return record({ type: 'write-untested', atMs: Date.now(), write, reason });
       if (!experiments.hasIdentity(write)) await this.#learnCounters(write);
@@ -67,19 +64,6 @@ export class Procedure {
       this.#check(write, 'kill', () => this.#interrupt(write, killsOf(experiments.normalOf(write), canKill))),
     );
     await replicas.startAll();
-  }
-
-  #learnBackground(): void {
-    const { experiments, bench, record } = this.#context;
-    const calls = strayCallsIn(experiments).map(({ from, to, port, name, command }) => ({
-      from,
-      to,
-      port,
-      name,
-      command,
-    }));
-    for (const call of calls) bench.gates.background.add(callKey(call));
-    if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });
   }
 
   /**

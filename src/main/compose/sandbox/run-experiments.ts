@@ -1,19 +1,17 @@
 /** The shell of a sandbox's experiments: sets the bench up, records what happens, and reports progress. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueIdsIn } from '#core/compose/resilience/experiments/difference-rows.ts';
-import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { valueKey } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
-import type { ExperimentCall, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { ResilienceReport } from '#core/compose/resilience/result/report.ts';
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import type { Bench } from './bench.ts';
+import { watchBackground, type Bench } from './bench.ts';
 import type { Gates } from './gates.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
@@ -84,17 +82,7 @@ async function settingOf(
   faults: WriteFault[],
 ): Promise<EventOf<'sandbox'>> {
   onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
-  const calls: ExperimentCall[] = [];
-  gates.decide = ({ call }) => (calls.push(call), 'pass');
-  // The last write's jobs run in the first period. Only what both have is background.
-  await delay(POLL_PERIOD_MS, undefined, { signal });
-  const early = new Set(calls.splice(0).map(callKey));
-  await delay(POLL_PERIOD_MS, undefined, { signal });
-  gates.decide = () => 'pass';
-  const recurring = new Map(
-    calls.flatMap((call) => (early.has(callKey(call)) ? [[callKey(call), call] as const] : [])),
-  );
-  for (const key of recurring.keys()) gates.background.add(key);
+  const background = await watchBackground(gates, POLL_PERIOD_MS, signal);
   return {
     type: 'sandbox',
     atMs: Date.now(),
@@ -105,7 +93,7 @@ async function settingOf(
     // After the first write, such rows may be those of its jobs.
     logs: writes[0]?.appendedBefore ?? [],
     rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
-    background: [...recurring.values()].filter(isWrite).map(({ from, to, port, name }) => ({ from, to, port, name })),
+    background: background.map(({ from, to, port, name }) => ({ from, to, port, name })),
     writes: writes.map(({ label, appended, hasIdentity }) => ({
       request: label,
       appended,

@@ -16,12 +16,13 @@ import {
 } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
+import { hasStrayCalls, mayBeTimer } from '#core/compose/resilience/experiments/stray-calls.ts';
 import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
-import type { Bench } from './bench.ts';
+import { watchBackground, type Bench } from './bench.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import { runExperiment } from './lab.ts';
 
@@ -30,6 +31,8 @@ const ROWS_MAX = 5_000;
 /** The longest that the jobs of a plain repeat are followed. */
 const JOBS_MS_MAX = 20_000;
 const IDLE_MS_MIN = 150;
+/** Many loops run every 5 s. A much slower one cannot fall into both plain repeats. */
+const SLOW_PERIOD_MS = 5_300;
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
 /** How long a service may take to work again, before and after Orrery restarts it. */
@@ -62,6 +65,7 @@ export class Tester {
   /** The write whose steps may have left something in memory, because it failed after them. */
   #unfinished: number | null = null;
   #slowestRecoveryMs = 0;
+  #hasWatched = false;
 
   constructor(context: Context) {
     this.#context = context;
@@ -123,13 +127,11 @@ export class Tester {
       bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
       return this.learn(write, true);
     }
-    const second = await this.#try(plain, (draft) =>
-      unservedIn(alone, draft).some(({ to, isJob }) => isJob && (hasJobs(alone) || !alone.isQueue(to)))
-        ? first.lateMs + POLL_PERIOD_MS
-        : 0,
-    );
+    const second = await this.#repeat(first, idle);
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
+    if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
+      return this.learn(write, isDrained);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, isDrained);
     for (const experiment of [first, idle, second]) this.#keep(experiment);
     const names = listOf(second.changes.map(placeOf)) || 'none';
@@ -137,6 +139,34 @@ export class Tester {
       rejection(second) ??
       (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
     );
+  }
+
+  /** The second plain repeat. A timer has just fired when it ends, so one that is sent at once shows a job that is too slow. */
+  async #repeat(first: Experiment, idle: Experiment): Promise<Experiment> {
+    const { setting } = this.#context.experiments;
+    const after = (normal: NormalOutcome): Promise<Experiment> =>
+      this.#try({ write: first.write, sent: first.sent }, (draft) =>
+        unservedIn(normal, draft).some(({ to, isJob }) => isJob && (hasJobs(normal) || !normal.isQueue(to)))
+          ? first.lateMs + POLL_PERIOD_MS
+          : 0,
+      );
+    const second = await after(new NormalOutcome(setting, [first], []));
+    const normal = new NormalOutcome(setting, [first, second], [idle]);
+    if (!mayBeTimer(normal)) return second;
+    const third = await after(normal);
+    return unservedIn(normal, third).length > 0 ? third : second;
+  }
+
+  /** Watches the idle project for slow loops, once in a run. */
+  async #findsBackground(): Promise<boolean> {
+    if (this.#hasWatched) return false;
+    this.#hasWatched = true;
+    const { bench, record } = this.#context;
+    const calls = (await watchBackground(bench.gates, SLOW_PERIOD_MS, bench.signal))
+      .filter(({ to }) => !bench.setting.keyStores.includes(to))
+      .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
+    if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });
+    return calls.length > 0;
   }
 
   /** A key that expires may be a cart, or only a rate limit. Returns whether the smoke test's reads now decide that. */

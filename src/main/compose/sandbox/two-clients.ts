@@ -117,6 +117,13 @@ function usersOf(context: Context, write: number, cart: Client | null): OtherUse
   return template ? otherUsersOf(template.history, template, isOwn) : [];
 }
 
+function preparationJobsMs({ bench, experiments }: Context, write: number, { client, state }: Start): number {
+  const steps = new Set(client.copy?.steps);
+  const sent = bench.writes.learned.flatMap(({ template }, one) => (template && steps.has(template.noted) ? one : []));
+  if (state !== bench.writes.stateOf(write)) sent.push(write);
+  return Math.max(0, ...sent.map((one) => jobsMs(experiments.normalOf(one))));
+}
+
 /** Two clients that are ready to send the write in `state`. Null if one of them cannot get there. */
 async function twoClients(context: Context, write: number, start: Start): Promise<Pair | null> {
   const { bench } = context;
@@ -127,7 +134,8 @@ async function twoClients(context: Context, write: number, start: Start): Promis
     return [derive(context, write, start.first ?? copy, state, last), derive(context, write, copy, state)];
   await restore(bench, state);
   const [first, second] = [start.first ?? (await prepare()), await prepare()];
-  await untilQuiet(bench, 0);
+  // A job that is pending in a state would race with every experiment.
+  await untilQuiet(bench, preparationJobsMs(context, write, start));
   if (!first || !second) return null;
   const ready = await bench.stores.save();
   return [derive(context, write, first, ready, last), derive(context, write, second, ready)];

@@ -15,6 +15,9 @@ import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
 
+/** A table to which this many writes append is a log, a feed or a history. */
+const SHARED_BY_MIN = 3;
+
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
   `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
 
@@ -187,11 +190,14 @@ export class Experiments {
     if (wrong === null || !experiment.isInForce) return [];
     const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
+    const { writes, logs = [] } = this.setting;
+    const isShared = (place: string): boolean =>
+      logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
     const normal = this.normalOf(experiment.write);
     const nameOf = (one: Difference): string => (normal.isQueue(one.store) ? one.store : placeOf(one));
     const compared = new Set(normal.effect.map(placeOf));
     const { shared = [], own = [] } = Object.groupBy(differences, (one) =>
-      one.op === 'insert' && compared.size > 1 && normal.isShared(nameOf(one)) ? 'shared' : 'own',
+      one.op === 'insert' && compared.size > 1 && isShared(nameOf(one)) ? 'shared' : 'own',
     );
     const placesIn = (some: Difference[]): string[] => [...new Set(some.map(nameOf))].toSorted();
     const isInJob = kind !== 'race' && meetsJob(normal, experiment);

@@ -4,7 +4,7 @@ import { columnOf, differencesOf, volatileColumns, type Difference } from './dif
 import { placeOf } from './encode.ts';
 import { isJobRow, scopeOf, split, type Judgement } from './judge.ts';
 import { isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { holdsOf, meetsJob, tableOf } from './points.ts';
+import { hasJobs, holdsOf, meetsJob, tableOf } from './points.ts';
 
 type Action = NonNullable<ExperimentPlan['action']>;
 
@@ -29,10 +29,15 @@ export function staleEditsOf(normal: NormalOutcome, later: NormalOutcome): Actio
   return holds.slice(0, 1).map(({ point }) => ({ type: 'stale-edit', point, ...(job && { job: job.point }) }));
 }
 
+const isAt = (one: Difference, other: Difference): boolean =>
+  placeOf(one) === placeOf(other) && [undefined, other.column].includes(one.column);
+
 /**
  * `references` sent the follow-up after the job had ended. A job that starts after it may rightly do something else, so only
  * what was as in the references when the follow-up responded, and no longer is, counts: a column that the follow-up changes, or
  * a row for the record that it has deleted. If the job ended first, the other columns count.
+ *
+ * A follow-up may also ask for the job again. Then the held job's result must not stay as if it had never come.
  */
 export function judgeFollowUp(
   [normal, later]: readonly [NormalOutcome, NormalOutcome],
@@ -54,11 +59,19 @@ export function judgeFollowUp(
     difference.column === undefined
       ? isGone && difference.type === 'extra' && deleted.map(placeOf).includes(placeOf(difference))
       : scope.has(columnOf(difference, difference.column)) === (action?.type === 'follow-up');
-  const wasRight = (difference: Difference): boolean =>
-    !early.some((one) => placeOf(one) === placeOf(difference) && [undefined, difference.column].includes(one.column));
+  const wasRight = (difference: Difference): boolean => !early.some((one) => isAt(one, difference));
+  const differsFrom = (some: Change[], difference: Difference): boolean =>
+    differencesOf(compared(some), compared(changes)).some((one) => isAt(one, difference));
+  // A count of builds is rightly lower if one build serves both.
+  const isOutdated = (one: Difference): boolean =>
+    hasJobs(later) &&
+    later.effect.every(({ cells }) => cells[one.column ?? '']?.by === undefined) &&
+    differsFrom(interim ?? changes, one) &&
+    !differsFrom(normal.effect, one);
   const judged = split(
     responses.every(({ isAcknowledged }) => isAcknowledged) ? differencesOf(expected, compared(changes)) : [],
-    (one) => isUndone(one) && wasRight(one) && !normal.isQueue(one.store) && !isJobRow(normal, one),
+    (one) =>
+      isUndone(one) && (wasRight(one) || isOutdated(one)) && !normal.isQueue(one.store) && !isJobRow(normal, one),
   );
   return { kind: judged.differences.length > 0 ? 'race' : null, ...judged };
 }

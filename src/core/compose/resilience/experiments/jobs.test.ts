@@ -115,6 +115,11 @@ describe('an event whose fee a worker stores', () => {
       ],
       ['INSERT events', 'COMMIT'],
     ],
+    [
+      'after, with a job that stays in its table,',
+      [call('INSERT jobs'), call('INSERT events'), job('INSERT fees'), job('UPDATE jobs')],
+      ['INSERT events'],
+    ],
   ])('a row that is stored %s the enqueue is delayed only if the job can overtake it', (_, calls, delayed) => {
     const { experiments } = new Notes(WRITES).learn(0, { ...normal, calls });
     expect(delaysOf(experiments.normalOf(0)).map(({ point }) => point.command)).toEqual(delayed);

@@ -5,7 +5,7 @@ import { columnOf, compareCounts, differencesOf, volatileColumns, type Differenc
 import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { messageInDoubt, occurrencesOf } from './points.ts';
+import { messageInDoubt, occurrencesOf, tableOf } from './points.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -91,15 +91,14 @@ const isOneMore = (call: UsualCall | undefined, difference: Difference): boolean
 export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): boolean =>
   difference.op === 'insert' && jobTables.has(placeOf(difference));
 
-/** A debounce lets simultaneous requests share one job. The history of all jobs is then shorter, and only their results can be wrong. */
-const isMerged = (normal: NormalOutcome, difference: Difference): boolean =>
-  difference.op === 'insert' &&
-  difference.type === 'missing' &&
-  difference.seen !== 0 &&
-  normal.isShared(placeOf(difference)) &&
-  ['INSERT', 'UPDATE'].every((verb) =>
-    normal.calls.some(({ isJob, command }) => isJob && command === `${verb} ${difference.table}`),
-  );
+/** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
+function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
+  const written = normal.calls.filter((call) => call.isJob && isWrite(call));
+  const isResult = (call: UsualCall): boolean =>
+    normal.counted.includes(call) || normal.effect.some((one) => one.table !== table && one.table === tableOf(call));
+  const isQueued = written.some(({ command }) => command === `UPDATE ${table}`);
+  return op === 'insert' && type === 'missing' && seen !== 0 && isQueued && written.some(isResult);
+}
 
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
   return { differences: all.filter(counts), remarks: all.filter((difference) => !counts(difference)) };

@@ -10,8 +10,6 @@ export type Setting = Omit<EventOf<'sandbox'>, 'type'>;
 /** A write call that every plain repeat has made. */
 export type UsualCall = ExperimentCall & Pick<Point, 'nth'>;
 
-const SHARED_BY_MIN = 3;
-
 export const isOnlyStamped = ({ op, cells }: Change): boolean =>
   op === 'update' && Object.values(cells).every(({ masked }) => masked === STAMP);
 
@@ -29,7 +27,7 @@ function numbered(calls: readonly ExperimentCall[]): UsualCall[] {
 }
 
 /** The tables to which the background adds rows at its own pace, and for which the write has no call of its own. */
-const flushedTablesIn = ({ background }: Setting, calls: readonly ExperimentCall[]): string[] =>
+const backgroundTablesIn = ({ background }: Setting, calls: readonly ExperimentCall[]): string[] =>
   background.flatMap(({ to, command }) => {
     const table = /^INSERT (.+)/i.exec(command ?? '')?.[1];
     const isOwn = calls.some((call) => isWrite(call) && call.to === to && call.command?.endsWith(` ${table}`));
@@ -84,10 +82,12 @@ export class NormalOutcome {
       ...calls.flatMap((one) => (one.write || !one.isJob ? one.to : [])),
     ]);
     this.calls = calls.filter(({ to }) => !this.isQueue(to) || fed.has(to));
-    const flushed = flushedTablesIn(setting, this.calls).filter((place) => two.some((row) => placeOf(row) === place));
+    const foreign = backgroundTablesIn(setting, this.calls).filter((place) =>
+      two.some((row) => placeOf(row) === place),
+    );
     const counts = differencesOf(one, two).filter(({ column }) => column === undefined);
-    this.unsteady = new Set([...counts.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...flushed]);
-    this.#leftOut = new Set([...counts.map(placeOf), ...flushed]);
+    this.unsteady = new Set([...counts.filter(({ store }) => !this.isQueue(store)).map(placeOf), ...foreign]);
+    this.#leftOut = new Set([...counts.map(placeOf), ...foreign]);
     // A number that differs in a later repeat is evidence against that repeat, and stays compared.
     const later = more.flatMap((changes) => differencesOf(one, changes).filter(isOtherText));
     this.#volatile = new Set([
@@ -121,12 +121,6 @@ export class NormalOutcome {
   /** Whether the store holds keys that workers poll. Their bookkeeping differs whenever a job is retried. */
   isQueue(store: string): boolean {
     return this.#queues.has(store);
-  }
-
-  /** Whether reads or many kinds of write append to the table, as to a log, a feed or a history. */
-  isShared(place: string): boolean {
-    const { writes, logs = [] } = this.setting;
-    return logs.includes(place) || writes.filter(({ appended }) => appended.includes(place)).length >= SHARED_BY_MIN;
   }
 
   /** Whether the service is neither a store that is read, nor passes the write on to one. */

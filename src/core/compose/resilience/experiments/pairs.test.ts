@@ -25,3 +25,13 @@ test('a pair whose order cannot be prepared is named, unless it has run from the
   notes.run({ write: 1, sent: [1, 0], action: at('hold', call('INSERT orders')) }, { rows });
   expect(unpreparedPairsOf(notes.experiments)).toEqual([]);
 });
+
+test('a poll that falls into the experiments of both writes makes no pair', () => {
+  const polls = [call('SELECT exports'), call('SELECT imports')];
+  const notes = new Notes(WRITES);
+  for (const [write, table] of ['exports', 'imports'].entries())
+    notes.learn(write, { rows: [inserted(table, { id: 1 })], calls: [call(`INSERT ${table}`), ...polls] });
+  expect(pairsOf(notes.experiments, [0, 1]).chosen).toHaveLength(1);
+  notes.run({ write: 0, sent: [] }, { rows: [], calls: polls });
+  expect(pairsOf(notes.experiments, [0, 1]).chosen).toEqual([]);
+});

@@ -1,6 +1,7 @@
 /** Chooses the pairs of different writes that are run at once, and names those that could not be. Pure. */
 import { placeOf, rewrittenRowsIn } from './encode.ts';
 import type { Experiments, Recorded } from './experiments.ts';
+import { callKey } from './normal-outcome.ts';
 import { isRace, tableOf } from './points.ts';
 
 /** The number of pairs grows with the square of the writes, and each takes seconds. */
@@ -16,10 +17,13 @@ export function pairsOf(
   experiments: Experiments,
   writes: readonly number[],
 ): { chosen: [number, number][]; leftOut: number } {
+  // A poll falls into the experiments of every write.
+  const polls = new Set(experiments.all.flatMap(({ sent, calls }) => (sent.length === 0 ? calls.map(callKey) : [])));
   const footprints = writes.map((write) => {
     const normal = experiments.normalOf(write);
     const changes = normal.effect.filter(({ store }) => !normal.isQueue(store));
-    const used = new Set(normal.calls.map((call) => placeOf({ store: call.to, table: tableOf(call) })));
+    const own = normal.calls.filter((call) => !polls.has(callKey(call)));
+    const used = new Set(own.map((call) => placeOf({ store: call.to, table: tableOf(call) })));
     return { write, used, tables: new Set(changes.map(placeOf)), rows: rewrittenRowsIn(changes) };
   });
   const pairs = footprints

@@ -14,7 +14,7 @@ const LOOP_ITEMS_MAX = 2;
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
 const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
-export const tableOf = ({ command }: UsualCall): string => command?.split(' ').at(-1) ?? '';
+export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
 function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
@@ -197,10 +197,12 @@ export function delaysOf(normal: NormalOutcome): Action[] {
   const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
   const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
     indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
+  const isTaken = (call: UsualCall): boolean =>
+    isInsert(call) && normal.calls.some(({ isJob, command }) => isJob && command === `UPDATE ${tableOf(call)}`);
   const handsOver = ({ calls, last: { to } }: Unit): boolean =>
     normal.isQueue(to) ||
     normal.isUnreadable(to) ||
-    calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })));
+    calls.some((call) => normal.jobTables.has(placeOf({ store: to, table: tableOf(call) })) || isTaken(call));
   const handedOverAt = Math.min(...units.filter(handsOver).map(({ last }) => indexOf(last)));
   return units.flatMap((unit) => {
     const [first = unit.last] = unit.calls;

@@ -1,29 +1,32 @@
-/** Finds the background work that is too slow to show while the project is idle, such as a cleanup or a flush every 5 s. Pure. */
-import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
-import type { Experiments } from './experiments.ts';
-import { callKey, isWrite } from './normal-outcome.ts';
-import { hasJobs } from './points.ts';
+/** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
+import type { Experiment } from '../recording/experiment-events.ts';
+import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
+import { endsTransaction, hasJobs, tableOf } from './points.ts';
 
-/** One write's stray call may be its own job, which is sometimes late. */
-const WRITES_MIN = 2;
+/** Whether a job in these experiments has written to a table that is no business of the write. */
+export function hasStrayCalls({ setting, effect, calls }: NormalOutcome, plain: readonly Experiment[]): boolean {
+  const { stores, keyStores, background } = setting;
+  const polls = new Set(background.map(callKey));
+  const own = new Set([
+    ...effect.map(({ table }) => table),
+    ...calls.flatMap((one) => (one.isJob ? [] : tableOf(one))),
+  ]);
+  return plain
+    .flatMap((experiment) => experiment.calls)
+    .filter((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !polls.has(callKey(call)))
+    .some((call) => stores.includes(call.to) && !keyStores.includes(call.to) && !own.has(tableOf(call)));
+}
 
-/** The writes to a database that fell into the experiments of several writes, and are no usual call of any. */
-export function strayCallsIn(experiments: Experiments): ExperimentCall[] {
-  const { writes, stores, keyStores, background } = experiments.setting;
-  const usual = [...writes.keys()].flatMap((write) => experiments.normalOf(write).calls);
-  const known = new Set([...usual, ...background].map(callKey));
-  const isStray = (call: ExperimentCall): boolean =>
-    Boolean(call.isJob) &&
-    isWrite(call) &&
-    stores.includes(call.to) &&
-    !keyStores.includes(call.to) &&
-    !known.has(callKey(call));
-  // A job that meets a fault makes unusual calls of its own.
-  const isUndisturbed = ({ write, action }: Experiment): boolean => !action || !hasJobs(experiments.normalOf(write));
-  const sightings = experiments.all
-    .filter(isUndisturbed)
-    .flatMap(({ write, calls }) => calls.filter(isStray).map((call) => ({ call, write: experiments.parentOf(write) })));
-  return [...Map.groupBy(sightings, ({ call }) => callKey(call)).values()].flatMap((same) =>
-    new Set(same.map(({ write }) => write)).size >= WRITES_MIN ? (same[0]?.call ?? []) : [],
+/** Whether no job takes its work from a store. It may then be a timer, which has fallen into both repeats by chance. */
+export function mayBeTimer(normal: NormalOutcome): boolean {
+  const { job = [], request = [] } = Object.groupBy(
+    normal.calls.filter((call) => isWrite(call) && !endsTransaction(call) && tableOf(call) !== call.command),
+    ({ isJob }) => (isJob ? 'job' : 'request'),
+  );
+  const stored = new Set(request.map(tableOf));
+  return (
+    hasJobs(normal) &&
+    !normal.calls.some(({ to }) => normal.isQueue(to)) &&
+    !job.some((call) => stored.has(tableOf(call)))
   );
 }

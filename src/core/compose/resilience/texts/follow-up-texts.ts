@@ -14,9 +14,9 @@ export const followUpTexts: Record<ResilienceMessage['text'], Text> = {
     'la petición se ejecuta mientras el trabajo en {service} espera antes de {command}{previous, select, none {} other {, tras {previous}}}',
   ],
   'resilience.write.fix.follow-up': [
-    'The job acts on a record that has changed since it read it. Let it write only its own columns, or lock the row and read it again in the transaction that writes.',
-    'La tâche agit sur un enregistrement qui a changé depuis sa lecture. Faites-lui écrire ses seules colonnes, ou verrouiller et relire la ligne dans la transaction qui écrit.',
-    'El trabajo actúa sobre un registro que cambió desde que lo leyó. Haga que escriba solo sus columnas, o que bloquee y relea la fila en la transacción que escribe.',
+    'The job acts on a record that has changed since it read it. Let it write only its own columns, on the condition that what it has read is unchanged. Or lock the row and read it again in the transaction that writes.',
+    'La tâche agit sur un enregistrement qui a changé depuis sa lecture. Faites-lui écrire ses seules colonnes, à condition que ce qu’elle a lu n’ait pas changé. Ou bien verrouillez et relisez la ligne dans la transaction qui écrit.',
+    'El trabajo actúa sobre un registro que cambió desde que lo leyó. Haga que escriba solo sus columnas, a condición de que lo leído no haya cambiado. O bien bloquee y relea la fila en la transacción que escribe.',
   ],
   'resilience.write.seen.stale-edit': [
     '{other} undoes the change of {places} that the job of {request} has just made',
