@@ -64,6 +64,16 @@ test('a read passes at once, and is reported with its end', () => {
   ]);
 });
 
+test.each([
+  ["\n  SELECT\n    current_setting('jit') AS cur, set_config('jit', 'off', false) AS new", 'setup'],
+  ["SELECT set_config('role', 'editor', true)", 'setup'],
+  ["SELECT book(current_setting('app.user'))", 'write'],
+])('%j is %s', (sql, role) => {
+  const { events, query } = connect();
+  query(sql);
+  expect(events).toMatchObject([{ call: { role } }]);
+});
+
 test('of a store’s events, only a write is reported at once; of a web server’s, all are', () => {
   const store = connect();
   store.query('SELECT id FROM orders');

@@ -26,6 +26,8 @@ export const LOGIN: Position = { name: 'login', role: 'login' };
 
 /** Queries with which drivers inspect the server after connecting. */
 const SQL_INTROSPECTION = /^SELECT\b.*(?:@@|\bpg_catalog\b|\bpg_type\b|\b(?:version|current_schema|database)\(\))/i;
+/** The function form of SET. */
+const SQL_SETTING = /^SELECT\s+(?:set_config|current_setting)\(/i;
 /** A SELECT from a table, or without parentheses. Any other one may call a function that writes. */
 const SQL_READ = /^[\s(]*(?:SELECT|WITH)\b(?:[^(]*$|.*\bFROM\s+[^\s(]+(?:\s|\)|$))/is;
 const BEGIN = /^(?:BEGIN|START|MULTI)\b/;
@@ -53,7 +55,8 @@ export function isSetup(protocol: TapProtocol, decoded: DecodedRequests, index: 
   if (decoded.isPreparation === true) return true;
   const query = decoded.queries?.[index];
   // An empty query is a driver's ping.
-  if (query?.name === '?' || SQL_INTROSPECTION.test(query?.statement ?? '')) return true;
+  if (query?.name === '?' || [SQL_INTROSPECTION, SQL_SETTING].some((form) => form.test(query?.statement ?? '')))
+    return true;
   return isSetupCommand(protocol, decoded.commands?.[index]);
 }
 

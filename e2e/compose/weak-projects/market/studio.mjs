@@ -75,7 +75,12 @@ export const studioRoutes = {
     setTimeout(() => transcode(response[1].id).catch(() => transcode(response[1].id).catch(console.error)), 50);
     return response;
   },
-  'PATCH /clips/*': ({ title }, id) => add('update clips set title = $1 where id = $2', title, id),
+  async 'PATCH /clips/*'({ title }, id) {
+    const clip = await first(sql('select * from clips where id = $1', id));
+    return isFixed
+      ? add('update clips set title = $1 where id = $2', title, id)
+      : add('update clips set title = $1, seconds = $3 where id = $2', title, id, clip?.seconds);
+  },
   'POST /genres': ({ name }) =>
     add(
       'insert into genres select $1::text, $2 where not exists (select from genres where name = $1) on conflict do nothing',

@@ -1,10 +1,18 @@
-/** Verdicts on recorded sandbox runs of bench/public-bugs and of Vendure: each bug beside its fix. */
+/** Verdicts on recorded sandbox runs of bench/public-bugs and of real applications: each bug beside its fix. */
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
 // Celery acknowledges a task before it runs, so both variants lose it with their worker.
 const EARLY_ACK = ['POST /assessments cut: lost-work', 'POST /assessments kill: lost-work'];
+
+// Both variants of `sound-designs` ignore a failure to note a request on purpose, which Orrery cannot know.
+const BEST_EFFORT = [
+  'POST /metered/debits cut: lost-work',
+  'POST /metered/debits cut: partial-write',
+  'POST /keys/*/imports cut: lost-work',
+  'GET /metered/balance: not tested',
+];
 
 const racedInPair = (request: string): string => `${request} pair: race`;
 
@@ -61,6 +69,25 @@ const EXPECTED: Record<string, string[]> = {
     ...['POST /courses/*/enrol', 'POST /posts/*/publish', 'POST /posts/*/*'].map(racedInPair),
   ],
   'wrong-fixes-new': [],
+  'sound-designs-old': [
+    ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
+      (name) => `POST /${name} twice: race`,
+    ),
+    ...['POST /articles/*/likes', 'POST /sites', 'PATCH /sites/*', 'POST /reports', 'PATCH /reports/*'].map(
+      racedInPair,
+    ),
+    'POST /articles/*/likes cut: partial-write',
+    'POST /downloads cut: partial-write',
+    ...BEST_EFFORT,
+  ],
+  'sound-designs-new': BEST_EFFORT,
+  // A user's document has a map by its own id.
+  'parse-server': [
+    ...['users', 'roles'].flatMap((name) =>
+      ['cut', 'kill'].map((fault) => `POST parse:1337/parse/${name} ${fault}: partial-write`),
+    ),
+    ...['twice', 'pair'].map((fault) => `POST parse:1337/parse/installations ${fault}: race`),
+  ],
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],

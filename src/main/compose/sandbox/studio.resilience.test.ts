@@ -40,6 +40,7 @@ test(
           fix: expect.stringContaining(advice),
         }),
       );
+    expect(report.findings.map(({ fix }) => fix)).toContainEqual(expect.stringContaining('The request saves values'));
 
     vi.stubEnv('FIXED', '1');
     const retest = await studio.test(...OPTIONS);

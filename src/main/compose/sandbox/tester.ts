@@ -147,7 +147,7 @@ export class Tester {
     const after = (normal: NormalOutcome): Promise<Experiment> =>
       this.#try({ write: first.write, sent: first.sent }, (draft) =>
         unservedIn(normal, draft).some(({ to, isJob }) => isJob && (hasJobs(normal) || !normal.isQueue(to)))
-          ? first.lateMs + POLL_PERIOD_MS
+          ? Math.min(...normal.repeats.map(({ lateMs }) => lateMs)) + POLL_PERIOD_MS
           : 0,
       );
     const second = await after(new NormalOutcome(setting, [first], []));

@@ -16,8 +16,11 @@ const [REQUESTS_NAMED_MAX, WHENS_MAX] = [6, 3];
 const rankOf = ({ kind, isShared, loser }: WriteWeakness): number =>
   3 * Number(isShared === true) + (loser ? 2 : Number(kind === 'partial-write'));
 
-const windowOf = ({ kind, requests, edge, when, places }: Sighting): string =>
-  JSON.stringify([kind, requests[0], edgeText(edge), when.values?.['command'], places]);
+const waiterOf = ({ requests, trigger }: Sighting): string | undefined =>
+  requests.at(trigger === 'stale-edit' ? -1 : 0);
+
+const windowOf = (one: Sighting): string =>
+  JSON.stringify([one.kind, waiterOf(one), edgeText(one.edge), one.when.values?.['command'], one.places]);
 
 /** A write that waits at one call loses to several others, or to its own job, and one change keeps them all out. */
 const isSameWindow = (a: Sighting, b: Sighting): boolean => a.kind === 'race' && windowOf(a) === windowOf(b);
