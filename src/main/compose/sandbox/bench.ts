@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { recurringCalls } from '#core/compose/resilience/experiments/stray-calls.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Gates } from './gates.ts';
 import type { Services } from './services.ts';
@@ -30,18 +31,21 @@ export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietM
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
 }
 
-/** Learns the calls that the idle project makes at least once in a period. Returns the writes among them that are new. */
-export async function watchBackground(gates: Gates, periodMs: number, signal: AbortSignal): Promise<ExperimentCall[]> {
+/** Learns the calls that the idle project makes at least once in a period, other than `usual`. Returns the new writes among them. */
+export async function watchBackground(
+  { gates, signal }: Pick<Bench, 'gates' | 'signal'>,
+  periodMs: number,
+  usual: readonly ExperimentCall[] = [],
+): Promise<ExperimentCall[]> {
   const calls: ExperimentCall[] = [];
   gates.decide = ({ call }) => (calls.push(call), 'pass');
-  // The last write's jobs run in the first period. Only what both have is background.
   await delay(periodMs, undefined, { signal });
-  const early = new Set(calls.splice(0).map(callKey));
+  const early = calls.splice(0);
   await delay(periodMs, undefined, { signal });
   gates.decide = () => 'pass';
-  const recurring = [...Map.groupBy(calls, callKey)].filter(([key]) => early.has(key) && !gates.background.has(key));
-  for (const [key] of recurring) gates.background.add(key);
-  return recurring.flatMap(([, same]) => same.slice(0, 1)).filter(isWrite);
+  const found = recurringCalls(early, calls, usual).filter((call) => !gates.background.has(callKey(call)));
+  for (const call of found) gates.background.add(callKey(call));
+  return found.filter(isWrite);
 }
 
 /** The sender of the previous request must have waited for its end. */

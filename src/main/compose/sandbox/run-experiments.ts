@@ -82,7 +82,7 @@ async function settingOf(
   faults: WriteFault[],
 ): Promise<EventOf<'sandbox'>> {
   onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
-  const background = await watchBackground(gates, POLL_PERIOD_MS, signal);
+  const background = await watchBackground({ gates, signal }, POLL_PERIOD_MS);
   return {
     type: 'sandbox',
     atMs: Date.now(),

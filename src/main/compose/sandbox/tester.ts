@@ -161,8 +161,9 @@ export class Tester {
   async #findsBackground(): Promise<boolean> {
     if (this.#hasWatched) return false;
     this.#hasWatched = true;
-    const { bench, record } = this.#context;
-    const calls = (await watchBackground(bench.gates, SLOW_PERIOD_MS, bench.signal))
+    const { bench, experiments, record } = this.#context;
+    const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
+    const calls = (await watchBackground(bench, SLOW_PERIOD_MS, usual))
       .filter(({ to }) => !bench.setting.keyStores.includes(to))
       .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
     if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });

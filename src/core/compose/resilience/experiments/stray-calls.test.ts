@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { hasJobs } from './points.ts';
-import { hasStrayCalls, mayBeTimer } from './stray-calls.ts';
+import { hasStrayCalls, mayBeTimer, recurringCalls } from './stray-calls.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const job = (command: string) => call(command, { from: 'worker', isJob: true });
@@ -25,6 +25,11 @@ test.each([
 ])('whether a job that %s may be a timer', (_, late, expected) => {
   const { experiments } = new Notes(WRITES).learn(0, { ...FLUSHED, calls: [...PLAIN.calls, late] });
   expect(mayBeTimer(experiments.normalOf(0))).toBe(expected);
+});
+
+test('a loop is background, but neither a job that ends nor one that is retried', () => {
+  const [loop, ending, retried] = [job('DELETE sessions'), job('INSERT events'), job('INSERT shipments')];
+  expect(recurringCalls([ending, loop, retried], [retried, loop, loop], [retried])).toEqual([loop]);
 });
 
 test('a table that the background appends to is compared only for a write that fills it itself', () => {

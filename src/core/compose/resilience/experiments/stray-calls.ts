@@ -1,7 +1,22 @@
 /** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
-import type { Experiment } from '../recording/experiment-events.ts';
+import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs, tableOf } from './points.ts';
+
+/**
+ * The calls that two idle periods both have; the last write's jobs run only in the first. A `usual` call of a write is left out,
+ * because a job that has failed may be retried without end.
+ */
+export function recurringCalls(
+  early: readonly ExperimentCall[],
+  late: readonly ExperimentCall[],
+  usual: readonly ExperimentCall[],
+): ExperimentCall[] {
+  const [seen, known] = [new Set(early.map(callKey)), new Set(usual.map(callKey))];
+  return [...Map.groupBy(late, callKey)].flatMap(([key, [call]]) =>
+    call && seen.has(key) && !known.has(key) ? call : [],
+  );
+}
 
 /** Whether a job in these experiments has written to a table that is no business of the write. */
 export function hasStrayCalls({ setting, effect, calls }: NormalOutcome, plain: readonly Experiment[]): boolean {
