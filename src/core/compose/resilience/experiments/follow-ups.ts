@@ -25,8 +25,9 @@ export function staleEditsOf(normal: NormalOutcome, later: NormalOutcome): Actio
   const isContested =
     normal.calls.some((call) => call.isJob && isWrite(call) && isEdited(call)) &&
     later.calls.some((call) => !call.isJob && call.role === 'read' && isEdited(call));
-  const holds = job && isContested ? holdsOf(later, normal).filter((action) => !meetsJob(later, { action })) : [];
-  return holds.slice(0, 1).map(({ point }) => ({ type: 'stale-edit', point, ...(job && { job: job.point }) }));
+  if (job === undefined || !isContested) return [];
+  const edit = holdsOf(later, normal).find((action) => !meetsJob(later, { action }));
+  return edit ? [{ type: 'stale-edit', point: edit.point, job: job.point }] : [];
 }
 
 const isAt = (one: Difference, other: Difference): boolean =>

@@ -5,7 +5,7 @@ import { columnOf, compareCounts, differencesOf, volatileColumns, type Differenc
 import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
-import { messageInDoubt, occurrencesOf, tableOf } from './points.ts';
+import { isUpdatedByJob, messageInDoubt, occurrencesOf, tableOf } from './points.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -93,11 +93,11 @@ export const isJobRow = ({ jobTables }: NormalOutcome, difference: Difference): 
 
 /** Simultaneous requests may share one job, and so leave fewer finished ones. A job that is lost shows in its other results. */
 function isMerged(normal: NormalOutcome, { op, type, seen, table }: Difference): boolean {
-  const written = normal.calls.filter((call) => call.isJob && isWrite(call));
+  if (op !== 'insert' || type !== 'missing' || seen === 0 || !isUpdatedByJob(normal, table)) return false;
+  const { calls, counted, effect } = normal;
   const isResult = (call: UsualCall): boolean =>
-    normal.counted.includes(call) || normal.effect.some((one) => one.table !== table && one.table === tableOf(call));
-  const isQueued = written.some(({ command }) => command === `UPDATE ${table}`);
-  return op === 'insert' && type === 'missing' && seen !== 0 && isQueued && written.some(isResult);
+    counted.includes(call) || effect.some((one) => one.table !== table && one.table === tableOf(call));
+  return calls.some((call) => call.isJob && isWrite(call) && isResult(call));
 }
 
 export function split(all: Difference[], counts: (difference: Difference) => boolean): Omit<Judgement, 'kind'> {
@@ -156,7 +156,7 @@ export function judgeSingle(normal: NormalOutcome, experiment: Experiment): Judg
   }
   // A row in another state than usual, such as an unpaid order, records the failure honestly.
   const isHonest = differences.some(isOtherState);
-  // A stamp may be the first use of a token, which any request leaves.
+  // A timestamp may be the first use of a token, which any request leaves.
   const isClean = kept.every(isOnlyStamped);
   if (isClean && lastingCallIn(normal, experiment)) return { kind: 'partial-write', differences, remarks };
   if (isClean || isHonest) return { kind: null, differences: [], remarks };

@@ -136,7 +136,7 @@ export class NormalOutcome {
     });
   }
 
-  /** Of a stamp, only its presence is compared, so renewing it is no change. */
+  /** A timestamp is compared only for being set, so an update from one time to another is no change. */
   #stamped(change: Change, [name, cell]: [string, ChangedCell]): [string, ChangedCell][] {
     const empty = this.#stamps.get(columnOf(change, name));
     if (empty === undefined || cell.to === empty) return [[name, cell]];

@@ -69,11 +69,11 @@ export function cutsOf(normal: NormalOutcome): Action[] {
   });
 }
 
-/** Whether a later write is sent while the job of the first is under way. */
+/** Whether a later write is sent while the job of the first is running. */
 export const isFollowUp = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
   action?.type === 'follow-up' || action?.type === 'stale-edit';
 
-/** Whether a second write is sent while the first is under way. */
+/** Whether a second write is sent while the first is in flight. */
 export const isRace = (plan: Pick<ExperimentPlan, 'action'>): boolean =>
   plan.action?.type === 'hold' || plan.action?.type === 'overlap' || isFollowUp(plan);
 
@@ -120,6 +120,10 @@ export const meetsOutcome = (normal: NormalOutcome, plan: ExperimentPlan): boole
 /** Whether work that no request waits for writes to anything but its queue. */
 export const hasJobs = (normal: NormalOutcome): boolean =>
   normal.calls.some((call) => call.isJob && isWrite(call) && !normal.isQueue(call.to));
+
+/** Such a table may be a queue whose jobs stay as rows with a state. */
+export const isUpdatedByJob = ({ calls }: NormalOutcome, table: string): boolean =>
+  calls.some(({ isJob, command }) => isJob && command === `UPDATE ${table}`);
 
 /** Whether the experiment's fault meets a call of a job. */
 export const meetsJob = (normal: NormalOutcome, plan: Pick<ExperimentPlan, 'action'>): boolean =>
@@ -197,8 +201,7 @@ export function delaysOf(normal: NormalOutcome): Action[] {
   const indexOf = (call: UsualCall | undefined): number => normal.calls.indexOf(call as UsualCall);
   const encloses = ({ calls: [first], last }: Unit, inner: Unit): boolean =>
     indexOf(first) < indexOf(inner.last) && indexOf(inner.last) < indexOf(last);
-  const isTaken = (call: UsualCall): boolean =>
-    isInsert(call) && normal.calls.some(({ isJob, command }) => isJob && command === `UPDATE ${tableOf(call)}`);
+  const isTaken = (call: UsualCall): boolean => isInsert(call) && isUpdatedByJob(normal, tableOf(call));
   const handsOver = ({ calls, last: { to } }: Unit): boolean =>
     normal.isQueue(to) ||
     normal.isUnreadable(to) ||

@@ -18,7 +18,7 @@ export function recurringCalls(
   );
 }
 
-/** Whether a job in these experiments has written to a table that is no business of the write. */
+/** Whether a job in these experiments has written to a table that the write neither changes nor queries. */
 export function hasStrayCalls({ setting, effect, calls }: NormalOutcome, plain: readonly Experiment[]): boolean {
   const { stores, keyStores, background } = setting;
   const polls = new Set(background.map(callKey));

@@ -113,7 +113,7 @@ const experiment = plan.extend({
   isInForce: z.boolean(),
   calls: z.array(call),
   changes: z.array(change),
-  /** The changes when the one of a job and its follow-up had ended, and the other was still held. */
+  /** The changes just before the held job, or the held follow-up, was released. */
   interim: z.array(change).exactOptional(),
   /** For an experiment with reads, how their last responses differ from those before the write. */
   shown: z.array(change).exactOptional(),
