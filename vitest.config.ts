@@ -13,6 +13,8 @@ const timeouts = {
 };
 /** Sharing modules between files halves the run time; a larger young generation saves another tenth. */
 const sharedModules = { isolate: false, execArgv: ['--max-semi-space-size=64'] };
+/** Node runs TypeScript itself, which is faster than Vite's module runner. `vi.mock` does not work this way. */
+const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 
 const GLOBAL_SETUP = ['scripts/test/test-setup.ts', 'containers/programs.testing.ts'];
 
@@ -22,6 +24,7 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
     test: {
       name,
       ...timeouts,
+      ...native,
       include: [`**/*.${name}.test.ts`],
       exclude: ['node_modules/**'],
       globalSetup: GLOBAL_SETUP,
@@ -29,6 +32,13 @@ function integration(name: string, options: ProjectOptions = {}): TestProjectInl
     },
   };
 }
+
+const unit = {
+  ...timeouts,
+  ...sharedModules,
+  globalSetup: ['scripts/test/test-setup.ts'],
+  setupFiles: ['scripts/test/seed-properties.ts'],
+};
 
 export default defineConfig({
   test: {
@@ -41,17 +51,20 @@ export default defineConfig({
     ],
     projects: [
       {
-        plugins: [icons()],
         test: {
           name: 'unit',
-          ...timeouts,
-          ...sharedModules,
-          include: ['containers/**/*.test.ts', 'src/**/*.test.{ts,tsx}', 'scripts/**/*.test.ts', 'bench/**/*.test.ts'],
-          exclude: ['**/*.{docker,hosts,kubernetes,podman,process,resilience}.test.ts', 'node_modules/**'],
-          globalSetup: ['scripts/test/test-setup.ts'],
-          setupFiles: ['scripts/test/seed-properties.ts'],
+          ...unit,
+          ...native,
+          include: ['{bench,containers,scripts,src}/**/*.test.ts'],
+          exclude: [
+            '**/*.{docker,hosts,kubernetes,podman,process,resilience}.test.ts',
+            'src/renderer/**',
+            'node_modules/**',
+          ],
         },
       },
+      // The window needs Vite for its JSX and its icons.
+      { plugins: [icons()], test: { name: 'unit-window', ...unit, include: ['src/renderer/**/*.test.{ts,tsx}'] } },
       integration('process', sharedModules),
       integration('docker', sharedModules),
       integration('podman', { globalSetup: ['scripts/test/test-setup.ts'] }),

@@ -28,7 +28,7 @@ function filesOf(tier, project) {
 export async function runVitest(stage) {
   const { name, vitest: project, tier = 'full', workers, env, needs = [], missing = [], changedSince } = stage;
   const [file, durations] = [newReport(`vitest-${name}`), newReport(`durations-${name}`)];
-  const args = ['run', ...filesOf(tier, project), '--project', project, `--outputFile.json=${file}`];
+  const args = ['run', ...filesOf(tier, project), '--project', `${project}*`, `--outputFile.json=${file}`];
   for (const reporter of ['minimal', 'json', PROGRESS_REPORTER]) args.push(`--reporter=${reporter}`);
   if (workers) args.push('--maxWorkers', String(workers));
   if (changedSince) args.push('--changed', changedSince);
