@@ -27,6 +27,8 @@ export type OriginalContainer = Launch & {
   imageId: string;
   hostname: string;
   healthTest: string[];
+  /** How long after its start failed health checks do not count: its start period, or else the time before the first check. */
+  healthGraceMs: number;
   mounts: DataMount[];
   tmpfs: string[];
   ports: { target: number; protocol: string; published: string; isRandom: boolean }[];

@@ -127,6 +127,11 @@ export class ComposeRunner {
     return lines.filter((line) => /^[\w.-]+$/.test(line));
   }
 
+  async isAtLeast(version: string): Promise<boolean> {
+    const installed = (await this.#findTool()).version.replace(/^v/, '');
+    return installed.localeCompare(version, 'en', { numeric: true }) >= 0;
+  }
+
   async #findTool(): Promise<ComposeTool> {
     return (this.#tool ??= await findComposeTool());
   }

@@ -39,6 +39,8 @@ export const NO_LOCATION: ProjectLocation = { folder: path.parse(process.cwd()).
 export const NOTHING_STARTED = 'no service was started; those with a profile need COMPOSE_PROFILES';
 
 export type ComposeTool = {
+  /** Such as `2.40.3`. */
+  version: string;
   /**
    * Runs a Compose command such as `up -d` on the project, and passes each output line to `onLine`.
    * Throws `compose-failed` (with Compose's error line), `port-taken` or `compose-cancelled`.
@@ -216,6 +218,7 @@ function createTool(command: readonly string[], version: string, env: NodeJS.Pro
     if (code !== 0) throw composeError(lines, version, files.length > 0 ? files : defaultFiles(folder));
   }
   return {
+    version,
     run,
     async config(location, options) {
       const lines: string[] = [];

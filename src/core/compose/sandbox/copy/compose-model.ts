@@ -31,7 +31,7 @@ export type ServiceModel = {
   extra_hosts?: string[] | Record<string, unknown>;
   links?: string[];
   depends_on?: Record<string, unknown>;
-  healthcheck?: { test?: string[] };
+  healthcheck?: { test?: string[]; disable?: boolean; start_period?: string; start_interval?: string };
   scale?: number;
   deploy?: { replicas?: number };
   logging?: { driver?: string };

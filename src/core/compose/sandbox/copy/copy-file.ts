@@ -18,6 +18,8 @@ export type CopyParts = {
   volumes: readonly CopyVolume[];
   /** The volumes' folders on the engine's machine, for an engine that cannot mount a part of a volume. */
   mountPoints: ReadonlyMap<string, string> | null;
+  /** Whether the engine can check a container's health more often while it starts. */
+  hasStartInterval?: boolean;
 };
 
 export function copyFile(original: Original, parts: CopyParts): ComposeModel {
@@ -55,7 +57,7 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
   const image = parts.images.get(service.name) ?? { name: service.image, base: null };
   const isCopied = (name: string): boolean => parts.services.some((one) => one.name === name.split(':')[0]);
   const aliases = [...new Set([containerName ?? [], ...containers.map(({ name }) => name)].flat())];
-  const healthTest = containers[0]?.healthTest;
+  const healthcheck = healthcheckOf(service, isAsRunning, parts);
   const hasOwnHostname = !model.network_mode?.includes(':') && model.uts === undefined;
   return {
     ...model,
@@ -67,9 +69,7 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
     ...(model.deploy && { deploy: { ...model.deploy, replicas } }),
     // RabbitMQ and others find their data by the host name.
     ...(single && hasOwnHostname && { hostname: model.hostname ?? single.hostname }),
-    ...(isAsRunning &&
-      model.healthcheck?.test &&
-      healthTest?.length && { healthcheck: { ...model.healthcheck, test: healthTest } }),
+    ...(healthcheck && { healthcheck }),
     ports: portsOf(service, isAsRunning),
     volumes: [
       ...copyMounts(service.mounts, parts.volumes).map((mount) => entryOf(mount, service.model, parts)),
@@ -87,6 +87,25 @@ function serviceOf(service: CopiedService, { isAsRunning }: Original, parts: Cop
     // Other drivers send the log to a system outside the project.
     ...(logging && /^(json-file|local|none|)$/.test(logging.driver ?? '') && { logging }),
   };
+}
+
+/**
+ * The copy is checked each second while it starts, since it would otherwise wait a whole interval for each dependency. A first
+ * start keeps its pace: a database that is setting itself up may pass its check, and then restart.
+ */
+function healthcheckOf(
+  { model: { healthcheck }, containers: [first] }: CopiedService,
+  isAsRunning: boolean,
+  { hasStartInterval }: CopyParts,
+): ServiceModel['healthcheck'] {
+  if (!first?.healthTest.length || first.healthTest[0] === 'NONE' || healthcheck?.disable) return healthcheck;
+  const isHurried = hasStartInterval && first.state !== 'created';
+  const merged = {
+    ...(isHurried && { start_period: `${Math.ceil(first.healthGraceMs)}ms`, start_interval: '1s' }),
+    ...healthcheck,
+    ...(isAsRunning && healthcheck?.test && { test: first.healthTest }),
+  };
+  return isHurried || healthcheck ? merged : undefined;
 }
 
 function entryOf(mount: CopyMount, { volumes = [] }: ServiceModel, { mountPoints }: CopyParts): VolumeEntry {

@@ -22,6 +22,7 @@ const container = (service: string, facts: Partial<OriginalContainer> = {}): Ori
   command: [],
   entrypoint: [],
   healthTest: [],
+  healthGraceMs: 30_000,
   graceMs: 10_000,
   mounts: [],
   tmpfs: [],
@@ -224,6 +225,18 @@ test('the copy takes the ports that the original has', () => {
   );
   expect(portsOf(service, true).map(({ published }) => published)).toEqual(['32770', '9001']);
   expect(portsOf(service, false).map(({ published }) => published)).toEqual(['32770', '8001']);
+});
+
+test('the copy’s health is checked each second while it starts, unless that is its first start', () => {
+  const healthcheckOf = (healthcheck: object, state: OriginalContainer['state'], hasStartInterval = true) => {
+    const services = [only({ healthcheck }, container('web', { state, healthTest: ['CMD', 'true'] }))];
+    const parts = { name: 'copy', labels: {}, services, images: new Map(), volumes: [], mountPoints: null };
+    return copyFile(originalOf({ services: {} }), { ...parts, hasStartInterval }).services['web']?.healthcheck;
+  };
+  expect(healthcheckOf({}, 'exited')).toEqual({ start_period: '30000ms', start_interval: '1s' });
+  expect(healthcheckOf({ start_period: '4m' }, 'running')).toEqual({ start_period: '4m', start_interval: '1s' });
+  expect([healthcheckOf({}, 'created'), healthcheckOf({}, 'running', false)]).toEqual([{}, {}]);
+  expect(healthcheckOf({ disable: true }, 'running')).toEqual({ disable: true });
 });
 
 test('the copy’s file shares no name with the original, and a build overwrites none of its tags', () => {

@@ -31,6 +31,8 @@ export type CopyContext = {
 
 /** The lease ends with the process, not with time. */
 const LEASE_MS = 365 * 24 * 3_600_000;
+/** An earlier Compose refuses a health check with `start_interval`. */
+const START_INTERVAL_COMPOSE = '2.20.2';
 
 /** Valid in the name of a project, a volume and an image. */
 const plain = (name: string): string =>
@@ -116,7 +118,7 @@ export class ProjectCopy {
 
   /** Copies the data that has no copy yet, and writes the Compose file. */
   async fill(survey: Survey, signal: AbortSignal): Promise<void> {
-    const { target, onProgress } = this.#context;
+    const { target, compose, onProgress } = this.#context;
     const { original, services } = survey;
     onProgress(`copying the data of ${original.model.name}`);
     const { hasSubpaths } = await target.originals.traits();
@@ -126,9 +128,11 @@ export class ProjectCopy {
       ...services.map(async (one) => images.set(one.name, await this.#imageOf(one, survey))),
     ]);
     const mountPoints = hasSubpaths ? null : this.#mountPoints;
+    // Every engine that has subpaths has this too.
+    const hasStartInterval = hasSubpaths && (await compose.isAtLeast(START_INTERVAL_COMPOSE));
     this.#write(
       'compose.json',
-      copyFile(original, { ...this.#parts, services, images, volumes: this.#volumes, mountPoints }),
+      copyFile(original, { ...this.#parts, services, images, volumes: this.#volumes, mountPoints, hasStartInterval }),
     );
   }
 

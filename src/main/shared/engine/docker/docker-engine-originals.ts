@@ -10,6 +10,7 @@ import { nullIfUnknown } from './docker-errors.ts';
 const SIZE_LIMIT_MS = 600_000;
 /** The first version of Docker's API that can mount a part of a volume. Podman's ignores the option. */
 const SUBPATH_API = '1.45';
+const DEFAULT_HEALTH_INTERVAL_NS = 30e9;
 
 export type EngineTraits = { hasSubpaths: boolean; isDesktop: boolean };
 
@@ -105,6 +106,8 @@ function readOriginal(inspected: Docker.ContainerInspectInfo, { time }: DockerCl
     imageId: inspected.Image,
     hostname: config.Hostname,
     healthTest: config.Healthcheck?.Test ?? [],
+    healthGraceMs:
+      (config.Healthcheck?.StartPeriod || config.Healthcheck?.Interval || DEFAULT_HEALTH_INTERVAL_NS) / 1e6,
     mounts: mounts.flatMap((mount) => dataMountOf(mount, host)),
     tmpfs: [
       ...Object.keys(host.Tmpfs ?? {}),
