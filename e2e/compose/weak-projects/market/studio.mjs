@@ -17,6 +17,19 @@ async function transcode(id) {
   await sql('update clips set seconds = 90, title = coalesce($1, title) where id = $2', isFixed ? null : title, id);
 }
 
+/** Tells the followers of each new notice. */
+async function announce() {
+  const notice = await first(sql('select id from notices where id > (select position from readers) order by id'));
+  if (notice)
+    await transaction(async (run) => {
+      await run('insert into announcements values ($1)', notice.id);
+      await run('update readers set position = $1', notice.id);
+    });
+  return notice ? announce() : undefined;
+}
+let announcer;
+const announceLater = () => setTimeout(() => announce().catch(console.error).finally(announceLater), 200);
+
 export const studioRoutes = {
   'POST /dancers': (body) => add('insert into dancers (name) values ($1)', body.name),
   'POST /offers': ({ from, to }) =>
@@ -48,6 +61,21 @@ export const studioRoutes = {
       await run('delete from vouchers where token = $1', token);
       return created(await first(run('insert into vouchers default values returning token')));
     }),
+  async 'POST /recover'({ token }) {
+    if (!(await first(sql('select 1 from resets where token = $1', token)))) return [410];
+    const { rowCount } = await sql('delete from resets where token = $1', token);
+    return [isFixed && rowCount === 0 ? 410 : 200];
+  },
+  'POST /notices': ({ text }) =>
+    transaction(async (run) => {
+      announcer ??= announceLater();
+      if (isFixed) await run('select pg_advisory_xact_lock(7)');
+      return created(await first(run('insert into notices (text) values ($1) returning id', text)));
+    }),
+  async 'POST /rosters'({ week }) {
+    if ((await redis.set('roster', 1, ...(isFixed ? ['EX', 30] : []), 'NX')) === null) return [409];
+    return add('insert into rosters values ($1)', week).finally(() => redis.del('roster').catch(console.error));
+  },
   async 'POST /lessons'({ amount }) {
     const pending = isFixed && (await first(sql("insert into lessons (state) values ('pending') returning id")));
     const { id } = await ask('charges', { amount });

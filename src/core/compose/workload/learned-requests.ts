@@ -48,7 +48,7 @@ const LOGIN_PATH =
 const SIGN_UP =
   /regist|sign[-_]?up|join|enrol|create_?(?:user|account|customer|admin)|(?:user|account|customer)Create|\/(?:user|account|customer|member)s?(?:\/(?:add|new|create))?\/?$/i;
 const PASSWORD = /passw(?:or)?d|^pwd$/i;
-const TOKEN = /^[\w+/=.|-]{16,}$/;
+export const TOKEN = /^[\w+/=.|-]{16,}$/;
 const STREAM_PATH = /\/(?:socket\.io|sockjs)\//;
 /** How many fields are tried one by one. */
 const FIELDS_TRIED = 3;
@@ -75,22 +75,23 @@ export const passwordsIn = (exchange: Captured): BodyField[] =>
   fieldsIn(exchange).filter(({ name, value }) => PASSWORD.test(name) && value !== '');
 
 const namesOf = (exchange: Captured): string[] => [pathOf(exchange), ...operationsOf(exchange)];
+export const isOldPassword = ({ name }: BodyField): boolean => /old|current/i.test(name);
 const changesPassword = (exchange: Captured): boolean =>
-  namesOf(exchange).some((name) => PASSWORD.test(name)) ||
-  passwordsIn(exchange).some(({ name }) => /old|current/i.test(name));
+  namesOf(exchange).some((name) => PASSWORD.test(name)) || passwordsIn(exchange).some(isOldPassword);
+
+export const mayBeginSession = ({ response }: Captured): boolean =>
+  credentialsIn(response.headers).length > 0 ||
+  valuesIn(response).some(({ path, value }) => path[0] === 'body' && TOKEN.test(value));
 
 /**
  * Whether it only resembles a login: it redeems a token, resets a password, or is confirmed by one. A login exchanges a password
  * for a cookie or a token. Outside a sandbox these must not be repeated either, because they could lock a user out.
  */
 export function isCredentialWrite(exchange: Captured): boolean {
-  const { response } = exchange;
   if (kindOf(exchange) !== 'login' || hasFailed(exchange)) return false;
   if (passwordsIn(exchange).length === 0) return true;
   if (namesOf(exchange).some(isLoginPath)) return false;
-  const hasToken = valuesIn(response).some(({ path, value }) => path[0] === 'body' && TOKEN.test(value));
-  const beginsSession = hasToken || credentialsIn(response.headers).length > 0;
-  return changesPassword(exchange) || methodOf(exchange) !== 'POST' || !beginsSession;
+  return changesPassword(exchange) || methodOf(exchange) !== 'POST' || !mayBeginSession(exchange);
 }
 
 /** A request with a password is a login or a change of that password, unless it shows that it creates an account. */

@@ -1,6 +1,7 @@
 /** Verdicts on recorded sandbox runs of bench/public-bugs and of real applications: each bug beside its fix. */
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
+import { retestedWrites, withRetests } from '#core/compose/resilience/result/write-retest.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
 // Celery acknowledges a task before it runs, so both variants lose it with their worker.
@@ -69,6 +70,12 @@ const EXPECTED: Record<string, string[]> = {
     ...['POST /courses/*/enrol', 'POST /posts/*/publish', 'POST /posts/*/*'].map(racedInPair),
   ],
   'wrong-fixes-new': [],
+  'lasting-effects-old': [
+    ...['links/open', 'recover', 'orders'].map((name) => `POST /${name} twice: race`),
+    ...['searches', 'exports'].map((name) => `POST /${name} kill: lost-work`),
+    racedInPair('PUT /pages/*'),
+  ],
+  'lasting-effects-new': [],
   'sound-designs-old': [
     ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
       (name) => `POST /${name} twice: race`,
@@ -118,6 +125,12 @@ test.each([
   ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],
 ])('the report of %s leads to its fix', (name, text) => {
   expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);
+});
+
+test('each fix of lasting-effects is confirmed, also where the key that stayed is no part of the outcome', () => {
+  const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/lasting-effects-${name}`).writes);
+  const retest = retestedWrites(withRetests(old, fixed));
+  expect([retest.fixed.length, retest.unconfirmed]).toEqual([6, []]);
 });
 
 test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () => {

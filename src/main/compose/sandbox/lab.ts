@@ -170,15 +170,9 @@ class Trial {
     return response;
   }
 
-  async #read(): Promise<Read[]> {
-    const reads = await this.#bench.writes.read(this.#plan.write);
-    await untilQuiet(this.#bench, 0);
-    return reads;
-  }
-
   /** A write that fails leaves nothing by which a read could be stale. */
   async #sendBesideReads(write: number): Promise<Response> {
-    const [response] = await this.#during(write, () => this.#read());
+    const [response] = await this.#during(write, () => this.#bench.writes.read(write));
     this.#isInForce &&= response.isAcknowledged;
     return response;
   }
@@ -264,7 +258,7 @@ class Trial {
     const mayRelease = (): boolean => {
       const { ms, isInStore } = gates.stallIn(setting.stores);
       // A job is held only until the second one has passed the same call, to stay below the worker's timeouts.
-      const awaitsJob = held?.call.isJob && this.#hold.later === 0;
+      const awaitsJob = action?.awaitsJobs || (held?.call.isJob && this.#hold.later === 0);
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const hasEnded = Date.now() >= endedMs + jobsMs;
       const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : STALLED_MS;
@@ -295,7 +289,9 @@ class Trial {
     const { reads } = this.#before;
     if (reads === null) return null;
     this.#isObserving = true;
-    const after = await this.#read().finally(() => (this.#isObserving = false));
+    const after = await this.#bench.writes.read(this.#plan.write);
+    await untilQuiet(this.#bench, 0);
+    this.#isObserving = false;
     return this.#bench.values.encode(shownChanges(reads, after));
   }
 

@@ -12,6 +12,7 @@ import {
   type Captured,
   type Noted,
 } from '#core/compose/workload/learned-requests.ts';
+import { redeemsToken } from '#core/compose/workload/redeemed-tokens.ts';
 import { fromByteString } from '#core/compose/workload/shell-words.ts';
 import { labelWrites } from '#core/compose/workload/write-action.ts';
 import type { Step as ChainStep } from '#core/compose/workload/write-steps.ts';
@@ -46,6 +47,7 @@ export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> &
   /** The reads that may show its change. */
   reads(): ProjectRequest[];
   hasIdentity: boolean;
+  isSingleUse?: boolean;
   /** The states after the next writes that change one of its tables. */
   laterStates?: number[];
   /** The patterns of `--write` that name it. */
@@ -189,6 +191,7 @@ export function writesOf(
         reads: () => (noted ? readsAround(whole, noted) : []),
         patterns: patterns.filter((pattern) => noted && isNamed(pattern, noted)),
         hasIdentity: noted !== undefined && hasOwnIdentity(noted.captured, responses),
+        isSingleUse: noted !== undefined && redeemsToken(noted.captured, responses),
         laterStates: laterStatesOf(steps, step),
         reason: reason ? message(`resilience.write.untested.${reason}`, { limit: WRITES_MAX }) : null,
       };

@@ -2,8 +2,10 @@
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { leftKeysIn } from '#core/compose/resilience/experiments/left-keys.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
+  cursorHoldsOf,
   cutsOf,
   delaysOf,
   holdsAtOnceOf,
@@ -100,15 +102,19 @@ export class Procedure {
     record({ type: 'write-tested', atMs: Date.now(), write, fault });
   }
 
-  /** A sender that gives its request an identity also delivers it again after a failure. */
+  /** A sender that gives its request an identity also delivers it again after a failure. Any other is sent again if it has left a key. */
   async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
     const { experiments } = this.#context;
     for (const action of actions) {
       if (await this.#tester.test({ write, sent, action })) continue;
       const last = experiments.like({ write, sent, action }).at(-1);
-      const repeated = last && repeatedCutOf(experiments.normalOf(write), last);
+      if (last === undefined) continue;
+      const normal = experiments.normalOf(write);
+      const repeated = repeatedCutOf(normal, last);
       if (repeated) await this.#tester.test({ write, sent, action: repeated });
+      if (sent.length === 1 && leftKeysIn(normal, last).length > 0)
+        await this.#tester.test({ write, sent: [write, write], action });
     }
   }
 
@@ -120,7 +126,9 @@ export class Procedure {
     // A hold lets the job overtake too. The delay comes first, so that it names that cause.
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
-    await this.#race(write, write);
+    if (!(await this.#race(write, write))) return;
+    for (const action of cursorHoldsOf(experiments.normalOf(write)))
+      await this.#tester.test({ write, sent: [write, write], action });
   }
 
   async #deliverAgain(write: number): Promise<void> {

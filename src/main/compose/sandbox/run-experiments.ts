@@ -94,10 +94,11 @@ async function settingOf(
     logs: writes[0]?.appendedBefore ?? [],
     rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
     background: background.map(({ from, to, port, name }) => ({ from, to, port, name })),
-    writes: writes.map(({ label, appended, hasIdentity }) => ({
+    writes: writes.map(({ label, appended, hasIdentity, isSingleUse }) => ({
       request: label,
       appended,
       ...(hasIdentity && { hasIdentity }),
+      ...(isSingleUse && { isSingleUse }),
     })),
   };
 }

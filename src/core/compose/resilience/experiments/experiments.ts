@@ -7,6 +7,7 @@ import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
+import { judgeLeftKeys } from './left-keys.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { isRace, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
@@ -19,7 +20,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs}` : ''}`;
 
 export class Experiments {
   setting: Setting;
@@ -140,6 +141,10 @@ export class Experiments {
     return this.setting.writes[write]?.hasIdentity === true;
   }
 
+  isSingleUse(write: number): boolean {
+    return this.setting.writes[this.parentOf(write)]?.isSingleUse === true;
+  }
+
   /** The experiments without a fault with which one of two simultaneous writes is compared. */
   referencesOf({ write, sent }: ExperimentPlan): Recorded[] {
     const orders = [sent, sent.toReversed(), ...sent.map((one) => [one])].map(String);
@@ -167,7 +172,8 @@ export class Experiments {
       case 'overlap':
       case 'hold': {
         const normals = [...new Set(sent)].map((one) => this.normalOf(one));
-        return judgeRace(normals, this.referencesOf(experiment), experiment, this.isLast(write));
+        const traits = { isLast: this.isLast(write), isSingleUse: this.isSingleUse(write) };
+        return judgeRace(normals, this.referencesOf(experiment), experiment, traits);
       }
       case 'lag':
         return judgeLag(normal, experiment);
@@ -180,15 +186,17 @@ export class Experiments {
           experiment,
         );
       default:
+        if (action && sent.length > 1 && !this.hasIdentity(write))
+          return judgeLeftKeys(normal, this.like({ write, sent })[0], experiment);
         return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
     }
   }
 
   /** Empty if the outcome is right, or the fault was not in force. */
   causesOf(experiment: Experiment): Cause[] {
-    const { kind: wrong, differences, logs: logged } = this.judge(experiment);
+    const { kind: wrong, differences, logs: logged, trigger: named } = this.judge(experiment);
     if (wrong === null || !experiment.isInForce) return [];
-    const trigger = TRIGGERS.find((type) => type === experiment.action?.type);
+    const trigger = named ?? TRIGGERS.find((type) => type === experiment.action?.type);
     const kind = trigger === 'delay' || trigger === 'lag' ? 'race' : wrong;
     const { writes, logs = [] } = this.setting;
     const isShared = (place: string): boolean =>

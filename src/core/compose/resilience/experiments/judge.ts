@@ -6,6 +6,7 @@ import { placeOf } from './encode.ts';
 import { lastingCallIn } from './lasting-calls.ts';
 import { callKey, isOnlyStamped, isWrite, type NormalOutcome, type UsualCall } from './normal-outcome.ts';
 import { isUpdatedByJob, messageInDoubt, occurrencesOf, tableOf } from './points.ts';
+import type { Cause } from './write-row.ts';
 
 export type Judgement = {
   /** Null if the outcome is right. */
@@ -16,6 +17,8 @@ export type Judgement = {
   remarks: Difference[];
   /** Set if a failed request has only added rows to these tables, to which reads add rows too. */
   logs?: string[];
+  /** Set if the experiment's action does not name the kind of defect. */
+  trigger?: Cause['trigger'];
 };
 
 /** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
@@ -177,13 +180,14 @@ export function judgeLate(normal: NormalOutcome, { changes }: Experiment): Judge
 /**
  * Judges two requests that ran at once. `references` sent one of them, or both in turn, from the same state. The outcome
  * must be that of a reference which has every acknowledged request. `isLast`: a client that began after the first one had
- * finished was refused in an earlier step, so the second must not simply succeed too.
+ * finished was refused in an earlier step, so the second must not simply succeed too. Two equal requests may both succeed where
+ * a repeat is refused, as two deletions do, unless the write `isSingleUse`.
  */
 export function judgeRace(
   normals: readonly NormalOutcome[],
   references: readonly Experiment[],
   experiment: Experiment,
-  isLast = false,
+  { isLast = false, isSingleUse = false } = {},
 ): Judgement {
   const orders = [...Map.groupBy(references, ({ sent }) => sent.join()).values()];
   const volatile = new Set(
@@ -202,7 +206,8 @@ export function judgeRace(
       .flatMap((one) => outcomeIn(one).changes),
   );
   const exceedsLimit = (reference: Experiment): boolean =>
-    isLast && acknowledged.length > 1 && differencesOf(alone, outcomeIn(reference).changes).every(isSum);
+    (isSingleUse && acknowledged.length > acknowledgedIn(reference).length) ||
+    (isLast && acknowledged.length > 1 && differencesOf(alone, outcomeIn(reference).changes).every(isSum));
   const results = [...references, nothing]
     .filter(({ sent }) => sent.length >= acknowledged.length && acknowledged.every((write) => sent.includes(write)))
     .map((reference) => ({

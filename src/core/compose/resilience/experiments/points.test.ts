@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
-import { cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf, overlapsOf } from './points.ts';
+import { cursorHoldsOf, cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf, overlapsOf } from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const order = (id: number) => inserted('orders', { id });
@@ -92,6 +92,26 @@ test('a statement with a subquery is held before its commit, or run beside its t
   expect(actionsOf(call('BEGIN'), insert, call('COMMIT'))).toEqual(['hold COMMIT']);
   expect(actionsOf(insert)).toEqual(['overlap INSERT orders']);
   expect(actionsOf(call('INSERT orders'))).toEqual([]);
+});
+
+test('a commit waits for the jobs of a second request if a job only reads what it appends', () => {
+  const holdsWith = (...job: string[]) => {
+    const calls = [
+      ...['BEGIN', 'INSERT events', 'COMMIT'].map((command) => call(command)),
+      ...job.map((command) => call(command, { from: 'worker', isJob: true, connection: 1 })),
+    ];
+    return cursorHoldsOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
+  };
+  expect(holdsWith('SELECT events', 'INSERT orders')).toMatchObject([
+    { awaitsJobs: true, point: { command: 'COMMIT' } },
+  ]);
+  expect(holdsWith('SELECT events', 'INSERT orders', 'DELETE events')).toEqual([]);
+});
+
+test('a poll is not named as the read before a hold', () => {
+  const calls = [call('SELECT users'), call('SELECT jobs', { isJob: true }), call('INSERT orders')];
+  const [hold] = holdsOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
+  expect(hold?.point.previous).toBe('SELECT users');
 });
 
 test('of several writes in a row to a cache, only the first is cut', () => {

@@ -13,15 +13,17 @@ const LOOP_ITEMS_MAX = 2;
 
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
+export const createsKey = ({ command }: UsualCall): boolean => /^(?:SET|SETNX|INCR|INCRBY)$/.test(command ?? '');
+export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
 const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
 export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
 
 /** A hold follows the read that may be stale by then, and any other fault the write that has already been made. */
 function at(normal: NormalOutcome, type: Action['type'], call: UsualCall): Action {
-  const { from, to, port, name, nth, command } = call;
+  const { from, to, port, name, nth, command, isJob } = call;
   const earlier = normal.calls
     .slice(0, normal.calls.indexOf(call))
-    .filter((one) => one.from === from && one.role === (type === 'hold' ? 'read' : 'write'));
+    .filter((one) => one.from === from && (isJob || !one.isJob) && one.role === (type === 'hold' ? 'read' : 'write'));
   const previous = (type === 'hold' && earlier.findLast((one) => tableOf(one) === tableOf(call))) || earlier.at(-1);
   const point: Point = { from, to, port, name, nth, command, previous: previous?.command ?? null };
   return { type, point };
@@ -174,6 +176,23 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
     .map((call) => at(normal, 'hold', call));
 }
 
+/**
+ * A job that only reads the table to which a transaction appends remembers how far it has come. If the commit waits while
+ * the job serves a second request, the earlier row appears behind that position.
+ */
+export function cursorHoldsOf(normal: NormalOutcome): Action[] {
+  const jobs = normal.calls.filter(({ isJob }) => isJob);
+  const isFollowed = (call: UsualCall): boolean => {
+    const uses = jobs.filter((one) => tableOf(one) === tableOf(call));
+    return isInsert(call) && uses.length > 0 && !uses.some(isWrite);
+  };
+  if (!hasJobs(normal) || normal.calls.some(({ to }) => normal.isQueue(to))) return [];
+  return unitsOf(normal)
+    .filter(({ calls, last }) => !last.isJob && endsTransaction(last) && calls.some(isFollowed))
+    .slice(0, 1)
+    .map(({ last }) => ({ ...at(normal, 'hold', last), awaitsJobs: true }));
+}
+
 /** A statement that checks and commits by itself leaves no call at which to wait, so two of them have to run at once. */
 export const overlapsOf = (normal: NormalOutcome, other = normal): Action[] =>
   unitsOf(normal)
@@ -229,9 +248,17 @@ export function readHoldsOf(normal: NormalOutcome): Action[] {
   return chosen.map((unit) => at(normal, 'read-during', unit.last));
 }
 
+/** The request's first call that ends the life of a key which it may have created: an expiry, or the release of a lock. */
+function keyEndOf(normal: NormalOutcome): Unit | undefined {
+  const units = unitsOf(normal).filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to));
+  const releases = ({ command }: UsualCall): boolean => /^(?:DEL|UNLINK|EVAL|EVALSHA)$/.test(command ?? '');
+  const created = units.findIndex(({ last }) => createsKey(last));
+  return units.find(({ last }, index) => created >= 0 && index > created && (setsExpiry(last) || releases(last)));
+}
+
 /**
- * A restart takes seconds, so each service is killed at most three times: between the first two parts of the request's
- * outcome, before its job's first write, and before the job's last call, which usually acknowledges it.
+ * A restart takes seconds, so each service is killed at most four times: between the first two parts of the request's
+ * outcome, before it ends a key, before its job's first write, and before the job's last call, which usually acknowledges it.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
   const units = unitsOf(normal).filter((unit) => matters(normal, unit));
@@ -239,6 +266,7 @@ export function killsOf(normal: NormalOutcome, canKill: (service: string) => boo
   const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
   const chosen = [
     ...byService(request.slice(1)).map((own) => own[0]),
+    keyEndOf(normal),
     ...byService(job).flatMap((own) => [own.find(({ last }) => !normal.isQueue(last.to)), own.at(-1)]),
   ];
   return [...new Set(chosen)].flatMap((unit) => (unit && canKill(unit.last.from) ? at(normal, 'kill', unit.last) : []));

@@ -209,11 +209,15 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
   const { from, to, port } = action?.point ?? first ?? serviceSubject('');
   const services = distinct([from, ...experiment.calls.map((call) => call.from)]);
   const plain = [...normal.repeats, ...experiments.referencesOf(experiment)];
-  const isUsual = ({ service, pattern }: Logged): boolean =>
-    plain.some((one) => experiments.logs.during(service, one).some((line) => line.pattern.id === pattern.id));
+  const isIn = (one: Experiment, { service, pattern }: Logged): boolean =>
+    experiments.logs.during(service, one).some((line) => line.pattern.id === pattern.id);
+  // A pool may notice an earlier experiment's cut only now.
+  const again = isRace(experiment) ? experiments.like(experiment).filter((one) => experiments.judge(one).kind) : [];
+  const isOwn = (line: Logged): boolean =>
+    !plain.some((one) => isIn(one, line)) && again.every((one) => isIn(one, line));
   const logged = experiments.logs
     .select({ services, range: experiment, wrong: [experiment], right: normal.repeats, isStrict: true })
-    .filter((line) => line.pattern.level !== 'info' && !isUsual(line));
+    .filter((line) => line.pattern.level !== 'info' && isOwn(line));
   return {
     ...cause,
     requests,
@@ -248,6 +252,8 @@ function remedyOf(
     if (action?.type === 'overlap') return action.type;
     if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
     if (requests.length > 1) return 'pair';
+    if (action?.awaitsJobs && differences.every(({ type }) => type === 'missing')) return 'cursor';
+    if (experiments.isSingleUse(write) && differences.length === 0) return 'update';
     // Neither saw the other's row, which no constraint prevents.
     if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
     if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))

@@ -7,7 +7,7 @@ import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
 /** The experiments that show a defect of their own kind, whichever tables it damages. */
-export const TRIGGERS = ['delay', 'lag', 'replicas', 'read-during', 'follow-up', 'stale-edit'] as const;
+export const TRIGGERS = ['delay', 'lag', 'replicas', 'read-during', 'follow-up', 'stale-edit', 'left-key'] as const;
 
 /** What tells one defect from another. */
 export type Cause = {

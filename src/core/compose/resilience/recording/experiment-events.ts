@@ -97,6 +97,8 @@ const plan = z.object({
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */
       isAtOnce: flag,
+      /** For `hold`: the first write also waits for the jobs of the second. */
+      awaitsJobs: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */
       job: point.exactOptional(),
     })
@@ -145,6 +147,8 @@ export const sandboxFields = {
       appended: z.array(text),
       /** It has a signature, a delivery id or an idempotency key, so that sending it again must change nothing. */
       hasIdentity: flag,
+      /** It redeems a token, so that a second success is wrong even if it changes nothing more. */
+      isSingleUse: flag,
     }),
   ),
 };

@@ -12,9 +12,11 @@ export type EarlierWrite = { request: string; cells: { fault: WriteCell['fault']
 function whyNotFixed(
   { changes, raced = [] }: WriteRow,
   cell: WriteCell,
-  { kind, places }: Cause,
+  { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
   if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
+  // Such a key is no part of the normal outcome.
+  if (trigger === 'left-key') return null;
   const gone = places.filter((place) => ![...changes, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }
@@ -28,9 +30,10 @@ export const withRetests = (earlier: readonly EarlierWrite[], rows: readonly Wri
       const retested = before
         .flatMap(({ fault, weaknesses }) => (fault === cell.fault ? weaknesses : []))
         .filter((cause) => !shown.some((one) => isSameCause(cause, one, true)))
-        .map(({ kind, places }) => {
+        .map((cause) => {
+          const { kind, places } = cause;
           const reason =
-            cell.state === 'weak' ? message('resilience.unconfirmed.hidden') : whyNotFixed(row, cell, { kind, places });
+            cell.state === 'weak' ? message('resilience.unconfirmed.hidden') : whyNotFixed(row, cell, cause);
           return { kind, places, ...(reason && { reason }) };
         });
       return retested.length === 0 ? cell : { ...cell, retested };

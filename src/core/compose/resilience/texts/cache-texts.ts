@@ -1,4 +1,4 @@
-/** What a report says about a cache that a read has filled with the old value. */
+/** What a report says about a cache that a read has filled with the old value, and about a key that never expires. */
 import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 
@@ -17,5 +17,15 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'A read has put the old value back into the cache before the change was committed. Clear the cache after the COMMIT.',
     'Une lecture a remis l’ancienne valeur dans le cache avant la validation. Videz le cache après le COMMIT.',
     'Una lectura devolvió el valor antiguo a la caché antes de confirmarse el cambio. Vacíe la caché tras el COMMIT.',
+  ],
+  'resilience.write.seen.left-key': [
+    '{request} is interrupted, and leaves {places} without an expiry; a further request does not repair that',
+    '{request} est interrompue et laisse {places} sans expiration ; une autre requête ne répare pas cela',
+    '{request} se interrumpe y deja {places} sin caducidad; otra petición no lo repara',
+  ],
+  'resilience.write.fix.left-key': [
+    'A lock or a limit that never expires keeps later requests out. Set the expiry together with the key: SET with NX and EX, or INCR and EXPIRE in one MULTI.',
+    'Un verrou ou une limite qui n’expire jamais bloque les requêtes suivantes. Fixez l’expiration avec la clé : SET avec NX et EX, ou INCR et EXPIRE dans un seul MULTI.',
+    'Un bloqueo o un límite que nunca caduca impide las peticiones siguientes. Fije la caducidad junto con la clave: SET con NX y EX, o INCR y EXPIRE en un solo MULTI.',
   ],
 };

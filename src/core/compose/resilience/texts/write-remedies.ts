@@ -48,6 +48,11 @@ export const writeRemedies: Record<ResilienceMessage['text'], Text> = {
     'La tâche peut démarrer avant la validation de la transaction, et ne trouve alors pas ses lignes. Mettez-la en file après le COMMIT, ou dans la transaction elle-même.',
     'El trabajo puede empezar antes de que se confirme la transacción, y entonces no encuentra sus filas. Encólelo tras el COMMIT, o en la propia transacción.',
   ],
+  'resilience.write.fix.cursor': [
+    'Ids can be committed out of order, so a job that continues after the last id skips a row. Let it mark or delete each row that it has handled, or let the writers take turns.',
+    'Les identifiants peuvent être validés dans le désordre, et une tâche qui reprend après le dernier saute alors une ligne. Faites-lui marquer ou supprimer chaque ligne traitée, ou faites écrire les requêtes à tour de rôle.',
+    'Los ids pueden confirmarse en desorden, así que un trabajo que sigue tras el último se salta una fila. Haga que marque o borre cada fila atendida, o que las peticiones escriban por turnos.',
+  ],
   'resilience.write.fix.retry': [
     'A call whose response is lost may have succeeded. Create a unique key before the first attempt, and reuse it in every retry.',
     'Un appel dont la réponse est perdue peut avoir réussi. Créez une clé unique avant la première tentative, et réutilisez-la à chaque reprise.',
