@@ -127,7 +127,7 @@ export class Procedure {
     for (const action of delaysOf(experiments.normalOf(write)))
       await this.#tester.test({ write, sent: [write], action });
     if (!(await this.#race(write, write))) return;
-    for (const action of cursorHoldsOf(experiments.normalOf(write)))
+    for (const action of cursorHoldsOf(experiments.normalOf(write), bench.gates.background))
       await this.#tester.test({ write, sent: [write, write], action });
   }
 

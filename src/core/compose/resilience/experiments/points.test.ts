@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { call, deleted, inserted, Notes, updated } from './experiments.testing.ts';
+import { callKey } from './normal-outcome.ts';
 import { cursorHoldsOf, cutsOf, delaysOf, holdsAtOnceOf, holdsOf, killsOf, overlapsOf } from './points.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
@@ -94,18 +95,21 @@ test('a statement with a subquery is held before its commit, or run beside its t
   expect(actionsOf(call('INSERT orders'))).toEqual([]);
 });
 
-test('a commit waits for the jobs of a second request if a job only reads what it appends', () => {
+test('a commit waits for the jobs of a second request if a job only polls what it appends', () => {
+  const polls = new Set([callKey(call('SELECT events', { from: 'worker' }))]);
   const holdsWith = (...job: string[]) => {
     const calls = [
       ...['BEGIN', 'INSERT events', 'COMMIT'].map((command) => call(command)),
       ...job.map((command) => call(command, { from: 'worker', isJob: true, connection: 1 })),
     ];
-    return cursorHoldsOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0));
+    return cursorHoldsOf(new Notes(WRITES).learn(0, { rows: [order(7)], calls }).experiments.normalOf(0), polls);
   };
   expect(holdsWith('SELECT events', 'INSERT orders')).toMatchObject([
     { awaitsJobs: true, point: { command: 'COMMIT' } },
   ]);
   expect(holdsWith('SELECT events', 'INSERT orders', 'DELETE events')).toEqual([]);
+  polls.clear();
+  expect(holdsWith('SELECT events', 'INSERT orders')).toEqual([]);
 });
 
 test('a poll is not named as the read before a hold', () => {

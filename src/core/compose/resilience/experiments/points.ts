@@ -177,18 +177,16 @@ export function holdsOf(normal: NormalOutcome, other = normal): Action[] {
 }
 
 /**
- * A job that only reads the table to which a transaction appends remembers how far it has come. If the commit waits while
- * the job serves a second request, the earlier row appears behind that position.
+ * A job that polls a table, and never writes to it, remembers how far it has come. If a commit waits while the job serves a
+ * second request, its row appears behind that position. `background` has the key of each poll.
  */
-export function cursorHoldsOf(normal: NormalOutcome): Action[] {
-  const jobs = normal.calls.filter(({ isJob }) => isJob);
+export function cursorHoldsOf(normal: NormalOutcome, background: ReadonlySet<string>): Action[] {
   const isFollowed = (call: UsualCall): boolean => {
-    const uses = jobs.filter((one) => tableOf(one) === tableOf(call));
-    return isInsert(call) && uses.length > 0 && !uses.some(isWrite);
+    const uses = normal.calls.filter((one) => one.isJob && tableOf(one) === tableOf(call));
+    return isInsert(call) && uses.some((one) => background.has(callKey(one))) && !uses.some(isWrite);
   };
-  if (!hasJobs(normal) || normal.calls.some(({ to }) => normal.isQueue(to))) return [];
   return unitsOf(normal)
-    .filter(({ calls, last }) => !last.isJob && endsTransaction(last) && calls.some(isFollowed))
+    .filter(({ calls, last }) => hasJobs(normal) && !last.isJob && endsTransaction(last) && calls.some(isFollowed))
     .slice(0, 1)
     .map(({ last }) => ({ ...at(normal, 'hold', last), awaitsJobs: true }));
 }
