@@ -14,10 +14,11 @@ import { startChecks, runPreflight, type DoctorOptions } from './doctor.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'orrery-doctor-'));
 const files = createClusterFiles(home);
+/** The ports are below the ephemeral range, where any outgoing connection could take one. */
 const options = (change: Partial<DoctorOptions> = {}): DoctorOptions => ({
   home,
   files,
-  ports: { from: 47_310, to: 47_319 },
+  ports: { from: 27_310, to: 27_319 },
   ownPorts: [],
   ownCluster: null,
   // Most of these fake engines run no programs, so the test node never responds.
@@ -213,7 +214,7 @@ describe('the test node', () => {
     await engine.prepare(() => {});
     const proxy = createServer((_, response) => response.writeHead(502).end());
     onTestFinished(() => void proxy.close());
-    const ports = { from: 47_320, to: 47_320 };
+    const ports = { from: 27_320, to: 27_320 };
     const launch = engine.launch.bind(engine);
     engine.launch = async (spec) => {
       await once(proxy.listen(ports.to, '127.0.0.1'), 'listening');
