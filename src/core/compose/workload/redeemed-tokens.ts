@@ -14,9 +14,11 @@ import { valuesIn } from './response-values.ts';
 
 /** Whether another request presents a token from its response. */
 function beginsSession(exchange: Captured, all: readonly Captured[]): boolean {
+  if (isAuthenticated(exchange)) return false;
   const tokens = valuesIn(exchange.response).filter(({ value }) => TOKEN.test(value));
-  const presented = all.flatMap(credentialsOf).map(([, value]) => value);
-  return !isAuthenticated(exchange) && tokens.some(({ value }) => presented.some((one) => one.includes(value)));
+  const presents = (one: Captured): boolean =>
+    credentialsOf(one).some(([, header]) => tokens.some(({ value }) => header.includes(value)));
+  return tokens.length > 0 && all.some(presents);
 }
 
 /**

@@ -6,7 +6,7 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
-/** The experiments that show a defect of their own kind, whichever tables it damages. */
+/** The defects that are a kind of their own, whichever tables they damage. All but the last are named after their experiment. */
 export const TRIGGERS = ['delay', 'lag', 'replicas', 'read-during', 'follow-up', 'stale-edit', 'left-key'] as const;
 
 /** What tells one defect from another. */
