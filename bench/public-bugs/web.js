@@ -5,6 +5,14 @@ const db = require('knex')({ client: url.startsWith('mysql') ? 'mysql2' : 'pg', 
 const app = express().use(express.json());
 app.get('/health', (_, response) => response.json({}));
 
+/** `work` returns a body, or the status of a refusal. */
+const route = (method, path, work) =>
+  app[method](path, async ({ body, params }, response) => {
+    const result = await work(body, params.id);
+    return typeof result === 'number' ? response.status(result).json({ error: 'refused' }) : response.json(result);
+  });
+const add = async (trx, table, row) => (await trx(table).insert(row, '*'))[0];
+
 /** Runs the schema's statements, then serves. */
 async function start(...schema) {
   for (const statement of schema) await db.raw(statement);
@@ -15,4 +23,4 @@ async function start(...schema) {
   const server = app.listen(8000);
   process.on('SIGTERM', () => server.close(() => process.exit(0)));
 }
-module.exports = { app, db, start, isFixed: process.env.V === 'new' };
+module.exports = { add, app, db, route, start, isFixed: process.env.V === 'new' };

@@ -2,16 +2,9 @@
 const { setTimeout: delay } = require('node:timers/promises');
 const { createHmac, randomUUID, scryptSync } = require('node:crypto');
 const Redis = require('ioredis');
-const { app, db, start, isFixed } = require('../web.js');
+const { add, app, db, isFixed, route, start } = require('../web.js');
 
 const redis = new Redis({ host: 'redis' }).on('error', console.error);
-/** `work` returns a body, or the status of a refusal. */
-const route = (method, path, work) =>
-  app[method](path, async ({ body, params }, response) => {
-    const result = await work(body, params.id);
-    return typeof result === 'number' ? response.status(result).json({ error: 'refused' }) : response.json(result);
-  });
-const add = async (trx, table, row) => (await trx(table).insert(row, '*'))[0];
 const sign = (user) => `${user}.${createHmac('sha256', 'secret').update(String(user)).digest('hex')}`;
 
 /** Returns the link's user, once. */

@@ -29,6 +29,8 @@ export type Timing = {
 };
 
 const READ_MS = 200;
+/** The pause before a refused retry is sent again. */
+const RETRY_MS = 2_000;
 /** While the first write is held, the second waits for a lock if a store does not respond for this long. */
 const LOCKED_MS = 200;
 /** It is not being served if nothing happens for this long. */
@@ -163,7 +165,10 @@ class Trial {
 
   async #send(write: number): Promise<Response> {
     this.#inFlight += 1;
-    const { response, headers } = await this.#bench.writes.send(write).finally(() => (this.#inFlight -= 1));
+    const isRetry = this.#plan.action?.isRetried === true && this.#respondedMs.length > 0;
+    const { response, headers } = await this.#bench.writes
+      .send(write, { isRetry })
+      .finally(() => (this.#inFlight -= 1));
     this.#respondedMs.push(Date.now());
     this.#issued.push(...credentialsIn(headers));
     this.#hasFailed ||= !response.isAcknowledged;
@@ -329,7 +334,9 @@ class Trial {
       const leftMs = Math.max(this.#timing.patienceMs(draft), this.#isInForce ? 0 : 2 * this.#timing.jobsMs) - waitedMs;
       const isStale = this.#seen.slice(count).some(({ call }) => !this.#bench.gates.background.has(callKey(call)));
       if (leftMs <= 0 && (!isStale || leftMs <= -BUSY_MS)) return draft;
-      await delay(Math.max(POLL_MS, Math.min(leftMs, READ_MS)), undefined, { signal });
+      const isRefused = this.#plan.action?.isRetried && !responses[1]?.isAcknowledged;
+      await delay(Math.max(POLL_MS, Math.min(leftMs, isRefused ? RETRY_MS : READ_MS)), undefined, { signal });
+      if (isRefused && leftMs > 0) responses = responses.with(1, await this.#send(this.#plan.write));
     }
   }
 }

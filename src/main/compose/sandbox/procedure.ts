@@ -2,7 +2,7 @@
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
-import { leftKeysIn } from '#core/compose/resilience/experiments/left-keys.ts';
+import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cursorHoldsOf,
@@ -102,10 +102,10 @@ export class Procedure {
     record({ type: 'write-tested', atMs: Date.now(), write, fault });
   }
 
-  /** A sender that gives its request an identity also delivers it again after a failure. Any other is sent again if it has left a key. */
+  /** A sender that gives its request an identity also delivers it again after a failure. Any request is retried if it may have left a lock. */
   async #interrupt(write: number, actions: NonNullable<ExperimentPlan['action']>[]): Promise<void> {
     const sent = this.#context.experiments.hasIdentity(write) ? [write, write] : [write];
-    const { experiments } = this.#context;
+    const { experiments, bench } = this.#context;
     for (const action of actions) {
       if (await this.#tester.test({ write, sent, action })) continue;
       const last = experiments.like({ write, sent, action }).at(-1);
@@ -113,8 +113,10 @@ export class Procedure {
       const normal = experiments.normalOf(write);
       const repeated = repeatedCutOf(normal, last);
       if (repeated) await this.#tester.test({ write, sent, action: repeated });
-      if (sent.length === 1 && leftKeysIn(normal, last).length > 0)
-        await this.#tester.test({ write, sent: [write, write], action });
+      // A kill also ends a session in memory, without which the retry is refused in any case.
+      const losesSteps = action.type === 'kill' && bench.writes.freshCopyOf(write)?.steps.length;
+      if (!losesSteps && mayLockOut(normal, last))
+        await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }
 

@@ -165,7 +165,7 @@ async function lastItemOf(
   while (states.length <= repeatsMax) {
     const [state, request] = [await stores.save(), await client.prepare()];
     isLast = !request;
-    if (!request || states.length === left || !(await writes.send(write, request)).response.isAcknowledged) break;
+    if (!request || states.length === left || !(await writes.send(write, { request })).response.isAcknowledged) break;
     await untilQuiet(bench, 0);
     if (!hasJobs(normal) && (await changedPlaces()) === 0) break;
     states.push(state);

@@ -128,12 +128,14 @@ export class Writes {
     return !this.#prepared.has(write) || this.#prepared.get(write) !== undefined;
   }
 
-  /** `request` is sent in place of the write's own. */
+  /** `request` is sent in place of the write's own. The status 429 of a retry may come from a lock, and is not waited out. */
   async send(
     write: number,
-    request?: ProjectRequest,
+    { request, isRetry = false }: { request?: ProjectRequest; isRetry?: boolean } = {},
   ): Promise<{ response: Experiment['responses'][number]; headers: HttpResponse['headers'] }> {
-    const pending = Promise.resolve(request ?? this.#requestOf(write)).then((one) => (one ? this.#fetch(one) : null));
+    const pending = Promise.resolve(request ?? this.#requestOf(write)).then((one) =>
+      one ? this.#fetch(one, isRetry ? 1 : THROTTLED_ATTEMPTS) : null,
+    );
     this.#responses.set(write, pending);
     const response = await pending;
     if (!response) return { response: { status: null, isAcknowledged: false }, headers: {} };
@@ -172,14 +174,14 @@ export class Writes {
   }
 
   /** Null if no response arrives. */
-  async #fetch(request: ProjectRequest): Promise<HttpResponse | null> {
+  async #fetch(request: ProjectRequest, attempts = THROTTLED_ATTEMPTS): Promise<HttpResponse | null> {
     const { client, signal } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
       const { nodes } = await client.call('cluster.picture', undefined);
       const timed = AbortSignal.any([signal, AbortSignal.timeout(RESPONSE_TIMEOUT_MS)]);
       const response = await request.fetch(request.spec, nodes, { signal: timed }).catch(() => null);
       signal.throwIfAborted();
-      if (response?.status !== 429 || attempt >= THROTTLED_ATTEMPTS) return response;
+      if (response?.status !== 429 || attempt >= attempts) return response;
       await delay(THROTTLED_MS, undefined, { signal });
     }
   }

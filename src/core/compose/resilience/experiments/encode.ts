@@ -7,6 +7,8 @@ import type { Change, ChangedCell } from '../recording/experiment-events.ts';
 const ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{24}|\d+/gi;
 const NEW_ID = '\0';
 const WORD = /^\p{L}[\p{L}\d_ -]{0,39}$/u;
+/** A date with its time, or the seconds, milliseconds or microseconds since 1970. */
+const TIME = /\d{4}-\d\d-\d\d[ T]\d\d:|\b[12]\d{9}(?:\d{3}){0,2}\b/;
 const SHOWN_MAX = 40;
 const SECRET_LENGTH_MIN = 20;
 
@@ -105,6 +107,7 @@ export class Values {
           ...(masked !== null && { masked: this.#idOf(masked) }),
           ...(typeof from === 'number' && typeof to === 'number' && { by: Number((to - from).toPrecision(12)) }),
           ...((typeof to === 'boolean' || (typeof to === 'string' && WORD.test(to))) && { isLabel: true as const }),
+          ...(TIME.test(String(to)) && { isTime: true as const }),
         };
         return [name, cell];
       }),

@@ -7,7 +7,7 @@ import type { Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
-import { judgeLeftKeys } from './left-keys.ts';
+import { judgeRetry } from './left-locks.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
 import { isRace, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
@@ -20,7 +20,7 @@ export type Recorded = EventOf<'experiment'>;
 const SHARED_BY_MIN = 3;
 
 export const planKey = ({ write, sent, action }: ExperimentPlan): string =>
-  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs}` : ''}`;
+  `${write} ${sent.join()} ${action ? `${action.type} ${pointKey(action.point)} ${action.isAtOnce} ${action.awaitsJobs} ${action.isRetried}` : ''}`;
 
 export class Experiments {
   setting: Setting;
@@ -186,8 +186,9 @@ export class Experiments {
           experiment,
         );
       default:
-        if (action && sent.length > 1 && !this.hasIdentity(write))
-          return judgeLeftKeys(normal, this.like({ write, sent })[0], experiment);
+        // Older recordings lack the flag.
+        if (action && (action.isRetried ?? (sent.length > 1 && !this.hasIdentity(write))))
+          return judgeRetry(normal, this.like({ write, sent })[0], experiment);
         return (this.isLate(write) ? judgeLate : judgeSingle)(normal, experiment);
     }
   }

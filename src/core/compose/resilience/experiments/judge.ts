@@ -1,4 +1,5 @@
 /** Decides whether the outcome of one experiment is among the right ones. Pure. */
+import type { ResilienceMessage } from '../message.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import { columnOf, compareCounts, differencesOf, volatileColumns, type Difference } from './differences.ts';
@@ -19,6 +20,8 @@ export type Judgement = {
   logs?: string[];
   /** Set if the experiment's action does not name the kind of defect. */
   trigger?: Cause['trigger'];
+  /** Why an outcome that is not wrong is no pass either. */
+  doubt?: ResilienceMessage;
 };
 
 /** What an experiment did: its compared changes, and how often each unreadable service has served each write. */
@@ -78,7 +81,7 @@ export const isSurplus = (difference: Difference): boolean =>
     ? difference.type === 'extra'
     : (difference.seen?.by ?? 0) / (difference.expected?.by ?? Infinity) > 1;
 
-const isOtherState = (difference: Difference): boolean =>
+export const isOtherState = (difference: Difference): boolean =>
   difference.column !== undefined &&
   difference.type === 'value' &&
   Boolean(difference.expected?.isLabel && difference.seen?.isLabel);

@@ -1,6 +1,7 @@
 /** How long an experiment waits for further changes, counted from its last response. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
 import { unservedIn, type Judgement } from './judge.ts';
+import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { hasJobs, isRace, meetsJob } from './points.ts';
 
@@ -89,6 +90,7 @@ const mayHaveStoredJob = (normal: NormalOutcome, { changes }: Experiment): boole
 
 /** Equal for two experiments that have left their work in the same places and states, so that it will go on alike. */
 export function tracesOf({ write, responses, changes, action }: Experiment): string {
+  if (action?.isRetried) return `${write} retried ${changes.some(holdsTime)}`;
   const places = changes.map(({ op, store, table, cells }) => [
     [op, store, table],
     Object.values(cells).flatMap(({ isLabel, to }) => (isLabel ? to : [])),
@@ -106,7 +108,7 @@ export function tracesOf({ write, responses, changes, action }: Experiment): str
 export function patienceMs(
   normal: NormalOutcome,
   experiment: Experiment,
-  { kind, differences, remarks }: Judgement,
+  { kind, differences, remarks, doubt }: Judgement,
   { arrivalMs, hasWaited, isKnown, slowestRecoveryMs }: Circumstances,
 ): number {
   const usualMs = jobsMs(normal);
@@ -114,6 +116,9 @@ export function patienceMs(
   const longMs = arrivalMs ?? ARRIVAL_MS;
   const settledMs = Math.max(SETTLE_MS, jobsEndMs(normal, experiment));
   const briefMs = Math.max(settledMs, Math.min(SUSPICION_MS, 1.5 * slowestRecoveryMs));
+  // Nothing can tell how old a lock is that holds no time.
+  if (experiment.action?.isRetried && !experiment.responses[1]?.isAcknowledged && (kind ?? doubt))
+    return hasWaited ? briefMs : experiment.changes.some(holdsTime) ? longMs : (arrivalMs ?? RETRY_MS);
   if (isRace(experiment))
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   // Some applications clear a cache once more after a delay.

@@ -13,7 +13,8 @@ const LOOP_ITEMS_MAX = 2;
 
 export const endsTransaction = ({ command }: Pick<UsualCall, 'command'>): boolean =>
   ENDS_TRANSACTION.test(command ?? '');
-export const createsKey = ({ command }: UsualCall): boolean => /^(?:SET|SETNX|INCR|INCRBY)$/.test(command ?? '');
+export const createsKey = ({ command }: UsualCall): boolean =>
+  /^(?:SET|H?SETNX|INCR|H?INCRBY|SADD|EVAL|EVALSHA)$/.test(command ?? '');
 export const setsExpiry = ({ command }: UsualCall): boolean => /^P?EXPIRE(?:AT)?$/.test(command ?? '');
 const isInsert = ({ command }: UsualCall): boolean => /^insert /i.test(command ?? '');
 export const tableOf = ({ command }: Pick<UsualCall, 'command'>): string => command?.split(' ').at(-1) ?? '';
@@ -249,7 +250,7 @@ export function readHoldsOf(normal: NormalOutcome): Action[] {
 /** The request's first call that ends the life of a key which it may have created: an expiry, or the release of a lock. */
 function keyEndOf(normal: NormalOutcome): Unit | undefined {
   const units = unitsOf(normal).filter(({ last }) => !last.isJob && normal.setting.keyStores.includes(last.to));
-  const releases = ({ command }: UsualCall): boolean => /^(?:DEL|UNLINK|EVAL|EVALSHA)$/.test(command ?? '');
+  const releases = ({ command }: UsualCall): boolean => /^(?:H?DEL|UNLINK|SREM|EVAL|EVALSHA)$/.test(command ?? '');
   const created = units.findIndex(({ last }) => createsKey(last));
   return units.find(({ last }, index) => created >= 0 && index > created && (setsExpiry(last) || releases(last)));
 }

@@ -130,6 +130,8 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     const places = listOf(experiments.causesOf(suspect).flatMap((cause) => cause.places));
     return cell('unclear', message('resilience.write.unconfirmed', { places }), whenOf(suspect));
   }
+  const [doubt] = own.flatMap((one) => (one.isInForce && experiments.judge(one).doubt) || []);
+  if (doubt !== undefined) return cell('unclear', doubt);
   const plans = [...Map.groupBy(own, planKey).values()];
   const unmet = plans.flatMap((same) => (same.some(({ isInForce }) => isInForce) ? [] : same.slice(0, 1)));
   const normal = experiments.normalOf(write);

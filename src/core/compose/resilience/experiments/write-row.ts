@@ -6,8 +6,17 @@ import type { WriteFault } from '../recording/experiment-events.ts';
 import type { WeaknessKind } from '../weakness-kind.ts';
 import type { Difference } from './differences.ts';
 
-/** The defects that are a kind of their own, whichever tables they damage. All but the last are named after their experiment. */
-export const TRIGGERS = ['delay', 'lag', 'replicas', 'read-during', 'follow-up', 'stale-edit', 'left-key'] as const;
+/** The defects that are a kind of their own, whichever tables they damage. All but the last two are named after their experiment. */
+export const TRIGGERS = [
+  'delay',
+  'lag',
+  'replicas',
+  'read-during',
+  'follow-up',
+  'stale-edit',
+  'left-key',
+  'left-row',
+] as const;
 
 /** What tells one defect from another. */
 export type Cause = {

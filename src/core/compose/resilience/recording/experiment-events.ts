@@ -23,6 +23,8 @@ const cell = z.object({
   wasNull: flag,
   /** A boolean or a single word, as a state would be. */
   isLabel: flag,
+  /** It holds a timestamp, or a number that could be one. */
+  isTime: flag,
 });
 export type ChangedCell = z.infer<typeof cell>;
 
@@ -99,6 +101,8 @@ const plan = z.object({
       isAtOnce: flag,
       /** For `hold`: the first write also waits for the jobs of the second. */
       awaitsJobs: flag,
+      /** For a cut or a kill: the second write is sent again for as long as it is refused. */
+      isRetried: flag,
       /** For `stale-edit`: where the job waits until the later write has read its record. */
       job: point.exactOptional(),
     })

@@ -15,8 +15,8 @@ function whyNotFixed(
   { kind, places, trigger }: Cause,
 ): ResilienceMessage | null {
   if (cell.state === 'unclear' || (cell.state === 'none' && cell.fault !== 'kill')) return cell.said[0] ?? null;
-  // Such a key is no part of the normal outcome.
-  if (trigger === 'left-key') return null;
+  // A lock is no part of the normal outcome.
+  if (trigger === 'left-key' || trigger === 'left-row') return null;
   const gone = places.filter((place) => ![...changes, ...(kind === 'race' ? raced : [])].includes(place));
   return gone.length > 0 ? message('resilience.write.unconfirmed.places', { names: gone.join(', ') }) : null;
 }

@@ -1,4 +1,4 @@
-/** What a report says about a cache that a read has filled with the old value, and about a key that never expires. */
+/** What a report says about a cache that keeps an old value, and about a lock that stays. */
 import type { Text } from '../../../shared/texts.ts';
 import type { ResilienceMessage } from '../message.ts';
 
@@ -17,6 +17,21 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'A read has put the old value back into the cache before the change was committed. Clear the cache after the COMMIT.',
     'Une lecture a remis l’ancienne valeur dans le cache avant la validation. Videz le cache après le COMMIT.',
     'Una lectura devolvió el valor antiguo a la caché antes de confirmarse el cambio. Vacíe la caché tras el COMMIT.',
+  ],
+  'resilience.write.seen.left-row': [
+    '{request} is interrupted, and leaves {places} locked; its retry is still refused after {time}',
+    '{request} est interrompue et laisse {places} verrouillé ; sa nouvelle tentative est encore refusée après {time}',
+    '{request} se interrumpe y deja {places} bloqueado; su reintento se sigue rechazando tras {time}',
+  ],
+  'resilience.write.fix.left-row': [
+    'A committed lock or an “in progress” state outlives its request. Set it in the transaction that does the work, or store a deadline after which the next request takes over.',
+    'Un verrou ou un état « en cours » validé survit à sa requête. Posez-le dans la transaction qui fait le travail, ou stockez une échéance après laquelle la requête suivante prend le relais.',
+    'Un bloqueo o un estado «en curso» confirmado sobrevive a su petición. Fíjelo en la transacción que hace el trabajo, o guarde un plazo tras el cual la siguiente petición tome el relevo.',
+  ],
+  'resilience.write.lease': [
+    'a retry is still refused after {time}. The lock in {places} holds a time, and may expire later; --arrival-timeout waits longer',
+    'une nouvelle tentative est encore refusée après {time}. Le verrou dans {places} contient une heure et peut expirer plus tard ; --arrival-timeout attend plus longtemps',
+    'un reintento se sigue rechazando tras {time}. El bloqueo en {places} contiene una hora y puede caducar más tarde; --arrival-timeout espera más',
   ],
   'resilience.write.seen.left-key': [
     '{request} is interrupted, and leaves {places} without an expiry; a further request does not repair that',

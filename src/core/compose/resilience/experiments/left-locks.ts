@@ -1,0 +1,67 @@
+/** Finds a lock, a state or a counter that an interrupted write has left, and that nothing ends. Pure. */
+import { formatRoundedMs, message } from '../message.ts';
+import type { Change, Experiment } from '../recording/experiment-events.ts';
+import { differencesOf } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { isOtherState, unservedIn, type Judgement } from './judge.ts';
+import { callKey, isOnlyStamped, type NormalOutcome } from './normal-outcome.ts';
+import { createsKey, meetsJob, setsExpiry, tableOf } from './points.ts';
+
+const isKey = ({ setting }: NormalOutcome, { store }: Change): boolean => setting.keyStores.includes(store);
+export const holdsTime = ({ cells }: Change): boolean => Object.values(cells).some(({ isTime }) => isTime);
+
+/**
+ * `left` are the changes that the write normally takes back or moves on from. A new row in another state, such as an unpaid
+ * order, counts as `stored`, unless the sender has no other way to complete it than to deliver the request again.
+ */
+function remainsOf(normal: NormalOutcome, { write, changes }: Experiment): { left: Change[]; stored: Change[] } {
+  const isLeft = (change: Change): boolean => {
+    const usual = normal.effect.filter((one) => one.op === change.op && placeOf(one) === placeOf(change));
+    if (usual.length === 0)
+      return (
+        !isKey(normal, change) ||
+        normal.calls.some((call) => call.to === change.store && !call.isJob && createsKey(call))
+      );
+    if (change.op === 'insert' && !normal.setting.writes[write]?.hasIdentity) return false;
+    return differencesOf(usual, [change]).some((one) => one.type === 'extra' || isOtherState(one));
+  };
+  const { left = [], stored = [] } = Object.groupBy(normal.compared(changes), (change) =>
+    change.op !== 'delete' && isLeft(change) ? 'left' : 'stored',
+  );
+  return { left, stored: stored.filter((change) => !isOnlyStamped(change)) };
+}
+
+/** Whether the request has left what may keep the next one out. A row that it wrote after the fault records its failure. */
+export function mayLockOut(normal: NormalOutcome, experiment: Experiment): boolean {
+  const { action, calls } = experiment;
+  const faulted = action && calls.filter((call) => callKey(call) === callKey(action.point))[action.point.nth];
+  if (!faulted || meetsJob(normal, experiment)) return false;
+  const later = action.type === 'kill' ? [] : calls.slice(calls.indexOf(faulted) + 1);
+  return remainsOf(normal, experiment).left.some(
+    ({ table }) => !later.some((call) => !call.isUnserved && tableOf(call) === table),
+  );
+}
+
+/**
+ * Judges a write that was sent again after its fault. What stays is wrong if it keeps that request out, or if it is a key whose
+ * usual expiry neither request has set. Otherwise it may be a note for a later repair. `inTurn` sent both without a fault.
+ */
+export function judgeRetry(normal: NormalOutcome, inTurn: Experiment | undefined, experiment: Experiment): Judgement {
+  const { responses, action, waitedMs } = experiment;
+  const { left, stored } = remainsOf(normal, experiment);
+  const differences = differencesOf([], left);
+  const isDue = stored.length === 0 || inTurn?.responses[1]?.isAcknowledged === true;
+  const isLockedOut = left.length > 0 && isDue && responses[1]?.isAcknowledged === false;
+  const hasKey = left.some((change) => isKey(normal, change));
+  const lacksExpiry =
+    hasKey && unservedIn(normal, experiment).some((call) => setsExpiry(call) && call.to === action?.point.to);
+  // A time that the write sets in any case, such as `updated_at`, is not among the compared cells.
+  const lease = left.find(holdsTime);
+  if (lacksExpiry || (isLockedOut && !lease))
+    return { kind: 'lost-work', trigger: hasKey ? 'left-key' : 'left-row', differences, remarks: [] };
+  const doubt =
+    isLockedOut &&
+    lease &&
+    message('resilience.write.lease', { places: placeOf(lease), time: formatRoundedMs(waitedMs) });
+  return { kind: null, differences: [], remarks: differences, ...(doubt && { doubt }) };
+}
