@@ -1,9 +1,7 @@
 /** What a sandbox's experiments work with, and how they wait for the application to fall quiet. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
-import { callKey, isWrite, type Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { recurringCalls } from '#core/compose/resilience/experiments/stray-calls.ts';
-import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
+import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Gates } from './gates.ts';
 import type { Services } from './services.ts';
 import type { TrackedStores } from './tracked-stores.ts';
@@ -15,6 +13,8 @@ export type Bench = {
   services: Services;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
+  /** The tables and key stores that a worker polls only every few seconds. */
+  slowQueues: ReadonlySet<string>;
   signal: AbortSignal;
   writes: Writes;
 };
@@ -29,23 +29,6 @@ export async function untilQuiet({ gates, signal }: Bench, minMs: number, quietM
   const startMs = Date.now();
   const isDone = (ms: number): boolean => ms >= minMs && (gates.quietMs >= quietMs || ms >= minMs + BUSY_MS);
   while (!isDone(Date.now() - startMs)) await delay(POLL_MS, undefined, { signal });
-}
-
-/** Learns the calls that the idle project makes at least once in a period, other than `usual`. Returns the new writes among them. */
-export async function watchBackground(
-  { gates, signal }: Pick<Bench, 'gates' | 'signal'>,
-  periodMs: number,
-  usual: readonly ExperimentCall[] = [],
-): Promise<ExperimentCall[]> {
-  const calls: ExperimentCall[] = [];
-  gates.decide = ({ call }) => (calls.push(call), 'pass');
-  await delay(periodMs, undefined, { signal });
-  const early = calls.splice(0);
-  await delay(periodMs, undefined, { signal });
-  gates.decide = () => 'pass';
-  const found = recurringCalls(early, calls, usual).filter((call) => !gates.background.has(callKey(call)));
-  for (const call of found) gates.background.add(callKey(call));
-  return found.filter(isWrite);
 }
 
 /** The sender of the previous request must have waited for its end. */

@@ -266,7 +266,9 @@ class Trial {
       const awaitsJob = action?.awaitsJobs || (held?.call.isJob && this.#hold.later === 0);
       const jobsMs = awaitsJob ? this.#timing.jobsMs : 0;
       const hasEnded = Date.now() >= endedMs + jobsMs;
-      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : STALLED_MS;
+      // A poll is no activity, so the silence before it is no stall.
+      const stalledMs = STALLED_MS + (action?.awaitsJobs && endedMs < Infinity ? jobsMs : 0);
+      const limitMs = isInStore ? LOCKED_MS : hasEnded ? this.#quietMsAfter(sent.slice(1), held?.atMs) : stalledMs;
       return Math.min(ms, Date.now() - heldMs) >= limitMs || Date.now() - heldMs >= HOLD_MS_MAX;
     };
     while (held !== null && !this.#areBothHeld && !mayRelease()) await delay(POLL_MS, undefined, { signal });

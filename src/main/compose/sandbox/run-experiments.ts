@@ -2,7 +2,6 @@
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
 import { valueIdsIn } from '#core/compose/resilience/experiments/difference-rows.ts';
-import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { valueKey } from '#core/compose/resilience/experiments/write-row.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
@@ -11,7 +10,8 @@ import type { ResilienceReport } from '#core/compose/resilience/result/report.ts
 import { SandboxAssessment } from '#core/compose/resilience/result/sandbox-report.ts';
 import { readLogs } from '../resilience/log-reader.ts';
 import type { ResilienceOptions } from '../resilience/run-resilience.ts';
-import { watchBackground, type Bench } from './bench.ts';
+import { watchPolls } from './background.ts';
+import type { Bench } from './bench.ts';
 import type { Gates } from './gates.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
@@ -47,13 +47,13 @@ export async function runExperiments(
     for (const id of valueIdsIn(found)) logTexts?.set(valueKey(began.atMs, id), values.textOf(id));
   };
   onEvents?.([began]);
-  const setting = await settingOf(options, site, writes, faults);
+  const { setting, slowQueues } = await settingOf(options, site, writes, faults);
   record(setting);
   for (const { service, cause } of site.stores.untracked)
     record({ type: 'note', atMs: Date.now(), note: message('resilience.write.untracked', { service, cause }) });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
-  const bench: Bench = { ...site, values, setting, signal, writes: new Writes(options, writes) };
+  const bench: Bench = { ...site, values, setting, slowQueues, signal, writes: new Writes(options, writes) };
   const { experiments } = assessment;
   try {
     const onCheck = (write: number, fault: WriteFault): void => {
@@ -80,20 +80,23 @@ async function settingOf(
   { stores, gates }: Site,
   writes: readonly LearnedWrite[],
   faults: WriteFault[],
-): Promise<EventOf<'sandbox'>> {
+): Promise<{ setting: EventOf<'sandbox'> } & Pick<Bench, 'slowQueues'>> {
   onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
-  const background = await watchBackground({ gates, signal }, POLL_PERIOD_MS);
-  return {
+  const names = {
+    stores: stores.stores.map(({ name }) => name),
+    keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
+  };
+  const { polls, slowQueues } = await watchPolls({ gates, signal, setting: names });
+  const setting: EventOf<'sandbox'> = {
     type: 'sandbox',
     atMs: Date.now(),
     faults,
-    stores: stores.stores.map(({ name }) => name),
-    keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
+    ...names,
     ignored: [...ignoredDestinations],
     // After the first write, such rows may be those of its jobs.
     logs: writes[0]?.appendedBefore ?? [],
     rewritten: [...new Set(writes.flatMap(({ rewritten = [] }) => rewritten))],
-    background: background.map(({ from, to, port, name }) => ({ from, to, port, name })),
+    background: polls.map(({ from, to, port, name }) => ({ from, to, port, name })),
     writes: writes.map(({ label, appended, hasIdentity, isSingleUse }) => ({
       request: label,
       appended,
@@ -101,6 +104,7 @@ async function settingOf(
       ...(isSingleUse && { isSingleUse }),
     })),
   };
+  return { setting, slowQueues };
 }
 
 class Progress {

@@ -16,13 +16,15 @@ import {
 } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
+import { SLOW_PERIOD_MS, useOf } from '#core/compose/resilience/experiments/slow-polls.ts';
 import { hasStrayCalls, mayBeTimer } from '#core/compose/resilience/experiments/stray-calls.ts';
 import { changesOf, checkOf, isConfirmed, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { isSameCause, isSameSighting, type Cause } from '#core/compose/resilience/experiments/write-row.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
-import { watchBackground, type Bench } from './bench.ts';
+import { watchSlowLoops } from './background.ts';
+import type { Bench } from './bench.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import { runExperiment } from './lab.ts';
 
@@ -31,8 +33,6 @@ const ROWS_MAX = 5_000;
 /** The longest that the jobs of a plain repeat are followed. */
 const JOBS_MS_MAX = 20_000;
 const IDLE_MS_MIN = 150;
-/** Many loops run every 5 s. A much slower one cannot fall into both plain repeats. */
-const SLOW_PERIOD_MS = 5_300;
 /** Times with a resolution of a second must differ between two repeats, to be recognized. */
 const REPEAT_GAP_MS = 1_100;
 /** How long a service may take to work again, before and after Orrery restarts it. */
@@ -66,6 +66,8 @@ export class Tester {
   #unfinished: number | null = null;
   #slowestRecoveryMs = 0;
   #hasWatched = false;
+  /** How long a state is watched for pending jobs. Those of a slow queue may wait in any later one. */
+  #idleMs = IDLE_MS_MIN;
 
   constructor(context: Context) {
     this.#context = context;
@@ -109,10 +111,7 @@ export class Tester {
   /** Returns why the write cannot be tested, or null. */
   async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
-    const plain = { write, sent: [write] };
-    const first = await this.#tryNamed(plain, (draft) =>
-      rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS),
-    );
+    const first = await this.#firstRepeat(write);
     if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
     if (rejection(first)) return rejection(first);
     const { service } =
@@ -120,7 +119,7 @@ export class Tester {
     if (service !== undefined) return message('resilience.write.untested.untracked', { service });
     if (first.changes.length > ROWS_MAX) return message('resilience.write.untested.large', { limit: ROWS_MAX });
     const alone = new NormalOutcome(experiments.setting, [first], []);
-    const idleMs = hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : IDLE_MS_MIN;
+    const idleMs = Math.max(this.#idleMs, hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : 0);
     const idle = await this.#try({ write, sent: [] }, () => idleMs);
     // An earlier write's job was still pending when the state was saved.
     if (!isDrained && idle.lateMs > 0) {
@@ -141,20 +140,40 @@ export class Tester {
     );
   }
 
-  /** The second plain repeat. A timer has just fired when it ends, so one that is sent at once shows a job that is too slow. */
+  #useOfSlowQueue(plain: Experiment): ReturnType<typeof useOf> {
+    return useOf(this.#context.bench.setting, this.#context.bench.slowQueues, plain);
+  }
+
+  /** Waits for the poll of a slow queue. If no job takes from that, what the longer wait has caught is a timer. */
+  async #firstRepeat(write: number, awaitsPoll = true): Promise<Experiment> {
+    const first = await this.#tryNamed({ write, sent: [write] }, (draft) => {
+      const pollMs = awaitsPoll && this.#useOfSlowQueue(draft) !== 'none' ? SLOW_PERIOD_MS : 0;
+      return rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, Math.max(pollMs, draft.lateMs + POLL_PERIOD_MS));
+    });
+    const hasTimer = awaitsPoll && first.lateMs > POLL_PERIOD_MS && this.#useOfSlowQueue(first) === 'fed';
+    return hasTimer ? this.#firstRepeat(write, false) : first;
+  }
+
+  /**
+   * The second plain repeat. A timer or a poll has just fired when it ends, so one that is sent at once shows a job that is
+   * too slow, or how late the job of a slow queue can be.
+   */
   async #repeat(first: Experiment, idle: Experiment): Promise<Experiment> {
     const { setting } = this.#context.experiments;
+    const isPolledSlowly = this.#useOfSlowQueue(first) === 'taken';
     const after = (normal: NormalOutcome): Promise<Experiment> =>
       this.#try({ write: first.write, sent: first.sent }, (draft) =>
         unservedIn(normal, draft).some(({ to, isJob }) => isJob && (hasJobs(normal) || !normal.isQueue(to)))
-          ? Math.min(...normal.repeats.map(({ lateMs }) => lateMs)) + POLL_PERIOD_MS
+          ? Math.min(...normal.repeats.map(({ lateMs }) => lateMs)) + (isPolledSlowly ? SLOW_PERIOD_MS : POLL_PERIOD_MS)
           : 0,
       );
     const second = await after(new NormalOutcome(setting, [first], []));
     const normal = new NormalOutcome(setting, [first, second], [idle]);
-    if (!mayBeTimer(normal)) return second;
+    if (!mayBeTimer(normal) && !isPolledSlowly) return second;
     const third = await after(normal);
-    return unservedIn(normal, third).length > 0 ? third : second;
+    const isSlow = isPolledSlowly && third.lateMs > POLL_PERIOD_MS;
+    if (isSlow) this.#idleMs = SLOW_PERIOD_MS;
+    return isSlow || unservedIn(normal, third).length > 0 ? third : second;
   }
 
   /** Watches the idle project for slow loops, once in a run. */
@@ -163,7 +182,7 @@ export class Tester {
     this.#hasWatched = true;
     const { bench, experiments, record } = this.#context;
     const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
-    const calls = (await watchBackground(bench, SLOW_PERIOD_MS, usual))
+    const calls = (await watchSlowLoops(bench, usual))
       .filter(({ to }) => !bench.setting.keyStores.includes(to))
       .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
     if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });
