@@ -6,3 +6,5 @@ await send('GET', '/books');
 await send('PUT', `/books/${id}`, { price: 12 });
 await send('GET', `/books/${id}`);
 await send('PUT', `/books/${id}/title`, { title: 'Persuasion' });
+await send('POST', `/books/${id}/bids`, {});
+await send('POST', `/books/${id}/lend`, {});

@@ -1,4 +1,4 @@
-// Writes that clear a cache too early. Their reads also show a clock and a counter, which say nothing about a write.
+// Writes that leave a stale cache or a lock. Their reads also show a clock and a counter, which say nothing about a write.
 import { add, first, isFixed, sql, transaction } from './database.mjs';
 
 const cache = (method, key, body) => fetch(`http://files:8000/${key}`, { method, body }).then((r) => r.text());
@@ -28,6 +28,19 @@ export const shelfRoutes = {
     if (isFixed) await cache('DELETE', `book-${id}`);
     return [200];
   },
+  async 'POST /books/*/bids'(_, id) {
+    const book = await first(sql('update books set price = price + 1 where id = $1 returning price', id));
+    await (isFixed ? cache('DELETE', `book-${id}`) : cache('PUT', `book-${id}`, JSON.stringify(book)));
+    return [200];
+  },
+  'POST /books/*/lend': (_, id) =>
+    transaction(async (run) => {
+      const claim = `update books set state = 'lending' where id = $1 and state = 'free'`;
+      if ((await (isFixed ? run : sql)(claim, id)).rowCount === 0) return [409];
+      await run('insert into loans (book) values ($1)', id);
+      await run(`update books set state = 'lent' where id = $1 returning id`, id);
+      return [200];
+    }),
   // Correct in both: the list is allowed to stay old, whenever it is read.
   async 'PUT /books/*/title'({ title }, id) {
     await cache('DELETE', `book-${id}`);

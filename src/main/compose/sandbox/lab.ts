@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { GateVerdict } from '#protocol/call-gate.ts';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
-import { isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { comparesReads, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { asChangesOf, shownChanges, type Read } from '#core/compose/resilience/experiments/stale-reads.ts';
 import type {
   Change,
@@ -45,7 +45,7 @@ export async function runExperiment(bench: Bench, plan: ExperimentPlan, timing: 
   await bench.services.awaitRunning();
   await restore(bench, bench.writes.stateOf(plan.write));
   const prepared = await prepare(bench, plan);
-  const hasReads = plan.action?.type.startsWith('read') || bench.writes.hiddenStoreOf(plan.write) !== undefined;
+  const hasReads = comparesReads(plan) || bench.writes.hiddenStoreOf(plan.write) !== undefined;
   const reads = hasReads ? await bench.writes.readBefore(plan.write) : null;
   const trial = new Trial(bench, plan, timing, { prepared, reads });
   bench.gates.decide = (seen) => trial.decide(seen);
@@ -137,7 +137,8 @@ class Trial {
     const [one = 0, other = 0] = sent;
     if (action?.isAtOnce) responses.push(...(await this.#sendInStep(one, other, action.point.from)));
     else if (action?.job) responses.push(...(await this.#sendOverJob(one, other)));
-    else if (isRace(this.#plan)) responses.push(...(await this.#during(one, () => this.#send(other))));
+    else if (isRace(this.#plan) || action?.type === 'write-during')
+      responses.push(...(await this.#during(one, () => this.#send(other))));
     else if (action?.type === 'read-during') responses.push(await this.#sendBesideReads(one));
     else if (action?.type === 'lag') responses.push(await this.#sendUnderLag(action.point.to));
     else

@@ -5,6 +5,7 @@ import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experime
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
+  cacheHoldsOf,
   cursorHoldsOf,
   cutsOf,
   delaysOf,
@@ -28,6 +29,7 @@ import {
   asFollowUp,
   onOtherRecords,
   onSameRecord,
+  rewritesText,
   withOtherTexts,
   withRecordsSwapped,
 } from './variants.ts';
@@ -173,6 +175,17 @@ export class Procedure {
     const reference: ExperimentPlan = { write, sent: [write], action: { ...holds[0], type: 'read-around' } };
     if (readsShowing(await this.#tester.refer(reference)).length === 0) return;
     for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
+    await this.#raceCacheWrites(write);
+  }
+
+  /** Lets a second write overtake the first between the database and the cache. */
+  async #raceCacheWrites(write: number): Promise<void> {
+    const holds = cacheHoldsOf(this.#context.experiments.normalOf(write));
+    if (!holds[0]) return;
+    const plan = { write, sent: [write, (await withOtherTexts(this.#context, write)) ?? write] };
+    const reference = await this.#tester.refer({ ...plan, action: { ...holds[0], type: 'read-around' } });
+    if (readsShowing(reference).length === 0) return;
+    for (const action of holds) if (await this.#tester.test({ ...plan, action })) return;
   }
 
   /** Edits or deletes the write's record while its job waits. */
@@ -210,7 +223,8 @@ export class Procedure {
   async #raceVariants(write: number): Promise<Set<Gap>> {
     const gaps = await raceClients(this.#context, write, (...pair) => this.#race(...pair));
     const variants = [...withRecordsSwapped(this.#context, write), ...onOtherRecords(this.#context, write)];
-    for (const variant of [...variants, await withOtherTexts(this.#context, write)])
+    const reworded = rewritesText(this.#context, write) ? await withOtherTexts(this.#context, write) : null;
+    for (const variant of [...variants, reworded])
       if (variant !== null && !(await this.#race(write, variant))) gaps.add('one-client');
     return gaps;
   }

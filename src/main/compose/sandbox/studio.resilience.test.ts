@@ -23,6 +23,9 @@ const DEFECTS = {
   'POST /plan/events twice': 'Store the request’s id',
   'POST /books pair': 'A read has put the old value back',
   'PUT /books/* pair': 'A read has put the old value back',
+  'POST /books/*/bids cut': 'outbox',
+  'POST /books/*/bids pair': 'in another order than the database',
+  'POST /books/*/lend cut': 'outlives its request',
 };
 const requestOf = (check: string): string => check.replace(/ \w+$/, '');
 const WRITES = [...new Set(Object.keys(DEFECTS).map(requestOf)), 'POST /quotes', 'PUT /books/*/title'];
@@ -48,7 +51,12 @@ test(
     vi.stubEnv('FIXED', '1');
     const retest = await studio.test(...OPTIONS);
     // The twins start a job or clear their cache after the commit, and that can be lost.
-    expect(checksIn(retest, 'weak')).toEqual(['POST /clips cut', 'POST /books cut', 'PUT /books/* cut']);
-    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length - 1]);
+    expect(checksIn(retest, 'weak')).toEqual([
+      'POST /clips cut',
+      'POST /books cut',
+      'PUT /books/* cut',
+      'POST /books/*/bids cut',
+    ]);
+    expect([checksIn(retest, 'unclear'), retest.fixed.length]).toEqual([[], Object.keys(DEFECTS).length - 2]);
   },
 );

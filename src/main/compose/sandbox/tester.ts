@@ -14,7 +14,7 @@ import {
   referenceMs,
   tracesOf,
 } from '#core/compose/resilience/experiments/patience.ts';
-import { hasJobs, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
+import { comparesReads, hasJobs, isFollowUp, isRace } from '#core/compose/resilience/experiments/points.ts';
 import { lagMsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { SLOW_PERIOD_MS, useOf } from '#core/compose/resilience/experiments/slow-polls.ts';
 import { hasStrayCalls, mayBeTimer } from '#core/compose/resilience/experiments/stray-calls.ts';
@@ -259,7 +259,7 @@ export class Tester {
   async #repeatReferences(plan: ExperimentPlan): Promise<void> {
     const { experiments, bench } = this.#context;
     const { action } = plan;
-    if (action?.type === 'read-during') await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
+    if (action && comparesReads(plan)) await this.refer({ ...plan, action: { ...action, type: 'read-around' } });
     if (!isRace(plan)) return;
     const references = experiments.referencesOf(plan).filter(({ sent }) => sent.length > 1);
     await delay(Math.max(0, (references[0]?.atMs ?? 0) + REPEAT_GAP_MS - Date.now()), undefined, {

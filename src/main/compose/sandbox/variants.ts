@@ -86,18 +86,20 @@ export function withRecordsSwapped(context: Context, write: number): number[] {
   );
 }
 
-/**
- * Equal requests cannot overwrite each other's text, as two keys of one JSON column do. Returns the write with other texts;
- * null unless it changes a text of an existing row.
- */
+/** Returns the write with other texts; null if it has none. */
 export async function withOtherTexts(context: Context, write: number): Promise<number | null> {
   const { writes } = context.bench;
   const { template } = writes.learned[write] ?? {};
-  const updates = context.experiments.normalOf(write).effect.filter(({ op }) => op === 'update');
-  const rewritesText = updates.some(({ cells }) =>
-    Object.values(cells).some(({ by, isLabel }) => by === undefined && !isLabel),
-  );
-  if (!template || !rewritesText || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
+  if (!template || textsOf(template).length === 0 || writes.freshCopyOf(write)) return null;
   const prepared = await writes.prepare(freshCopyOf(template.history, [template], textsOf));
   return prepared && derive(context, write, prepared.request, writes.stateOf(write));
 }
+
+/** Whether it changes a text of an existing row. Equal requests cannot overwrite each other's text, as two keys of one JSON column do. */
+export const rewritesText = ({ experiments }: Context, write: number): boolean =>
+  experiments
+    .normalOf(write)
+    .effect.some(
+      ({ op, cells }) =>
+        op === 'update' && Object.values(cells).some(({ by, isLabel }) => by === undefined && !isLabel),
+    );

@@ -9,9 +9,9 @@ import { judgeFollowUp } from './follow-ups.ts';
 import { judgeLate, judgeRace, judgeSingle, type Judgement } from './judge.ts';
 import { judgeRetry } from './left-locks.ts';
 import { NormalOutcome, pointKey, type Setting } from './normal-outcome.ts';
-import { isRace, meetsJob } from './points.ts';
+import { comparesReads, isRace, meetsJob } from './points.ts';
 import { judgeLag, judgeReplicas } from './replicas.ts';
-import { judgeReads } from './stale-reads.ts';
+import { judgeOvertaken, judgeReads } from './stale-reads.ts';
 import { TRIGGERS, type Cause } from './write-row.ts';
 
 export type Recorded = EventOf<'experiment'>;
@@ -133,7 +133,7 @@ export class Experiments {
     if (this.isLate(write)) return 'twice';
     if (action === undefined) return second === write && first === write && this.hasIdentity(write) ? 'twice' : null;
     if (isRace({ action })) return first === second ? 'twice' : 'pair';
-    if (action.type.startsWith('read')) return action.type === 'read-during' ? 'pair' : null;
+    if (comparesReads({ action })) return action.type === 'read-around' ? null : 'pair';
     return action.type === 'kill' ? 'kill' : action.type.startsWith('cut') ? 'cut' : 'twice';
   }
 
@@ -149,6 +149,11 @@ export class Experiments {
   referencesOf({ write, sent }: ExperimentPlan): Recorded[] {
     const orders = [sent, sent.toReversed(), ...sent.map((one) => [one])].map(String);
     return this.from(write).filter((one) => !one.action && one.isInForce && orders.includes(String(one.sent)));
+  }
+
+  /** The experiments that sent these writes in turn, with reads only before and after them. */
+  readsAround({ write, sent }: ExperimentPlan): Recorded[] {
+    return this.from(write).filter((one) => one.action?.type === 'read-around' && String(one.sent) === String(sent));
   }
 
   judge(experiment: Experiment): Judgement {
@@ -181,8 +186,12 @@ export class Experiments {
         return judgeReplicas(normal, experiment);
       case 'read-during':
       case 'read-around':
-        return judgeReads(
-          this.from(write).filter((one) => one.action?.type === 'read-around'),
+        return judgeReads(this.readsAround({ write, sent }), experiment);
+      case 'write-during':
+        return judgeOvertaken(
+          normal,
+          this.readsAround({ write, sent: [write] }),
+          this.readsAround(experiment),
           experiment,
         );
       default:

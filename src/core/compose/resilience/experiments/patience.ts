@@ -3,7 +3,7 @@ import type { Experiment, ExperimentCall } from '../recording/experiment-events.
 import { unservedIn, type Judgement } from './judge.ts';
 import { holdsTime } from './left-locks.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
-import { hasJobs, isRace, meetsJob } from './points.ts';
+import { comparesReads, hasJobs, isRace, meetsJob } from './points.ts';
 
 /** Most workers poll at least this often. */
 export const POLL_PERIOD_MS = 2_200;
@@ -122,7 +122,7 @@ export function patienceMs(
   if (isRace(experiment))
     return kind === null ? usualMs : settledMs + (lacksJobs(() => normal, experiment) ? SUSPICION_MS : 0);
   // Some applications clear a cache once more after a delay.
-  if (experiment.action?.type === 'read-during') return kind === null ? 0 : settledMs + SUSPICION_MS;
+  if (comparesReads(experiment)) return kind === null ? 0 : settledMs + SUSPICION_MS;
   if (kind === 'repeated-write') return Math.max(usualMs, SETTLE_MS);
   if (kind !== null) {
     const hasTraces = [...differences, ...remarks].some(({ type }) => type !== 'missing');

@@ -234,12 +234,31 @@ export function delaysOf(normal: NormalOutcome): Action[] {
   });
 }
 
+const mayBeCache = (normal: NormalOutcome, { last: { to } }: Unit): boolean =>
+  normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
+
+/** Where a request that has committed an update, and so released its lock, may copy the row to a cache or an index. */
+export function cacheHoldsOf(normal: NormalOutcome): Action[] {
+  const units = unitsOf(normal).filter(({ last }) => !last.isJob);
+  const commit = units.findIndex((unit) => !mayBeCache(normal, unit) && matters(normal, unit));
+  const overwrites = ({ command }: UsualCall): boolean => /^(?:[HMP]*SET(?:EX)?|ZADD|PUT|POST)\b/i.test(command ?? '');
+  if (commit < 0 || !normal.effect.some(({ op }) => op === 'update')) return [];
+  return units
+    .slice(commit)
+    .filter((unit) => mayBeCache(normal, unit) && unit.calls.some(overwrites) && isTried(unit.last))
+    .map(({ last }) => at(normal, 'write-during', last));
+}
+
+/** Whether the smoke test's reads, and not the rows, are its outcome. */
+export const comparesReads = ({ action }: Pick<ExperimentPlan, 'action'>): boolean =>
+  action?.type === 'read-during' || action?.type === 'read-around' || action?.type === 'write-during';
+
 /**
  * Where a change becomes visible, after the request has written to what may be a cache. If it writes there only afterwards,
  * its last commit is tried, which confirms that fix.
  */
 export function readHoldsOf(normal: NormalOutcome): Action[] {
-  const isCache = ({ last: { to } }: Unit): boolean => normal.setting.keyStores.includes(to) || normal.isUnreadable(to);
+  const isCache = (unit: Unit): boolean => mayBeCache(normal, unit);
   const units = unitsOf(normal).filter((unit) => !unit.last.isJob && (isCache(unit) || matters(normal, unit)));
   const commits = units.filter((unit) => !isCache(unit) && isTried(unit.last));
   const late = commits.filter((unit) => [units[units.indexOf(unit) - 1]].some((one) => one && isCache(one)));

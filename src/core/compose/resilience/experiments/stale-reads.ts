@@ -1,11 +1,12 @@
-/** What the smoke test's reads show of a write, and whether one during it has put the old value back into a cache. Pure. */
+/** What the smoke test's reads show of a write, and whether a simultaneous request leaves an old value in a cache. Pure. */
 import type { Cell, Row, RowChange } from '#protocol/store-changes.ts';
 import { parseJson } from '../../workload/json-text.ts';
 import type { Change, Experiment } from '../recording/experiment-events.ts';
 import type { HttpResponse } from '../recording/response-classifier.ts';
-import { differencesOf } from './differences.ts';
+import { differencesOf, type Difference } from './differences.ts';
 import { placeOf } from './encode.ts';
 import type { Judgement } from './judge.ts';
+import type { NormalOutcome } from './normal-outcome.ts';
 
 /** The recording keeps each field that changes. */
 const FIELDS_MAX = 1_000;
@@ -49,8 +50,8 @@ export const asChangesOf = (store: string, shown: readonly Change[]): Change[] =
  * reads came only before and after the write. So a cache that is never cleared passes, and so does a clock or a counter.
  */
 export function judgeReads(references: readonly Experiment[], experiment: Experiment): Judgement {
-  const { responses, shown = [] } = experiment;
-  const [first = [], ...others] = references.map((reference) => {
+  const { shown = [] } = experiment;
+  const stale = references.map((reference) => {
     const expected = reference.shown ?? [];
     const statusIn = (some: typeof shown, key: number) => some.find((one) => one.key === key)?.cells[STATUS]?.to;
     // An error lacks the new fields too.
@@ -59,9 +60,37 @@ export function judgeReads(references: readonly Experiment[], experiment: Experi
     const compared = expected.filter(({ key }) => keys.has(key));
     return differencesOf(compared, answered).filter(({ type }) => type === 'missing');
   });
-  const differences = first.filter((one) =>
-    others.every((stale) => stale.some((other) => placeOf(other) === placeOf(one) && other.column === one.column)),
+  return judgeStale(stale, experiment);
+}
+
+/**
+ * A field is stale if the rows are those of both writes `inTurn`, and it still shows what the first write leaves `alone`. Other
+ * rows mean another order, or a race that `twice` reports.
+ */
+export function judgeOvertaken(
+  normal: NormalOutcome,
+  [alone]: readonly Experiment[],
+  inTurn: readonly Experiment[],
+  experiment: Experiment,
+): Judgement {
+  const { shown = [], changes } = experiment;
+  const moved = differencesOf(alone?.shown ?? [], shown);
+  const stale = inTurn.map((reference) =>
+    differencesOf(normal.compared(reference.changes), normal.compared(changes)).some(
+      ({ store, op }) => op === 'update' && !normal.setting.keyStores.includes(store),
+    )
+      ? []
+      : differencesOf(reference.shown ?? [], shown).filter((one) => !hasField(moved, one)),
   );
+  return judgeStale(stale, experiment);
+}
+
+const hasField = (some: readonly Difference[], one: Difference): boolean =>
+  some.some((other) => placeOf(other) === placeOf(one) && other.column === one.column);
+
+/** Takes the fields that are stale by each reference. */
+function judgeStale([first = [], ...others]: readonly Difference[][], { responses }: Experiment): Judgement {
+  const differences = first.filter((one) => others.every((stale) => hasField(stale, one)));
   const isStale = differences.length > 0 && responses.every(({ isAcknowledged }) => isAcknowledged);
   return { kind: isStale ? 'race' : null, differences: isStale ? differences : [], remarks: [] };
 }

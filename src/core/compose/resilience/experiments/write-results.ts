@@ -140,7 +140,9 @@ function cellOf(experiments: Experiments, { write, fault, own, runMs }: Check): 
     return cell('unclear', message(`resilience.write.unmet.${fault === 'pair' ? 'twice' : fault}`));
   // A hold is also unmet if the service makes the second request wait, which is a correct design.
   const missed = unmet.flatMap((one) =>
-    one.action && !isRace(one) && meetsOutcome(normal, one) ? commandOf(one.action.point) : [],
+    one.action && !isRace(one) && one.action.type !== 'write-during' && meetsOutcome(normal, one)
+      ? commandOf(one.action.point)
+      : [],
   );
   if (missed.length > 0) return cell('unclear', message('resilience.write.missed', { names: listOf(missed) }));
   const remarks = own.flatMap((one) => (one.isInForce ? experiments.judge(one).remarks : []));

@@ -12,6 +12,7 @@ export const TRIGGERS = [
   'lag',
   'replicas',
   'read-during',
+  'write-during',
   'follow-up',
   'stale-edit',
   'left-key',

@@ -77,7 +77,8 @@ const plan = z.object({
    * `lag` replication is delayed, and the call is a read from a replica. `read-during` keeps the call waiting while the
    * smoke test's reads run. `read-around` is its reference, with reads only before and after the write. Under `overlap` both writes
    * execute the call before either commits it. `follow-up` keeps a job's call waiting while a later write changes its record.
-   * `stale-edit` keeps that later write's call waiting while the job ends.
+   * `stale-edit` keeps that later write's call waiting while the job ends. `write-during` keeps a call to a cache waiting while a
+   * second write runs, and has `read-around` of both writes as its reference.
    */
   action: z
     .object({
@@ -95,6 +96,7 @@ const plan = z.object({
         'lag',
         'read-during',
         'read-around',
+        'write-during',
       ]),
       point,
       /** For `hold`: both writes are sent together, while their calls to the key stores are delayed. */

@@ -18,6 +18,21 @@ export const cacheTexts: Record<ResilienceMessage['text'], Text> = {
     'Une lecture a remis l’ancienne valeur dans le cache avant la validation. Videz le cache après le COMMIT.',
     'Una lectura devolvió el valor antiguo a la caché antes de confirmarse el cambio. Vacíe la caché tras el COMMIT.',
   ],
+  'resilience.write.seen.write-during': [
+    'Two {request} at once get {status}, but {places} still responds with the values of the first after {time}',
+    'Deux {request} simultanées reçoivent {status}, mais {places} répond encore avec les valeurs de la première après {time}',
+    'Dos {request} a la vez reciben {status}, pero {places} sigue respondiendo con los valores de la primera tras {time}',
+  ],
+  'resilience.write.when.write-during': [
+    'the second runs while {edge} waits before {command}{previous, select, none {} other {, after {previous}}}',
+    'la seconde s’exécute pendant que {edge} attend avant {command}{previous, select, none {} other {, après {previous}}}',
+    'la segunda se ejecuta mientras {edge} espera antes de {command}{previous, select, none {} other {, tras {previous}}}',
+  ],
+  'resilience.write.fix.write-during': [
+    'The two writes reach the cache or index in another order than the database. Delete the entry instead of setting it, or set it only if its version is newer.',
+    'Les deux écritures atteignent le cache ou l’index dans un autre ordre que la base. Supprimez l’entrée au lieu de l’écrire, ou ne l’écrivez que si sa version est plus récente.',
+    'Las dos escrituras llegan a la caché o al índice en otro orden que a la base de datos. Elimine la entrada en vez de escribirla, o escríbala solo si su versión es más reciente.',
+  ],
   'resilience.write.seen.left-row': [
     '{request} is interrupted, and leaves {places} locked; its retry is still refused after {time}',
     '{request} est interrompue et laisse {places} verrouillé ; sa nouvelle tentative est encore refusée après {time}',
