@@ -54,6 +54,17 @@ test('does not renew a login that works', () => {
   expect(run(() => false)).toMatchObject({ faultsAtRenewals: [], judged: FAULTS.toSorted(), notes: [] });
 });
 
+test('nor one that is denied only during an outage', () => {
+  const statuses: Record<string, number> = {};
+  const model = shop({ api: { statuses } })({ everyMs: 100, workMs: 20, timeoutMs: 1_500 });
+  const { report } = simulate(model, {
+    faults: ['slow', 'cut'],
+    renewsLogin: true,
+    intercept: (inputs, { faults }) => ((statuses['GET /'] = faults.size > 0 ? 401 : 200), inputs),
+  });
+  expect([checksOf(report).length, report.notes]).toEqual([2, []]);
+});
+
 test.each([
   [{ isForgotten: true }, [], ['resilience.note.forgotten-query']],
   [{}, ['no-recovery'], []],

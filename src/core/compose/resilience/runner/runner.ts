@@ -235,8 +235,10 @@ export class Runner {
 
   #startJobs(normal: Normal): void {
     const run = this.#run;
+    // Under a fault, an application that cannot check a valid login may deny it.
+    const sinceMs = Math.max(this.#loggedInMs, ...this.#finished.map(({ calmMs }) => calmMs));
     if (this.#options.renewsLogin && this.#running.size === 0)
-      this.#needsLogin ||= loggedOut(run, normal, this.#loggedInMs) !== null;
+      this.#needsLogin ||= loggedOut(run, normal, sinceMs) !== null;
     while (this.#halt === null && !this.#needsLogin && !(this.#options.isSerial && this.#running.size > 0)) {
       const running = [...this.#running.keys()];
       const hasOthers = [...running, ...this.#waiting].some((one) => one.restarts === null && !isQuiet(one));
