@@ -70,6 +70,12 @@ export function servicesRead(timeline: Timeline, normal: Normal, { destinations,
   return new Set(destinations.flatMap(({ place }) => (place.kind === 'request' ? behind(place.store) : [])));
 }
 
+/** A service may serve requests and run jobs, and what it writes for the former says nothing about the latter. */
+function hasOwnWrites({ calls, parents, roles }: Usage): boolean {
+  const ofRequests = new Set([...parents.values()].flatMap(({ samples }) => samples.flat()));
+  return calls.some((call) => mayWrite(call) && !ofRequests.has(call) && roles.get(nameOf(call)) !== 'request');
+}
+
 /**
  * Whether a write that is lost or repeated on this connection would show in a destination. It would not if the callee
  * keeps it to itself, as a third party does, or hands it to a worker that stores nothing.
@@ -84,7 +90,7 @@ export function isAudited(normal: Normal, audit: Audit, usage: Usage, read: Read
   for (const service of reached) {
     const workers = consumersOf(service).map(({ from }) => from);
     for (const next of path) {
-      const isWork = workers.includes(next.from) && isBackground(next) && next.calls.some(mayWrite);
+      const isWork = workers.includes(next.from) && isBackground(next) && hasOwnWrites(next);
       if (next.from === service || isWork) reached.add(next.to);
     }
   }

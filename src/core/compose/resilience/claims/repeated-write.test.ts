@@ -288,3 +288,13 @@ test.each<Row>([
 ])('the audit needs a write that is cut %s', (_, check, summary) => {
   expect(summaryOf(repeatedWrite, check)).toBe(summary);
 });
+
+test.each([
+  ['a list', [], /^violated: weak.repeated-write/],
+  ['a queue, whose worker may recognise it', ['LPOP'], /^inconclusive: said.sent-twice/],
+])('an entry is pushed twice to %s', (_, polls, summary) => {
+  const push = { protocol: 'redis', command: 'RPUSH' } as const;
+  const worker = polls.map((command) => usually((atMs) => query(atMs + 500, 1, { ...push, command })));
+  const check = cut(order(0, { ...push, ...CUT, hash: 'a' }, { ...push, hash: 'a' }), [orders(push), worker]);
+  expect(summaryOf(repeatedWrite, check)).toMatch(summary);
+});

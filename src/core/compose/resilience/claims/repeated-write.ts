@@ -8,7 +8,7 @@ import type { Tally } from '../audit/tally.ts';
 import { edgeOf, type ServiceEdge } from '../edge.ts';
 import { isDatabase, nameOf, REPORTED_WITHIN_MS } from '../facts/calls.ts';
 import type { CheckFacts } from '../facts/check-facts.ts';
-import type { Usage } from '../facts/usage.ts';
+import { takesJobs, type Usage } from '../facts/usage.ts';
 import { commitsOf, servedCalls } from '../facts/writes.ts';
 import { message } from '../message.ts';
 import { FAULT_NAMES, type Call } from '../recording/events.ts';
@@ -131,15 +131,17 @@ const alternativesOf = ({ timeline, normal, edge, usage }: CheckFacts): ServiceE
   );
 
 /**
- * A store that accepts a plain write twice has it twice. A service may recognise the second copy by a key in its body,
- * unless other writes have the very same content, apart from their marks.
+ * A store that accepts a plain write twice has it twice. A service, or the worker of a queue, may recognise the second copy
+ * by a key in its body, unless other writes have the very same content, apart from their marks.
  */
-function twice({ edge, usage }: CheckFacts, calls: Call[]): Result {
+function twice({ edge, usage, normal }: CheckFacts, calls: Call[]): Result {
   const last = calls.at(-1) as Call;
   const values = { ...edgeOf(edge), name: nameOf(last) };
   const isStore = isDatabase(last.protocol) || last.protocol === 'redis' || last.protocol === 'memcached';
   const hashes = usage.calls.flatMap(({ hash, command }) => (command === last.command ? (hash ?? []) : []));
-  const isPlain = isStore || hashes.some((hash) => hash === last.hash);
+  const isJob =
+    /^(?:[LR]PUSH|XADD)$/.test(nameOf(last)) && normal.usages.some((one) => one.to === edge.to && takesJobs(one));
+  const isPlain = (isStore && !isJob) || hashes.some((hash) => hash === last.hash);
   const hasNoKey = hashes.some((hash) => withoutMarks(hash) === withoutMarks(last.hash));
   return isPlain || hasNoKey
     ? violated(message(`resilience.weak.repeated-write${isPlain ? '' : '.unkeyed'}`, values), 'connection', calls, {
