@@ -1,4 +1,5 @@
 // Express and Knex as most applications set them up: JSON bodies, 500 on an error, and a graceful stop.
+const { setTimeout: delay } = require('node:timers/promises');
 const express = require('express');
 const url = process.env.DATABASE_URL;
 const db = require('knex')({ client: url.startsWith('mysql') ? 'mysql2' : 'pg', connection: url });
@@ -13,6 +14,10 @@ const route = (method, path, work) =>
   });
 const add = async (trx, table, row) => (await trx(table).insert(row, '*'))[0];
 
+async function every(periodMs, work) {
+  for (; ; await delay(periodMs)) await work().catch(console.error);
+}
+
 /** Runs the schema's statements, then serves. */
 async function start(...schema) {
   for (const statement of schema) await db.raw(statement);
@@ -23,4 +28,4 @@ async function start(...schema) {
   const server = app.listen(8000);
   process.on('SIGTERM', () => server.close(() => process.exit(0)));
 }
-module.exports = { add, app, db, route, start, isFixed: process.env.V === 'new' };
+module.exports = { add, app, db, every, route, start, isFixed: process.env.V === 'new' };

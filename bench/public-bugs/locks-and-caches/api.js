@@ -1,7 +1,6 @@
 // Locks that stay, and caches that keep an old value. V=new fixes them; ../README.md lists them.
-const { setTimeout: delay } = require('node:timers/promises');
 const Redis = require('ioredis');
-const { add, db, isFixed, route, start } = require('../web.js');
+const { add, db, every, isFixed, route, start } = require('../web.js');
 
 // Two connections in turn, as several processes would have. A single one keeps its commands in order.
 const pool = [0, 1].map(() => new Redis({ host: 'redis' }).on('error', console.error));
@@ -100,10 +99,6 @@ route('post', '/signups', ({ name }) =>
 );
 async function welcome(trx) {
   for (const { name } of await trx('outbox').delete('*')) await trx('welcomes').insert({ name });
-}
-
-async function every(periodMs, work) {
-  for (; ; await delay(periodMs)) await work().catch(console.error);
 }
 
 void start(

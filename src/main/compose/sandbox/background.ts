@@ -2,17 +2,21 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { callKey, isWrite } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
-import { SLOW_PERIOD_MS, slowlyPolled, type IdleCall } from '#core/compose/resilience/experiments/slow-polls.ts';
+import {
+  lateWritesIn,
+  SLOW_PERIOD_MS,
+  slowlyPolled,
+  type TimedCall,
+} from '#core/compose/resilience/experiments/late-jobs.ts';
 import { recurringCalls } from '#core/compose/resilience/experiments/stray-calls.ts';
 import type { ExperimentCall } from '#core/compose/resilience/recording/experiment-events.ts';
 import type { Bench } from './bench.ts';
 
 type Watcher = Pick<Bench, 'gates' | 'signal' | 'setting'>;
 
-/** `sinceMs` is how long the watch has already lasted. */
-async function watch({ gates, signal }: Watcher, forMs: number, sinceMs = 0): Promise<IdleCall[]> {
-  const [idle, startMs] = [[] as IdleCall[], Date.now() - sinceMs];
-  gates.decide = ({ call }) => (idle.push({ call, atMs: Date.now() - startMs }), 'pass');
+async function watch({ gates, signal }: Watcher, forMs: number): Promise<TimedCall[]> {
+  const idle: TimedCall[] = [];
+  gates.decide = ({ call }) => (idle.push({ call, atMs: Date.now() }), 'pass');
   await delay(forMs, undefined, { signal });
   gates.decide = () => 'pass';
   return idle;
@@ -21,26 +25,36 @@ async function watch({ gates, signal }: Watcher, forMs: number, sinceMs = 0): Pr
 /** Notes the calls of both of the first two periods, other than `usual`. Returns the new writes among them. */
 function addRecurring(
   { gates }: Watcher,
-  idle: readonly IdleCall[],
+  idle: readonly TimedCall[],
+  startMs: number,
   periodMs: number,
   usual: readonly ExperimentCall[] = [],
 ): ExperimentCall[] {
   const callsIn = (period: number): ExperimentCall[] =>
-    idle.flatMap(({ call, atMs }) => (Math.floor(atMs / periodMs) === period ? call : []));
+    idle.flatMap(({ call, atMs }) => (Math.floor((atMs - startMs) / periodMs) === period ? call : []));
   const found = recurringCalls(callsIn(0), callsIn(1), usual).filter((call) => !gates.background.has(callKey(call)));
   for (const call of found) gates.background.add(callKey(call));
   return found.filter(isWrite);
 }
 
-/** Before the first experiment. Only a second slow period tells a slow poll from the last job of the smoke test. */
-export async function watchPolls(watcher: Watcher): Promise<{ polls: ExperimentCall[]; slowQueues: Set<string> }> {
-  const idle = await watch(watcher, SLOW_PERIOD_MS);
-  const polls = addRecurring(watcher, idle, POLL_PERIOD_MS);
-  if (slowlyPolled(watcher.setting, idle, SLOW_PERIOD_MS).size === 0) return { polls, slowQueues: new Set() };
-  const more = await watch(watcher, SLOW_PERIOD_MS, SLOW_PERIOD_MS);
-  return { polls, slowQueues: slowlyPolled(watcher.setting, [...idle, ...more], 2 * SLOW_PERIOD_MS) };
+/** Before the first experiment. The last jobs of the smoke test run meanwhile, so the calls are added to `smoke`. */
+export async function watchPolls(
+  watcher: Watcher,
+  smoke: TimedCall[],
+): Promise<{ polls: ExperimentCall[]; late: Bench['late'] }> {
+  const { setting, gates } = watcher;
+  const startMs = Date.now();
+  let idle = await watch(watcher, SLOW_PERIOD_MS);
+  const polls = addRecurring(watcher, idle, startMs, POLL_PERIOD_MS);
+  const queues = (): Set<string> => slowlyPolled(setting, idle, startMs, Date.now());
+  // Only a second period tells a slow poll from such a job.
+  if (queues().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
+  for (const one of idle) smoke.push(one);
+  return { polls, late: { queues: queues(), writes: lateWritesIn(setting, smoke, gates.background) } };
 }
 
 /** Once a loop that is slower than the usual polls has fallen into a write's repeats. */
-export const watchSlowLoops = async (watcher: Watcher, usual: readonly ExperimentCall[]): Promise<ExperimentCall[]> =>
-  addRecurring(watcher, await watch(watcher, 2 * SLOW_PERIOD_MS), SLOW_PERIOD_MS, usual);
+export async function watchSlowLoops(watcher: Watcher, usual: readonly ExperimentCall[]): Promise<ExperimentCall[]> {
+  const startMs = Date.now();
+  return addRecurring(watcher, await watch(watcher, 2 * SLOW_PERIOD_MS), startMs, SLOW_PERIOD_MS, usual);
+}

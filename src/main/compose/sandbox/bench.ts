@@ -1,6 +1,7 @@
 /** What a sandbox's experiments work with, and how they wait for the application to fall quiet. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Values } from '#core/compose/resilience/experiments/encode.ts';
+import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import type { Setting } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import type { Gates } from './gates.ts';
 import type { Services } from './services.ts';
@@ -13,8 +14,8 @@ export type Bench = {
   services: Services;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
-  /** The tables and key stores that a worker polls only every few seconds. */
-  slowQueues: ReadonlySet<string>;
+  /** The tables and key stores that a worker polls only every few seconds, and the late writes of the smoke test's jobs. */
+  late: { queues: ReadonlySet<string>; writes: readonly TimedCall[] };
   signal: AbortSignal;
   writes: Writes;
 };

@@ -6,6 +6,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RowChange } from '#protocol/store-changes.ts';
 import { columnOf } from '#core/compose/resilience/experiments/differences.ts';
 import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import type { TimedCall } from '#core/compose/resilience/experiments/late-jobs.ts';
 import type { HttpResponse } from '#core/compose/resilience/recording/response-classifier.ts';
 import { kindOf, type Captured } from '#core/compose/workload/learned-requests.ts';
 import type { Gates, SeenCall } from './gates.ts';
@@ -16,6 +17,7 @@ export type Step = {
   /** As the gate names it, such as `POST web:8000/orders/*`. */
   name: string;
   state: number;
+  sentMs?: number;
   stateAfter?: number;
   /** Null until the response has been captured, and for good if the request could not be read. */
   captured: Captured | null;
@@ -39,7 +41,7 @@ const QUIET_MS = 60;
 /** A slow write, or a busy application, holds back the next write for at most this long. */
 const [RESPONSE_MS, SETTLE_MS] = [10_000, 1_000];
 /** Bounds the memory. */
-const READS_MAX = 500;
+const [READS_MAX, CALLS_MAX] = [500, 100_000];
 
 const placesIn = (changes: RowChange[]): string[] => [...new Set(changes.map(placeOf))].toSorted();
 const appendedIn = (changes: RowChange[]): string[] => placesIn(changes.filter(({ before }) => before === null));
@@ -76,6 +78,8 @@ export class Journey {
   readonly steps: Step[] = [];
   /** The latest capture of each GET between two writes. It may supply the next write's token, or turn out to store something. */
   readonly reads = new Map<string, Step>();
+  /** The write calls inside the project, which show how late its jobs are. */
+  readonly calls: TimedCall[] = [];
   readonly #stores: TrackedStores;
   readonly #gates: Gates;
   readonly #onChange: () => void;
@@ -89,7 +93,12 @@ export class Journey {
 
   constructor(stores: TrackedStores, gates: Gates, state: number, onChange: () => void) {
     [this.#stores, this.#gates, this.#state, this.#onChange] = [stores, gates, state, onChange];
-    gates.decide = (seen) => (seen.isEntry && seen.call.role === 'write' ? this.#admit(seen) : 'pass');
+    gates.decide = (seen) => {
+      if (seen.call.role !== 'write') return 'pass';
+      if (seen.isEntry) return this.#admit(seen);
+      if (this.calls.length < CALLS_MAX) this.calls.push({ call: seen.call, atMs: Date.now() });
+      return 'pass';
+    };
   }
 
   add(captured: Captured): void {
@@ -141,7 +150,15 @@ export class Journey {
   async #stateNow(name: string): Promise<Step> {
     const changes = await this.#stores.changes();
     const before = { appendedBefore: appendedIn(changes), rewritten: rewrittenIn(changes) };
-    return { name, state: await this.#stores.save(), captured: null, appended: [], changed: [], ...before };
+    return {
+      name,
+      state: await this.#stores.save(),
+      sentMs: Date.now(),
+      captured: null,
+      appended: [],
+      changed: [],
+      ...before,
+    };
   }
 
   async #finish(step: Step, response: Promise<unknown>): Promise<void> {

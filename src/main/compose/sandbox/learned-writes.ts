@@ -32,7 +32,7 @@ const READS_MAX = 6;
 const READ_US_MAX = 5_000_000;
 const LATER_STATES_MAX = 3;
 
-export type LearnedWrite = Pick<Step, 'state' | 'appended' | 'appendedBefore'> & {
+export type LearnedWrite = Pick<Step, 'state' | 'sentMs' | 'appended' | 'appendedBefore'> & {
   /** The columns in which any step has replaced one value with another. */
   rewritten?: string[];
   label: string;
@@ -172,7 +172,7 @@ export function writesOf(
   return all
     .filter(({ shown }) => shown !== null)
     .map(({ step, shown }, index): LearnedWrite => {
-      const { captured, state, appended, appendedBefore = [], keptColumns = [] } = step;
+      const { captured, state, sentMs = 0, appended, appendedBefore = [], keptColumns = [] } = step;
       const position = history.findIndex((one) => one.captured === captured);
       const noted = addressIn(captured) === null ? undefined : history[position];
       const reason = noted ? reasonOf(noted, index) : 'unread';
@@ -181,6 +181,7 @@ export function writesOf(
       return {
         label: shown ?? '',
         state,
+        sentMs,
         appended,
         appendedBefore,
         rewritten,

@@ -2,7 +2,9 @@
 import { messageOf } from '#protocol/errors.ts';
 import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
+import { untestedAmong } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
+import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cacheHoldsOf,
@@ -18,7 +20,7 @@ import {
 } from '#core/compose/resilience/experiments/points.ts';
 import { lagsOf } from '#core/compose/resilience/experiments/replicas.ts';
 import { readsShowing } from '#core/compose/resilience/experiments/stale-reads.ts';
-import { failingInRaces } from '#core/compose/resilience/experiments/write-results.ts';
+import { failingInRaces, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { ExperimentPlan, WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
 import { ReplicaCheck } from './replica-check.ts';
@@ -57,6 +59,7 @@ export class Procedure {
       await this.#check(write, 'cut', () => this.#interrupt(write, cutsOf(experiments.normalOf(write))));
       await this.#check(write, 'twice', () => this.#sendTwice(write));
     });
+    this.#noteLateWrites();
     await replicas.stopSurplus();
     if (experiments.setting.faults.includes('pair')) await this.#checkPairs();
     for (const names of unpreparedPairsOf(experiments))
@@ -79,6 +82,15 @@ export class Procedure {
     await this.#tester.refer({ write, sent: [write, write] });
     for (let repeats = 0; repeats < COUNTER_REPEATS && hasCounters(); repeats += 1)
       await this.#tester.refer({ write, sent: [write] });
+  }
+
+  /** They may belong to a write that was not tested, whose row already says so. */
+  #noteLateWrites(): void {
+    const { experiments, bench, record } = this.#context;
+    const usual = this.#testable.flatMap((write) => experiments.normalOf(write).calls);
+    const late = bench.late.writes.filter(({ call }) => !bench.gates.background.has(callKey(call)));
+    const names = experiments.untested.size > 0 ? '' : listOf(untestedAmong(late, usual));
+    if (names) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.late', { names }) });
   }
 
   get #testable(): number[] {

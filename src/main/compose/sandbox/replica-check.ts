@@ -6,6 +6,7 @@ import { jobHoldsOf, sharedCalls } from '#core/compose/resilience/experiments/re
 import { listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
 import type { Experiment } from '#core/compose/resilience/recording/experiment-events.ts';
+import { Learner } from './learner.ts';
 import type { Context, Tester } from './tester.ts';
 
 /** A worker need not listen, so only its first call shows that it has started. */
@@ -15,19 +16,20 @@ const POLL_MS = 50;
 export class ReplicaCheck {
   readonly #context: Context;
   readonly #tester: Tester;
+  readonly #learner: Learner;
   /** The replicas that would repeat the job of some write. */
   readonly #surplus = new Set<string>();
   #stopped: string[] = [];
 
   constructor(context: Context, tester: Tester) {
-    [this.#context, this.#tester] = [context, tester];
+    [this.#context, this.#tester, this.#learner] = [context, tester, new Learner(context, tester)];
   }
 
-  /** Learns the write as `Tester.learn` does. If its outcome depends on the replicas, the surplus ones stay stopped. */
+  /** Learns the write as `Learner.learn` does. If its outcome depends on the replicas, the surplus ones stay stopped. */
   async learn(write: number): Promise<ResilienceMessage | null> {
     const { experiments, record } = this.#context;
     await this.startAll();
-    const reason = await this.#tester.learn(write);
+    const reason = await this.#learner.learn(write);
     if (reason !== null) return reason;
     const held = await this.#holdJobs(write);
     const shared = sharedCalls(experiments.normalOf(write), experiments.from(write));
@@ -38,7 +40,7 @@ export class ReplicaCheck {
     await this.#keepStopped(surplus);
     record({ type: 'write-relearned', atMs: Date.now(), write });
     const names = listOf(services);
-    const failure = await this.#tester.learn(write);
+    const failure = await this.#learner.learn(write);
     const alone = new Set(experiments.normalOf(write).calls.map(callKey));
     if (failure !== null || !shared.some((call) => alone.has(callKey(call))))
       return failure ?? message('resilience.write.untested.alone', { names });

@@ -13,6 +13,7 @@ import type { ResilienceOptions } from '../resilience/run-resilience.ts';
 import { watchPolls } from './background.ts';
 import type { Bench } from './bench.ts';
 import type { Gates } from './gates.ts';
+import type { Journey } from './journey.ts';
 import type { LearnedWrite } from './learned-writes.ts';
 import { Procedure } from './procedure.ts';
 import type { Services } from './services.ts';
@@ -22,7 +23,7 @@ import { Writes } from './writes.ts';
 /** For the estimate, until the first check has been timed. */
 const CHECK_MS = 4_000;
 
-export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services };
+export type Site = { project: string; stores: TrackedStores; gates: Gates; services: Services; journey: Journey };
 
 /** Resolves with the assessment, also if `signal` aborts. */
 export async function runExperiments(
@@ -47,13 +48,13 @@ export async function runExperiments(
     for (const id of valueIdsIn(found)) logTexts?.set(valueKey(began.atMs, id), values.textOf(id));
   };
   onEvents?.([began]);
-  const { setting, slowQueues } = await settingOf(options, site, writes, faults);
+  const { setting, late } = await settingOf(options, site, writes, faults);
   record(setting);
   for (const { service, cause } of site.stores.untracked)
     record({ type: 'note', atMs: Date.now(), note: message('resilience.write.untracked', { service, cause }) });
   for (const [write, { reason }] of writes.entries())
     if (reason !== null) record({ type: 'write-untested', atMs: Date.now(), write, reason });
-  const bench: Bench = { ...site, values, setting, slowQueues, signal, writes: new Writes(options, writes) };
+  const bench: Bench = { ...site, values, setting, late, signal, writes: new Writes(options, writes) };
   const { experiments } = assessment;
   try {
     const onCheck = (write: number, fault: WriteFault): void => {
@@ -77,16 +78,16 @@ export async function runExperiments(
 /** Watches the idle project, to learn the calls that it makes by itself. */
 async function settingOf(
   { ignoredDestinations = [], onProgress, signal }: ResilienceOptions,
-  { stores, gates }: Site,
+  { stores, gates, journey }: Site,
   writes: readonly LearnedWrite[],
   faults: WriteFault[],
-): Promise<{ setting: EventOf<'sandbox'> } & Pick<Bench, 'slowQueues'>> {
+): Promise<{ setting: EventOf<'sandbox'> } & Pick<Bench, 'late'>> {
   onProgress({ step: 'watching', trial: null, done: 0, of: 0, leftMs: 0 });
   const names = {
     stores: stores.stores.map(({ name }) => name),
     keyStores: stores.stores.flatMap(({ name, system }) => (system === 'redis' ? name : [])),
   };
-  const { polls, slowQueues } = await watchPolls({ gates, signal, setting: names });
+  const { polls, late } = await watchPolls({ gates, signal, setting: names }, journey.calls);
   const setting: EventOf<'sandbox'> = {
     type: 'sandbox',
     atMs: Date.now(),
@@ -104,7 +105,7 @@ async function settingOf(
       ...(isSingleUse && { isSingleUse }),
     })),
   };
-  return { setting, slowQueues };
+  return { setting, late };
 }
 
 class Progress {

@@ -103,7 +103,7 @@ export class SandboxService {
       if (unmatched.length > 0) throwUsageError(`no learned write matches ${unmatched.join(', ')}`);
       assessment = await runExperiments(
         options,
-        { project: session.project.name, stores, gates, services },
+        { project: session.project.name, stores, gates, services, journey },
         writes,
         sandbox.faults,
       );

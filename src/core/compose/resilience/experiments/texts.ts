@@ -305,6 +305,11 @@ const coverage: Texts = {
     'pas d’essai avec d’autres textes ou enregistrements, à cause d’un état dans des fichiers ou en mémoire : {request}',
     'no se probó con otros textos o registros, por un estado en archivos o en memoria: {request}',
   ],
+  'resilience.write.late': [
+    'background writes of the smoke test that were not tested, because they are timers or come too late: {names}',
+    'écritures d’arrière-plan du test de fumée non testées, car elles sont périodiques ou trop tardives : {names}',
+    'escrituras en segundo plano de la prueba de humo sin probar, porque son periódicas o llegan demasiado tarde: {names}',
+  ],
   'resilience.write.failing': [
     'a server error beside a simultaneous request, which is no weak spot if the data stays right: {request}',
     'une erreur du serveur avec une requête simultanée, sans être un point faible si les données restent justes : {request}',

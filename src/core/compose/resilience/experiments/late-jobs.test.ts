@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import { call, inserted, Notes } from './experiments.testing.ts';
+import { expectedLateMs, hasMovedOn, lateWritesIn, slowlyPolled, untestedAmong, useOf } from './late-jobs.ts';
+import { callKey } from './normal-outcome.ts';
+
+const STORES = { stores: ['db', 'redis'], keyStores: ['redis'] };
+const job = (command: string, to = 'db') => call(command, { from: 'worker', to, isJob: true });
+
+test.each([
+  ['every 5 s', job('SELECT outbox'), [1, 6], ['db: outbox']],
+  ['every 3 s to Redis', job('EVAL', 'redis'), [2, 5, 8], ['redis']],
+  ['every 2 s', job('SELECT outbox'), [1, 3, 5, 7, 9], []],
+  ['that the last job of the smoke test makes', job('SELECT outbox'), [1, 2], []],
+  ['without a table', job('SELECT'), [1, 6], []],
+  ['to a health check', job('GET /health', 'api'), [1, 6], []],
+])('whether a call %s is a slow poll', (_, poll, seconds, queues) => {
+  const idle = seconds.map((second) => ({ call: poll, atMs: second * 1_000 }));
+  expect([...slowlyPolled(STORES, idle, 0, 10_600)]).toEqual(queues);
+});
+
+test.each([
+  ['none', [call('INSERT notes'), job('DELETE outbox')]],
+  ['fed', [call('INSERT outbox'), job('SELECT outbox'), job('INSERT events')]],
+  ['taken', [call('INSERT outbox'), job('DELETE outbox')]],
+])('the use of a slow queue is %s', (use, calls) => {
+  const experiment = new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls });
+  expect(useOf(STORES, new Set(['db: outbox']), experiment)).toBe(use);
+});
+
+const [upload, convert, claim] = [call('INSERT videos'), job('UPDATE videos'), job('DELETE videos')];
+
+test.each([
+  ['is silent for 3 s', convert, [0.3, 3.3], 3_300],
+  ['is prompt', convert, [0.3, 1, 2.5], 0],
+  ['is too late', convert, [30], 0],
+  ['comes again for later writes', convert, [4, 8], 4_000],
+  ['writes to another table', job('DELETE sessions'), [4], 0],
+  ['is a poll', claim, [4], 0],
+])('the wait for a job of the smoke test that %s', (_, late, seconds, expectedMs) => {
+  const smoke = [{ call: upload, atMs: 0 }, ...seconds.map((second) => ({ call: late, atMs: second * 1_000 }))];
+  const repeat = new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls: [upload] });
+  expect(expectedLateMs(STORES, lateWritesIn(STORES, smoke, new Set([callKey(claim)])), 0, repeat)).toBe(expectedMs);
+});
+
+test('a job moves the row of its write on, and a timer does not', () => {
+  const notes = new Notes([]);
+  const after = (state: string, ...more: ReturnType<typeof inserted>[]) =>
+    notes.run({ write: 0, sent: [0] }, { rows: [inserted('videos', { id: 1, state }), ...more] });
+  const outcomes = [after('ready'), after('new', inserted('metrics', { id: 7 }))];
+  expect(outcomes.map((longer) => hasMovedOn(after('new'), longer))).toEqual([true, false]);
+});
+
+test('a late write that no repeat has made is named', () => {
+  const late = [convert, claim, claim].map((one) => ({ call: one, atMs: 0 }));
+  expect(untestedAmong(late, [upload, convert])).toEqual(['worker: DELETE videos']);
+});

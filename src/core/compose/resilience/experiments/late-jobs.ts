@@ -1,0 +1,87 @@
+/** Finds the jobs that the usual wait would miss: their worker polls rarely, or they are silent for seconds. Pure. */
+import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import { differencesOf } from './differences.ts';
+import { placeOf } from './encode.ts';
+import { callKey, isWrite, type Setting } from './normal-outcome.ts';
+import { POLL_PERIOD_MS } from './patience.ts';
+import { tableOf } from './points.ts';
+
+/** Many loops run every 5 s. A much slower one cannot fall into both plain repeats. */
+export const SLOW_PERIOD_MS = 5_300;
+/** Every experiment waits for its write's jobs, so later ones would make a run take hours. */
+export const LATE_MS_MAX = 11_000;
+
+export type TimedCall = { call: ExperimentCall; atMs: number };
+type Stores = Pick<Setting, 'stores' | 'keyStores'>;
+
+/** The call's table. A call to a key store does not name its key, so the whole store stands for it. */
+function queueOf({ stores, keyStores }: Stores, call: ExperimentCall): string | null {
+  if (keyStores.includes(call.to)) return isWrite(call) ? call.to : null;
+  const table = tableOf(call);
+  return stores.includes(call.to) && table !== (call.command ?? '') ? placeOf({ store: call.to, table }) : null;
+}
+
+/** The queues to which the idle project has made a call in each slow period of the watch, but not in each usual one. */
+export function slowlyPolled(stores: Stores, idle: readonly TimedCall[], startMs: number, endMs: number): Set<string> {
+  const slow = [...Map.groupBy(idle, ({ call }) => callKey(call)).values()].filter((same) => {
+    const times = [...same.map(({ atMs }) => atMs), endMs];
+    const gapMs = times.reduce((longest, atMs, index) => Math.max(longest, atMs - (times[index - 1] ?? startMs)), 0);
+    return gapMs > POLL_PERIOD_MS && gapMs <= SLOW_PERIOD_MS;
+  });
+  return new Set(slow.flat().flatMap(({ call }) => queueOf(stores, call) ?? []));
+}
+
+/** `fed`: the request has written to one of `queues`. `taken`: a job has written to the same one. */
+export function useOf(stores: Stores, queues: ReadonlySet<string>, { calls }: Experiment): 'none' | 'fed' | 'taken' {
+  const { job = [], request = [] } = Object.groupBy(calls.filter(isWrite), ({ isJob }) => (isJob ? 'job' : 'request'));
+  const fed = request.map((call) => queueOf(stores, call)).filter((queue) => queue !== null && queues.has(queue));
+  if (fed.length === 0) return 'none';
+  return job.some((call) => fed.includes(queueOf(stores, call))) ? 'taken' : 'fed';
+}
+
+const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
+  isWrite(call) && !stores.keyStores.includes(call.to) ? queueOf(stores, call) : null;
+
+/** The writes of jobs, in and after the smoke test, to a table that had been left alone for longer than the usual wait. */
+export function lateWritesIn(
+  stores: Stores,
+  smoke: readonly TimedCall[],
+  background: ReadonlySet<string>,
+): TimedCall[] {
+  const writtenMs = new Map<string, number>();
+  return smoke.filter(({ call, atMs }) => {
+    const table = tableWrittenBy(stores, call);
+    if (table === null || background.has(callKey(call))) return false;
+    const silentMs = atMs - (writtenMs.get(table) ?? -Infinity);
+    writtenMs.set(table, atMs);
+    return call.isJob && silentMs > POLL_PERIOD_MS;
+  });
+}
+
+/** How long after `sentMs` the smoke test had late writes to the repeat's tables. Zero if it had none. */
+export function expectedLateMs(
+  stores: Stores,
+  late: readonly TimedCall[],
+  sentMs: number,
+  { calls }: Experiment,
+): number {
+  const tables = new Set(calls.map((call) => tableWrittenBy(stores, call)));
+  const own = late.filter(
+    ({ call, atMs }) => atMs > sentMs && atMs <= sentMs + LATE_MS_MAX && tables.has(tableWrittenBy(stores, call)),
+  );
+  const firsts = [...Map.groupBy(own, ({ call }) => callKey(call)).values()].flatMap((same) => same.slice(0, 1));
+  return Math.max(0, ...firsts.map(({ atMs }) => atMs - sentMs));
+}
+
+/** Whether a longer wait has moved on what the write had stored by the usual end. A timer does not. */
+export function hasMovedOn(usual: Experiment, longer: Experiment): boolean {
+  const stored = new Set(usual.changes.map(placeOf));
+  return differencesOf(usual.changes, longer.changes).some((one) => stored.has(placeOf(one)));
+}
+
+/** The late writes that are part of no write's normal outcome, by name. */
+export function untestedAmong(late: readonly TimedCall[], usual: readonly ExperimentCall[]): string[] {
+  const nameOf = ({ from, command }: ExperimentCall): string => `${from}: ${command}`;
+  const tested = new Set(usual.map(callKey));
+  return [...new Set(late.flatMap(({ call }) => (tested.has(callKey(call)) ? [] : nameOf(call))))];
+}

@@ -1,0 +1,184 @@
+/** Learns a write's normal outcome from plain repeats, and from a wait without any request. */
+import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
+import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
+import {
+  expectedLateMs,
+  hasMovedOn,
+  LATE_MS_MAX,
+  SLOW_PERIOD_MS,
+  useOf,
+} from '#core/compose/resilience/experiments/late-jobs.ts';
+import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
+import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
+import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
+import { hasStrayCalls, mayBeTimer } from '#core/compose/resilience/experiments/stray-calls.ts';
+import { changesOf, listOf } from '#core/compose/resilience/experiments/write-results.ts';
+import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
+import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import { watchSlowLoops } from './background.ts';
+import type { FreshCopy } from './fresh-copies.ts';
+import type { Context, Tester } from './tester.ts';
+
+/** The recording keeps every changed row of every experiment. */
+const ROWS_MAX = 5_000;
+/** The longest that the jobs of a plain repeat are followed. */
+const JOBS_MS_MAX = 20_000;
+const IDLE_MS_MIN = 150;
+const RENEWALS_MAX = 3;
+
+const rejection = ({ responses: [response] }: Experiment): ResilienceMessage | null =>
+  response?.isAcknowledged
+    ? null
+    : message('resilience.write.untested.rejected', { status: response?.status ?? 'none' });
+
+export class Learner {
+  readonly #context: Context;
+  readonly #tester: Tester;
+  /** By write, the fresh copies that have not been tried. */
+  readonly #untried = new Map<number, Iterator<FreshCopy, void>>();
+  /** The writes whose longer wait has caught only a timer. */
+  readonly #prompt = new Set<number>();
+  #hasWatched = false;
+  /** How long a state is watched for pending jobs. A late one may wait in the state of any later write. */
+  #idleMs = IDLE_MS_MIN;
+
+  constructor(context: Context, tester: Tester) {
+    [this.#context, this.#tester] = [context, tester];
+  }
+
+  /** Returns why the write cannot be tested, or null. */
+  async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
+    const { experiments, bench } = this.#context;
+    const { first, mayBeLate } = await this.#firstRepeat(write);
+    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
+    if (rejection(first)) return rejection(first);
+    const { service } =
+      bench.stores.untracked.find((one) => first.calls.some((call) => call.write && call.to === one.service)) ?? {};
+    if (service !== undefined) return message('resilience.write.untested.untracked', { service });
+    if (first.changes.length > ROWS_MAX) return message('resilience.write.untested.large', { limit: ROWS_MAX });
+    const alone = new NormalOutcome(experiments.setting, [first], []);
+    const idleMs = Math.max(this.#idleMs, hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : 0);
+    const idle = await this.#tester.attempt({ write, sent: [] }, () => idleMs);
+    // An earlier write's job was still pending when the state was saved.
+    if (!isDrained && idle.lateMs > 0) {
+      bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
+      return this.learn(write, true);
+    }
+    const second = await this.#repeat(first, idle, mayBeLate);
+    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
+    const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
+    // The job of a rare schedule has fallen into the first repeat by chance.
+    if (mayBeLate && first.lateMs > 0 && second.lateMs === 0) return this.#learnAsPrompt(write, isDrained);
+    if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
+      return this.learn(write, isDrained);
+    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, isDrained);
+    if (mayBeLate && normal.lateMs > POLL_PERIOD_MS)
+      this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
+    for (const experiment of [first, idle, second]) this.#tester.keep(experiment);
+    const names = listOf(second.changes.map(placeOf)) || 'none';
+    return (
+      rejection(second) ??
+      (changesOf(normal).length > 0 ? null : message('resilience.write.untested.nothing', { names }))
+    );
+  }
+
+  #learnAsPrompt(write: number, isDrained: boolean): Promise<ResilienceMessage | null> {
+    this.#prompt.add(write);
+    return this.learn(write, isDrained);
+  }
+
+  /** Also waits for the poll of a slow queue, and for as long as a job took in the smoke test. */
+  async #firstRepeat(write: number): Promise<{ first: Experiment; mayBeLate: boolean }> {
+    const { setting, late, writes } = this.#context.bench;
+    const isPrompt = this.#prompt.has(write);
+    let usual = null as Experiment | null;
+    const first = await this.#tryNamed({ write, sent: [write] }, (draft) => {
+      const usualMs = rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS);
+      if (isPrompt || usualMs === 0) return usualMs;
+      if (draft.waitedMs >= usualMs && usual?.startMs !== draft.startMs) usual = draft;
+      const pollMs = useOf(setting, late.queues, draft) === 'none' ? 0 : SLOW_PERIOD_MS;
+      const lateMs = expectedLateMs(setting, late.writes, writes.learned[write]?.sentMs ?? 0, draft);
+      return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
+    });
+    if (usual === null) return { first, mayBeLate: false };
+    if (first.lateMs === usual.lateMs) return { first, mayBeLate: useOf(setting, late.queues, first) === 'taken' };
+    if (hasMovedOn(usual, first)) return { first, mayBeLate: true };
+    this.#prompt.add(write);
+    return this.#firstRepeat(write);
+  }
+
+  /**
+   * The second plain repeat. A timer or a poll has just fired when it ends, so one that is sent at once shows a job that is
+   * too slow, or how late a polled job can be.
+   */
+  async #repeat(first: Experiment, idle: Experiment, mayBeLate: boolean): Promise<Experiment> {
+    const { setting } = this.#context.experiments;
+    const after = (normal: NormalOutcome): Promise<Experiment> => {
+      const usualMs = Math.min(...normal.repeats.map(({ lateMs }) => lateMs)) + POLL_PERIOD_MS;
+      return this.#tester.attempt({ write: first.write, sent: first.sent }, (draft) =>
+        unservedIn(normal, draft).some(({ to, isJob }) => isJob && (hasJobs(normal) || !normal.isQueue(to)))
+          ? Math.max(usualMs, mayBeLate ? LATE_MS_MAX : 0)
+          : 0,
+      );
+    };
+    const second = await after(new NormalOutcome(setting, [first], []));
+    const normal = new NormalOutcome(setting, [first, second], [idle]);
+    if (!mayBeTimer(normal) && !mayBeLate) return second;
+    const third = await after(normal);
+    return (mayBeLate && third.lateMs > second.lateMs) || unservedIn(normal, third).length > 0 ? third : second;
+  }
+
+  /** Watches the idle project for slow loops, once in a run. */
+  async #findsBackground(): Promise<boolean> {
+    if (this.#hasWatched) return false;
+    this.#hasWatched = true;
+    const { bench, experiments, record } = this.#context;
+    const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
+    const calls = (await watchSlowLoops(bench, usual))
+      .filter(({ to }) => !bench.setting.keyStores.includes(to))
+      .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
+    if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });
+    return calls.length > 0;
+  }
+
+  /** A key that expires may be a cart, or only a rate limit. Returns whether the smoke test's reads now decide that. */
+  #readBack(write: number, { calls, setting }: NormalOutcome): boolean {
+    const store = calls.find((call) => isWrite(call) && setting.keyStores.includes(call.to))?.to;
+    return store !== undefined && this.#context.bench.writes.readBack(write, store);
+  }
+
+  /**
+   * A statement that was prepared before the gate opened has no text, and gets its name only when a cut has it prepared
+   * again. So such connections are cut before anything is learned.
+   */
+  async #tryNamed(plain: ExperimentPlan, patience: (draft: Experiment) => number): Promise<Experiment> {
+    const { background } = this.#context.bench.gates;
+    for (let cuts = 0; ; cuts += 1) {
+      const experiment = await this.#tester.attempt(plain, patience);
+      const unnamed = experiment.calls.find(
+        (call) => isWrite(call) && call.command === '?' && !background.has(callKey(call)),
+      );
+      if (unnamed === undefined || cuts === RENEWALS_MAX) return experiment;
+      const action = { type: 'cut-before', point: { ...unnamed, nth: 0, previous: null } } as const;
+      await this.#tester.attempt({ ...plain, action }, () => 0);
+    }
+  }
+
+  /** An application may also ignore a request that it remembers. */
+  #isRepeated(plain: Experiment): boolean {
+    const appended = this.#context.experiments.setting.writes[plain.write]?.appended ?? [];
+    return rejection(plain) === null && (plain.changes.length > 0 || appended.length === 0);
+  }
+
+  /** Returns whether a kind of fresh copy works where the write itself cannot be repeated. */
+  async #findFreshCopy(write: number): Promise<boolean> {
+    const { writes } = this.#context.bench;
+    const untried = this.#untried.get(write) ?? writes.learned[write]?.freshCopies() ?? [].values();
+    this.#untried.set(write, untried);
+    for (let next = untried.next(); !next.done; next = untried.next()) {
+      writes.useFreshCopy(write, next.value);
+      if (this.#isRepeated(await this.#tester.attempt({ write, sent: [write] }, () => 0))) return true;
+    }
+    return false;
+  }
+}
