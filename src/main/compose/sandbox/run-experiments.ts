@@ -1,8 +1,7 @@
 /** The shell of a sandbox's experiments: sets the bench up, records what happens, and reports progress. */
 import { edgeOf, type ServiceEdge } from '#core/compose/resilience/edge.ts';
 import { Values } from '#core/compose/resilience/experiments/encode.ts';
-import { valueIdsIn } from '#core/compose/resilience/experiments/difference-rows.ts';
-import { valueKey } from '#core/compose/resilience/experiments/write-row.ts';
+import { valueTextsOf } from '#core/compose/resilience/experiments/difference-rows.ts';
 import { message } from '#core/compose/resilience/message.ts';
 import type { EventOf, RecordedEvent } from '#core/compose/resilience/recording/events.ts';
 import type { WriteFault } from '#core/compose/resilience/recording/experiment-events.ts';
@@ -45,7 +44,7 @@ export async function runExperiments(
     onEvents?.(events);
     if (event.type === 'experiment' && event.action) run.trialCount += 1;
     const found = progress.follow(event);
-    for (const id of valueIdsIn(found)) logTexts?.set(valueKey(began.atMs, id), values.textOf(id));
+    for (const [key, text] of valueTextsOf(found, began.atMs, values)) logTexts?.set(key, text);
   };
   onEvents?.([began]);
   const { setting, late } = await settingOf(options, site, writes, faults);

@@ -3,7 +3,7 @@ import type { LogTexts } from '../logs/circumstances.ts';
 import { message, type ResilienceMessage } from '../message.ts';
 import type { ChangedCell } from '../recording/experiment-events.ts';
 import { columnOf, type Difference } from './differences.ts';
-import { placeOf } from './encode.ts';
+import { placeOf, type Values } from './encode.ts';
 import { valueKey } from './write-row.ts';
 
 export type DifferenceRow = { subject: string; expected: ResilienceMessage; seen: ResilienceMessage };
@@ -17,6 +17,20 @@ export const valueIdsIn = (differences: readonly Difference[]): number[] =>
       ? []
       : [one.expected, one.seen].flatMap((cell) => (cell ? [cell.from ?? cell.to, cell.to] : [])),
   );
+
+/** The texts of these differences' values, each by its key. */
+export const valueTextsOf = (differences: readonly Difference[], runMs: number, values: Values): [string, string][] =>
+  differences.flatMap((one) => {
+    const ids = valueIdsIn([one]);
+    return ids.map((id): [string, string] => [
+      valueKey(runMs, id),
+      // The two results are compared with each other, and only a single one with its earlier value.
+      values.textOf(
+        id,
+        [ids[1], ids[3], ids[0]].find((other) => other !== undefined && other !== id),
+      ),
+    ]);
+  });
 
 /** Without `texts`, as in a file, a value is only described. */
 export function differenceRows(

@@ -42,9 +42,13 @@ export class Values {
   readonly #ids = new Map<string, number>();
   readonly #texts: string[] = [];
 
-  /** The value as it is shown to the user. */
-  textOf(id: number): string {
-    const text = (this.#texts[id] ?? '').replaceAll(/\p{Cc}/gu, ' ');
+  /** The value as it is shown to the user. A long one begins shortly before it differs from the value `beside` it. */
+  textOf(id: number, beside = id): string {
+    const [whole = '', other = ''] = [this.#texts[id], this.#texts[beside]];
+    let shared = 0;
+    while (id !== beside && shared < whole.length && whole[shared] === other[shared]) shared += 1;
+    const excerpt = shared < SHOWN_MAX - 1 ? whole : `…${whole.slice(shared - SHOWN_MAX / 2)}`;
+    const text = excerpt.replaceAll(/\p{Cc}/gu, ' ');
     return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX - 1)}…` : text;
   }
 
