@@ -127,3 +127,10 @@ test('of several writes in a row to a cache, only the first is cut', () => {
     'cut-before DEL',
   ]);
 });
+
+test('a first step that changes nothing does not take the place of the kill between two that do', () => {
+  const calls = ['UPDATE subscriptions', 'INSERT orders', 'INSERT items'].map((one) => call(one));
+  const { experiments } = new Notes(WRITES).learn(0, { rows: [order(7), inserted('items', { id: 8 })], calls });
+  const kills = killsOf(experiments.normalOf(0), () => true);
+  expect(kills.map(({ point }) => point.command)).toEqual(['INSERT orders', 'INSERT items']);
+});

@@ -275,15 +275,20 @@ function keyEndOf(normal: NormalOutcome): Unit | undefined {
 }
 
 /**
- * A restart takes seconds, so each service is killed at most four times: between the first two parts of the request's
- * outcome, before it ends a key, before its job's first write, and before the job's last call, which usually acknowledges it.
+ * A restart takes seconds, so each service is killed at most five times: after the request's first step, which may take a lock,
+ * after its first one that stays, before it ends a key, before its job's first write, and before the job's last call, which
+ * usually acknowledges it.
  */
 export function killsOf(normal: NormalOutcome, canKill: (service: string) => boolean): Action[] {
   const units = unitsOf(normal).filter((unit) => matters(normal, unit));
   const { job = [], request = [] } = Object.groupBy(units, ({ last }) => (last.isJob ? 'job' : 'request'));
   const byService = (some: Unit[]): Unit[][] => [...Map.groupBy(some, ({ last }) => last.from).values()];
+  const stays = ({ calls }: Unit): boolean =>
+    calls.some((call) => normal.effect.some(({ table }) => table === tableOf(call)));
   const chosen = [
-    ...byService(request.slice(1)).map((own) => own[0]),
+    ...[0, Math.max(0, request.findIndex(stays))].flatMap((step) =>
+      byService(request.slice(step + 1)).map((own) => own[0]),
+    ),
     keyEndOf(normal),
     ...byService(job).flatMap((own) => [own.find(({ last }) => !normal.isQueue(last.to)), own.at(-1)]),
   ];
