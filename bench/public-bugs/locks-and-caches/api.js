@@ -61,7 +61,7 @@ route('post', '/profiles/:id/likes', async (_, id) => {
   await (isFixed ? redis().del(`profile:${id}`) : redis().setex(`profile:${id}`, 600, JSON.stringify(profile)));
   return { liked: true };
 });
-// Correct in both: the row's lock orders the writes to the cache.
+// No race in either: the row's lock orders the writes to the cache.
 route('put', '/profiles/:id/motto', ({ motto }, id) =>
   db.transaction(async (trx) => {
     const [profile] = await trx('profiles').where({ id }).update({ motto }, '*');

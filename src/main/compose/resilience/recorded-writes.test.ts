@@ -16,6 +16,8 @@ const BEST_EFFORT = [
 ];
 
 const racedInPair = (request: string): string => `${request} pair: race`;
+const lostWhenInterrupted = (path: string): string[] =>
+  ['cut', 'kill'].map((fault) => `POST /${path} ${fault}: lost-work`);
 
 /** The weak spots, inconclusive checks and untested writes of each recording. */
 const EXPECTED: Record<string, string[]> = {
@@ -76,6 +78,13 @@ const EXPECTED: Record<string, string[]> = {
     racedInPair('PUT /pages/*'),
   ],
   'lasting-effects-new': [],
+  'locks-and-caches-old': [
+    ...['backups', 'invoices/*/book', 'signups'].flatMap(lostWhenInterrupted),
+    'POST /imports kill: lost-work',
+    'POST /orders twice: race',
+    ...['PUT /profiles/*', 'POST /profiles/*/likes'].map(racedInPair),
+  ],
+  'locks-and-caches-new': [],
   'sound-designs-old': [
     ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
       (name) => `POST /${name} twice: race`,
@@ -120,6 +129,7 @@ test.each([
   ['double-booking-old', /When: +the first waits before INSERT bookings, after SELECT bookings/],
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
+  ['locks-and-caches-old', /Fix: +Keep the job in a durable queue/],
   ['planted-knex-old', /Fix: +A mail or a deletion cannot be rolled back/],
   ['wrong-fixes-old', /both execute INSERT tags before either has committed it\.\n +Fix: +A single statement/],
   ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],
@@ -127,10 +137,13 @@ test.each([
   expect(reportText(reportOf(`writes/${name}`), { width: 300 })).toMatch(text);
 });
 
-test('each fix of lasting-effects is confirmed, also where the key that stayed is no part of the outcome', () => {
-  const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/lasting-effects-${name}`).writes);
+test.each([
+  ['lasting-effects', 6],
+  ['locks-and-caches', 10],
+])('each fix of %s is confirmed, also where a lock is no part of the outcome', (project, count) => {
+  const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
-  expect([retest.fixed.length, retest.unconfirmed]).toEqual([6, []]);
+  expect([retest.fixed.length, retest.unconfirmed]).toEqual([count, []]);
 });
 
 test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () => {

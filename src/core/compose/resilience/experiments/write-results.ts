@@ -4,12 +4,12 @@ import { logLineOf, type Logged } from '../logs/log-index.ts';
 import { formatRoundedMs, message, type ResilienceMessage } from '../message.ts';
 import type { Experiment, ExperimentPlan, Point, WriteFault } from '../recording/experiment-events.ts';
 import { columnOf } from './differences.ts';
-import { placeOf, sharedRowsOf } from './encode.ts';
+import { placeOf } from './encode.ts';
 import { planKey, type Experiments, type Recorded } from './experiments.ts';
-import { isSurplus, unservedIn } from './judge.ts';
-import { lastingCallIn } from './lasting-calls.ts';
+import { isSurplus } from './judge.ts';
 import { isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { isRace, meetsOutcome } from './points.ts';
+import { remedyOf } from './remedy.ts';
 import { readsShowing } from './stale-reads.ts';
 import {
   familyOf,
@@ -234,51 +234,4 @@ function weaknessOf(experiments: Experiments, experiment: Recorded, cause: Cause
     runMs,
     log: logged.map((line) => logLineOf(line, runMs, startMs)),
   };
-}
-
-/** Whether two simultaneous writes change one existing row, whose lock could make them take turns. */
-function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): boolean {
-  const [first = [], second = []] = sent.map((one) =>
-    experiments.normalOf(one).compared(experiments.like({ write, sent: [one] }).flatMap(({ changes }) => changes)),
-  );
-  return sent[0] === sent[1] || sharedRowsOf(first, second) > 0;
-}
-
-function remedyOf(
-  experiments: Experiments,
-  experiment: Experiment,
-  { kind, requests, differences, isInJob, trigger }: Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>,
-): string {
-  const { write, action, sent } = experiment;
-  const normal = experiments.normalOf(write);
-  if (trigger) return trigger === 'delay' ? 'commit' : trigger;
-  if (kind === 'race') {
-    if (action?.type === 'overlap') return action.type;
-    if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
-    if (requests.length > 1) return 'pair';
-    if (action?.awaitsJobs && differences.every(({ type }) => type === 'missing')) return 'cursor';
-    if (experiments.isSingleUse(write) && differences.length === 0) return 'update';
-    // Neither saw the other's row, which no constraint prevents.
-    if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
-    if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
-      return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
-    // Two prepared clients, of which only one fits. No unique constraint limits a count.
-    const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
-    return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
-  }
-  if (kind === 'repeated-write' && isInJob) return 'step';
-  if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
-  const isEntry = (service?: string): boolean => normal.calls.some(({ from, isJob }) => !isJob && from === service);
-  if (isInJob) return isEntry(action?.point.from) ? 'afterwards' : 'job';
-  const unserved = unservedIn(normal, experiment);
-  if (unserved.every((call) => call.isJob) && isEntry(unserved[0]?.from)) return 'afterwards';
-  // The failed delivery was remembered, so the next one was ignored.
-  if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
-  const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
-  if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
-    return lasting === 'created' ? 'pending' : lasting;
-  const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
-  return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
-    ? 'outbox'
-    : 'transaction';
 }

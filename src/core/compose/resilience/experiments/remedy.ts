@@ -1,0 +1,69 @@
+/** Chooses the advice for a wrong outcome. Pure. */
+import type { Experiment } from '../recording/experiment-events.ts';
+import { sharedRowsOf } from './encode.ts';
+import type { Experiments } from './experiments.ts';
+import { unservedIn } from './judge.ts';
+import { lastingCallIn } from './lasting-calls.ts';
+import { callKey, isWrite } from './normal-outcome.ts';
+import { endsTransaction, isRace, tableOf } from './points.ts';
+import type { Cause, WriteWeakness } from './write-row.ts';
+
+type Sighting = Pick<WriteWeakness, keyof Cause | 'requests' | 'differences'>;
+
+/** Whether two simultaneous writes change one existing row, whose lock could make them take turns. */
+function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): boolean {
+  const [first = [], second = []] = sent.map((one) =>
+    experiments.normalOf(one).compared(experiments.like({ write, sent: [one] }).flatMap(({ changes }) => changes)),
+  );
+  return sent[0] === sent[1] || sharedRowsOf(first, second) > 0;
+}
+
+/** Whether the request writes to a table that is polled. Its job is then stored, even if the same service runs it. */
+function storesJob(experiments: Experiments, write: number): boolean {
+  const calls = experiments.normalOf(write).repeats.flatMap((repeat) => repeat.calls);
+  const idle = experiments.all.flatMap((one) => (one.sent.length === 0 ? one.calls : []));
+  const polls = new Set([...experiments.setting.background, ...idle].map(callKey));
+  const polled = new Set(calls.filter((call) => polls.has(callKey(call)) && !endsTransaction(call)).map(tableOf));
+  return calls.some((call) => isWrite(call) && !call.isJob && !polls.has(callKey(call)) && polled.has(tableOf(call)));
+}
+
+function raceRemedyOf(experiments: Experiments, experiment: Experiment, { requests, differences }: Sighting): string {
+  const { write, action } = experiment;
+  const normal = experiments.normalOf(write);
+  if (action?.type === 'overlap') return action.type;
+  if (action?.isAtOnce || normal.setting.keyStores.includes(action?.point.to ?? '')) return 'atomic';
+  if (requests.length > 1) return 'pair';
+  if (action?.awaitsJobs && differences.every(({ type }) => type === 'missing')) return 'cursor';
+  if (experiments.isSingleUse(write) && differences.length === 0) return 'update';
+  // Neither saw the other's row, which no constraint prevents.
+  if (differences.some(({ type }) => type === 'missing') && !canTakeTurns(experiments, experiment)) return 'apart';
+  if (differences.some(({ op }) => op === 'update') || normal.effect.every(({ op }) => op !== 'insert'))
+    return canTakeTurns(experiments, experiment) ? 'update' : 'apart';
+  // Two prepared clients, of which only one fits. No unique constraint limits a count.
+  const isFull = experiments.referencesOf(experiment).some(({ responses }) => responses[1]?.isAcknowledged === false);
+  return experiments.parentOf(write) !== write && isFull ? 'count' : 'duplicate';
+}
+
+export function remedyOf(experiments: Experiments, experiment: Experiment, sighting: Sighting): string {
+  const { kind, differences, isInJob, trigger } = sighting;
+  const { write, action, sent } = experiment;
+  const normal = experiments.normalOf(write);
+  if (trigger) return trigger === 'delay' ? 'commit' : trigger;
+  if (kind === 'race') return raceRemedyOf(experiments, experiment, sighting);
+  if (kind === 'repeated-write' && isInJob) return 'step';
+  if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
+  const isInMemoryOf = (service?: string): boolean =>
+    normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write);
+  if (isInJob) return isInMemoryOf(action?.point.from) ? 'afterwards' : 'job';
+  const unserved = unservedIn(normal, experiment);
+  if (unserved.every((call) => call.isJob) && isInMemoryOf(unserved[0]?.from)) return 'afterwards';
+  // The failed delivery was remembered, so the next one was ignored.
+  if (kind === 'false-success') return experiment.responses[0]?.isAcknowledged ? 'error' : 'delivery';
+  const lasting = kind === 'partial-write' && lastingCallIn(normal, experiment);
+  if (lasting && normal.compared(experiment.changes).every(({ store }) => normal.isQueue(store)))
+    return lasting === 'created' ? 'pending' : lasting;
+  const isElsewhere = new Set([...differences, ...normal.effect].map(({ store }) => store)).size > 1;
+  return isElsewhere && !differences.every(({ store }) => store === action?.point.to && !normal.isUnreadable(store))
+    ? 'outbox'
+    : 'transaction';
+}
