@@ -56,6 +56,7 @@ create table shifts (id serial primary key, day text, person_id int);
 create table badges (id serial primary key, stock int);
 create table wishes (id serial primary key, person_id int, badge_id int);
 create table books (id serial primary key, title text, price int default 10, state text default 'free');
+create table scans (id serial primary key, title text, state text default 'new');
 create table loans (id serial primary key, book int);
 create table dancers (id serial primary key, name text, teacher int, has_left boolean default false);
 create table offers (giver int, taker int, primary key (giver, taker));

@@ -1,4 +1,4 @@
-// Writes that leave a stale cache or a lock. Their reads also show a clock and a counter, which say nothing about a write.
+// Writes that leave a stale cache, a lock or an unfinished job. Their reads also show a clock and a counter, which say nothing about a write.
 import { add, first, isFixed, sql, transaction } from './database.mjs';
 
 const cache = (method, key, body) => fetch(`http://files:8000/${key}`, { method, body }).then((r) => r.text());
@@ -41,6 +41,13 @@ export const shelfRoutes = {
       await run(`update books set state = 'lent' where id = $1 returning id`, id);
       return [200];
     }),
+  async 'POST /scans'({ title }) {
+    const [status, scan] = await add('insert into scans (title) values ($1)', title);
+    const finish = () =>
+      sql(`update scans set state = 'ready' where id = $1`, scan.id).catch(() => isFixed && finish());
+    setTimeout(finish, 3_000);
+    return [status, scan];
+  },
   // Correct in both: the list is allowed to stay old, whenever it is read.
   async 'PUT /books/*/title'({ title }, id) {
     await cache('DELETE', `book-${id}`);

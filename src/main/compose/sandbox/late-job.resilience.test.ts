@@ -1,0 +1,16 @@
+import { expect, test, vi } from 'vitest';
+import { RUN_LIMIT_MS } from '../resilience/weak-project.testing.ts';
+import { checksIn, openMarket } from './market.testing.ts';
+
+test(
+  'finds the defect of a job that writes after 3 s, and confirms its fix',
+  { tags: ['slow', 'postgres'], timeout: RUN_LIMIT_MS },
+  async () => {
+    const market = openMarket('scan-smoke.mjs');
+    const run = () => market.test('--faults', 'cut', '--arrival-timeout', '8s');
+    expect(checksIn(await run(), 'weak')).toEqual(['POST /scans cut']);
+    vi.stubEnv('FIXED', '1');
+    const retest = await run();
+    expect([checksIn(retest, 'fine'), retest.fixed.length]).toEqual([['POST /scans cut'], 1]);
+  },
+);
