@@ -46,11 +46,11 @@ export async function watchPolls(
   const startMs = Date.now();
   let idle = await watch(watcher, SLOW_PERIOD_MS);
   const polls = addRecurring(watcher, idle, startMs, POLL_PERIOD_MS);
-  const queues = (): Set<string> => slowlyPolled(setting, idle, startMs, Date.now());
+  const slowPolls = (): Map<string, string> => slowlyPolled(setting, idle, startMs, Date.now());
   // Only a second period tells a slow poll from such a job.
-  if (queues().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
+  if (slowPolls().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
   for (const one of idle) smoke.push(one);
-  return { polls, late: { queues: queues(), writes: lateWritesIn(setting, smoke, gates.background) } };
+  return { polls, late: { polls: slowPolls(), writes: lateWritesIn(setting, smoke, gates.background) } };
 }
 
 /** Once a loop that is slower than the usual polls has fallen into a write's repeats. */

@@ -14,8 +14,8 @@ export type Bench = {
   services: Services;
   values: Values;
   setting: Pick<Setting, 'stores' | 'keyStores'>;
-  /** The tables and key stores that a worker polls only every few seconds, and the late writes of the smoke test's jobs. */
-  late: { queues: ReadonlySet<string>; writes: readonly TimedCall[] };
+  /** The polls that come only every few seconds, each with its queue, and the late writes of the smoke test's jobs. */
+  late: { polls: ReadonlyMap<string, string>; writes: readonly TimedCall[] };
   signal: AbortSignal;
   writes: Writes;
 };

@@ -97,14 +97,13 @@ class Trial {
   }
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
-    const { gates, setting, services } = this.#bench;
+    const { services } = this.#bench;
     if (this.#isObserving || (seen.isEntry && !services.isOnHost)) return 'pass';
     const isLate = seen.caller === null && this.#inFlight === 0;
     const { call } = seen;
     if (isLate) call.isJob = true;
+    if (this.#isProgress(call)) this.#writtenMs = Date.now();
     this.#seen.push(seen);
-    if (isWrite(call) && !gates.background.has(callKey(call)) && !setting.keyStores.includes(call.to))
-      this.#writtenMs = Date.now();
     const { action } = this.#plan;
     if (action?.job && this.#job.later < 0) return this.#job.count(seen) ? this.#job.verdict : 'pass';
     if (action === undefined || !this.#hold.count(seen)) return 'pass';
@@ -115,6 +114,13 @@ class Trial {
     if (action.type !== 'cut-before' && action.type !== 'cut-after') return this.#hold.verdict;
     this.#isInForce = true;
     return action.type;
+  }
+
+  /** A slow poll may take the write's job once. After that it would only prolong the wait. */
+  #isProgress(call: ExperimentCall): boolean {
+    const [{ gates, setting, late }, key] = [this.#bench, callKey(call)];
+    if (!isWrite(call) || gates.background.has(key) || setting.keyStores.includes(call.to)) return false;
+    return !late.polls.has(key) || !this.#seen.some((earlier) => callKey(earlier.call) === key);
   }
 
   get #areBothHeld(): boolean {

@@ -3,18 +3,22 @@ import { placeOf } from '#core/compose/resilience/experiments/encode.ts';
 import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import {
   expectedLateMs,
+  feeds,
   hasMovedOn,
   LATE_MS_MAX,
   SLOW_PERIOD_MS,
-  useOf,
 } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { callKey, isWrite, NormalOutcome } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { POLL_PERIOD_MS } from '#core/compose/resilience/experiments/patience.ts';
 import { hasJobs } from '#core/compose/resilience/experiments/points.ts';
-import { hasStrayCalls, mayBeTimer } from '#core/compose/resilience/experiments/stray-calls.ts';
+import { hasStrayCalls, mayBeTimer, timersIn } from '#core/compose/resilience/experiments/stray-calls.ts';
 import { changesOf, listOf } from '#core/compose/resilience/experiments/write-results.ts';
 import { message, type ResilienceMessage } from '#core/compose/resilience/message.ts';
-import type { Experiment, ExperimentPlan } from '#core/compose/resilience/recording/experiment-events.ts';
+import type {
+  Experiment,
+  ExperimentCall,
+  ExperimentPlan,
+} from '#core/compose/resilience/recording/experiment-events.ts';
 import { watchSlowLoops } from './background.ts';
 import type { FreshCopy } from './fresh-copies.ts';
 import type { Context, Tester } from './tester.ts';
@@ -46,11 +50,11 @@ export class Learner {
     [this.#context, this.#tester] = [context, tester];
   }
 
-  /** Returns why the write cannot be tested, or null. */
-  async learn(write: number, isDrained = false): Promise<ResilienceMessage | null> {
+  /** Returns why the write cannot be tested, or null. `drained` is the wait in which earlier jobs have ended. */
+  async learn(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     const { experiments, bench } = this.#context;
     const { first, mayBeLate } = await this.#firstRepeat(write);
-    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
+    if (!this.#isRepeated(first) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     if (rejection(first)) return rejection(first);
     const { service } =
       bench.stores.untracked.find((one) => first.calls.some((call) => call.write && call.to === one.service)) ?? {};
@@ -60,18 +64,19 @@ export class Learner {
     const idleMs = Math.max(this.#idleMs, hasJobs(alone) ? Math.max(POLL_PERIOD_MS, first.lateMs) : 0);
     const idle = await this.#tester.attempt({ write, sent: [] }, () => idleMs);
     // An earlier write's job was still pending when the state was saved.
-    if (!isDrained && idle.lateMs > 0) {
+    if (!drained && idle.lateMs > 0) {
       bench.writes.drain(write, await bench.stores.save(), idle.lateMs);
-      return this.learn(write, true);
+      return this.learn(write, idle);
     }
+    if (drained && this.#addTimers(drained, idle)) return this.learn(write, drained);
     const second = await this.#repeat(first, idle, mayBeLate);
-    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, isDrained);
+    if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     // The job of a rare schedule has fallen into the first repeat by chance.
-    if (mayBeLate && first.lateMs > 0 && second.lateMs === 0) return this.#learnAsPrompt(write, isDrained);
+    if (mayBeLate && first.lateMs > 0 && second.lateMs === 0) return this.#learnAsPrompt(write, drained);
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
-      return this.learn(write, isDrained);
-    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, isDrained);
+      return this.learn(write, drained);
+    if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, drained);
     if (mayBeLate && normal.lateMs > POLL_PERIOD_MS)
       this.#idleMs = Math.max(this.#idleMs, SLOW_PERIOD_MS, normal.lateMs);
     for (const experiment of [first, idle, second]) this.#tester.keep(experiment);
@@ -82,26 +87,30 @@ export class Learner {
     );
   }
 
-  #learnAsPrompt(write: number, isDrained: boolean): Promise<ResilienceMessage | null> {
+  #learnAsPrompt(write: number, drained?: Experiment): Promise<ResilienceMessage | null> {
     this.#prompt.add(write);
-    return this.learn(write, isDrained);
+    return this.learn(write, drained);
   }
 
   /** Also waits for the poll of a slow queue, and for as long as a job took in the smoke test. */
   async #firstRepeat(write: number): Promise<{ first: Experiment; mayBeLate: boolean }> {
     const { setting, late, writes } = this.#context.bench;
     const isPrompt = this.#prompt.has(write);
-    let usual = null as Experiment | null;
+    // The outcome right after the response, and at the end of the usual wait.
+    let seen: { early?: Experiment; usual?: Experiment } = {};
     const first = await this.#tryNamed({ write, sent: [write] }, (draft) => {
       const usualMs = rejection(draft) ? 0 : Math.min(JOBS_MS_MAX, draft.lateMs + POLL_PERIOD_MS);
       if (isPrompt || usualMs === 0) return usualMs;
-      if (draft.waitedMs >= usualMs && usual?.startMs !== draft.startMs) usual = draft;
-      const pollMs = useOf(setting, late.queues, draft) === 'none' ? 0 : SLOW_PERIOD_MS;
+      if (seen.early?.startMs !== draft.startMs) seen = { early: draft };
+      if (draft.waitedMs >= usualMs) seen.usual ??= draft;
+      const pollMs = feeds(setting, late.polls, draft) ? SLOW_PERIOD_MS : 0;
       const lateMs = expectedLateMs(setting, late.writes, writes.learned[write]?.sentMs ?? 0, draft);
       return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
     });
-    if (usual === null) return { first, mayBeLate: false };
-    if (first.lateMs === usual.lateMs) return { first, mayBeLate: useOf(setting, late.queues, first) === 'taken' };
+    const { early = first, usual = first } = seen;
+    // A slow poll may have come early by chance.
+    if (first.lateMs === usual.lateMs)
+      return { first, mayBeLate: feeds(setting, late.polls, first) && hasMovedOn(early, first) };
     if (hasMovedOn(usual, first)) return { first, mayBeLate: true };
     this.#prompt.add(write);
     return this.#firstRepeat(write);
@@ -132,9 +141,32 @@ export class Learner {
   async #findsBackground(): Promise<boolean> {
     if (this.#hasWatched) return false;
     this.#hasWatched = true;
-    const { bench, experiments, record } = this.#context;
-    const usual = experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
-    const calls = (await watchSlowLoops(bench, usual))
+    return this.#recordBackground(await watchSlowLoops(this.#context.bench, this.#usualWrites));
+  }
+
+  /** A timer that counts as a job prolongs every wait. Returns whether there is a new one. */
+  #addTimers(early: Experiment, late: Experiment): boolean {
+    const { gates, setting, writes } = this.#context.bench;
+    // The steps of a fresh copy start the same jobs each time.
+    if (writes.freshCopyOf(late.write)?.steps.length) return false;
+    // A call to any other service may be a job's result that no row shows.
+    const isToDatabase = ({ to }: ExperimentCall): boolean =>
+      setting.stores.includes(to) && !setting.keyStores.includes(to);
+    const timers = timersIn(early, late, this.#usualWrites).filter(
+      (call) => isToDatabase(call) && !gates.background.has(callKey(call)),
+    );
+    for (const call of timers) gates.background.add(callKey(call));
+    return this.#recordBackground(timers);
+  }
+
+  get #usualWrites(): ExperimentCall[] {
+    const { experiments } = this.#context;
+    return experiments.setting.writes.flatMap((_, write) => experiments.normalOf(write).calls.filter(isWrite));
+  }
+
+  #recordBackground(found: readonly ExperimentCall[]): boolean {
+    const { bench, record } = this.#context;
+    const calls = found
       .filter(({ to }) => !bench.setting.keyStores.includes(to))
       .map(({ from, to, port, name, command }) => ({ from, to, port, name, command }));
     if (calls.length > 0) record({ type: 'background', atMs: Date.now(), calls });

@@ -4,7 +4,6 @@ import { sharedRowsOf } from '#core/compose/resilience/experiments/encode.ts';
 import { followUpHoldsOf, staleEditsOf } from '#core/compose/resilience/experiments/follow-ups.ts';
 import { untestedAmong } from '#core/compose/resilience/experiments/late-jobs.ts';
 import { mayLockOut } from '#core/compose/resilience/experiments/left-locks.ts';
-import { callKey } from '#core/compose/resilience/experiments/normal-outcome.ts';
 import { pairsOf, unpreparedPairsOf } from '#core/compose/resilience/experiments/pairs.ts';
 import {
   cacheHoldsOf,
@@ -88,8 +87,7 @@ export class Procedure {
   #noteLateWrites(): void {
     const { experiments, bench, record } = this.#context;
     const usual = this.#testable.flatMap((write) => experiments.normalOf(write).calls);
-    const late = bench.late.writes.filter(({ call }) => !bench.gates.background.has(callKey(call)));
-    const names = experiments.untested.size > 0 ? '' : listOf(untestedAmong(late, usual));
+    const names = experiments.untested.size > 0 ? '' : listOf(untestedAmong(bench.late.writes, usual));
     if (names) record({ type: 'note', atMs: Date.now(), note: message('resilience.write.late', { names }) });
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { call, inserted, Notes } from './experiments.testing.ts';
-import { expectedLateMs, hasMovedOn, lateWritesIn, slowlyPolled, untestedAmong, useOf } from './late-jobs.ts';
+import { expectedLateMs, feeds, hasMovedOn, lateWritesIn, slowlyPolled, untestedAmong } from './late-jobs.ts';
 import { callKey } from './normal-outcome.ts';
 
 const STORES = { stores: ['db', 'redis'], keyStores: ['redis'] };
@@ -15,16 +15,17 @@ test.each([
   ['to a health check', job('GET /health', 'api'), [1, 6], []],
 ])('whether a call %s is a slow poll', (_, poll, seconds, queues) => {
   const idle = seconds.map((second) => ({ call: poll, atMs: second * 1_000 }));
-  expect([...slowlyPolled(STORES, idle, 0, 10_600)]).toEqual(queues);
+  expect([...slowlyPolled(STORES, idle, 0, 10_600).values()]).toEqual(queues);
 });
 
 test.each([
-  ['none', [call('INSERT notes'), job('DELETE outbox')]],
-  ['fed', [call('INSERT outbox'), job('SELECT outbox'), job('INSERT events')]],
-  ['taken', [call('INSERT outbox'), job('DELETE outbox')]],
-])('the use of a slow queue is %s', (use, calls) => {
+  ['INSERT notes', false],
+  ['SELECT outbox', false],
+  ['INSERT outbox', true],
+])('whether %s feeds a slow queue', (command, isFed) => {
+  const calls = [call(command), job('DELETE outbox')];
   const experiment = new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls });
-  expect(useOf(STORES, new Set(['db: outbox']), experiment)).toBe(use);
+  expect(feeds(STORES, new Map([['poll', 'db: outbox']]), experiment)).toBe(isFed);
 });
 
 const [upload, convert, claim] = [call('INSERT videos'), job('UPDATE videos'), job('DELETE videos')];

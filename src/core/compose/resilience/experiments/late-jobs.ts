@@ -21,23 +21,29 @@ function queueOf({ stores, keyStores }: Stores, call: ExperimentCall): string | 
   return stores.includes(call.to) && table !== (call.command ?? '') ? placeOf({ store: call.to, table }) : null;
 }
 
-/** The queues to which the idle project has made a call in each slow period of the watch, but not in each usual one. */
-export function slowlyPolled(stores: Stores, idle: readonly TimedCall[], startMs: number, endMs: number): Set<string> {
+/** By `callKey`, the queue of each call that the idle project has made in each slow period, but not in each usual one. */
+export function slowlyPolled(
+  stores: Stores,
+  idle: readonly TimedCall[],
+  startMs: number,
+  endMs: number,
+): Map<string, string> {
   const slow = [...Map.groupBy(idle, ({ call }) => callKey(call)).values()].filter((same) => {
     const times = [...same.map(({ atMs }) => atMs), endMs];
     const gapMs = times.reduce((longest, atMs, index) => Math.max(longest, atMs - (times[index - 1] ?? startMs)), 0);
     return gapMs > POLL_PERIOD_MS && gapMs <= SLOW_PERIOD_MS;
   });
-  return new Set(slow.flat().flatMap(({ call }) => queueOf(stores, call) ?? []));
+  return new Map(
+    slow.flat().flatMap(({ call }) => {
+      const queue = queueOf(stores, call);
+      return queue === null ? [] : [[callKey(call), queue]];
+    }),
+  );
 }
 
-/** `fed`: the request has written to one of `queues`. `taken`: a job has written to the same one. */
-export function useOf(stores: Stores, queues: ReadonlySet<string>, { calls }: Experiment): 'none' | 'fed' | 'taken' {
-  const { job = [], request = [] } = Object.groupBy(calls.filter(isWrite), ({ isJob }) => (isJob ? 'job' : 'request'));
-  const fed = request.map((call) => queueOf(stores, call)).filter((queue) => queue !== null && queues.has(queue));
-  if (fed.length === 0) return 'none';
-  return job.some((call) => fed.includes(queueOf(stores, call))) ? 'taken' : 'fed';
-}
+/** Whether the request has written to the queue of one of `polls`. */
+export const feeds = (stores: Stores, polls: ReadonlyMap<string, string>, { calls }: Experiment): boolean =>
+  calls.some((call) => isWrite(call) && !call.isJob && [...polls.values()].includes(queueOf(stores, call) ?? ''));
 
 const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
   isWrite(call) && !stores.keyStores.includes(call.to) ? queueOf(stores, call) : null;
@@ -73,10 +79,10 @@ export function expectedLateMs(
   return Math.max(0, ...firsts.map(({ atMs }) => atMs - sentMs));
 }
 
-/** Whether a longer wait has moved on what the write had stored by the usual end. A timer does not. */
-export function hasMovedOn(usual: Experiment, longer: Experiment): boolean {
-  const stored = new Set(usual.changes.map(placeOf));
-  return differencesOf(usual.changes, longer.changes).some((one) => stored.has(placeOf(one)));
+/** Whether a longer wait has changed what the write had stored by then. A timer does not. */
+export function hasMovedOn(early: Experiment, late: Experiment): boolean {
+  const stored = new Set(early.changes.map(placeOf));
+  return differencesOf(early.changes, late.changes).some((one) => stored.has(placeOf(one)));
 }
 
 /** The late writes that are part of no write's normal outcome, by name. */

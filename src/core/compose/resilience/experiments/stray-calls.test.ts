@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { at, call, inserted, Notes, updated } from './experiments.testing.ts';
 import { hasJobs } from './points.ts';
-import { hasStrayCalls, mayBeTimer, recurringCalls } from './stray-calls.ts';
+import { hasStrayCalls, mayBeTimer, recurringCalls, timersIn } from './stray-calls.ts';
 
 const WRITES = ['POST /a', 'POST /b'].map((request) => ({ request, appended: [] }));
 const job = (command: string) => call(command, { from: 'worker', isJob: true });
@@ -60,4 +60,18 @@ test.each([
   notes.run({ write: 0, sent: [0, 0] }, outcome(2, 2));
   const race = notes.run({ write: 0, sent: [0, 0], action: at('hold', call('INSERT jobs')) }, outcome(1, likes));
   expect(notes.experiments.judge(race).kind).toBe(kind);
+});
+
+test.each([
+  ['no row', [], 1],
+  ['the same row', [1, 1], 1],
+  ['the next row of a backlog', [1, 2], 0],
+])('whether a write of two idle experiments is a timer if it changes %s', (_, [first, second], count) => {
+  const notes = new Notes(WRITES);
+  const idle = (id?: number) =>
+    notes.run(
+      { write: 0, sent: [] },
+      { rows: id ? [updated('jobs', { id }, { at: 1 })] : [], calls: [job('UPDATE jobs')] },
+    );
+  expect(timersIn(idle(first), idle(second), [])).toHaveLength(count);
 });

@@ -1,5 +1,6 @@
 /** Notices background work that is too slow to show in a short idle period, such as a cleanup every 5 s. Pure. */
 import type { Experiment, ExperimentCall } from '../recording/experiment-events.ts';
+import { placeOf } from './encode.ts';
 import { callKey, isWrite, type NormalOutcome } from './normal-outcome.ts';
 import { endsTransaction, hasJobs, tableOf } from './points.ts';
 
@@ -16,6 +17,14 @@ export function recurringCalls(
   return [...Map.groupBy(late, callKey)].flatMap(([key, [call]]) =>
     call && seen.has(key) && !known.has(key) ? call : [],
   );
+}
+
+/** The writes of two idle experiments in a row. A backlog of jobs changes other rows each time, and a timer none or the same. */
+export function timersIn(early: Experiment, late: Experiment, usual: readonly ExperimentCall[]): ExperimentCall[] {
+  const [before = [], after = []] = [early, late].map(({ changes }) =>
+    changes.map((one) => `${placeOf(one)} ${one.key}`),
+  );
+  return String(before) === String(after) ? recurringCalls(early.calls, late.calls, usual).filter(isWrite) : [];
 }
 
 /** Whether a job in these experiments has written to a table that the write neither changes nor queries. */
