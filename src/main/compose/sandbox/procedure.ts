@@ -180,11 +180,14 @@ export class Procedure {
 
   async #raceReads(write: number): Promise<void> {
     const { experiments, bench } = this.#context;
-    const holds = readHoldsOf(experiments.normalOf(write));
+    const normal = experiments.normalOf(write);
+    const holds = readHoldsOf(normal);
     if (!holds[0] || !bench.writes.learned[write]?.reads().length) return;
+    // No restore reaches an unreadable cache, so the write has to clear what later ones have left there.
+    if (normal.calls.some(({ to }) => normal.isUnreadable(to))) await this.#tester.refer({ write, sent: [write] });
     const reference: ExperimentPlan = { write, sent: [write], action: { ...holds[0], type: 'read-around' } };
-    if (readsShowing(await this.#tester.refer(reference)).length === 0) return;
-    for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
+    if (readsShowing(await this.#tester.refer(reference)).length > 0)
+      for (const action of holds) if (await this.#tester.test({ write, sent: [write], action })) return;
     await this.#raceCacheWrites(write);
   }
 
