@@ -133,18 +133,13 @@ export class Tester {
     const write = experiments.parentOf(plan.write);
     const check = checkOf(experiments, plan);
     if (plan.action) this.#context.onFault?.(plan.action.point);
-    let suspect = await this.#run(plan, false);
-    // A fault can miss its call by chance, or because an earlier experiment has left a service stuck.
-    if (!suspect.isInForce) {
-      await this.#recover(write);
-      suspect = await this.#run(plan, false);
-    }
+    const suspect = await this.#runInForce(plan, false);
     const canConfirm = !isRace(plan) || (await this.#referToOrders(suspect));
     if (!canConfirm || this.#isListed(suspect)) return experiments.causesOf(suspect).length > 0;
     await this.#repeatReferences(plan);
     if (experiments.causesOf(suspect).length === 0) return false;
     // A surplus ends the wait early, so it says nothing about how late the jobs may be.
-    await this.#run(plan, experiments.judge(suspect).kind !== 'repeated-write');
+    await this.#runInForce(plan, experiments.judge(suspect).kind !== 'repeated-write');
     await this.#run({ write, sent: [write] }, true);
     if (isConfirmed(experiments, suspect))
       this.#confirmed.push(...experiments.causesOf(suspect).map((cause) => ({ write, check, cause })));
@@ -156,6 +151,14 @@ export class Tester {
     const { experiments } = this.#context;
     const own = this.#confirmed.filter(({ check }) => check === checkOf(experiments, experiment));
     return experiments.causesOf(experiment).every((cause) => own.some((one) => isSameSighting(cause, one.cause)));
+  }
+
+  /** A fault can miss its call by chance, or because an earlier experiment has left a service stuck. */
+  async #runInForce(plan: ExperimentPlan, followsWait: boolean): Promise<Recorded> {
+    const experiment = await this.#run(plan, followsWait);
+    if (experiment.isInForce) return experiment;
+    await this.#recover(this.#context.experiments.parentOf(plan.write));
+    return this.#run(plan, followsWait);
   }
 
   async #run(plan: ExperimentPlan, followsWait: boolean): Promise<Recorded> {
