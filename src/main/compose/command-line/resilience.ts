@@ -148,13 +148,14 @@ async function runOrReplay(
     findsRequests,
     ...(baseline && isLegacy(baseline) && { legacyPaths: healthPathsOf(baseline) }),
   };
-  const print = reportPrinter(ports, options, baseline, commandFor(project ?? '.', options));
+  const printerFor = (run: ResilienceArguments) =>
+    reportPrinter(ports, options, baseline, commandFor(project ?? '.', run));
   if (file === undefined)
     return resilience(
       ports,
       parseProjectArgument(project ?? ''),
       { ...options, search, preferred: baseline?.requests ?? [] },
-      print,
+      printerFor(options),
     );
   if (
     options.only.length + options.request.length + options.read.length + options.ignoreDestination.length > 0 ||
@@ -173,7 +174,8 @@ async function runOrReplay(
   const report = replay(readRecording(bytes, file));
   if ([...report.faults, ...(report.sandbox?.faults ?? [])].some((fault) => options.faults?.includes(fault) === false))
     throwUsageError(REPLAYS_ALL);
-  return print(report);
+  // Without the flag, a finding's command would repeat its writes on the user's own data.
+  return printerFor({ ...options, ...(report.sandbox && { sandbox: true }) })(report);
 }
 
 function parseArrivalTimeout(text: string | undefined): number | undefined {
