@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { reportText } from '#core/compose/resilience/formats/report-text.ts';
 import { retestedWrites, withRetests } from '#core/compose/resilience/result/write-retest.ts';
+import { writeFindingsOf } from '#core/compose/resilience/result/write-findings.ts';
+import { fakePorts, RunningCommand } from '../../app/command-line/command-line.testing.ts';
 import { recordingsIn, reportOf } from './recordings.testing.ts';
 
 // Celery acknowledges a task before it runs, so both variants lose it with their worker.
@@ -85,6 +87,11 @@ const EXPECTED: Record<string, string[]> = {
     ...['PUT /profiles/*', 'POST /profiles/*/likes'].map(racedInPair),
   ],
   'locks-and-caches-new': [],
+  'late-jobs-old': [
+    ...lostWhenInterrupted('videos'),
+    ...['cut', 'kill'].map((fault) => `POST /reminders ${fault}: repeated-write`),
+  ],
+  'late-jobs-new': [],
   'sound-designs-old': [
     ...['articles/*/likes', 'visitors', 'vouchers/claim', 'tickets', 'metered/debits'].map(
       (name) => `POST /${name} twice: race`,
@@ -104,6 +111,13 @@ const EXPECTED: Record<string, string[]> = {
     ),
     ...['twice', 'pair'].map((fault) => `POST parse:1337/parse/installations ${fault}: race`),
   ],
+  // The jobs of both are stored after the commit.
+  'vendure-products': [
+    ...['CreateProduct', 'CreateProductVariants'].flatMap((name) =>
+      ['cut: partial-write', 'cut: lost-work', 'twice: race', 'kill: lost-work'].map((result) => `${name} ${result}`),
+    ),
+    racedInPair('CreateProductVariants'),
+  ].map((result) => `POST server:3000/admin-api?languageCode=… #${result}`),
   // Both give two collections one slug.
   'vendure-3.7.2': ['POST server:3000/admin-api #CreateCollection twice: race'],
   'vendure-3.7.3': ['POST server:3000/admin-api #CreateCollection twice: race'],
@@ -130,6 +144,7 @@ test.each([
   ['signup-orphan-old', /Fix: +Make all of these changes in one transaction/],
   ['task-before-commit-old', /Fix: +The job can start before the transaction has committed/],
   ['locks-and-caches-old', /Fix: +Keep the job in a durable queue/],
+  ['late-jobs-old', /Fix: +Keep the job in a durable queue/],
   ['planted-knex-old', /Fix: +A mail or a deletion cannot be rolled back/],
   ['wrong-fixes-old', /both execute INSERT tags before either has committed it\.\n +Fix: +A single statement/],
   ['planted-flask-old', /after SETEX, and the request is delivered again\.\n.*\n +Fix: +Store the request’s id/],
@@ -140,6 +155,7 @@ test.each([
 test.each([
   ['lasting-effects', 6],
   ['locks-and-caches', 10],
+  ['late-jobs', 4],
 ])('each fix of %s is confirmed, also where a lock is no part of the outcome', (project, count) => {
   const [old = [], fixed = []] = ['old', 'new'].map((name) => reportOf(`writes/${project}-${name}`).writes);
   const retest = retestedWrites(withRetests(old, fixed));
@@ -152,4 +168,15 @@ test('only Vendure 3.7.2 lets the job of a collection overtake its commit', () =
       cells.flatMap(({ weaknesses }) => weaknesses.map(({ trigger }) => trigger)),
     );
   expect(['3.7.2', '3.7.3'].map(triggersOf)).toEqual([[undefined, 'delay'], [undefined]]);
+});
+
+test('two writes of Vendure that lose the same job are one finding, whatever it would have done', () => {
+  const findings = writeFindingsOf(reportOf('writes/vendure-products').writes);
+  expect(findings.flatMap(({ kind, writes }) => (kind === 'race' ? [] : writes?.requests.length))).toEqual([2, 2]);
+});
+
+test('the command of a replayed finding stays in a sandbox', async () => {
+  const file = `${import.meta.dirname}/recordings/writes/double-booking-old.jsonl.gz`;
+  const { out } = await new RunningCommand(['resilience', '--replay', file], fakePorts('unused')).ended;
+  expect(out).toContain('Check: orrery resilience . --sandbox --update --write "POST api:8000/bookings"');
 });

@@ -18,11 +18,13 @@ function canTakeTurns(experiments: Experiments, { write, sent }: Experiment): bo
   return sent[0] === sent[1] || sharedRowsOf(first, second) > 0;
 }
 
-/** Whether the request writes to a table that is polled. Its job is then stored, even if the same service runs it. */
-function storesJob(experiments: Experiments, write: number): boolean {
+/** Whether the request writes to a table that the service polls. Its job is then stored, and not only in memory. */
+function storesJob(experiments: Experiments, write: number, service?: string): boolean {
   const calls = experiments.normalOf(write).repeats.flatMap((repeat) => repeat.calls);
   const idle = experiments.all.flatMap((one) => (one.sent.length === 0 ? one.calls : []));
-  const polls = new Set([...experiments.setting.background, ...idle].map(callKey));
+  const polls = new Set(
+    [...experiments.setting.background, ...idle].filter(({ from }) => from === service).map(callKey),
+  );
   const polled = new Set(calls.filter((call) => polls.has(callKey(call)) && !endsTransaction(call)).map(tableOf));
   return calls.some((call) => isWrite(call) && !call.isJob && !polls.has(callKey(call)) && polled.has(tableOf(call)));
 }
@@ -53,7 +55,7 @@ export function remedyOf(experiments: Experiments, experiment: Experiment, sight
   if (kind === 'repeated-write' && isInJob) return 'step';
   if (kind === 'repeated-write') return !action || (sent.length > 1 && !isRace(experiment)) ? 'delivery' : 'retry';
   const isInMemoryOf = (service?: string): boolean =>
-    normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write);
+    normal.calls.some(({ from, isJob }) => !isJob && from === service) && !storesJob(experiments, write, service);
   if (isInJob) return isInMemoryOf(action?.point.from) ? 'afterwards' : 'job';
   const unserved = unservedIn(normal, experiment);
   if (unserved.every((call) => call.isJob) && isInMemoryOf(unserved[0]?.from)) return 'afterwards';

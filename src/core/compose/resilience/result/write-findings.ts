@@ -1,6 +1,7 @@
 /** Groups the weak spots of a sandbox's writes by their cause. Pure. */
 import { edgeText } from '../edge.ts';
 import { columnOf } from '../experiments/differences.ts';
+import { placeOf } from '../experiments/encode.ts';
 import { endsTransaction } from '../experiments/points.ts';
 import { listOf } from '../experiments/write-results.ts';
 import { familyOf, isSameCause, type WriteRow, type WriteWeakness } from '../experiments/write-row.ts';
@@ -40,13 +41,21 @@ const ignoresCommit = ({ kind, when }: Sighting): boolean =>
 const isSameClient = (a: Sighting, b: Sighting): boolean =>
   [isResent, ignoresCommit].some((has) => has(a) && has(b)) && edgeText(a.edge) === edgeText(b.edge);
 
-/** Two writes that lose a new row and a changed one of the same table run different code. */
 const operationsOf = ({ differences }: Sighting): string =>
   [...new Set(differences.map(({ op }) => op))].toSorted().join();
 
+/** Two writes that lose a new row and a changed one of the same table run different code. */
+const sharesOperation = (a: Sighting, b: Sighting): boolean =>
+  operationsOf(a) === operationsOf(b) ||
+  a.differences.some(
+    (one) =>
+      a.places.includes(placeOf(one)) &&
+      b.differences.some((other) => other.op === one.op && placeOf(other) === placeOf(one)),
+  );
+
 function isSameDamage(a: Sighting, b: Sighting): boolean {
   const isSameWrite = String(a.requests.toSorted()) === String(b.requests.toSorted());
-  return isSameCause(a, b, isSameWrite) && (isSameWrite || operationsOf(a) === operationsOf(b));
+  return isSameCause(a, b, isSameWrite) && (isSameWrite || sharesOperation(a, b));
 }
 
 const countersOf = ({ kind, trigger, differences }: Sighting): string[] =>
