@@ -182,6 +182,12 @@ class Trial {
     return response;
   }
 
+  /** A service that the fault has crashed refuses every request, whatever was left. */
+  async #retry(): Promise<Response> {
+    await this.#bench.services.awaitRunning();
+    return this.#send(this.#plan.write);
+  }
+
   /** A write that fails leaves nothing by which a read could be stale. */
   async #sendBesideReads(write: number): Promise<Response> {
     const [response] = await this.#during(write, () => this.#bench.writes.read(write));
@@ -345,7 +351,7 @@ class Trial {
       if (leftMs <= 0 && (!isStale || leftMs <= -BUSY_MS)) return draft;
       const isRefused = this.#plan.action?.isRetried && !responses[1]?.isAcknowledged;
       await delay(Math.max(POLL_MS, Math.min(leftMs, isRefused ? RETRY_MS : READ_MS)), undefined, { signal });
-      if (isRefused && leftMs > 0) responses = responses.with(1, await this.#send(this.#plan.write));
+      if (isRefused && leftMs > 0) responses = responses.with(1, await this.#retry());
     }
   }
 }

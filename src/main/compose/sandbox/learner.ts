@@ -73,7 +73,8 @@ export class Learner {
     if (!this.#isRepeated(second) && (await this.#findFreshCopy(write))) return this.learn(write, drained);
     const normal = new NormalOutcome(experiments.setting, [first, second], [idle]);
     // The job of a rare schedule has fallen into the first repeat by chance.
-    if (mayBeLate && first.lateMs > 0 && second.lateMs === 0) return this.#learnAsPrompt(write, drained);
+    if (mayBeLate && first.lateMs > POLL_PERIOD_MS && second.lateMs <= POLL_PERIOD_MS)
+      return this.#learnAsPrompt(write, drained);
     if (hasStrayCalls(normal, [first, idle, second]) && (await this.#findsBackground()))
       return this.learn(write, drained);
     if (changesOf(normal).length === 0 && this.#readBack(write, normal)) return this.learn(write, drained);

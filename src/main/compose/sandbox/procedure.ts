@@ -127,7 +127,8 @@ export class Procedure {
       if (repeated) await this.#tester.test({ write, sent, action: repeated });
       // A kill also ends a session in memory, without which the retry is refused in any case.
       const losesSteps = action.type === 'kill' && bench.writes.freshCopyOf(write)?.steps.length;
-      if (!losesSteps && mayLockOut(normal, last))
+      const [inTurn] = experiments.like({ write, sent: [write, write] });
+      if (!losesSteps && mayLockOut(normal, inTurn, last))
         await this.#tester.test({ write, sent: [write, write], action: { ...action, isRetried: true } });
     }
   }

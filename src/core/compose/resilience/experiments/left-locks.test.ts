@@ -101,7 +101,7 @@ test('a state that the request sets after the fault is no lock', () => {
   const isSuspect = (state: string, ...later: typeof LOCK) => {
     const seen = { rows: [invoice(state)], calls: [move, store, ...later], statuses: [500] };
     const experiment = notes.run({ write: 0, sent: [0], action: at('cut-before', store) }, seen);
-    return mayLockOut(notes.experiments.normalOf(0), experiment);
+    return mayLockOut(notes.experiments.normalOf(0), undefined, experiment);
   };
   expect([isSuspect('booking'), isSuspect('failed', move)]).toEqual([true, false]);
 });

@@ -31,27 +31,31 @@ function remainsOf(normal: NormalOutcome, { write, changes }: Experiment): { lef
   return { left, stored: stored.filter((change) => !isOnlyStamped(change)) };
 }
 
+/** A write that cannot be repeated is rightly refused once it has been stored. `inTurn` sent it twice without a fault. */
+const isDue = (stored: readonly Change[], inTurn: Experiment | undefined): boolean =>
+  stored.length === 0 || inTurn?.responses[1]?.isAcknowledged === true;
+
 /** Whether the request has left what may keep the next one out. A row that it wrote after the fault records its failure. */
-export function mayLockOut(normal: NormalOutcome, experiment: Experiment): boolean {
+export function mayLockOut(normal: NormalOutcome, inTurn: Experiment | undefined, experiment: Experiment): boolean {
   const { action, calls } = experiment;
   const faulted = action && calls.filter((call) => callKey(call) === callKey(action.point))[action.point.nth];
   if (!faulted || meetsJob(normal, experiment)) return false;
   const later = action.type === 'kill' ? [] : calls.slice(calls.indexOf(faulted) + 1);
-  return remainsOf(normal, experiment).left.some(
-    ({ table }) => !later.some((call) => !call.isUnserved && tableOf(call) === table),
-  );
+  const { left, stored } = remainsOf(normal, experiment);
+  return left
+    .filter((change) => isDue(stored, inTurn) || isKey(normal, change))
+    .some(({ table }) => !later.some((call) => !call.isUnserved && tableOf(call) === table));
 }
 
 /**
  * Judges a write that was sent again after its fault. What stays is wrong if it keeps that request out, or if it is a key whose
- * usual expiry neither request has set. Otherwise it may be a note for a later repair. `inTurn` sent both without a fault.
+ * usual expiry neither request has set. Otherwise it may be a note for a later repair.
  */
 export function judgeRetry(normal: NormalOutcome, inTurn: Experiment | undefined, experiment: Experiment): Judgement {
   const { responses, action, waitedMs } = experiment;
   const { left, stored } = remainsOf(normal, experiment);
   const differences = differencesOf([], left);
-  const isDue = stored.length === 0 || inTurn?.responses[1]?.isAcknowledged === true;
-  const isLockedOut = left.length > 0 && isDue && responses[1]?.isAcknowledged === false;
+  const isLockedOut = left.length > 0 && isDue(stored, inTurn) && responses[1]?.isAcknowledged === false;
   const hasKey = left.some((change) => isKey(normal, change));
   const lacksExpiry =
     hasKey && unservedIn(normal, experiment).some((call) => setsExpiry(call) && call.to === action?.point.to);
