@@ -50,7 +50,9 @@ export async function watchPolls(
   // Only a second period tells a slow poll from such a job.
   if (slowPolls().size > 0) idle = idle.concat(await watch(watcher, SLOW_PERIOD_MS));
   for (const one of idle) smoke.push(one);
-  return { polls, late: { polls: slowPolls(), writes: lateWritesIn(setting, smoke, gates.background) } };
+  const slow = slowPolls();
+  const writes = lateWritesIn(setting, smoke, new Set([...gates.background, ...slow.keys()]));
+  return { polls, late: { polls: slow, writes } };
 }
 
 /** Once a loop that is slower than the usual polls has fallen into a write's repeats. */

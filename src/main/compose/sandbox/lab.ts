@@ -97,11 +97,13 @@ class Trial {
   }
 
   decide(seen: SeenCall): GateVerdict | Promise<GateVerdict> {
-    const { services } = this.#bench;
+    const { services, late, setting } = this.#bench;
     if (this.#isObserving || (seen.isEntry && !services.isOnHost)) return 'pass';
     const isLate = seen.caller === null && this.#inFlight === 0;
     const { call } = seen;
-    if (isLate) call.isJob = true;
+    // A poll that falls into a request is no call of that request.
+    const isPoll = isWrite(call) && late.polls.has(callKey(call)) && !setting.keyStores.includes(call.to);
+    if (isLate || isPoll) call.isJob = true;
     if (this.#isProgress(call)) this.#writtenMs = Date.now();
     this.#seen.push(seen);
     const { action } = this.#plan;

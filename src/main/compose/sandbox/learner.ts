@@ -4,6 +4,7 @@ import { unservedIn } from '#core/compose/resilience/experiments/judge.ts';
 import {
   expectedLateMs,
   feeds,
+  hasJobWrites,
   hasMovedOn,
   LATE_MS_MAX,
   SLOW_PERIOD_MS,
@@ -95,7 +96,7 @@ export class Learner {
 
   /** Also waits for the poll of a slow queue, and for as long as a job took in the smoke test. */
   async #firstRepeat(write: number): Promise<{ first: Experiment; mayBeLate: boolean }> {
-    const { setting, late, writes } = this.#context.bench;
+    const { setting, late, writes, gates } = this.#context.bench;
     const isPrompt = this.#prompt.has(write);
     // The outcome right after the response, and at the end of the usual wait.
     let seen: { early?: Experiment; usual?: Experiment } = {};
@@ -109,9 +110,10 @@ export class Learner {
       return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
     });
     const { early = first, usual = first } = seen;
+    const hasJob =
+      hasMovedOn(early, first) || hasJobWrites(new Set([...gates.background, ...late.polls.keys()]), first);
     // A slow poll may have come early by chance.
-    if (first.lateMs === usual.lateMs)
-      return { first, mayBeLate: feeds(setting, late.polls, first) && hasMovedOn(early, first) };
+    if (first.lateMs === usual.lateMs) return { first, mayBeLate: feeds(setting, late.polls, first) && hasJob };
     if (hasMovedOn(usual, first)) return { first, mayBeLate: true };
     this.#prompt.add(write);
     return this.#firstRepeat(write);

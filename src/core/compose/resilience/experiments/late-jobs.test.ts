@@ -1,6 +1,14 @@
 import { expect, test } from 'vitest';
 import { call, inserted, Notes } from './experiments.testing.ts';
-import { expectedLateMs, feeds, hasMovedOn, lateWritesIn, slowlyPolled, untestedAmong } from './late-jobs.ts';
+import {
+  expectedLateMs,
+  feeds,
+  hasJobWrites,
+  hasMovedOn,
+  lateWritesIn,
+  slowlyPolled,
+  untestedAmong,
+} from './late-jobs.ts';
 import { callKey } from './normal-outcome.ts';
 
 const STORES = { stores: ['db', 'redis'], keyStores: ['redis'] };
@@ -54,4 +62,13 @@ test('a job moves the row of its write on, and a timer does not', () => {
 test('a late write that no repeat has made is named', () => {
   const late = [convert, claim, claim].map((one) => ({ call: one, atMs: 0 }));
   expect(untestedAmong(late, [upload, convert])).toEqual(['worker: DELETE videos']);
+});
+
+test('a job that has ended before the first look still shows in its calls', () => {
+  const hasJob = (...more: (typeof claim)[]) =>
+    hasJobWrites(
+      new Set([callKey(claim)]),
+      new Notes([]).run({ write: 0, sent: [0] }, { rows: [], calls: [upload, claim, ...more, job('COMMIT')] }),
+    );
+  expect([hasJob(convert), hasJob()]).toEqual([true, false]);
 });

@@ -4,7 +4,7 @@ import { differencesOf } from './differences.ts';
 import { placeOf } from './encode.ts';
 import { callKey, isWrite, type Setting } from './normal-outcome.ts';
 import { POLL_PERIOD_MS } from './patience.ts';
-import { tableOf } from './points.ts';
+import { endsTransaction, tableOf } from './points.ts';
 
 /** Many loops run every 5 s. A much slower one cannot fall into both plain repeats. */
 export const SLOW_PERIOD_MS = 5_300;
@@ -44,6 +44,10 @@ export function slowlyPolled(
 /** Whether the request has written to the queue of one of `polls`. */
 export const feeds = (stores: Stores, polls: ReadonlyMap<string, string>, { calls }: Experiment): boolean =>
   calls.some((call) => isWrite(call) && !call.isJob && [...polls.values()].includes(queueOf(stores, call) ?? ''));
+
+/** Whether a job has written anything but `polls`. */
+export const hasJobWrites = (polls: ReadonlySet<string>, { calls }: Experiment): boolean =>
+  calls.some((call) => call.isJob && isWrite(call) && !endsTransaction(call) && !polls.has(callKey(call)));
 
 const tableWrittenBy = (stores: Stores, call: ExperimentCall): string | null =>
   isWrite(call) && !stores.keyStores.includes(call.to) ? queueOf(stores, call) : null;
