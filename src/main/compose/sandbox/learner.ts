@@ -109,6 +109,8 @@ export class Learner {
       const lateMs = expectedLateMs(setting, late.writes, writes.learned[write]?.sentMs ?? 0, draft);
       return Math.max(usualMs, pollMs, lateMs + POLL_PERIOD_MS);
     });
+    // This also keeps `#learnAsPrompt` from being called a second time.
+    if (isPrompt) return { first, mayBeLate: false };
     const { early = first, usual = first } = seen;
     const hasJob =
       hasMovedOn(early, first) || hasJobWrites(new Set([...gates.background, ...late.polls.keys()]), first);

@@ -21,15 +21,13 @@ export const valueIdsIn = (differences: readonly Difference[]): number[] =>
 /** The texts of these differences' values, each by its key. */
 export const valueTextsOf = (differences: readonly Difference[], runMs: number, values: Values): [string, string][] =>
   differences.flatMap((one) => {
-    const ids = valueIdsIn([one]);
-    return ids.map((id): [string, string] => [
-      valueKey(runMs, id),
-      // The two results are compared with each other, and only a single one with its earlier value.
-      values.textOf(
-        id,
-        [ids[1], ids[3], ids[0]].find((other) => other !== undefined && other !== id),
-      ),
-    ]);
+    if (one.column === undefined) return [];
+    // The two results are compared with each other, and only a single one with its earlier value.
+    const counterparts = [one.expected?.to, one.seen?.to, (one.expected ?? one.seen)?.from];
+    return valueIdsIn([one]).map((id): [string, string] => {
+      const beside = counterparts.find((other) => other !== undefined && other !== id);
+      return [valueKey(runMs, id), values.textOf(id, beside)];
+    });
   });
 
 /** Without `texts`, as in a file, a value is only described. */

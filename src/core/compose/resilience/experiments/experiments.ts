@@ -152,7 +152,7 @@ export class Experiments {
   }
 
   /** The experiments that sent these writes in turn, with reads only before and after them. */
-  readsAround({ write, sent }: ExperimentPlan): Recorded[] {
+  #readsAround({ write, sent }: ExperimentPlan): Recorded[] {
     return this.from(write).filter((one) => one.action?.type === 'read-around' && String(one.sent) === String(sent));
   }
 
@@ -186,12 +186,12 @@ export class Experiments {
         return judgeReplicas(normal, experiment);
       case 'read-during':
       case 'read-around':
-        return judgeReads(this.readsAround({ write, sent }), experiment);
+        return judgeReads(this.#readsAround({ write, sent }), experiment);
       case 'write-during':
         return judgeOvertaken(
           normal,
-          this.readsAround({ write, sent: [write] }),
-          this.readsAround(experiment),
+          this.#readsAround({ write, sent: [write] }),
+          this.#readsAround(experiment),
           experiment,
         );
       default:
