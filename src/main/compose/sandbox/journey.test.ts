@@ -47,3 +47,11 @@ test.each([
   await journey.end();
   expect(writesOf(journey, [], [])).toHaveLength(count);
 });
+
+test('logs a job that writes after the end of the smoke test', async () => {
+  const gates = {} as Gates;
+  const journey = new Journey({} as TrackedStores, gates, 0, () => undefined);
+  await journey.end();
+  await gates.decide({ call: { role: 'write', command: 'UPDATE scans' } } as SeenCall);
+  expect(journey.calls.map(({ call }) => call.command)).toEqual(['UPDATE scans']);
+});

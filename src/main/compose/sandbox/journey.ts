@@ -93,12 +93,7 @@ export class Journey {
 
   constructor(stores: TrackedStores, gates: Gates, state: number, onChange: () => void) {
     [this.#stores, this.#gates, this.#state, this.#onChange] = [stores, gates, state, onChange];
-    gates.decide = (seen) => {
-      if (seen.call.role !== 'write') return 'pass';
-      if (seen.isEntry) return this.#admit(seen);
-      if (this.calls.length < CALLS_MAX) this.calls.push({ call: seen.call, atMs: Date.now() });
-      return 'pass';
-    };
+    gates.decide = (seen) => (seen.isEntry && seen.call.role === 'write' ? this.#admit(seen) : this.#log(seen));
   }
 
   add(captured: Captured): void {
@@ -127,10 +122,16 @@ export class Journey {
 
   /** Resolves with the state after the last write. Rejects if a state could not be saved. */
   async end(): Promise<number> {
-    this.#gates.decide = () => 'pass';
+    // The job of the last write may come before the watch of the idle project has begun.
+    this.#gates.decide = (seen) => this.#log(seen);
     await this.#turn;
     if (this.#failure !== null) throw this.#failure;
     return this.#state;
+  }
+
+  #log({ call, isEntry }: SeenCall): 'pass' {
+    if (!isEntry && call.role === 'write' && this.calls.length < CALLS_MAX) this.calls.push({ call, atMs: Date.now() });
+    return 'pass';
   }
 
   #admit({ call, callee, callerPort, ended }: SeenCall): Promise<'pass'> {
