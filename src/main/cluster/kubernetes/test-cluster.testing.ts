@@ -86,7 +86,8 @@ export async function testNamespace(role: 'edit' | 'view' = 'edit'): Promise<Tes
     await writeFile(file, JSON.stringify(manifest));
     await inNamespace('create', '--validate=false', '-f', file);
   };
-  const registry = (await readFile(inFolder('registry'), 'utf8')).trim();
+  // The registry fails concurrent pushes to one repository, and each delivery removes the tag that it has pushed.
+  const registry = `${(await readFile(inFolder('registry'), 'utf8')).trim()}/${namespace}`;
   return {
     target: { context: 'test', namespace, registry },
     kubeconfig,
